@@ -3,6 +3,7 @@
 #   eng/kubernetes.sh [--etcd FOLDER] [stacked] [external] [replace] [kubeadm]      the scenarios to run; default: all
 # FOLDER has etcd and etcdctl of the release that "replace" and "kubeadm" begin with; default: Debian's 3.5.
 #   eng/kubernetes.sh soak [--minutes N]      30 minutes of steady load, in which memory and file size must level off
+#   eng/kubernetes.sh chart | compose         the Helm chart, or the compose file; both need the image of eng/package.sh, and runc
 # NETCD_PROGRAM names the netcd to test; without it, one is built. Needs root, micromamba, Python 3.11, curl and ip.
 # Installs Kubernetes from conda-forge into artifacts/kubernetes, and leaves the logs in artifacts/kubernetes-run.
 set -eu
@@ -44,6 +45,18 @@ if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$versi
     micromamba create --yes --quiet --prefix "$programs" --override-channels --channel conda-forge \
         "kubernetes-server=$version" "kubernetes-client=$version"
 fi
+case "${1:-}" in
+chart | compose)
+    KUBERNETES_SCRIPT=$1.py
+    shift
+    [ -x "$programs/bin/helm" ] ||
+        micromamba install --yes --quiet --prefix "$programs" --override-channels --channel conda-forge kubernetes-helm docker-compose
+    "$root/eng/install-test-tools.sh" runc skopeo umoci
+    NETCD_IMAGE_ARCHIVE=${NETCD_IMAGE_ARCHIVE:-$(echo "$root"/artifacts/packages/netcd-*-image-"$(dpkg --print-architecture)".tar)}
+    [ -f "$NETCD_IMAGE_ARCHIVE" ] || fail "there is no image: run eng/package.sh image"
+    export NETCD_IMAGE_ARCHIVE
+    ;;
+esac
 "$root/eng/etcd35.sh"
 if [ -z "${NETCD_PROGRAM:-}" ]; then
     dotnet build "$root/src/Netcd" --configuration Release --verbosity quiet --nologo

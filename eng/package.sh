@@ -3,6 +3,7 @@
 # their symbols in another, and a Debian package; for Windows and macOS a tarball with both and the .NET runtime; both as tools, and
 # the libraries, for machines with .NET; at the end SHA256SUMS.
 #   eng/package.sh [linux-x64] [linux-x64-baseline] [linux-arm64] [win-x64] [osx-arm64]      (without a target: all five)
+#   eng/package.sh image [linux-x64] [linux-arm64]      (also a container image of each; without one of these, of both)
 #   eng/package.sh dotnet                      (only what is for machines with .NET)
 #   eng/package.sh Netcd.Client                (only this library, or another one)
 #   eng/package.sh --without-nuget TARGET...   (after a Release build: all but what is for machines with .NET)
@@ -24,11 +25,23 @@ without_nuget=
 publish_only=
 [ "${1:-}" != --publish-only ] || { publish_only=1; shift; }
 [ $# -gt 0 ] || set -- linux-x64 linux-x64-baseline linux-arm64 win-x64 osx-arm64
+with_image=
+case " $* " in
+*" image "*)
+    with_image=1
+    case "$*" in *linux-*) ;; *) set -- "$@" linux-x64 linux-arm64 ;; esac
+    if ! command -v umoci >/dev/null || ! command -v skopeo >/dev/null; then
+        [ "$(id -u)" = 0 ] || fail "umoci or skopeo is missing; install Debian's packages, or run this as root"
+        apt-get -qq update
+        DEBIAN_FRONTEND=noninteractive apt-get -qq install --yes --no-install-recommends umoci skopeo >/dev/null
+    fi
+    ;;
+esac
 for target in "$@"; do
     case "$target" in
-    linux-x64 | linux-x64-baseline | linux-arm64 | win-x64 | osx-arm64 | dotnet) ;;
+    linux-x64 | linux-x64-baseline | linux-arm64 | win-x64 | osx-arm64 | dotnet | image) ;;
     Netcd.*) [ -e "src/$target/PACKAGE.md" ] || fail "there is no library $target" ;;
-    *) fail "unknown target '$target'; there are linux-x64, linux-x64-baseline, linux-arm64, win-x64, osx-arm64, dotnet, and the libraries" ;;
+    *) fail "unknown target '$target'; there are linux-x64, linux-x64-baseline, linux-arm64, win-x64, osx-arm64, image, dotnet, and the libraries" ;;
     esac
 done
 
@@ -141,6 +154,11 @@ debian() {
     dpkg-deb --root-owner-group --build "$root" "$packages/netcd_${version}_$2.deb" >/dev/null
 }
 
+linux() { # folder, name of the variant, architecture
+    debian "$@"
+    [ -z "$with_image" ] || eng/image.sh "$1" "$3" "$version" "$packages/netcd-$version-image-$2.tar"
+}
+
 if [ -n "$publish_only" ]; then
     compile "$1"
     exit
@@ -158,7 +176,7 @@ pack_tool
 [ -n "$without_nuget" ] || pack_libraries Netcd Netcd.Aspire.Hosting Netcd.Client Netcd.Client.V3 Netcd.Embedded \
     Netcd.Extensions.Client Netcd.Extensions.Configuration Netcd.Extensions.Hosting Netcd.Testing
 for target in "$@"; do
-    [ "$target" != dotnet ] || continue
+    case "$target" in dotnet | image) continue ;; esac
     compile "$target"
     [ "$target" != linux-x64 ] || eng/report-stale-methods.sh "$work/$target/netcd.dbg"
     name="netcd-$version-$target"
@@ -166,9 +184,9 @@ for target in "$@"; do
     archive "$work" "$name" "$name"
     [ ! -e "$work/$target/netcd.dbg" ] || archive "$work/$target" "$name-symbols" netcd.dbg netcdctl.dbg
     case "$target" in
-    linux-x64) debian "$work/$name" amd64 amd64 ;;
-    linux-x64-baseline) debian "$work/$name" amd64-baseline amd64 ;;
-    linux-arm64) debian "$work/$name" arm64 arm64 ;;
+    linux-x64) linux "$work/$name" amd64 amd64 ;;
+    linux-x64-baseline) linux "$work/$name" amd64-baseline amd64 ;;
+    linux-arm64) linux "$work/$name" arm64 arm64 ;;
     esac
     echo "$packages/$name.tar.gz"
 done

@@ -6,7 +6,7 @@ set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages random soak chaos replace upgrade client-runtimes kubernetes kubernetes-soak backup etcd-e2e wine)
+all=(packages random soak chaos replace upgrade client-runtimes kubernetes kubernetes-soak chart compose backup etcd-e2e wine)
 [ $# -gt 0 ] || set -- "${all[@]}"
 for check; do
     [[ " ${all[*]} " == *" $check "* ]] || { echo "release-check: unknown check '$check'; there are: ${all[*]}" >&2; exit 2; }
@@ -29,7 +29,7 @@ run_check() {
     case "$1" in
     build)
         eng/install-test-tools.sh podman qemu-user runc && eng/etcd35.sh && eng/debian-root.sh &&
-            dotnet build netcd.slnx --configuration Release && eng/run.sh --version && eng/package.sh "$target"
+            dotnet build netcd.slnx --configuration Release && eng/run.sh --version && eng/package.sh image "$target"
         ;;
     packages) run_tests packages ForRelease 'Runs=Release&FullyQualifiedName!~SoakTests&FullyQualifiedName!~Cluster.Releases.' ;;
     random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'FullyQualifiedName~Netcd' ;;
@@ -43,6 +43,7 @@ run_check() {
         unshare --net sh -c 'ip link set lo up && eng/backup-check.py' && KUBERNETES_SCRIPT=backup.py eng/kubernetes.sh
         ;;
     kubernetes-soak) eng/kubernetes.sh soak ;;
+    chart | compose) eng/kubernetes.sh "$1" ;;
     *) "eng/$1.sh" ;;
     esac
 }

@@ -108,12 +108,12 @@ class Machine:
         self._kubelet = threading.Thread(target=self._run_kubelet, daemon=True)
         self._kubelet.start()
 
-    def follow(self, heading: str, edit: Callable[[str], str] = str) -> None:
+    def follow(self, heading: str, edit: Callable[[str], str] = str, name: str = "kubernetes.md") -> None:
         """Runs the commands below a heading of the manual."""
-        page = (REPOSITORY / "docs/kubernetes.md").read_text()
+        page = (REPOSITORY / "docs" / name).read_text()
         section = re.search(rf"^#+ {re.escape(heading)}\n(.*?)(?=^##|\Z)", page, re.M | re.S)
         blocks = re.findall(r"^```sh kubernetes\n(.*?)^```", section[1] if section else "", re.M | re.S)
-        require(blocks, f"docs/kubernetes.md has no commands below '{heading}'")
+        require(blocks, f"docs/{name} has no commands below '{heading}'")
         self.shell(edit("".join(blocks)).replace("127.0.0.1", self._loopback))
 
     def shell(self, script: str) -> str:

@@ -57,7 +57,7 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
     /// <summary>The options that the client was created with.</summary>
     public NetcdV3ClientOptions Options { get; }
 
-    /// <summary>The endpoints in the order of failover. They change only with <see cref="NetcdV3ClientOptions.AutoSyncInterval"/>.</summary>
+    /// <summary>The endpoints in failover order. They change only with <see cref="NetcdV3ClientOptions.AutoSyncInterval"/>.</summary>
     public IReadOnlyList<Uri> Endpoints => _invoker.Endpoints.Urls;
 
     /// <summary>Reads, writes, transactions and compaction.</summary>

@@ -6,7 +6,7 @@ using Netcd.Client.V3.Transactions;
 
 namespace Netcd.Client.V3;
 
-/// <summary>Namespaces, text, JSON and read-modify-write. They use only <see cref="INetcdV3Client"/>, so they also work on a mock.</summary>
+/// <summary>Namespaces, text, JSON and read-modify-write. They use only <see cref="INetcdV3Client"/>, so a mock has them too.</summary>
 public static class NetcdV3ClientExtensions
 {
     /// <summary>Returns a view of the client in which each key, lock and election lies under a prefix, such as <c>/shop/</c>.</summary>

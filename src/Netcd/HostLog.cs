@@ -268,4 +268,35 @@ internal static partial class HostLog
     [LoggerMessage(EventId = 5040, Level = LogLevel.Error,
         Message = "cannot write the audit log {File}: {Problem}; lines are missing there until it can be written again")]
     public static partial void AuditFailed(ILogger logger, string file, string problem);
+
+    [LoggerMessage(EventId = 5300, Level = LogLevel.Warning, Message = "--statefulset: waiting, since {Reason}")]
+    public static partial void PodWaits(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 5301, Level = LogLevel.Information, Message = "--statefulset: no pod of {Set} has data; founding the cluster")]
+    public static partial void PodFounds(ILogger logger, string set);
+
+    [LoggerMessage(EventId = 5302, Level = LogLevel.Warning, Message = "--statefulset: restored the backup to {Point}")]
+    public static partial void PodRestored(ILogger logger, string point);
+
+    [LoggerMessage(EventId = 5303, Level = LogLevel.Information, Message = "--statefulset: {Set} was scaled down; leaving the cluster")]
+    public static partial void PodLeaves(ILogger logger, string set);
+
+    [LoggerMessage(EventId = 5304, Level = LogLevel.Warning,
+        Message = "--statefulset: stopping as a member, since {Reason}. After a scale-down the leader removes it; without a leader, "
+            + "scale up again")]
+    public static partial void PodStaysMember(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 5305, Level = LogLevel.Warning,
+        Message = "--statefulset: removing member {Member}, whose pod {Pod} was scaled away")]
+    public static partial void RemovesAbsentPod(ILogger logger, MemberId member, string pod);
+
+    [LoggerMessage(EventId = 5306, Level = LogLevel.Warning, Message = "--statefulset: absent members stay for now, since {Reason}")]
+    public static partial void AbsentPodsStay(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 5307, Level = LogLevel.Information,
+        Message = "--statefulset: the data of this removed member is kept in {Directory}; the pod joins again if it starts again")]
+    public static partial void PodPutAside(ILogger logger, string directory);
+
+    [LoggerMessage(EventId = 5308, Level = LogLevel.Warning, Message = "--statefulset: deleted {Directory}, which an earlier removal left")]
+    public static partial void DeletedOlderAside(ILogger logger, string directory);
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Api;
 using Netcd.Api.Metrics;
@@ -18,6 +19,7 @@ using Netcd.Server;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.V2.Auth;
+using Netcd.StatefulSets;
 using Netcd.Telemetry;
 using Netcd.Tls;
 
@@ -41,6 +43,7 @@ internal sealed class NetcdProcess : IDisposable
     private readonly RejectedConnectionLog _rejections;
     private readonly LowWakeupTimeProvider _time = new();
     private readonly MeterReader _meters = new();
+    private readonly StatefulSetMember? _statefulSet;
     private AuditFile? _audit;
     private LimitsFileReloader? _limits;
     private TelemetryExport? _telemetry;
@@ -60,6 +63,7 @@ internal sealed class NetcdProcess : IDisposable
         _signal = new TerminationSignal(_log.Flush, _loggers.CreateLogger("osutil"));
         _hangUp = SystemProcess.Current.Handle(ProcessSignal.HangUp, ReopenLogs);
         _rejections = new RejectedConnectionLog(TimeProvider.System, _loggers.CreateLogger("embed"));
+        _statefulSet = settings.Pod is { } pod ? new StatefulSetMember(pod, settings, _loggers) : null;
         BugReport.WriteOnUnhandledException(_logger, _log);
     }
 
@@ -137,7 +141,8 @@ internal sealed class NetcdProcess : IDisposable
 
             // Exiting during startup is as safe as a crash, and nothing has been acknowledged yet.
             var dialing = new PeerTls(peerTls, TimeProvider.System, _settings.PeerDomain(hostsAreKnown: !isNew));
-            var starting = Task.Run(() => StartMemberAsync(dialing, new RejoinTls(clientTls, peerTls, TimeProvider.System)));
+            var rejoining = new RejoinTls(clientTls, peerTls, TimeProvider.System);
+            var starting = Task.Run(() => StartMemberAsync(dialing, rejoining, ports, peerTls));
             try
             {
                 return await _signal.ArrivesBeforeAsync(starting)
@@ -192,7 +197,7 @@ internal sealed class NetcdProcess : IDisposable
         ConsoleHandlers.WarnOfBypass(_settings, _logger);
     }
 
-    private async Task<MemberHost> StartMemberAsync(PeerTls dialing, RejoinTls rejoining)
+    private async Task<MemberHost> StartMemberAsync(PeerTls dialing, RejoinTls rejoining, ListenPorts ports, TlsFileReloader peerTls)
     {
         var dependencies = new HostDependencies { Time = _time };
         var options = MemberOptionsFactory.Create(_settings);
@@ -209,12 +214,23 @@ internal sealed class NetcdProcess : IDisposable
             throw new MemberStartException(forbidden);
         }
 
-        if (_settings.Rejoin is [var running, ..])
+        var root = _settings.RootPasswordFile.Length > 0
+            ? LoginFile.ReadRootPassword(_settings.NameOf(EtcdFlags.RootPasswordFile), _settings.RootPasswordFile)
+            : null;
+        if (root?.Warning is { } oddity)
         {
-            var login = _settings.RejoinLoginFile.Length > 0
-                ? LoginFile.Read(_settings.NameOf(EtcdFlags.RejoinLoginFile), _settings.RejoinLoginFile)
-                : null;
-            using var cluster = new RejoinClient(running, rejoining, login);
+            HostLog.Warning(_logger, $"{_settings.NameOf(EtcdFlags.RootPasswordFile)}: {oddity}");
+        }
+
+        if (_statefulSet is not null)
+        {
+            options = await _statefulSet.PlaceAsync(options, (dialing, rejoining), ReadRejoinLogin() ?? root, CreateServer(ports));
+            ports.Close(PortKind.Peer);
+            ports.Open(PortKind.Peer, _settings.ListenPeerUrls, _settings.NameOf(EtcdFlags.ListenPeerUrls), peerTls);
+        }
+        else if (_settings.Rejoin is [var running, ..])
+        {
+            using var cluster = new RejoinClient(running, rejoining, ReadRejoinLogin());
             options = await new MemberRejoiner(cluster, options, dependencies.Files, TimeProvider.System, _serverLogger)
                 .PrepareAsync(CancellationToken.None);
         }
@@ -233,11 +249,19 @@ internal sealed class NetcdProcess : IDisposable
             Member = options,
             Api = ApiOptions(),
             V3 = v3,
+            RootPassword = root is null ? default : Encoding.UTF8.GetBytes(root.Decode().Password),
             ServesJsonGateway = _settings.V3 is { HasGateway: true },
             PeerTls = dialing,
         };
         return await MemberHost.StartAsync(hostOptions, dependencies, _meters, _loggers, CancellationToken.None);
     }
+
+    private LoginFile? ReadRejoinLogin() => _settings.RejoinLoginFile.Length > 0
+        ? LoginFile.Read(_settings.NameOf(EtcdFlags.RejoinLoginFile), _settings.RejoinLoginFile)
+        : null;
+
+    private PortServer CreateServer(ListenPorts ports) =>
+        new(ports, PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax), _rejections, _loggers);
 
     private async Task<int> ServeAsync(MemberHost started, ListenPorts ports)
     {
@@ -249,14 +273,16 @@ internal sealed class NetcdProcess : IDisposable
             _settings, ForAllowedHosts(host.ClientApi), _meters, _time,
             () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls));
         using var stop = new CancellationTokenSource();
-        var server = new PortServer(ports, PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax), _rejections, _loggers);
-        var serving = host.ServeAsync(server, clients.Handlers, () => WriteReady(member), stop.Token);
+        var serving = host.ServeAsync(CreateServer(ports), clients.Handlers, () => WriteReady(member), stop.Token);
+        var scaleDown = _statefulSet?.ScaleDownOf(member);
+        var sweeping = scaleDown?.SweepAsync(stop.Token) ?? Task.CompletedTask;
         if (await _signal.ArrivesBeforeAsync(serving))
         {
-            await stop.CancelAsync();
+            await (scaleDown?.LeaveIfUnwantedAsync() ?? Task.CompletedTask);
         }
 
-        await serving;
+        await stop.CancelAsync();
+        await Task.WhenAll(serving, sweeping);
         StartupLog.WriteClosed(_settings, _serverLogger);
         return ExitCodeOf(member.Completion);
     }
@@ -324,7 +350,12 @@ internal sealed class NetcdProcess : IDisposable
         if (completion.Result == MemberStopReason.Removed)
         {
             HostLog.PermanentlyRemoved(_serverLogger);
-            HostLog.DataDirMustBeRemoved(_serverLogger, _settings.DataDir);
+            if (_statefulSet is null)
+            {
+                HostLog.DataDirMustBeRemoved(_serverLogger, _settings.DataDir);
+            }
+
+            _statefulSet?.Retire();
             return Success;
         }
 

@@ -99,7 +99,8 @@ internal abstract record CommandLine
                 .. ClusterFlagWarnings.All(flags, settings, memberExists), .. ProxyFlags.Notes(flags, settings),
                 .. TlsSettingsValidator.Notes(settings),
                 .. AccessFlags.Notes(flags, settings), .. LogFlags.Notes(flags), .. V3DiscoveryFlags.Notes(flags),
-                .. LoginFile.Notes(settings.NameOf(EtcdFlags.RejoinLoginFile), settings.RejoinLoginFile)]);
+                .. LoginFile.Notes(settings.NameOf(EtcdFlags.RejoinLoginFile), settings.RejoinLoginFile),
+                .. LoginFile.Notes(settings.NameOf(EtcdFlags.RootPasswordFile), settings.RootPasswordFile)]);
     }
 
     /// <summary>

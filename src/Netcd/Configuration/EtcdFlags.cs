@@ -124,6 +124,10 @@ internal static class EtcdFlags
         "rejoin-login-file", "", FlagReaders.Text,
         "File with name:password of a user with the root role, for --rejoin when authentication is enabled.");
 
+    public static readonly Flag<string> RootPasswordFile = new(
+        "root-password-file", "", FlagReaders.Text,
+        "File with a password for root. If v3 authentication is off, it is turned on with it before any client is served.");
+
     public static readonly Flag<bool> EnableV2 = new(
         "enable-v2", "true", FlagReaders.Boolean,
         "Serve etcd's v2 API; false returns 404 and keeps the data. If given, v3 authentication leaves an unused v2 API open.");
@@ -191,10 +195,11 @@ internal static class EtcdFlags
             StrictReconfigCheck, MaxLearners, StandbyLearners, PreVote]),
         new("Consistency", ConsistencyFlags.All),
         new("Discovery", [.. DiscoveryFlags.All, DiscoveryFlags.Service, .. V3DiscoveryFlags.All]),
+        new("Kubernetes", StatefulSetFlags.All),
         new("Proxy", ProxyFlags.All),
         new("Security", [
             .. TlsFlags.Client.All, .. TlsFlags.Peer.All, TlsFlags.PeerSkipsAddressCheck, TlsFlags.CipherSuites, TlsFlags.MinVersion,
-            TlsFlags.MaxVersion, TlsFlags.AutoTlsYears]),
+            TlsFlags.MaxVersion, TlsFlags.AutoTlsYears, RootPasswordFile]),
         new("Backup", BackupFlags.All),
         new("Disaster recovery", [ForceNewCluster, ForceDespiteQuorum, Rejoin, RejoinLoginFile]),
         new("Logging", [

@@ -2,7 +2,9 @@ using Netcd.Flags;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Logging;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
+using Netcd.StatefulSets;
 
 namespace Netcd.Configuration;
 
@@ -56,6 +58,15 @@ internal sealed record NetcdSettings
 
     /// <summary>Empty for none.</summary>
     public required string RejoinLoginFile { get; init; }
+
+    /// <summary>Empty for none.</summary>
+    public required string RootPasswordFile { get; init; }
+
+    /// <summary>Null unless the member finds its place in a StatefulSet.</summary>
+    public required StatefulSetPod? Pod { get; init; }
+
+    /// <summary>The moment of the backup from which a StatefulSet without data is founded; null for none.</summary>
+    public required ArchiveMoment? RestoreAt { get; init; }
 
     public required ProxySettings Proxy { get; init; }
 
@@ -138,6 +149,9 @@ internal sealed record NetcdSettings
             InitialCluster = MemberOptionsFactory.InitialClusterText(flags),
             Rejoin = flags.Get(EtcdFlags.Rejoin).Urls,
             RejoinLoginFile = flags.Get(EtcdFlags.RejoinLoginFile),
+            RootPasswordFile = flags.Get(EtcdFlags.RootPasswordFile),
+            Pod = StatefulSetFlags.ReadPod(flags),
+            RestoreAt = StatefulSetFlags.ReadMoment(flags),
             Proxy = ProxySettings.From(flags),
             ClientTls = TlsSettings.From(flags, TlsFlags.Client, member.DataDirectory),
             PeerTls = TlsSettings.From(flags, TlsFlags.Peer, member.DataDirectory),

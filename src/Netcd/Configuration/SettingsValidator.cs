@@ -22,7 +22,7 @@ internal static class SettingsValidator
     public static IEnumerable<string> CombinationProblems(FlagValues flags, NetcdSettings settings) =>
     [
         .. settings.RunsAsProxy ? [] : CheckAdvertiseUrls(flags), .. DiscoveryFlags.Problems(flags), .. V3Flags.Problems(flags),
-        .. ConsistencyFlags.Problems(flags), .. BackupFlags.Problems(flags),
+        .. ConsistencyFlags.Problems(flags), .. BackupFlags.Problems(flags), .. StatefulSetFlags.Problems(flags),
         .. V3DiscoveryFlags.Problems(flags), .. V2Deprecation.Problems(flags), .. CheckHeartbeatRatio(flags, settings),
         .. CheckSharedPorts(flags, settings), .. CheckRecoveryFlags(settings),
     ];
@@ -224,6 +224,11 @@ internal static class SettingsValidator
         {
             yield return $"{settings.NameOf(EtcdFlags.ForceNewCluster)} and {settings.NameOf(EtcdFlags.Rejoin)} exclude each " +
                 "other (force one member to continue alone, and have the others rejoin it)";
+        }
+
+        if (settings is { RootPasswordFile.Length: > 0 } and ({ V3: null } or { RunsAsProxy: true }))
+        {
+            yield return $"{settings.NameOf(EtcdFlags.RootPasswordFile)} turns on v3 authentication, and needs a member with the v3 API";
         }
 
         if (settings.Rejoin.Count > 1)

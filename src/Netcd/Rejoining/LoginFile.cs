@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Flags;
 using Netcd.GoText;
 using Netcd.Platform;
+using Netcd.Server.Admission;
 using Netcd.Tls;
 
 namespace Netcd.Rejoining;
@@ -29,15 +30,32 @@ internal sealed record LoginFile(string Credentials, string? Warning)
     /// <exception cref="TlsFileException">The file contains no credentials.</exception>
     public static LoginFile Read(string flag, string file)
     {
-        var text = TextEncoding.ToUtf8(TlsFile.Read(flag, file)).AsSpan();
-        var line = text.TrimStart("\r\n"u8);
-        var end = line.IndexOfAny((byte)'\r', (byte)'\n');
-        line = end < 0 ? line : line[..end];
+        var line = ReadFirstLine(flag, file);
         return line.IndexOf((byte)':') > 0
             ? new LoginFile(Convert.ToBase64String(line), FindWarning(line))
             : throw new TlsFileException(
                 flag, file, line.IsEmpty ? "the file is empty" : "its first line is not name:password",
                 "write those of a user with the role root, such as root:secret");
+    }
+
+    /// <summary>Reads a file that holds only the password of the user root.</summary>
+    /// <exception cref="TlsFileException">The file contains no password that a client could send.</exception>
+    public static LoginFile ReadRootPassword(string flag, string file)
+    {
+        var line = ReadFirstLine(flag, file);
+        var problem = line.IsEmpty ? "the file is empty"
+            : line.Length > PasswordHash.KeyBytesMax ? $"its first line is longer than {PasswordHash.KeyBytesMax} bytes"
+            : !Utf8.IsValid(line) ? "its first line is not in UTF-8"
+            : null;
+        return problem is null
+            ? new LoginFile(Convert.ToBase64String([.. "root:"u8, .. line]), FindWarning(line))
+            : throw new TlsFileException(flag, file, problem, "write root's password there, and nothing else");
+    }
+
+    private static ReadOnlySpan<byte> ReadFirstLine(string flag, string file)
+    {
+        var text = TextEncoding.ToUtf8(TlsFile.Read(flag, file)).AsSpan().TrimStart("\r\n"u8);
+        return text.IndexOfAny((byte)'\r', (byte)'\n') is >= 0 and var end ? text[..end] : text;
     }
 
     private static string? FindWarning(ReadOnlySpan<byte> line) =>

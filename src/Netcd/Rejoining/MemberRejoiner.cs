@@ -28,6 +28,17 @@ internal sealed class MemberRejoiner(
         WalPath = options.WalDirectory,
     });
 
+    /// <summary>Returns the options with which a member joins a cluster that lists it.</summary>
+    public static MemberOptions JoinOptionsOf(MemberOptions options, IEnumerable<ListedMember> members) => options with
+    {
+        JoinsExisting = true,
+        InitialCluster =
+        [
+            .. members.Select(member => new InitialMember(
+                member.PeerUrls.Intersect(options.AdvertisePeerUrls ?? []).Any() ? options.Name : member.Id.ToString(), member.PeerUrls)),
+        ],
+    };
+
     /// <summary>Prepares the rejoin and returns the options to start with.</summary>
     /// <exception cref="MemberStartException">Rejoining is not possible. No data was moved in that case.</exception>
     public async Task<MemberOptions> PrepareAsync(CancellationToken cancellationToken)
@@ -46,7 +57,7 @@ internal sealed class MemberRejoiner(
         if (identity is not null && members.Any(member => member.Id == identity.Member))
         {
             HostLog.NothingToRejoin(logger, identity.Member, id);
-            return CreateJoinOptions(members);
+            return JoinOptionsOf(options, members);
         }
 
         await RegisterAsync(identity, members, cancellationToken);
@@ -56,7 +67,7 @@ internal sealed class MemberRejoiner(
             HostLog.PutAside(logger, aside);
         }
 
-        return CreateJoinOptions(current.Members);
+        return JoinOptionsOf(options, current.Members);
     }
 
     /// <summary>Ensures that the cluster lists a new, unstarted member at this member's peer URLs.</summary>
@@ -109,14 +120,4 @@ internal sealed class MemberRejoiner(
             await Task.Delay(RetryInterval, time, cancellationToken);
         }
     }
-
-    private MemberOptions CreateJoinOptions(ImmutableArray<ListedMember> members) => options with
-    {
-        JoinsExisting = true,
-        InitialCluster =
-        [
-            .. members.Select(member => new InitialMember(
-                member.PeerUrls.Intersect(_peerUrls).Any() ? options.Name : member.Id.ToString(), member.PeerUrls)),
-        ],
-    };
 }

@@ -10,17 +10,23 @@ namespace Netcd.Rejoining;
 
 /// <summary>Reads and changes a running cluster's membership through one member's v3 API.</summary>
 /// <remarks>Throws a <see cref="NetcdV3Exception"/> if the members cannot be listed, or if the caller may not change them.</remarks>
-internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login) : IMembersApi
+internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login) : IRejoinClient
 {
+    /// <summary>Whether lists need a quorum. Not by default: the cluster may need the rejoining member for one.</summary>
+    public bool IsLinearizable { get; init; }
+
     public static bool IsDenied(NetcdV3Exception failure) =>
         failure.Status is StatusCode.PermissionDenied or StatusCode.Unauthenticated
         || failure.Message == V3Errors.UserEmpty
         || failure.Message.StartsWith("etcdserver: authentication failed", StringComparison.Ordinal);
 
+    /// <summary>Sends nothing: the first request throws if the member is unreachable.</summary>
+    public Task<string?> PingAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
     public async Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(CancellationToken cancellationToken)
     {
-        // Not linearizable: the cluster may need this member for its quorum.
-        var list = await SendAsync((client, stop) => client.Members.ListAsync(new MemberListRequest(), stop), cancellationToken);
+        var request = new MemberListRequest { Linearizable = IsLinearizable };
+        var list = await SendAsync((client, stop) => client.Members.ListAsync(request, stop), cancellationToken);
         return (
             new ClusterId(list.Header?.ClusterId ?? 0),
             [.. list.Members.Select(static member => new ListedMember(new MemberId(member.ID), member.Name, [.. member.PeerURLs]))]);

@@ -64,6 +64,21 @@ public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOp
         }
     }
 
+    /// <summary>Returns the paths of the directories that <see cref="MoveAside"/> has left.</summary>
+    public IReadOnlyList<string> ListMovedAside() =>
+    [
+        .. from directory in (string[])(options.WalPath is null ? [_layout.Member] : [_layout.Wal, _layout.Member])
+           let path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory))
+           let parent = Path.GetDirectoryName(path)!
+           where fileSystem.DirectoryExists(parent)
+           from name in fileSystem.List(parent)
+           where name.StartsWith(Path.GetFileName(path) + MovedAsideInfix, StringComparison.Ordinal)
+           select Path.Combine(parent, name),
+    ];
+
+    /// <summary>Whether there is no WAL, no <c>db</c> and nothing that was moved aside.</summary>
+    public bool IsEmpty() => !IsNonEmpty(_layout.Wal) && !IsNonEmpty(_layout.Snapshots) && ListMovedAside().Count == 0;
+
     private bool IsNonEmpty(string directory) =>
         fileSystem.DirectoryExists(directory) && fileSystem.List(directory).Count > 0;
 

@@ -4,6 +4,7 @@ using Netcd.Api;
 using Netcd.Api.Metrics;
 using Netcd.Api.V2.Auth;
 using Netcd.Api.V3;
+using Netcd.Api.V3.Auth;
 using Netcd.Host.Ports;
 using Netcd.Http;
 using Netcd.Server;
@@ -21,11 +22,12 @@ public sealed class MemberHost : IAsyncDisposable
     private readonly ClientApi _clientApi;
     private readonly V3Api? _v3Api;
     private readonly ILogger _logger;
+    private readonly MemberHostOptions _options;
 
     private MemberHost(
         Member member, PeerEndpoints raft, ClusterInquiry inquiry, MemberHostOptions options, MeterReader meters, ILoggerFactory loggers)
     {
-        (Member, _inquiry, _logger) = (member, inquiry, loggers.CreateLogger<MemberHost>());
+        (Member, _inquiry, _options, _logger) = (member, inquiry, options, loggers.CreateLogger<MemberHost>());
         var apiLogger = loggers.CreateLogger<ClientApi>();
         _v3Api = member.V3.IsServed && options.V3 is { } v3
             ? new V3Api(
@@ -97,6 +99,7 @@ public sealed class MemberHost : IAsyncDisposable
         await using var peerListeners = await server.ServePeersAsync(_peerApi);
         var end = Task.WhenAny(Member.Completion, Task.Delay(Timeout.Infinite, stop));
         await Task.WhenAny(Member.Published, Member.StartedWithoutQuorum, end);
+        await EnforceRootPasswordAsync(end);
         if (!end.IsCompleted && (Member.Published.IsCompletedSuccessfully || Member.StartedWithoutQuorum.IsCompleted))
         {
             await using var clientListeners = await server.ServeClientsAsync(clients, _v3Api?.Grpc);
@@ -114,6 +117,25 @@ public sealed class MemberHost : IAsyncDisposable
         await (_v3Api?.DisposeAsync() ?? ValueTask.CompletedTask);
         await Member.DisposeAsync();
         _inquiry.Dispose();
+    }
+
+    /// <summary>Completes when authentication is on or need not be, and when <paramref name="end"/> does.</summary>
+    private async Task EnforceRootPasswordAsync(Task end)
+    {
+        if (_options is not { RootPassword.IsEmpty: false, V3: { } v3 })
+        {
+            return;
+        }
+
+        using var stop = new CancellationTokenSource();
+        var enabling = RootUserSetup.EnsureAsync(Member, v3, _options.RootPassword, stop.Token);
+        if (!enabling.IsCompleted)
+        {
+            MemberHostLog.WaitsForAuth(_logger);
+        }
+
+        await await Task.WhenAny(enabling, end);
+        await stop.CancelAsync();
     }
 
     private async Task ReportReadyAsync(Action onReady, Task end)

@@ -21,4 +21,8 @@ internal static partial class MemberHostLog
             + "/netcd/members and statistics; writes and quorum reads fail until there is a leader. Start the other members "
             + "or, if a majority of them is lost for good, see \"Half the cluster is gone\" in docs/operations.md")]
     public static partial void ServesWithoutLeader(ILogger logger);
+
+    [LoggerMessage(EventId = 5310, Level = LogLevel.Information,
+        Message = "--root-password-file: clients are served once v3 authentication is on, which needs a leader")]
+    public static partial void WaitsForAuth(ILogger logger);
 }

@@ -16,6 +16,9 @@ public sealed record MemberHostOptions
     /// <summary>The v3 API; null turns it off.</summary>
     public V3Options? V3 { get; init; }
 
+    /// <summary>If not empty, no client is served until v3 authentication is on. If it is off, root gets this password.</summary>
+    public ReadOnlyMemory<byte> RootPassword { get; init; }
+
     /// <summary>Whether the v3 API is also served as JSON.</summary>
     public bool ServesJsonGateway { get; init; } = true;
 

@@ -40,11 +40,13 @@ public sealed class PageCommandTests
             block => Assert.Matches($"follow {block.Page} '?{Regex.Escape(block.Heading)}'?\n", scripts));
     }
 
-    [Fact]
-    public void Commands_that_need_Kubernetes_are_covered_by_its_script()
+    [Theory]
+    [InlineData("docs/kubernetes.md", "proof.py")]
+    [InlineData("docs/helm.md", "chart.py")]
+    public void Commands_that_need_Kubernetes_are_covered_by_its_script(string page, string file)
     {
-        var script = File.ReadAllText(Path.Combine(DocPage.Repository, "eng", "kubernetes", "proof.py"));
-        var headings = new DocPage("docs/kubernetes.md").KubernetesBlockHeadings.ToArray();
+        var script = File.ReadAllText(Path.Combine(DocPage.Repository, "eng", "kubernetes", file));
+        var headings = new DocPage(page).KubernetesBlockHeadings.ToArray();
 
         Assert.NotEmpty(headings);
         Assert.All(headings, heading => Assert.Contains($"\"{heading}\"", script, StringComparison.Ordinal));

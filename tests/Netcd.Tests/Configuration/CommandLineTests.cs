@@ -49,6 +49,28 @@ public sealed class CommandLineTests
 
         // Conflicting settings.
         {
+            "--statefulset --name s-1 --initial-advertise-peer-urls http://10.0.0.1:2380", 1,
+            "--statefulset needs the pod's name in --name, and its DNS name as the one URL of --initial-advertise-peer-urls " +
+            "(such as store-0 and http://store-0.store-headless:2380)"
+        },
+        {
+            "--statefulset --name s-1 --initial-advertise-peer-urls http://s-1.d:2380 --force-new-cluster", 1,
+            "--force-new-cluster would make each pod a cluster of its own (scale to one pod first)"
+        },
+        {
+            "--statefulset --name s-1 --initial-advertise-peer-urls http://s-1.d:2380 --initial-cluster-state new", 1,
+            "--statefulset and --initial-cluster-state exclude each other (the pods find each other by their names)"
+        },
+        {
+            "--statefulset --name s-1 --initial-advertise-peer-urls http://s-1.d:2380 --backup-url /b --restore-at 2026-03-01T12:00:00", 1,
+            "--restore-at must be latest or a time with its zone, such as 2026-03-01T12:00:00Z"
+        },
+        { "--restore-at latest", 1, "--restore-at needs --statefulset and --backup-url (elsewhere, use netcdctl restore)" },
+        {
+            "--root-password-file p --enable-v3=false", 1,
+            "--root-password-file turns on v3 authentication, and needs a member with the v3 API"
+        },
+        {
             "--listen-client-urls http://127.0.0.1:1", 1,
             "--advertise-client-urls is required when --listen-client-urls is set explicitly " +
             "(give the URLs that clients reach this member by)"

@@ -9,9 +9,6 @@ namespace Netcd.Ctl.Tools.Archive;
 /// <summary>The part of <c>restore</c> that reads a continuous backup.</summary>
 internal static class ArchiveRestore
 {
-    /// <summary>More than a cluster can have written that its backup lacks.</summary>
-    private const ulong DefaultBump = 1_000_000_000;
-
     /// <summary>Rebuilds the moment that the flags name, and passes it on with the amount by which to raise its revision.</summary>
     /// <param name="call">The command.</param>
     /// <param name="output">Where the result is going.</param>
@@ -24,13 +21,8 @@ internal static class ArchiveRestore
             var history = session.ReadHistory();
             using var replay = session.Replay(moment.FindIn(history), moment, output);
             var point = replay.Point;
-
-            // An earlier restore has a history of its own, with higher revisions.
-            var passed = session.AllHistories.Where(other => other.Key != history[0].Chain.HistoryId)
-                .SelectMany(other => TryReadEnd(session, other.Last())).Concat(history)
-                .Max(span => Math.Max(span.Last.Revision - point.Revision, (long)span.Last.V2Index - (long)point.V2Index));
-            var bump = call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : DefaultBump;
-            write(replay, bump + (ulong)Math.Max(passed, 0));
+            var margin = call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : RestoreBump.Margin;
+            write(replay, RestoreBump.Of(session.Store, history, point, margin));
             ResultPrinter.Print(call, $"Restored {point} of history {history[0].Chain.HistoryId}.", json =>
             {
                 json.WriteString("history", history[0].Chain.HistoryId);
@@ -65,17 +57,5 @@ internal static class ArchiveRestore
         }
 
         return ExitCode.Success;
-    }
-
-    private static IReadOnlyList<ArchiveSpan> TryReadEnd(ArchiveSession session, BaseName newest)
-    {
-        try
-        {
-            return ArchiveSpan.Read(session.Store, [newest]);
-        }
-        catch (ArchiveException)
-        {
-            return []; // It has another key.
-        }
     }
 }

@@ -42,6 +42,7 @@ public sealed class ListenPorts(Func<EndPoint, Socket> listen) : IDisposable
         foreach (var port in this[kind])
         {
             port.Socket.Dispose();
+            _ports.Remove(port);
         }
     }
 

@@ -53,10 +53,14 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
             cancellationToken);
 
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
+        GetPageAsync(peerUrl, "/netcd/members", timeout, cancellationToken);
+
+    /// <summary>Returns the body of a page; empty if the peer does not serve it, as an etcd; null on any failure.</summary>
+    public Task<byte[]?> GetPageAsync(string peerUrl, string path, TimeSpan timeout, CancellationToken cancellationToken) =>
         QueryAsync(
             peerUrl,
             HttpMethod.Get,
-            "/netcd/members",
+            path,
             content: null,
             static (response, body) => (int)response.StatusCode switch
             {

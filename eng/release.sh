@@ -1,0 +1,27 @@
+#!/bin/sh
+# Makes all files of a release in artifacts/packages: the packages of every target, both images, the chart, a bill of materials
+# and SHA256SUMS. It publishes nothing. Needs Debian and helm; as root, it installs the rest.
+#   eng/release.sh [TARGET...]      the targets of eng/package.sh; default: all, and the images
+set -eu
+cd "$(dirname "$0")/.."
+packages=artifacts/packages
+
+fail() {
+    echo "release: $1" >&2
+    exit 1
+}
+
+command -v helm >/dev/null || fail "helm is missing: see https://helm.sh/docs/intro/install"
+[ -z "$(git status --porcelain)" ] || fail "there are changes that no commit has, so the files would name the wrong one"
+[ $# -gt 0 ] || set -- linux-x64 linux-x64-baseline linux-arm64 win-x64 osx-arm64 image
+
+eng/package.sh "$@"
+version=$(basename "$packages"/netcdctl.*.nupkg .nupkg | cut -d . -f 2-)
+helm lint --quiet --strict packaging/chart
+helm package packaging/chart --version "$version" --app-version "$version" --destination "$packages"
+mv "$packages/netcd-$version.tgz" "$packages/netcd-$version-chart.tgz"
+python3 eng/bill-of-materials.py "$version" "$packages" >"$packages/netcd-$version.cdx.json"
+
+sums=$(cd "$packages" && find . -type f ! -name SHA256SUMS -printf '%P\n' | sort | xargs sha256sum --)
+echo "$sums" >"$packages/SHA256SUMS"
+echo "$sums"

@@ -1,0 +1,1 @@
+../../monitoring/netcd.rules.yml

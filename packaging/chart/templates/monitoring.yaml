@@ -1,0 +1,26 @@
+{{- if .Values.monitoring.prometheus }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata: {{- include "netcd.metadata" . | nindent 2 }}
+  {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec:
+  # Only the headless service has this port. It also lists the members that are not ready.
+  endpoints: [{port: metrics}]
+  selector:
+    matchLabels: {{- include "netcd.selector" . | nindent 6 }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata: {{- include "netcd.metadata" . | nindent 2 }}
+  {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec: {{- .Files.Get "files/netcd.rules.yml" | nindent 2 }}
+{{- end }}
+{{- if .Values.monitoring.dashboard }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "netcd.metadata" . | nindent 2 }}
+    grafana_dashboard: "1"
+data:
+  netcd.json: {{ .Files.Get "files/dashboard.json" | quote }}
+{{- end }}

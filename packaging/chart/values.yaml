@@ -1,0 +1,78 @@
+# The number of members: 1, 3 or 5. Change it at any time. 0 stops the cluster and keeps it.
+replicas: 3
+
+image:
+  # No registry has the image. Build it with "eng/package.sh image", and push it to yours.
+  repository: netcd
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The volume of each member. Kubernetes does not let an upgrade change these.
+storage:
+  size: 8Gi
+  className: ""
+
+# netcd keeps its heap within three quarters of the memory limit.
+resources:
+  requests: {cpu: 100m, memory: 256Mi}
+  limits: {memory: 1Gi}
+
+auth:
+  # A secret with root's password. With it, no client is served until authentication is on.
+  secretName: ""
+  secretKey: password
+
+# TLS for clients and members. Set it at the first install: it is part of the members' URLs.
+tls:
+  # A secret with tls.crt, tls.key and ca.crt.
+  secretName: ""
+  # Or a cert-manager issuer that fills in ca.crt, such as {kind: Issuer, name: my-ca}.
+  issuerRef: {}
+  requireClientCertificate: false
+
+# How much v3 history automatic compaction keeps; "0" keeps all.
+retention: 1h
+
+backup:
+  # s3://bucket/prefix for a continuous backup.
+  url: ""
+  # A secret whose keys become variables, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
+  credentialsSecretName: ""
+  # Or, without a URL, a ReadWriteMany claim that holds the backup.
+  claimName: ""
+  retention: 7d
+  # A secret whose "key" encrypts the backup.
+  keySecretName: ""
+  # "latest" or a time such as 2026-03-01T12:00:00Z. It counts only when no volume has data.
+  restoreAt: ""
+
+# The web console, on each pod's loopback address: kubectl port-forward reaches it.
+console: true
+
+monitoring:
+  # A ServiceMonitor and a PrometheusRule, for the Prometheus operator.
+  prometheus: false
+  # The labels by which your Prometheus selects them.
+  labels: {}
+  # A ConfigMap for the dashboard sidecar of Grafana's chart.
+  dashboard: false
+
+# More flags of netcd.
+extraArgs: []
+
+# The name of the StatefulSet. Default: the release's name, followed by "-netcd" unless it contains that.
+fullnameOverride: ""
+clusterDomain: cluster.local
+serviceAccountAnnotations: {}
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+# Default: members prefer different nodes. They are also spread over zones.
+affinity: {}
+# Set the IDs to null where the platform assigns them, as OpenShift does.
+podSecurityContext:
+  runAsUser: 1001
+  runAsGroup: 1001
+  fsGroup: 1001

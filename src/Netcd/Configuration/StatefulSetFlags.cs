@@ -1,0 +1,84 @@
+using System.Globalization;
+using Netcd.Flags;
+using Netcd.Server.Backup.Archive;
+using Netcd.StatefulSets;
+
+namespace Netcd.Configuration;
+
+/// <summary>The flags of a member that runs in a Kubernetes StatefulSet.</summary>
+internal static class StatefulSetFlags
+{
+    public static readonly Flag<bool> Enabled = new(
+        "statefulset", "false", FlagReaders.Boolean,
+        "Found, join and leave the cluster as a pod of a Kubernetes StatefulSet; --name is the pod's name.");
+
+    public static readonly Flag<string> RestoreAt = new(
+        "restore-at", "", FlagReaders.Text,
+        "With --statefulset: if no member has data, restore --backup-url to this time, or to 'latest'.");
+
+    private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
+
+    public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt];
+
+    /// <summary>Returns null if the member is not in a StatefulSet, or if its name and URL do not say which pod it is.</summary>
+    public static StatefulSetPod? ReadPod(FlagValues flags) =>
+        flags.Get(Enabled) && flags.Get(EtcdFlags.InitialAdvertisePeerUrls).Texts is [var url]
+            ? StatefulSetPod.Parse(flags.Get(EtcdFlags.Name), url)
+            : null;
+
+    /// <summary>Returns null if no restore is requested, or if the time is invalid.</summary>
+    public static ArchiveMoment? ReadMoment(FlagValues flags) => flags.Get(RestoreAt).Trim().ToUpperInvariant() switch
+    {
+        "LATEST" => new ArchiveMoment(),
+        var text => DateTimeOffset.TryParseExact(
+            text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
+            ? new ArchiveMoment { Time = at }
+            : null,
+    };
+
+    public static IEnumerable<string> Problems(FlagValues flags)
+    {
+        var (name, restore) = (flags.NameOf(Enabled), flags.NameOf(RestoreAt));
+        if (flags.Get(RestoreAt).Length > 0)
+        {
+            if (!flags.Get(Enabled) || flags.Get(BackupFlags.Url).Length == 0)
+            {
+                yield return $"{restore} needs {Enabled} and {BackupFlags.Url} (elsewhere, use netcdctl restore)";
+            }
+            else if (ReadMoment(flags) is null)
+            {
+                yield return $"{restore} must be latest or a time with its zone, such as 2026-03-01T12:00:00Z";
+            }
+        }
+
+        if (!flags.Get(Enabled))
+        {
+            yield break;
+        }
+
+        if (ReadPod(flags) is not { } pod)
+        {
+            yield return $"{name} needs the pod's name in {EtcdFlags.Name}, and its DNS name as the one URL of "
+                + $"{EtcdFlags.InitialAdvertisePeerUrls} (such as store-0 and http://store-0.store-headless:2380)";
+        }
+        else if (pod.Ordinal > 0 && flags.Get(EtcdFlags.ForceNewCluster))
+        {
+            yield return $"{flags.NameOf(EtcdFlags.ForceNewCluster)} would make each pod a cluster of its own (scale to one pod first)";
+        }
+
+        Flag[] replaced =
+        [
+            EtcdFlags.InitialCluster, EtcdFlags.InitialClusterState, EtcdFlags.Rejoin, .. DiscoveryFlags.All, .. V3DiscoveryFlags.All,
+            .. ProxyFlags.All,
+        ];
+        foreach (var flag in replaced.Where(flags.IsSet))
+        {
+            yield return $"{name} and {flags.NameOf(flag)} exclude each other (the pods find each other by their names)";
+        }
+
+        if (!V3Flags.IsEnabled(flags))
+        {
+            yield return $"{name} needs the v3 API, through which pods join";
+        }
+    }
+}

@@ -1,0 +1,107 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+
+namespace Netcd.StatefulSets;
+
+/// <summary>Reads a StatefulSet from the API server, with the pod's service account. Thread-safe.</summary>
+/// <param name="set">The name of the StatefulSet.</param>
+/// <param name="server">The API server's <c>host:port</c>; null outside Kubernetes.</param>
+/// <param name="account">The folder with the service account's token, CA and namespace. It is read at each request: tokens expire.</param>
+internal sealed class KubernetesApi(string set, string? server, string account) : IStatefulSetApi
+{
+    private const int ResponseBytesMax = 64 * 1024 * 1024;
+    private const string MetadataOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    public static KubernetesApi InPod(string set)
+    {
+        var host = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST");
+        var port = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_PORT") ?? "443";
+        var server = string.IsNullOrEmpty(host) ? null
+            : host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}"
+            : $"{host}:{port}";
+        return new KubernetesApi(set, server, "/var/run/secrets/kubernetes.io/serviceaccount");
+    }
+
+    public Task<int> ReadReplicasAsync(CancellationToken cancellationToken) => ReadSpecAsync(
+        spec => spec.TryGetProperty("ordinals", out var ordinals) && ordinals.TryGetProperty("start", out var start) && start.GetInt32() > 0
+            ? throw new IOException($"the StatefulSet {set} sets spec.ordinals.start; its pods must count from 0")
+            : spec.GetProperty("replicas").GetInt32(),
+        cancellationToken);
+
+    public async Task<IReadOnlyDictionary<int, string>> ListClaimsAsync(CancellationToken cancellationToken)
+    {
+        // By name and not by label: claims that another chart has left have other labels.
+        var templates = await ReadSpecAsync(spec => NamesIn(spec, "volumeClaimTemplates"), cancellationToken);
+        var names = await GetAsync("api/v1", "persistentvolumeclaims", MetadataOnly, list => NamesIn(list, "items"), cancellationToken);
+        var claims = new Dictionary<int, string>();
+        foreach (var (template, name) in templates.SelectMany(_ => names, (template, name) => (template, name)))
+        {
+            if (StatefulSetPod.OrdinalAfter($"{template}-{set}-", name) is { } ordinal)
+            {
+                claims[ordinal] = name;
+            }
+        }
+
+        return claims;
+    }
+
+    private static string[] NamesIn(JsonElement parent, string list) =>
+        parent.TryGetProperty(list, out var items) && items.ValueKind == JsonValueKind.Array
+            ? [.. items.EnumerateArray().Select(static item => item.GetProperty("metadata").GetProperty("name").GetString() ?? "")]
+            : [];
+
+    private Task<T> ReadSpecAsync<T>(Func<JsonElement, T> read, CancellationToken cancellationToken) => GetAsync(
+        "apis/apps/v1", $"statefulsets/{Uri.EscapeDataString(set)}", "application/json", json => read(json.GetProperty("spec")),
+        cancellationToken);
+
+    private async Task<T> GetAsync<T>(
+        string group, string resource, string accept, Func<JsonElement, T> read, CancellationToken cancellationToken)
+    {
+        if (server is null || !Directory.Exists(account))
+        {
+            throw new IOException($"KUBERNETES_SERVICE_HOST or {account} is missing: run it in a pod with a service account token");
+        }
+
+        try
+        {
+            using var http = CreateClient();
+            var url = $"https://{server}/{group}/namespaces/{Read("namespace")}/{resource}";
+            using var request = new HttpRequestMessage(HttpMethod.Get, url);
+            request.Headers.Authorization = new("Bearer", Read("token"));
+            request.Headers.TryAddWithoutValidation("Accept", accept);
+            using var response = await http.SendAsync(request, cancellationToken);
+            if (!response.IsSuccessStatusCode)
+            {
+                throw new IOException($"the Kubernetes API returned {(int)response.StatusCode} for {resource}" + (
+                    response.StatusCode == HttpStatusCode.Forbidden
+                        ? ": let the service account get its StatefulSet, and list persistentvolumeclaims"
+                        : ""));
+            }
+
+            using var json = JsonDocument.Parse(await response.Content.ReadAsByteArrayAsync(cancellationToken));
+            return read(json.RootElement);
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested && failure
+            is HttpRequestException or OperationCanceledException or UnauthorizedAccessException or CryptographicException or JsonException
+            or KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            var reason = failure is OperationCanceledException ? "no response in time" : failure.GetBaseException().Message;
+            throw new IOException($"cannot read {resource} from the Kubernetes API at {server}: {reason}", failure);
+        }
+    }
+
+    private HttpClient CreateClient()
+    {
+        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.ImportFromPem(Read("ca.crt"));
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+        handler.SslOptions.CertificateChainPolicy = trust;
+        return new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = ResponseBytesMax };
+    }
+
+    private string Read(string file) => File.ReadAllText(Path.Combine(account, file)).Trim();
+}

@@ -1,0 +1,98 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Raft;
+using Netcd.Server;
+using Netcd.Server.Cluster;
+
+namespace Netcd.StatefulSets;
+
+/// <summary>Removes the members whose pods the StatefulSet no longer wants. A scale to zero only stops the cluster.</summary>
+internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSetApi kubernetes, ILogger logger)
+{
+    /// <summary>Less than Kubernetes' default grace period of 30 s.</summary>
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(20);
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>Runs when this pod is told to stop. It must still vote for the removals, so the others cannot do this for it.</summary>
+    public async Task LeaveIfUnwantedAsync()
+    {
+        using var timeout = new CancellationTokenSource(LeaveTimeout, member.Clock);
+        var reason = "the removal timed out";
+        try
+        {
+            if (self.Ordinal == 0 || !IsUnwanted(self, await kubernetes.ReadReplicasAsync(timeout.Token)))
+            {
+                return;
+            }
+
+            HostLog.PodLeaves(logger, self.Set);
+            while (!member.Completion.IsCompleted)
+            {
+                // Pods that leave together are removed one by one. A removed member stops by itself.
+                if (member.Cluster.Members.ContainsKey(member.Id)
+                    && await member.Changes.RemoveAsync(member.Id, isForced: false, timeout.Token) is MembershipResult.Failed failed)
+                {
+                    reason = ReasonOf(failed);
+                }
+
+                await Task.Delay(RetryInterval, member.Clock, timeout.Token);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        {
+            HostLog.PodStaysMember(logger, failure is IOException ? failure.Message : reason);
+        }
+    }
+
+    /// <summary>While this member leads, removes those that were scaled away and could not leave. Runs until it is canceled.</summary>
+    public async Task SweepAsync(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(SweepInterval, member.Clock);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(stop))
+            {
+                await SweepOnceAsync(stop);
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+        }
+    }
+
+    private static bool IsUnwanted(StatefulSetPod pod, int replicas) => replicas > 0 && pod.Ordinal >= replicas;
+
+    private static string ReasonOf(MembershipResult.Failed failed) => failed.Explanation ?? failed.Failure.ToString();
+
+    /// <summary>A healthy cluster sends Kubernetes no request.</summary>
+    private async Task SweepOnceAsync(CancellationToken stop)
+    {
+        (MemberId Id, StatefulSetPod? Pod)[] absent =
+        [
+            .. member.Cluster.Members.Values.Where(other => other.Id != member.Id && !member.IsActive(other.Id))
+                .Select(other => (other.Id, other.PeerUrls is [var url] ? self.SiblingAt(url) : null)),
+        ];
+        if (member.Progress.Leader != member.Id || absent.All(static other => other.Pod is null))
+        {
+            return;
+        }
+
+        try
+        {
+            var replicas = await kubernetes.ReadReplicasAsync(stop);
+            foreach (var (id, pod) in absent.Where(other => other.Pod is not null && IsUnwanted(other.Pod, replicas)))
+            {
+                HostLog.RemovesAbsentPod(logger, id, pod!.Name);
+                if (await member.Changes.RemoveAsync(id, isForced: false, stop) is MembershipResult.Failed failed)
+                {
+                    HostLog.AbsentPodsStay(logger, ReasonOf(failed));
+                }
+            }
+        }
+        catch (IOException failure)
+        {
+            HostLog.AbsentPodsStay(logger, failure.Message);
+        }
+    }
+}

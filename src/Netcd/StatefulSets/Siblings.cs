@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Client.V3;
+using Netcd.Disk.Files;
+using Netcd.Host.Ports;
+using Netcd.Rejoining;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.StatefulSets;
+
+/// <summary>Reaches the other pods: their peer ports to ask, and their client ports to join as <c>--rejoin</c> does.</summary>
+internal sealed class Siblings(
+    ClusterInquiry inquiry, IPeerTls clientTls, LoginFile? login, MemberOptions options, IFileSystem files, ILogger logger) : ISiblings
+{
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>After this, the next attempt may go through another pod.</summary>
+    private static readonly TimeSpan RegisterTimeout = TimeSpan.FromSeconds(30);
+
+    public async Task<SiblingState> ProbeAsync(StatefulSetPod pod, CancellationToken cancellationToken) =>
+        await inquiry.GetPageAsync(pod.PeerUrl, WaitingPodApi.Path, ProbeTimeout, cancellationToken) switch
+        {
+            null => new SiblingState(pod),
+            [] => new SiblingState(pod, await inquiry.GetMembersAsync(pod.PeerUrl, ProbeTimeout, cancellationToken)),
+            var page => new SiblingState(pod, IsEmpty: WaitingPodApi.SaysEmpty(page)),
+        };
+
+    public async Task<MemberOptions> RegisterAsync(string clientUrl, CancellationToken cancellationToken)
+    {
+        if (!HostUrl.TryParse(clientUrl, out var url, out var problem))
+        {
+            throw new IOException($"a member advertises an invalid client URL: {problem}");
+        }
+
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(RegisterTimeout);
+        try
+        {
+            // An outdated list could show this pod's former self as never started, and the pod would take its ID without its votes.
+            var cluster = new V3RejoinClient(url, clientTls, login) { IsLinearizable = true };
+            return await new MemberRejoiner(cluster, options, files, TimeProvider.System, logger).PrepareAsync(timeout.Token);
+        }
+        catch (NetcdV3Exception failure)
+        {
+            throw new IOException($"{url} did not admit it: {failure.Message}. " + (V3RejoinClient.IsDenied(failure)
+                ? "Give root's current password in --root-password-file"
+                : "If most members have lost their volumes, the quorum is gone: restore a backup"), failure);
+        }
+        catch (Exception failure) when (failure is MemberStartException || (timeout.IsCancellationRequested && failure
+            is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            throw new IOException(failure is MemberStartException ? failure.Message : $"{url} has not admitted it yet", failure);
+        }
+    }
+}

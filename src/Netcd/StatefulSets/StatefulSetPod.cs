@@ -1,0 +1,46 @@
+using System.Globalization;
+
+namespace Netcd.StatefulSets;
+
+/// <summary>A pod of a StatefulSet, named <c>SET-ORDINAL</c>. Its siblings' peer URLs differ from its own only in that name.</summary>
+internal sealed record StatefulSetPod
+{
+    private readonly string _scheme;
+    private readonly string _domainAndPort;
+
+    private StatefulSetPod(string set, int ordinal, string scheme, string domainAndPort) =>
+        (Set, Ordinal, _scheme, _domainAndPort) = (set, ordinal, scheme, domainAndPort);
+
+    /// <summary>The name of the StatefulSet.</summary>
+    public string Set { get; }
+
+    public int Ordinal { get; private init; }
+
+    public string Name => string.Create(CultureInfo.InvariantCulture, $"{Set}-{Ordinal}");
+
+    public string PeerUrl => $"{_scheme}://{Name}.{_domainAndPort}";
+
+    /// <summary>Returns null unless the name ends in an ordinal, and is the first label of the URL's host.</summary>
+    public static StatefulSetPod? Parse(string name, string peerUrl) =>
+        name.LastIndexOf('-') is > 0 and var dash && OrdinalAfter(name[..(dash + 1)], name) is { } ordinal
+        && peerUrl.Split($"://{name}.", count: 2) is [("http" or "https") and var scheme, var rest]
+            ? new StatefulSetPod(name[..dash], ordinal, scheme, rest)
+            : null;
+
+    /// <summary>Returns the number that follows a prefix and ends the name; null for any other name.</summary>
+    public static int? OrdinalAfter(string prefix, string name) =>
+        name.StartsWith(prefix, StringComparison.Ordinal)
+        && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal)
+        && name == prefix + ordinal.ToString(CultureInfo.InvariantCulture)
+            ? ordinal
+            : null;
+
+    public StatefulSetPod Sibling(int ordinal) => this with { Ordinal = ordinal };
+
+    /// <summary>Returns the pod of this StatefulSet that has a peer URL; null for a member that runs elsewhere.</summary>
+    public StatefulSetPod? SiblingAt(string peerUrl) =>
+        OrdinalAfter($"{_scheme}://{Set}-", peerUrl.Replace($".{_domainAndPort}", "", StringComparison.Ordinal)) is { } ordinal
+        && Sibling(ordinal) is var sibling && sibling.PeerUrl == peerUrl
+            ? sibling
+            : null;
+}

@@ -17,7 +17,7 @@ namespace Netcd.Client.V3;
 public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
 {
     private readonly FailoverInvoker _invoker;
-    private readonly SharedLeases _ttlLeases;
+    private readonly TtlLeases _ttlLeases;
 
     /// <summary>A member without a leader refuses these requests at once, so that even a write can fail over.</summary>
     private readonly V3KeysClient _keys;
@@ -47,7 +47,7 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
         Members = new V3MembersClient(_invoker);
         Maintenance = new V3MaintenanceClient(_invoker);
         Auth = new V3AuthClient(_invoker);
-        _ttlLeases = new SharedLeases(Leases, options.Time);
+        _ttlLeases = new TtlLeases(Leases, options.Time);
         if (options.AutoSyncInterval is { } interval)
         {
             _ = EndpointSync.RunAsync(_invoker, Members, interval);

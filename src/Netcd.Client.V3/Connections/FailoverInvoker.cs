@@ -37,14 +37,14 @@ internal sealed class FailoverInvoker : IDisposable
         Options = options;
         Logger = options.LoggerFactory?.CreateLogger("Netcd.Client.V3") ?? NullLogger.Instance;
         _certificate = TlsClientCertificate.Of(options.Certificate, options.Intermediates, nameof(options));
-        Endpoints = new EndpointList(options, _certificate?.Context);
+        Endpoints = new EndpointRotation(options, _certificate?.Context);
     }
 
     public NetcdV3ClientOptions Options { get; }
 
     public ILogger Logger { get; }
 
-    public EndpointList Endpoints { get; }
+    public EndpointRotation Endpoints { get; }
 
     /// <summary>Canceled when the client is disposed.</summary>
     public CancellationToken Disposed => _disposed.Token;

@@ -2,7 +2,7 @@ namespace Netcd.Client.V3.Leases;
 
 /// <summary>The leases of puts with a TTL. Puts that expire at about the same time share one. Thread-safe.</summary>
 /// <remarks>With a lease for each put, a key that is written every second with a TTL of a day would leave 86,400 leases.</remarks>
-internal sealed class SharedLeases(V3LeasesClient leases, TimeProvider time)
+internal sealed class TtlLeases(V3LeasesClient leases, TimeProvider time)
 {
     /// <summary>With authentication, a member checks each key of a lease at each put that names it.</summary>
     private const int PutsPerLeaseMax = 1000;

@@ -3,7 +3,7 @@ using System.Net.Security;
 namespace Netcd.Client.V3.Connections;
 
 /// <summary>The endpoints of a client in the order of failover, and the one in use. Thread-safe.</summary>
-internal sealed class EndpointList : IDisposable
+internal sealed class EndpointRotation : IDisposable
 {
     private readonly NetcdV3ClientOptions _options;
     private readonly SslStreamCertificateContext? _certificate;
@@ -13,7 +13,7 @@ internal sealed class EndpointList : IDisposable
     private EndpointChannel[] _dropped = [];
     private bool _isDisposed;
 
-    public EndpointList(NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
+    public EndpointRotation(NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
     {
         (_options, _certificate) = (options, certificate);
         _channels = [.. options.Endpoints.Select(endpoint => new EndpointChannel(endpoint, options, certificate))];

@@ -29,6 +29,7 @@ VALUES = {
     "tls": {"issuerRef": {"name": "proof"}},
     "backup": {"claimName": "backup"},
     "monitoring": {"prometheus": True, "dashboard": True},
+    "networkPolicy": {"enabled": True},
     "extraArgs": ["--election-timeout=3000"],
 }
 CUSTOM_KINDS = {"Certificate": "cert-manager.io", "ServiceMonitor": "monitoring.coreos.com", "PrometheusRule": "monitoring.coreos.com"}
@@ -134,6 +135,8 @@ def run_life_cycle(space: Namespace, home: Path) -> None:
     wait_until("all restarts", lambda: all(pod.restarts > 0 for pod in kubelet.pods().values()))
     require(settle(3, "all pods were killed") == replaced, "the restart has replaced a member")
 
+    lose_quorum_and_survive(space, store)
+    settle(3, "went on from pod 1")
     lose_quorum_and_restore(space, store)
     settle(3, "restored")
     space.shell("helm upgrade store packaging/chart --reuse-values --set replicas=1")
@@ -143,11 +146,32 @@ def run_life_cycle(space: Namespace, home: Path) -> None:
     report("no pod has ever served an anonymous write")
 
 
+def lose_quorum_and_survive(space: Namespace, store: Store) -> None:
+    """The survivor may lack the very last writes, as the manual says."""
+    lost_at = time.monotonic()
+    space.lose_volumes("store-netcd-0", "store-netcd-2")
+    space.wait_for_log("store-netcd-2", "the quorum is gone")
+    written = store.acknowledged.copy()
+    space.follow("Go on from a survivor", "--force-conflicts")
+    excuse_last_writes(space, store, written, lost_at, seconds=1)
+
+
+def excuse_last_writes(space: Namespace, store: Store, written: dict[str, float], lost_at: float, seconds: int) -> None:
+    lost = written.keys() - store.read_keys(space.kubelet.pods()["store-netcd-0"])
+    age = max((lost_at - written[key] for key in lost), default=0.0)
+    require(age <= seconds, f"a write from {age:.0f} s before the loss is missing")
+    report(f"{len(lost)} writes are missing, of the last {age:.1f} s before the loss")
+    for key in lost:
+        del store.acknowledged[key]
+
+
 def lose_quorum_and_restore(space: Namespace, store: Store) -> None:
     lost_at = time.monotonic()
     space.lose_volumes("store-netcd-0", "store-netcd-1")
-    space.wait_for_log("store-netcd-0", "the quorum is gone")
     space.shell("kubectl scale statefulset store-netcd --replicas 1")
+    survivor = space.kubelet.pods()["store-netcd-2"]
+    wait_until("the survivor to be told to stop", lambda: survivor.kill_at)
+    survivor.container.signal("KILL")  # It cannot leave, and would try for its whole grace period.
     space.wait_for_log("store-netcd-0", "the claim data-store-netcd-2 has no pod")
     require(space.kubelet.log_of("store-netcd-0").read_text().count("founding the cluster") == 1, "a second cluster was founded")
     report("the quorum was lost: pod 0 waits, also when it is alone, and says why")
@@ -155,12 +179,7 @@ def lose_quorum_and_restore(space: Namespace, store: Store) -> None:
     written = store.acknowledged.copy()
     space.follow("Restore", "--force-conflicts")
     space.wait_for_log("store-netcd-0", "restored the backup")
-    lost = written.keys() - store.read_keys(space.kubelet.pods()["store-netcd-0"])
-    age = max((lost_at - written[key] for key in lost), default=0.0)
-    require(age <= BACKUP_LAG_SECONDS, f"the restore lacks a write from {age:.0f} s before the loss")
-    report(f"the restore lacks {len(lost)} writes, of the last {age:.1f} s before the loss")
-    for key in lost:
-        del store.acknowledged[key]
+    excuse_last_writes(space, store, written, lost_at, BACKUP_LAG_SECONDS)
 
 
 def adopt_volumes(space: Namespace) -> None:
@@ -192,7 +211,9 @@ def adopt_volumes(space: Namespace) -> None:
     store = Store(space.kubelet, tls=None, password="")
     store.start()
     before = store.check(3)
+    space.shell('kubectl create secret generic store-root --from-literal=password="$ROOT_PASSWORD"')
     space.follow("From Bitnami's chart", "--set 'extraArgs={--election-timeout=3000}'")
+    store.password = PASSWORD
     space.wait_for_log("store-etcd-0", "netcd")
     require(store.check(3) == before, "the members have changed")
     store.stop()

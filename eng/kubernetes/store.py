@@ -19,7 +19,7 @@ def encode(text: str) -> str:
 
 class Store:
     def __init__(self, kubelet: Kubelet, tls: ssl.SSLContext | None, password: str) -> None:
-        self._kubelet, self._tls, self._password = kubelet, tls, password
+        self._kubelet, self._tls, self.password = kubelet, tls, password
         self._stopping = threading.Event()
         self._threads: list[threading.Thread] = []
         self.acknowledged: dict[str, float] = {}
@@ -31,7 +31,7 @@ class Store:
         connection = (http.client.HTTPSConnection(pod.host, 2379, context=self._tls, timeout=10) if self._tls
                       else http.client.HTTPConnection(pod.host, 2379, timeout=10))
         try:
-            login = {"Authorization": "Basic " + encode(f"root:{self._password}")} if is_root and self._password else {}
+            login = {"Authorization": "Basic " + encode(f"root:{self.password}")} if is_root and self.password else {}
             connection.request("POST", f"/v3/{path}", json.dumps(request), login)
             response = connection.getresponse()
             return response.status, json.loads(response.read())
@@ -97,7 +97,7 @@ class Store:
     def _write_anonymously(self) -> None:
         """Tries each pod from its start, ready or not. A connection waits at the port until the member serves it."""
         tried: set[tuple[str, int]] = set()
-        while self._password and not self._stopping.wait(0.05):
+        while self.password and not self._stopping.wait(0.05):
             for pod in self._kubelet.pods().values():
                 if (run := (pod.address, pod.restarts)) not in tried:
                     if status := self.call(pod, "kv/put", {"key": encode("/anonymous")}, is_root=False)[0]:

@@ -1,4 +1,4 @@
-# The number of members: 1, 3 or 5. Change it at any time. 0 stops the cluster and keeps it.
+# The number of members: 1, 3 or 5. Lower it in an upgrade of its own. 0 stops the cluster and keeps it.
 replicas: 3
 
 image:
@@ -47,6 +47,18 @@ backup:
   keySecretName: ""
   # "latest" or a time such as 2026-03-01T12:00:00Z. It counts only when no volume has data.
   restoreAt: ""
+
+# etcd's v2 API. It has users of its own: auth.secretName does not protect v2 keys.
+v2: false
+
+# After a lost quorum: the name of a pod with data, from which the cluster goes on. Unset it as soon as all pods are ready.
+survivor: ""
+
+# Keeps all but the members from the peer port, which asks for no password. Policies add up: this one opens 2379 and 2381.
+networkPolicy:
+  enabled: false
+  # Who may reach these two, as in a policy's "from". Default: anybody.
+  from: []
 
 # The web console, on each pod's loopback address: kubectl port-forward reaches it.
 console: true

@@ -5,8 +5,8 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "netcd.selector" . | nindent 6 }}
+{{- if .Values.networkPolicy.enabled }}
 ---
-# The peer port asks for no password, so only members may reach it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {{- include "netcd.metadata" . | nindent 2 }}
@@ -16,7 +16,12 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - ports: [{port: 2379}, {port: 2381}]
-    - ports: [{port: 2380}]
+      {{- with .Values.networkPolicy.from }}
+      from: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    # A member joins through the client port.
+    - ports: [{port: 2379}, {port: 2380}]
       from:
         - podSelector:
             matchLabels: {{- include "netcd.selector" . | nindent 14 }}
+{{- end }}

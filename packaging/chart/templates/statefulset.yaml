@@ -6,6 +6,12 @@
 {{- if and .Values.tls.requireClientCertificate (not $tls) }}
 {{- fail "tls.requireClientCertificate needs tls.secretName or tls.issuerRef" }}
 {{- end }}
+{{- if and .Values.tls.issuerRef (not .Values.tls.issuerRef.name) }}
+{{- fail "tls.issuerRef needs a name" }}
+{{- end }}
+{{- if not (regexMatch "^[a-z][-a-z0-9]*$" $name) }}
+{{- fail (printf "%s is no name for a service: set fullnameOverride" $name) }}
+{{- end }}
 {{- if and $backup.url $backup.claimName }}
 {{- fail "set backup.url or backup.claimName, not both" }}
 {{- end }}
@@ -33,7 +39,7 @@ spec:
       # A service called etcd would set variables that netcd takes for its flags.
       enableServiceLinks: false
       # For leaving the cluster after a scale-down, and handing over the leadership.
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 120
       securityContext:
         runAsNonRoot: true
         fsGroupChangePolicy: OnRootMismatch
@@ -82,6 +88,10 @@ spec:
             - --initial-advertise-peer-urls={{ $scheme }}://{{ $host }}:2380
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --auto-compaction-retention={{ .Values.retention }}
+            - --enable-v2={{ .Values.v2 }}
+            {{- with .Values.survivor }}
+            - --force-new-cluster-pod={{ . }}
+            {{- end }}
             {{- if .Values.console }}
             - --console-urls={{ ternary "https" "http" .Values.tls.requireClientCertificate }}://127.0.0.1:2378
             {{- end }}

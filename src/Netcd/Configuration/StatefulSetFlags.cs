@@ -16,15 +16,20 @@ internal static class StatefulSetFlags
         "restore-at", "", FlagReaders.Text,
         "With --statefulset: if no member has data, restore --backup-url to this time, or to 'latest'.");
 
+    public static readonly Flag<string> Survivor = new(
+        "force-new-cluster-pod", "", FlagReaders.Text, "With --statefulset: --force-new-cluster for the pod of this name alone.");
+
     private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
 
-    public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt];
+    public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt, Survivor];
 
     /// <summary>Returns null if the member is not in a StatefulSet, or if its name and URL do not say which pod it is.</summary>
     public static StatefulSetPod? ReadPod(FlagValues flags) =>
         flags.Get(Enabled) && flags.Get(EtcdFlags.InitialAdvertisePeerUrls).Texts is [var url]
             ? StatefulSetPod.Parse(flags.Get(EtcdFlags.Name), url)
             : null;
+
+    public static bool IsSurvivor(FlagValues flags) => ReadPod(flags)?.Name == flags.Get(Survivor);
 
     /// <summary>Returns null if no restore is requested, or if the time is invalid.</summary>
     public static ArchiveMoment? ReadMoment(FlagValues flags) => flags.Get(RestoreAt).Trim().ToUpperInvariant() switch
@@ -53,6 +58,11 @@ internal static class StatefulSetFlags
 
         if (!flags.Get(Enabled))
         {
+            if (flags.Get(Survivor).Length > 0)
+            {
+                yield return $"{flags.NameOf(Survivor)} needs {Enabled} (elsewhere, use {EtcdFlags.ForceNewCluster})";
+            }
+
             yield break;
         }
 
@@ -61,9 +71,13 @@ internal static class StatefulSetFlags
             yield return $"{name} needs the pod's name in {EtcdFlags.Name}, and its DNS name as the one URL of "
                 + $"{EtcdFlags.InitialAdvertisePeerUrls} (such as store-0 and http://store-0.store-headless:2380)";
         }
-        else if (pod.Ordinal > 0 && flags.Get(EtcdFlags.ForceNewCluster))
+        else if (flags.Get(EtcdFlags.ForceNewCluster))
         {
-            yield return $"{flags.NameOf(EtcdFlags.ForceNewCluster)} would make each pod a cluster of its own (scale to one pod first)";
+            yield return $"{flags.NameOf(EtcdFlags.ForceNewCluster)} would make each pod a cluster of its own (use {Survivor})";
+        }
+        else if (flags.Get(Survivor) is { Length: > 0 } survivor && StatefulSetPod.OrdinalAfter($"{pod.Set}-", survivor) is null)
+        {
+            yield return $"{flags.NameOf(Survivor)} names no pod of this StatefulSet (give one such as {pod.Name})";
         }
 
         Flag[] replaced =

@@ -38,7 +38,8 @@ internal static class BackupFounding
         }
         catch (Exception failure) when (DataCopy.IsDataError(failure))
         {
-            throw new IOException($"--backup-url: {failure.Message}", failure);
+            // A rolling update does not reach pod 0 while the others are not ready.
+            throw new IOException($"--backup-url: {failure.Message.TrimEnd('.')}. After changing a flag, delete this pod", failure);
         }
     }
 

@@ -74,6 +74,11 @@ internal sealed class KubernetesApi(string set, string? server, string account) 
             request.Headers.Authorization = new("Bearer", Read("token"));
             request.Headers.TryAddWithoutValidation("Accept", accept);
             using var response = await http.SendAsync(request, cancellationToken);
+            if (response.StatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError)
+            {
+                response.EnsureSuccessStatusCode();
+            }
+
             if (!response.IsSuccessStatusCode)
             {
                 throw new IOException($"the Kubernetes API returned {(int)response.StatusCode} for {resource}" + (

@@ -8,8 +8,11 @@ namespace Netcd.StatefulSets;
 /// <summary>Removes the members whose pods the StatefulSet no longer wants. A scale to zero only stops the cluster.</summary>
 internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSetApi kubernetes, ILogger logger)
 {
-    /// <summary>Less than Kubernetes' default grace period of 30 s.</summary>
-    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(20);
+    /// <summary>Lets the pods that stay restart meanwhile, whose votes a removal needs. The grace period may end it sooner.</summary>
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromMinutes(5);
+
+    /// <summary>How long any stop is delayed by a Kubernetes API that fails.</summary>
+    private static readonly TimeSpan ApiPatience = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
@@ -21,7 +24,7 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
         var reason = "the removal timed out";
         try
         {
-            if (self.Ordinal == 0 || !IsUnwanted(self, await kubernetes.ReadReplicasAsync(timeout.Token)))
+            if (self.Ordinal == 0 || !IsUnwanted(self, await ReadReplicasPatientlyAsync(timeout.Token)))
             {
                 return;
             }
@@ -31,9 +34,10 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
             {
                 // Pods that leave together are removed one by one. A removed member stops by itself.
                 if (member.Cluster.Members.ContainsKey(member.Id)
-                    && await member.Changes.RemoveAsync(member.Id, isForced: false, timeout.Token) is MembershipResult.Failed failed)
+                    && await member.Changes.RemoveAsync(member.Id, isForced: false, timeout.Token) is MembershipResult.Failed failed
+                    && ReasonOf(failed) != reason)
                 {
-                    reason = ReasonOf(failed);
+                    HostLog.PodWaits(logger, reason = ReasonOf(failed));
                 }
 
                 await Task.Delay(RetryInterval, member.Clock, timeout.Token);
@@ -64,6 +68,22 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
     private static bool IsUnwanted(StatefulSetPod pod, int replicas) => replicas > 0 && pod.Ordinal >= replicas;
 
     private static string ReasonOf(MembershipResult.Failed failed) => failed.Explanation ?? failed.Failure.ToString();
+
+    private async Task<int> ReadReplicasPatientlyAsync(CancellationToken cancellationToken)
+    {
+        var start = member.Clock.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await kubernetes.ReadReplicasAsync(cancellationToken);
+            }
+            catch (IOException failure) when (failure.InnerException is not null && member.Clock.GetElapsedTime(start) < ApiPatience)
+            {
+                await Task.Delay(RetryInterval, member.Clock, cancellationToken);
+            }
+        }
+    }
 
     /// <summary>A healthy cluster sends Kubernetes no request.</summary>
     private async Task SweepOnceAsync(CancellationToken stop)

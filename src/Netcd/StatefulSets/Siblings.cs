@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Client.V3;
 using Netcd.Disk.Files;
@@ -24,7 +25,7 @@ internal sealed class Siblings(
         {
             null => new SiblingState(pod),
             [] => new SiblingState(pod, await inquiry.GetMembersAsync(pod.PeerUrl, ProbeTimeout, cancellationToken)),
-            var page => new SiblingState(pod, IsEmpty: WaitingPodApi.SaysEmpty(page)),
+            var page => new SiblingState(pod, IsEmpty: WaitingPodApi.Parse(pod, Encoding.UTF8.GetString(page))),
         };
 
     public async Task<MemberOptions> RegisterAsync(string clientUrl, CancellationToken cancellationToken)
@@ -46,7 +47,7 @@ internal sealed class Siblings(
         {
             throw new IOException($"{url} did not admit it: {failure.Message}. " + (V3RejoinClient.IsDenied(failure)
                 ? "Give root's current password in --root-password-file"
-                : "If most members have lost their volumes, the quorum is gone: restore a backup"), failure);
+                : "If most members have lost their volumes, the quorum is gone: see docs/helm.md"), failure);
         }
         catch (Exception failure) when (failure is MemberStartException || (timeout.IsCancellationRequested && failure
             is OperationCanceledException && !cancellationToken.IsCancellationRequested))

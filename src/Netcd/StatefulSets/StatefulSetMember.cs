@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 using Netcd.Disk;
@@ -34,8 +35,9 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
             PrepareFounding = () => BackupFounding.Prepare(options, settings.RestoreAt, _logger),
         };
         var hasMember = MemberOptionsFactory.MemberExists(settings);
-        await using var waiting = await ports.ServePeersAsync(new WaitingPodApi(hasMember ? null : placement.IsEmpty));
-        return hasMember ? await placement.ResumeAsync(CancellationToken.None) : await placement.PlaceAsync(CancellationToken.None);
+        await using var waiting = await ports.ServePeersAsync(new WaitingPodApi(pod, hasMember ? null : placement.IsEmpty));
+        var placed = hasMember ? await placement.ResumeAsync(CancellationToken.None) : await placement.PlaceAsync(CancellationToken.None);
+        return placed.JoinsExisting ? placed : placed with { InitialClusterToken = TakeToken(placed) };
     }
 
     public ScaleDown ScaleDownOf(Member member) => new(pod, member, _kubernetes, _logger);
@@ -55,6 +57,22 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
             Directory.Delete(path, recursive: true);
             HostLog.DeletedOlderAside(_logger, path);
         }
+    }
+
+    /// <summary>
+    /// Gives each founding IDs of its own, so that a volume of an earlier cluster is refused. The file lets a first start that was
+    /// interrupted go on with the same IDs.
+    /// </summary>
+    private string TakeToken(MemberOptions options)
+    {
+        var file = Path.Combine(options.DataDirectory, "initial-cluster-token");
+        if (!MemberOptionsFactory.MemberExists(settings))
+        {
+            _files.CreateDirectory(options.DataDirectory);
+            File.WriteAllText(file, RandomNumberGenerator.GetHexString(stringLength: 32));
+        }
+
+        return File.Exists(file) ? File.ReadAllText(file) : options.InitialClusterToken;
     }
 
     private OfflineDataDirectory DirectoryOf(MemberOptions options) =>

@@ -55,7 +55,7 @@ public sealed class CommandLineTests
         },
         {
             "--statefulset --name s-1 --initial-advertise-peer-urls http://s-1.d:2380 --force-new-cluster", 1,
-            "--force-new-cluster would make each pod a cluster of its own (scale to one pod first)"
+            "--force-new-cluster would make each pod a cluster of its own (use --force-new-cluster-pod)"
         },
         {
             "--statefulset --name s-1 --initial-advertise-peer-urls http://s-1.d:2380 --initial-cluster-state new", 1,

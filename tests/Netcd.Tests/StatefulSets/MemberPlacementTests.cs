@@ -89,6 +89,17 @@ public sealed class MemberPlacementTests
     public void Only_a_URL_of_the_same_StatefulSet_names_a_sibling(string name, string url, string other, int? ordinal) =>
         Assert.Equal(ordinal, StatefulSetPod.Parse(name, url)!.SiblingAt(other)?.Ordinal);
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_response_of_a_waiting_pod_counts_for_no_other_pod(bool isEmpty)
+    {
+        var response = WaitingPodApi.Describe(First, isEmpty) + "\n";
+
+        Assert.Equal(isEmpty, WaitingPodApi.Parse(First, response));
+        Assert.Null(WaitingPodApi.Parse(First.Sibling(1), response));
+    }
+
     private MemberPlacement CreatePlacement(string pods, int? replicas, bool isEmpty = true)
     {
         var self = First.Sibling(pods.IndexOf('*', StringComparison.Ordinal));

@@ -9,18 +9,34 @@ internal static class Crc32C
 {
     private const uint Polynomial = 0x82F63B78; // Reflected: the highest bit is the coefficient of x^0.
     private const uint One = 0x80000000;
+    private const int BlockWords = 8;
+    private const int ShiftCount = sizeof(uint) * 256;
+
+    /// <summary>For each byte of a CRC and each of its values: what it becomes after a block of zeros.</summary>
+    private static readonly uint[] BlockShifts = CreateBlockShifts();
 
     /// <summary>Returns the CRC of the data that <paramref name="crc"/> covers, followed by <paramref name="data"/>.</summary>
     public static uint Update(uint crc, ReadOnlySpan<byte> data)
     {
         crc = ~crc;
         var words = MemoryMarshal.Cast<byte, ulong>(data);
-        foreach (var word in words)
+
+        // Each block starts from 0, so that the processor works on several at once: the instruction takes three cycles.
+        for (var shifts = BlockShifts.AsSpan(0, ShiftCount); words.Length >= BlockWords; words = words[BlockWords..])
         {
-            crc = BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
+            var block = Add(Add(Add(Add(0, words[0]), words[1]), words[2]), words[3]);
+            block = Add(Add(Add(Add(block, words[4]), words[5]), words[6]), words[7]);
+            var low = shifts[(byte)crc] ^ shifts[256 + (byte)(crc >> 8)];
+            var high = shifts[512 + (byte)(crc >> 16)] ^ shifts[768 + (byte)(crc >> 24)];
+            crc = low ^ high ^ block;
         }
 
-        foreach (var last in data[(words.Length * sizeof(ulong))..])
+        foreach (var word in words)
+        {
+            crc = Add(crc, word);
+        }
+
+        foreach (var last in data[^(data.Length % sizeof(ulong))..])
         {
             crc = BitOperations.Crc32C(crc, last);
         }
@@ -45,6 +61,24 @@ internal static class Crc32C
         }
 
         return Multiply(first, factor) ^ second;
+    }
+
+    private static uint Add(uint crc, ulong word) =>
+        BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
+
+    private static uint[] CreateBlockShifts()
+    {
+        var shifts = new uint[ShiftCount];
+        for (var i = 0; i < shifts.Length; i++)
+        {
+            shifts[i] = (uint)(i % 256) << (i / 256 * 8);
+            for (var word = 0; word < BlockWords; word++)
+            {
+                shifts[i] = Add(shifts[i], word: 0);
+            }
+        }
+
+        return shifts;
     }
 
     private static uint Multiply(uint left, uint right)

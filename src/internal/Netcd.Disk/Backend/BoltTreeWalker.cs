@@ -54,7 +54,7 @@ internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadO
         }
 
         var (end, hasChecksum) = ReadElements(node, count, isLeaf, nodeOffset);
-        OnNode?.Invoke(new WalkedNode(nodeOffset, isInline ? 0 : node.Length / reader.PageBytes, end, isLeaf ? count : 0, hasChecksum));
+        OnNode?.Invoke(new WalkedNode(nodeOffset, isInline ? 0 : node.Length / reader.PageBytes, end, isLeaf, count, hasChecksum));
         if (!isLeaf)
         {
             return ChildrenOf(node).All(page => Read(reader.Offset(page), depth + 1)); // This overwrites the window.
@@ -163,6 +163,7 @@ internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadO
 /// <param name="Offset">Its place in the file.</param>
 /// <param name="Pages">Its pages; 0 for an inline bucket.</param>
 /// <param name="Bytes">The used part of them.</param>
-/// <param name="Pairs">The number of its pairs; 0 for a branch.</param>
+/// <param name="IsLeaf">False for a branch.</param>
+/// <param name="Count">The number of its pairs or children.</param>
 /// <param name="HasChecksum">Whether netcd wrote it with a checksum.</param>
-internal readonly record struct WalkedNode(long Offset, int Pages, int Bytes, int Pairs, bool HasChecksum);
+internal readonly record struct WalkedNode(long Offset, int Pages, int Bytes, bool IsLeaf, int Count, bool HasChecksum);

@@ -56,13 +56,20 @@ public sealed class BackendStoreTests
         Assert.InRange(model.Disk.ReadAll(ModelBackend.Path).Length, 0, 1.5 * model.State.Live.Count() * (valueBytes + 33));
     }
 
-    [Fact]
-    public void A_commit_writes_only_what_has_changed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_commit_writes_only_what_has_changed(bool isFirstAfterStart)
     {
         using var model = new ModelBackend(seed: 1);
         model.Append(20_000, static _ => 300);
-        model.Grant(20_000);
+        model.Grant(isFirstAfterStart ? 0 : 20_000); // A start keeps only the pages of the keys.
         model.Settle();
+        if (isFirstAfterStart)
+        {
+            model.Restart(model.Disk);
+        }
+
         var before = model.Disk.ReadAll(ModelBackend.Path).Chunk(BoltLayout.PageBytes).ToList();
 
         model.Append(1, static _ => 300);

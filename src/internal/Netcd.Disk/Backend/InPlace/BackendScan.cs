@@ -10,6 +10,7 @@ internal sealed class BackendScan
     private readonly BoltReader _reader;
     private readonly List<LeafGroup> _groups = [];
     private readonly List<StoredLeaf> _leaves = [];
+    private WalkedNode? _branch; // The last one, which those leaves follow.
 
     /// <param name="file">The file.</param>
     /// <param name="buckets">The buckets to pass on, in order.</param>
@@ -39,7 +40,7 @@ internal sealed class BackendScan
 
     public PageAllocator Allocator { get; } = new();
 
-    /// <summary>All used pages but the leaves of the keys. The first commit replaces them.</summary>
+    /// <summary>All used pages but those that <see cref="Keys"/> has. The first commit replaces them.</summary>
     public List<(long First, int Pages)> OtherPages { get; } = [];
 
     public KeyTree Keys => new([.. _groups]);
@@ -97,10 +98,18 @@ internal sealed class BackendScan
         void OnNode(WalkedNode node)
         {
             var pages = Mark(node);
-            (leaf, values, count) = (node, new StoredValue[node.Pairs], 0);
-            if (node.Pairs == 0)
+            if (node.Count == 0)
             {
                 OtherPages.Add(pages);
+            }
+            else if (node.IsLeaf)
+            {
+                (leaf, values, count) = (node, new StoredValue[node.Count], 0);
+            }
+            else
+            {
+                EndGroup();
+                _branch = node;
             }
         }
 
@@ -114,19 +123,25 @@ internal sealed class BackendScan
             {
                 _leaves.Add(new StoredLeaf(leaf.Offset, leaf.Pages, leaf.HasChecksum, values));
             }
-
-            if (_leaves.Count == LeafGroup.LeavesMax)
-            {
-                EndGroup();
-            }
         }
     }
 
+    /// <summary>Keeps the branch above the leaves, or else the first commit would write up to a 120th of the file.</summary>
     private void EndGroup()
     {
+        var page = _branch?.Offset / _reader.PageBytes ?? 0;
+
+        // A branch without a checksum gets one together with such a leaf.
+        var isKept = _branch is { Pages: 1, Count: > 1 } branch && branch.Count == _leaves.Count
+            && (branch.HasChecksum || _leaves.Exists(static leaf => !leaf.HasChecksum));
+        if (_branch is { } replaced && !isKept)
+        {
+            OtherPages.Add((page, replaced.Pages));
+        }
+
         if (_leaves.Count > 0)
         {
-            _groups.Add(new LeafGroup([.. _leaves], page: 0));
+            _groups.Add(new LeafGroup(_leaves, isKept ? (ulong)page : 0));
             _leaves.Clear();
         }
     }

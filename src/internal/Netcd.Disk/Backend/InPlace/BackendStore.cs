@@ -55,6 +55,9 @@ public sealed class BackendStore : IDisposable
     /// <summary>The last compaction whose discarded revisions are all removed; -1 for none.</summary>
     public long CompactedRevision => _current.Compacted;
 
+    /// <summary>Whether commits have begun to remove what a later compaction has discarded.</summary>
+    public bool IsCompacting => _current.CompactFrom != default;
+
     /// <summary>The size of all pages, used or free: etcd's <c>dbSize</c>.</summary>
     public long Bytes => _current.Bytes;
 
@@ -90,9 +93,10 @@ public sealed class BackendStore : IDisposable
     {
         try
         {
-            while (!_isClosed && _current.Keys is var keys && keys.TryFind(id, out var stored, out var offset))
+            var reader = ReadAhead.OfThisThread;
+            while (!_isClosed && _current.Keys is var keys && keys.TryFind(id, ref reader.Position, out var stored, out var offset))
             {
-                var isRead = ReadAhead.OfThisThread.TryRead(_file, keys.Id, offset, value, mayBlock);
+                var isRead = reader.TryRead(_file, keys.Id, offset, value, mayBlock);
                 if (!isRead && !mayBlock)
                 {
                     return ValueRead.WouldBlock;
@@ -215,7 +219,7 @@ public sealed class BackendStore : IDisposable
         Span<byte> key = stackalloc byte[RevisionId.KeyBytesMax];
         foreach (var group in keys.Groups)
         {
-            var first = group.Leaves[0];
+            var first = group.LeafAt(0);
             tree.AddChild(first.Values[0].WriteKey(key), group.Page != 0 ? group.Page : (ulong)(first.Offset / pageBytes));
         }
     }

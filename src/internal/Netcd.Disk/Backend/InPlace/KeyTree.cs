@@ -6,7 +6,7 @@ internal sealed class KeyTree(LeafGroup[] groups)
 {
     private static long _lastId;
 
-    private readonly StoredLeaf[] _firstLeaves = Array.ConvertAll(groups, static group => group.Leaves[0]);
+    private readonly StoredValue[] _lastValues = Array.ConvertAll(groups, static group => group.Values[^1]);
 
     /// <summary>Unique in the process.</summary>
     public long Id { get; } = Interlocked.Increment(ref _lastId);
@@ -18,10 +18,14 @@ internal sealed class KeyTree(LeafGroup[] groups)
     public bool HasChecksums { get; } = Array.TrueForAll(groups, static group => group.HasChecksums);
 
     /// <summary>The main revision of the last record; 0 if there is none.</summary>
-    public long LastMain => groups is [.., { Leaves: [.., var last] }] ? last.Last.Main : 0;
+    public long LastMain => _lastValues is [.., var last] ? last.Id.Main : 0;
 
     /// <summary>Finds a revision. The offset is that of its value in the file.</summary>
-    public bool TryFind(RevisionId id, out StoredValue value, out long offset)
+    /// <param name="id">The revision.</param>
+    /// <param name="at">What the caller found last, in any tree. The revision after that needs no search.</param>
+    /// <param name="value">Its length and checksum.</param>
+    /// <param name="offset">Its place.</param>
+    public bool TryFind(RevisionId id, ref Position at, out StoredValue value, out long offset)
     {
         (value, offset) = (default, 0);
         if (groups.Length == 0)
@@ -29,30 +33,36 @@ internal sealed class KeyTree(LeafGroup[] groups)
             return false;
         }
 
-        var leaves = groups[FindLeaf(_firstLeaves, id)].Leaves;
-        ref readonly var leaf = ref leaves[FindLeaf(leaves, id)];
-        var (low, high) = (0, leaf.Values.Length - 1);
-        while (low < high)
+        if (at.Tree != Id || ++at.Value == groups[at.Group].Values.Length || groups[at.Group].Values[at.Value].Id != id)
         {
-            var middle = (low + high) / 2;
-            (low, high) = leaf.Values[middle].Id.IsBefore(id) ? (middle + 1, high) : (low, middle);
+            var group = Search(_lastValues, id);
+            at = new Position { Tree = Id, Group = group, Value = Search(groups[group].Values, id) };
         }
 
-        value = leaf.Values[low];
-        offset = leaf.Offset + value.Offset;
+        value = groups[at.Group].Values[at.Value];
+        offset = groups[at.Group].OffsetOf(at.Value, ref at.Leaf);
         return value.Id == id;
     }
 
-    /// <summary>Returns the last leaf that does not start after a revision, or else the first.</summary>
-    private static int FindLeaf(StoredLeaf[] leaves, RevisionId id)
+    /// <summary>Returns the first value that is not before a revision, or else the last.</summary>
+    private static int Search(ReadOnlySpan<StoredValue> values, RevisionId id)
     {
-        var (at, end) = (0, leaves.Length);
-        while (end - at > 1)
+        var (low, high) = (0, values.Length - 1);
+        while (low < high)
         {
-            var middle = (at + end) / 2;
-            (at, end) = leaves[middle].StartsAfter(id) ? (at, middle) : (middle, end);
+            var middle = (low + high) / 2;
+            (low, high) = values[middle].Id.IsBefore(id) ? (middle + 1, high) : (low, middle);
         }
 
-        return at;
+        return low;
+    }
+
+    /// <summary>A revision in the tree with an <see cref="Id"/>. It keeps no tree alive.</summary>
+    public struct Position
+    {
+        public long Tree;
+        public int Group;
+        public int Leaf;
+        public int Value;
     }
 }

@@ -21,7 +21,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     public void Append(Action<Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>>> read)
     {
         var isOpen = false;
-        if (_groups is [{ Leaves: [{ Pages: 0 }] }])
+        if (_groups is [{ LeafCount: 1 } only] && only.LeafAt(0).Pages == 0)
         {
             Open(); // An inline bucket goes with the old root.
         }
@@ -46,7 +46,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
             }
 
             isOpen = true;
-            if (_groups is not [.., { Leaves: [.. var others, var last] }])
+            if (_groups.LastOrDefault()?.ListLeaves() is not [.. var others, var last])
             {
                 _groups.Add(new LeafGroup([], page: 0));
             }
@@ -144,11 +144,11 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     {
         var (bytesEnd, scanned) = (batch.ReadBytes + bytesMax, 0); // It writes no more than it reads, which may be slow.
         RevisionId? next = null;
-        var position = _groups.FindIndex(group => group.Leaves is [.., var last] && !last.Last.IsBefore(from));
+        var position = _groups.FindIndex(group => group.Values is [.., var last] && !last.Id.IsBefore(from));
         for (var isOver = position < 0; !isOver; position++)
         {
-            var group = _groups[position];
-            foreach (var leaf in group.Leaves)
+            var leaves = _groups[position].ListLeaves();
+            foreach (var leaf in leaves)
             {
                 if (isOver || leaf.Last.IsBefore(from))
                 {
@@ -168,7 +168,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
                 _packer.FinishLeaf();
             }
 
-            if ((long)group.Page >= pageLimit || !_packer.Leaves.SequenceEqual(group.Leaves))
+            if ((long)_groups[position].Page >= pageLimit || !_packer.Leaves.SequenceEqual(leaves))
             {
                 ReplaceGroup(position);
             }
@@ -182,14 +182,14 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     private void ReplaceGroup(int position)
     {
         Dissolve(_groups[position]);
-        _groups[position] = new LeafGroup([.. _packer.Leaves], page: 0);
+        _groups[position] = new LeafGroup(_packer.Leaves, page: 0);
         _packer.Leaves.Clear();
     }
 
     private StoredLeaf[] Dissolve(LeafGroup group)
     {
         batch.Free((long)group.Page, group.Page == 0 ? 0 : 1);
-        return group.Leaves;
+        return group.ListLeaves();
     }
 
     /// <summary>Divides leaves evenly among branches. A single leaf gets none.</summary>
@@ -199,14 +199,14 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
         Span<byte> key = stackalloc byte[RevisionId.KeyBytesMax];
         for (var i = 0L; i < count; i++)
         {
-            StoredLeaf[] part = [.. leaves[(int)(i * leaves.Count / count)..(int)((i + 1) * leaves.Count / count)]];
+            var part = leaves[(int)(i * leaves.Count / count)..(int)((i + 1) * leaves.Count / count)];
             var branch = new BoltNode(BoltLayout.BranchFlag, batch.PageBytes, hasChecksum: true);
             foreach (var leaf in part)
             {
                 branch.AddChild(leaf.Values[0].WriteKey(key), (ulong)(leaf.Offset / batch.PageBytes));
             }
 
-            groups.Add(new LeafGroup(part, part.Length == 1 ? 0 : batch.Add(branch)));
+            groups.Add(new LeafGroup(part, part.Count == 1 ? 0 : batch.Add(branch)));
         }
 
         leaves.Clear();

@@ -16,9 +16,13 @@ internal sealed class ReadAhead
     private long _windowOffset;
     private int _windowBytes;
     private long _lastEnd;
+    private KeyTree.Position _position;
 
     [field: ThreadStatic]
     public static ReadAhead OfThisThread => field ??= new ReadAhead();
+
+    /// <summary>The revision that was read last.</summary>
+    public ref KeyTree.Position Position => ref _position;
 
     /// <summary>Fills a buffer. Returns false at the end of the file, or if it would have to wait and may not.</summary>
     /// <param name="file">The file.</param>

@@ -4,18 +4,12 @@ namespace Netcd.Disk.Backend.InPlace;
 /// <param name="Offset">Its place in the file.</param>
 /// <param name="Pages">Its pages; 0 if the whole bucket is inline.</param>
 /// <param name="HasChecksum">False if an etcd or netcd 0.1.0 wrote it.</param>
-/// <param name="Values">Its revisions in order; at least one.</param>
-internal readonly record struct StoredLeaf(long Offset, int Pages, bool HasChecksum, StoredValue[] Values)
+/// <param name="Revisions">Its revisions in order; at least one.</param>
+internal readonly record struct StoredLeaf(long Offset, int Pages, bool HasChecksum, ReadOnlyMemory<StoredValue> Revisions)
 {
-    /// <summary>Its memory besides the values.</summary>
-    public const int MemoryBytes = 56;
-
-    /// <summary>Repeated here, so that a search need not follow <see cref="Values"/>.</summary>
-    public long FirstMain { get; } = Values[0].Id.Main;
+    public ReadOnlySpan<StoredValue> Values => Revisions.Span;
 
     public RevisionId Last => Values[^1].Id;
 
     public int Bytes => Values[^1].Offset + Values[^1].Bytes;
-
-    public bool StartsAfter(RevisionId id) => FirstMain != id.Main ? FirstMain > id.Main : id.IsBefore(Values[0].Id);
 }

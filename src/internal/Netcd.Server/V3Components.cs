@@ -144,6 +144,25 @@ public sealed class V3Components
         return (Math.Max(file.Bytes, usedBytes), usedBytes);
     }
 
+    /// <summary>Waits until <c>db</c> has lost what a compaction has discarded. If slow readers hold that, it waits only briefly.</summary>
+    /// <returns>False if the member stops.</returns>
+    public async Task<bool> WaitForRemovalAsync(long compacted, CancellationToken cancellationToken)
+    {
+        var progressAt = _time.GetTimestamp();
+        while (_directory.Backend is var file && file.CompactedRevision < compacted && _time.GetElapsedTime(progressAt) < ShrinkWaitMax)
+        {
+            if (_life.Stopping.IsCancellationRequested)
+            {
+                return false;
+            }
+
+            await Task.Delay(ShrinkPollInterval, _time, cancellationToken);
+            progressAt = file.IsCompacting ? _time.GetTimestamp() : progressAt;
+        }
+
+        return true;
+    }
+
     /// <summary>Waits until <c>db</c> has shrunk after the last compaction, but only briefly: it does so anyway.</summary>
     public async Task WaitForShrinkAsync(CancellationToken cancellationToken)
     {

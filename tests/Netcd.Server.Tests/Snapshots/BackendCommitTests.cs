@@ -88,6 +88,26 @@ public sealed class BackendCommitTests
     }
 
     [Fact]
+    public async Task The_wait_for_a_removal_ends_when_the_file_has_lost_the_revisions()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await PutAsync(running, "a", "1");
+        await PutAsync(running, "a", "2");
+        await PassAsync(running, seconds: 1);
+        var hold = running.Member.V3.Store.HoldValues();
+        await CompactAsync(running);
+        var removal = running.Member.V3.WaitForRemovalAsync(compacted: 3, CancellationToken.None);
+
+        await PassAsync(running, seconds: 1);
+        Assert.Equal((2, false), (CountRevisions(), removal.IsCompleted));
+
+        hold.Dispose();
+        await PassAsync(running, seconds: 1);
+        Assert.Equal(1, CountRevisions());
+        Assert.True(running.Member.V3.WaitForRemovalAsync(compacted: 3, CancellationToken.None).IsCompletedSuccessfully);
+    }
+
+    [Fact]
     public async Task A_reader_that_never_ends_is_overtaken()
     {
         await using var running = await RunningMember.StartAsync(_files, Small);

@@ -4,6 +4,7 @@ using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Values;
+using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
 using Netcd.Wire;
 using Member = Netcd.Server.Member;
@@ -46,6 +47,11 @@ internal sealed class KvCalls(
     public async ValueTask<IMessage> CompactAsync(Messages.CompactionRequest request, V3Call call)
     {
         var compacted = await raft.ProposeAsync<V3Result.Compacted>(EntryKind.Compaction, request, call);
+        if (request.Physical && !await member.V3.WaitForRemovalAsync(request.Revision, call.CancellationToken))
+        {
+            throw RpcErrors.Of(ProposalResult.Stopped);
+        }
+
         return new Messages.CompactionResponse { Header = headers.At(compacted.Revision) };
     }
 

@@ -6,10 +6,10 @@ namespace Netcd.Check;
 internal static class ResourceCheck
 {
     /// <summary>The index of a revision with a key of up to 50 bytes. Values stay on disk.</summary>
-    private const long RevisionIndexBytes = 160;
+    private const long RevisionIndexBytes = 165;
 
     /// <summary>The same with its reserve for deletions and snapshots. The rule in docs/sizing.md adds the other shares.</summary>
-    private const long RevisionBytes = 280;
+    private const long RevisionBytes = 2 * RevisionIndexBytes;
 
     /// <summary>Two WAL segments.</summary>
     private const long FreeBytesMin = 128 * MemoryBudget.MiB;

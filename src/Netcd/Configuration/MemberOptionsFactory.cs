@@ -63,7 +63,7 @@ internal static class MemberOptionsFactory
         CorruptionChecks = ConsistencyFlags.ReadChecks(flags),
         CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
         PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
-        CollectsWhenIdle = true,
+        StartsCollections = true,
         Archive = BackupFlags.Read(flags),
         WatchHistory = flags.Get(EtcdFlags.WatchHistory),
         Seed = (ulong)Random.Shared.NextInt64(),

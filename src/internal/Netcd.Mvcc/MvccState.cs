@@ -81,7 +81,7 @@ internal sealed class MvccState
             var index = Log.AllocatedBytes + (keys * SlotBytes) + (values.File?.MemoryBytes ?? 0) + Leases.MemoryBytes;
 
             // Tombstones take their part of either reserve, so that deleting keys never brings a member closer to its limit.
-            var forSnapshot = ((index - Log.TombstoneBytes) / 4 * 3) - Log.TombstoneBytes;
+            var forSnapshot = index - (2 * Log.TombstoneBytes);
             var reserve = Math.Max((keys * TombstoneBytes) + Volatile.Read(ref _liveKeyBytes), forSnapshot);
             return new MvccSize(
                 MvccSize.EmptyBytes + Log.UncompactedBytes + (Leases.Count * MvccSize.LeaseBytes),

@@ -69,7 +69,12 @@ public sealed class MvccStore : MvccReader
     }
 
     /// <summary>Frees the memory of saved values that the cache has no room for, or that are mostly compacted.</summary>
-    public void TrimValues() => Data.Log.Values.Recent.Trim((4 * Data.Log.UncompactedBytes) + (4 << 20));
+    /// <remarks>If the store is larger than the cache, most reads miss it anyway, and a quarter of it serves the watches.</remarks>
+    public void TrimValues()
+    {
+        var (ring, storeBytes) = (Data.Log.Values.Recent, Data.Log.UncompactedBytes);
+        ring.Trim(storeBytes > ring.CacheBytes ? ring.CacheBytes / 4 : (4 * storeBytes) + (4 << 20));
+    }
 
     /// <summary>Captures what the last compaction has left, so that the rest can be removed from the file.</summary>
     public CompactedHistory FreezeCompaction() => new(Data.Log.Blocks, CompactedRevision, CloseHolds());

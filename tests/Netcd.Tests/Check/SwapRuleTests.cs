@@ -79,8 +79,8 @@ public sealed class SwapRuleTests
 
     [Theory]
     [InlineData(8000, 1000, "Ok", "need about 33 MiB")]
-    [InlineData(8000, 2_000_000, "Ok", "need about 700 MiB")]
-    [InlineData(100, 4_000_000, "Warning", "values stay on disk: that needs about 1368 MiB")]
+    [InlineData(8000, 2_000_000, "Ok", "need about 819 MiB")]
+    [InlineData(100, 4_000_000, "Warning", "values stay on disk: that needs about 1606 MiB")]
     [InlineData(100, 6_000_000, "Stop", "do not fit in memory")]
     public void The_revisions_are_compared_with_the_heap_limit(long dataMiB, long revisions, string level, string text)
     {

@@ -74,7 +74,7 @@ internal static class V3Diagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"The v3 index of member {member} uses {100 * share:0} % of its memory; at 100 % v3 puts are rejected",
-                "Values stay on disk, so give each member 200 MiB of memory plus 500 bytes for each revision, or compact.");
+                "Values stay on disk, so give each member 200 MiB of memory plus 600 bytes for each revision, or compact.");
         }
     }
 

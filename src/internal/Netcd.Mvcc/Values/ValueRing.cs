@@ -17,6 +17,7 @@ internal sealed class ValueRing
     private long _end;
     private long _evictedRevision;
     private long _savedRevision;
+    private long _trimmedBytes = long.MaxValue;
 
     /// <summary>The memory from which saved values are evicted.</summary>
     public long CacheBytes { get; set; } = long.MaxValue;
@@ -33,6 +34,8 @@ internal sealed class ValueRing
 
     /// <summary>The memory of all chunks. Any thread.</summary>
     public long MemoryBytes => (Volatile.Read(ref _endChunk) - Volatile.Read(ref _firstChunk)) * ChunkBytes;
+
+    private long BytesMax => Math.Min(CacheBytes, _trimmedBytes);
 
     /// <summary>Starts a value, whose bytes follow with <see cref="Append"/>.</summary>
     /// <returns>Its position.</returns>
@@ -64,9 +67,11 @@ internal sealed class ValueRing
     public void Skip(long revision) => Volatile.Write(ref _evictedRevision, revision);
 
     /// <summary>Frees the chunks beyond <see cref="CacheBytes"/>, or beyond a lower limit, whose values are saved.</summary>
+    /// <param name="bytesMax">The lower limit. It holds until the next call.</param>
     public void Trim(long bytesMax)
     {
-        while (MemoryBytes > Math.Min(CacheBytes, bytesMax) && TryEvict() is not null)
+        _trimmedBytes = bytesMax;
+        while (MemoryBytes > BytesMax && TryEvict() is not null)
         {
         }
     }
@@ -102,7 +107,7 @@ internal sealed class ValueRing
 
     private void AddChunk()
     {
-        var chunk = (MemoryBytes + ChunkBytes > CacheBytes ? TryEvict() : null) ?? GC.AllocateUninitializedArray<byte>(ChunkBytes);
+        var chunk = (MemoryBytes + ChunkBytes > BytesMax ? TryEvict() : null) ?? GC.AllocateUninitializedArray<byte>(ChunkBytes);
         if (_endChunk - _firstChunk == _chunks.Length)
         {
             var (chunks, revisions) = (new byte[]?[2 * _chunks.Length], new long[2 * _chunks.Length]);

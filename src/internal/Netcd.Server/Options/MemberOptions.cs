@@ -127,8 +127,8 @@ public sealed record MemberOptions
     /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
     internal MemoryBudget Memory { get; init; } = MemoryBudget.OfThisProcess;
 
-    /// <summary>Whether the member starts garbage collections when it is quiet. Only for a member that owns its process.</summary>
-    public bool CollectsWhenIdle { get; init; }
+    /// <summary>Whether the member starts garbage collections of its own. Only for a member that owns its process.</summary>
+    public bool StartsCollections { get; init; }
 
     /// <summary>The number of events in the v2 watch history. Values below etcd's 1000 are raised to that.</summary>
     public int WatchHistory { get; init; } = 1000;

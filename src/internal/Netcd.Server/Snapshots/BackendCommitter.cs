@@ -28,7 +28,7 @@ internal sealed class BackendCommitter
     private readonly MemberOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly IdleCollector? _collector;
+    private readonly CollectionTrigger? _collector;
     private BackendStore _file;
     private CompactionRelease _compactions;
     private (ValueHolders?[] Readers, long Since)? _replaced;
@@ -43,7 +43,7 @@ internal sealed class BackendCommitter
     {
         (_directory, _state, _options, _time, _logger) = (directory, state, options, time, logger);
         (_file, _compactions) = (directory.Backend, new CompactionRelease(state.V3Store, directory.Backend, time, logger));
-        _collector = options.CollectsWhenIdle ? IdleCollector.ForThisProcess() : null;
+        _collector = options.StartsCollections ? CollectionTrigger.ForThisProcess() : null;
         state.Attach(_file, options.Memory, logger);
     }
 

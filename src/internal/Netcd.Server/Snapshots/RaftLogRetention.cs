@@ -43,7 +43,8 @@ internal sealed class RaftLogRetention(RaftNode node, SnapshotTransfers transfer
     /// </summary>
     public void DiscardReplicated(long storeBytes)
     {
-        var spareBytes = Math.Max(options.LogBytesMax / SpareShareOfLimit, storeBytes / SpareShareOfStore);
+        var hasPeers = node.Configuration.Voters.Count + node.Configuration.Learners.Count > 1;
+        var spareBytes = Math.Max(options.LogBytesMax / SpareShareOfLimit, hasPeers ? storeBytes / SpareShareOfStore : 0);
         if (node.LogBytes > spareBytes)
         {
             var replicated = node.Progress().Select(static follower => follower.Match).Append(node.AppliedIndex).Min();

@@ -15,6 +15,9 @@ internal sealed class ScaleWorkload(LoadTestOptions options) : BenchWorkload("v3
 
     /// <summary>A compaction is over when neither the file nor its used part has lost a megabyte for this long.</summary>
     private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>A file that is still too large gets longer: netcd moves all pages that it keeps before it can truncate.</summary>
+    private static readonly TimeSpan QuietTimePerGB = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     public override Measurement Measure(BenchTarget target)
@@ -104,7 +107,7 @@ internal sealed class ScaleWorkload(LoadTestOptions options) : BenchWorkload("v3
             var clock = Stopwatch.StartNew();
             store.Client.Compact(revision);
             var (leastBytes, shrunkAt) = (long.MaxValue, clock.Elapsed);
-            for (; clock.Elapsed - shrunkAt < QuietTime; Thread.Sleep(PollInterval))
+            for (; clock.Elapsed - shrunkAt < QuietTime || IsMoving(clock.Elapsed - shrunkAt); Thread.Sleep(PollInterval))
             {
                 var bytes = store.FileBytes + store.Client.ReadStatus().UsedBytes;
                 (leastBytes, shrunkAt) = bytes < leastBytes - 1_000_000 ? (bytes, clock.Elapsed) : (leastBytes, shrunkAt);
@@ -114,6 +117,8 @@ internal sealed class ScaleWorkload(LoadTestOptions options) : BenchWorkload("v3
         });
         store.Add($"{name}, most own memory MB", peakMB);
         return reachedAfter;
+
+        bool IsMoving(TimeSpan quietTime) => double.IsNaN(reachedAfter) && quietTime < QuietTimePerGB * (store.FileBytes / 1e9);
     }
 
     private static string EtcdTool(string name) => $"'{Path.Combine(Path.GetDirectoryName(BenchBinaries.InstallEtcd35())!, name)}'";

@@ -2,22 +2,30 @@ using Netcd.Server.Memory;
 
 namespace Netcd.Server.Tests.Memory;
 
-public sealed class IdleCollectorTests
+public sealed class CollectionTriggerTests
 {
     private const long MiB = MemoryBudget.MiB;
 
-    private readonly IdleCollector _collector;
-    private HeapState _heap = new(AllocatedBytes: 0, Collections: 0, FreeBytes: 200 * MiB, SmallObjectBytes: 0);
+    private readonly CollectionTrigger _collector;
+    private HeapState _heap = new() { FreeBytes = 200 * MiB };
     private long _freedPerCollection = 50 * MiB;
 
-    public IdleCollectorTests() => _collector = new IdleCollector(
+    public CollectionTriggerTests() => _collector = new CollectionTrigger(
         () => _heap, () => _heap = _heap with { Collections = _heap.Collections + 1, FreeBytes = _heap.FreeBytes - _freedPerCollection });
 
     [Fact]
     public void A_small_store_starts_no_collection() => Assert.Equal(0, Pass(storeBytes: 20 * MiB));
 
-    [Fact]
-    public void A_busy_member_is_left_to_the_runtime() => Assert.Equal(0, Pass(storeBytes: 500 * MiB, allocatedPerTick: 2 * MiB));
+    [Theory]
+    [InlineData(150, 0, false)]
+    [InlineData(200, 0, true)]
+    [InlineData(200, 100, false)] // Small objects make it expensive.
+    public void A_busy_member_collects_only_much_garbage(long garbageMiB, long smallObjectMiB, bool isCollected)
+    {
+        _heap = _heap with { LiveBytes = 800 * MiB, UsedBytes = (800 + garbageMiB) * MiB, SmallObjectBytes = smallObjectMiB * MiB };
+
+        Assert.Equal(isCollected, Pass(storeBytes: 500 * MiB, allocatedPerTick: 2 * MiB) > 0);
+    }
 
     [Fact]
     public void It_collects_until_the_memory_is_returned_and_again_after_a_compaction()

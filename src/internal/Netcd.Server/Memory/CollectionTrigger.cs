@@ -1,13 +1,19 @@
 namespace Netcd.Server.Memory;
 
-/// <summary>Returns the garbage of a burst of v3 writes, or of a compaction, once the member is quiet. Driver thread only.</summary>
-/// <remarks>The runtime never collects in an idle process. All collections here run in the background, so nothing waits for them.</remarks>
+/// <summary>Limits the garbage of v3 writes and compactions, and returns it once the member is quiet. Driver thread only.</summary>
+/// <remarks>
+/// The runtime lets large objects, such as the index, grow to several times their live size, and never collects in an idle process. All
+/// collections here run in the background, so nothing waits for them.
+/// </remarks>
 /// <param name="readHeap">Reads the state of the heap.</param>
 /// <param name="collect">Starts a background collection, unless one runs.</param>
-internal sealed class IdleCollector(Func<HeapState> readHeap, Action collect)
+internal sealed class CollectionTrigger(Func<HeapState> readHeap, Action collect)
 {
     /// <summary>Less is not worth a collection.</summary>
     private const long SlackBytesMin = 24 * MemoryBudget.MiB;
+
+    /// <summary>The garbage of a busy member, besides a share of the live objects. It includes the youngest generation.</summary>
+    private const long BusyGarbageBytes = 64 * MemoryBudget.MiB;
 
     /// <summary>A process that allocates more per tick is about to use its free memory again.</summary>
     private const long QuietBytesPerTick = MemoryBudget.MiB;
@@ -22,7 +28,7 @@ internal sealed class IdleCollector(Func<HeapState> readHeap, Action collect)
     private int _quietTicks;
     private long? _firstCollection;
 
-    public static IdleCollector ForThisProcess() =>
+    public static CollectionTrigger ForThisProcess() =>
         new(HeapState.OfThisProcess, static () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false));
 
     /// <summary>Call it on each tick.</summary>
@@ -40,6 +46,12 @@ internal sealed class IdleCollector(Func<HeapState> readHeap, Action collect)
         _allocatedBytes = heap.AllocatedBytes;
         if (_quietTicks < QuietTicksMin)
         {
+            // A collection costs in proportion to the small objects, so with many of them it must free more.
+            if (heap.UsedBytes - heap.LiveBytes > BusyGarbageBytes + (heap.LiveBytes / 8) + (heap.SmallObjectBytes / 2))
+            {
+                collect();
+            }
+
             return;
         }
 
@@ -48,7 +60,6 @@ internal sealed class IdleCollector(Func<HeapState> readHeap, Action collect)
             (_changedBytes, _firstCollection) = (0, heap.Collections);
         }
 
-        // With many small objects a collection takes long, so it must free more.
         var done = heap.Collections - _firstCollection;
         if (done == 0 || (done < CollectionsMax && heap.FreeBytes > SlackBytesMin + (heap.SmallObjectBytes / 2)))
         {

@@ -79,6 +79,7 @@ internal sealed class Host
         _starts++;
         Clock.ResetSteps(); // A member that gets no time from a leader would mistake a step for elapsed time.
         var process = new SimulatedProcess(_simulation.Timeline, _random.Fork(), AfterIteration, MidIteration);
+        process.BeforeSync = () => _simulation.Checks.V3.BeforeSync(Name, process.Driver?.Node);
         Process = process;
         _disk = new SimulatedDisk(_files, process, _random.Fork(), DiskSettings);
         process.Spawn(() => StartAsync(process, _disk));

@@ -80,11 +80,15 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     public void WaitForDisk(TimeSpan time)
     {
         DiskTime += time;
+        BeforeSync?.Invoke();
         if (_isInIteration && _posted.Count > 0 && _random.Percent(50))
         {
             RunPostedCallbacks();
         }
     }
+
+    /// <summary>Called whenever the process waits for the disk.</summary>
+    public Action? BeforeSync { get; set; }
 
     /// <summary>Suspends the process until the given time (SIGSTOP).</summary>
     public void FreezeUntil(TimeSpan time) => _frozenUntil = time > _frozenUntil ? time : _frozenUntil;

@@ -38,13 +38,17 @@ internal sealed class AuthChecks
             OnCommitted(entry.Type == EntryType.Normal && !entry.Data.IsEmpty ? V3CommandCodec.Decode(entry.Data) : null);
         }
 
-        // A leader may commit, apply and compact these in one iteration.
+        RecordProposed(name, node);
+        OnState(name, node.AppliedIndex, state);
+    }
+
+    /// <summary>A leader may commit, apply and compact an entry in one iteration. A sole voter may also have proposed it then.</summary>
+    public void RecordProposed(string name, RaftNode node)
+    {
         for (var index = Math.Max(_committed, node.Compacted.Index) + 1; node.Role == RaftRole.Leader && index <= node.Last.Index; index++)
         {
             _proposed[(name, index)] = node.EntryAt(index);
         }
-
-        OnState(name, node.AppliedIndex, state);
     }
 
     /// <summary>Replays the next entry of the log. The command is null if it is no v3 entry.</summary>

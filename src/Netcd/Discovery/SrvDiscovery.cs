@@ -75,7 +75,9 @@ internal sealed class SrvDiscovery(SrvResolver resolver)
     {
         try
         {
-            var addresses = await Dns.GetHostAddressesAsync(url.Host, cancellationToken);
+            var addresses = IPAddress.TryParse(url.Host, out var literal)
+                ? [literal]
+                : await Dns.GetHostAddressesAsync(url.Host, cancellationToken);
             return [.. addresses.Select(address => (url.Scheme, new IPEndPoint(address, url.Port)))];
         }
         catch (SocketException)

@@ -17,8 +17,10 @@ internal static class TcpConnector
     /// <exception cref="SocketException">The host is unknown, or all its addresses failed.</exception>
     public static async Task<Socket> ConnectAsync(DnsEndPoint host, CancellationToken cancellationToken)
     {
-        // The system's resolver may ignore the token.
-        var addresses = await Dns.GetHostAddressesAsync(host.Host, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
+        // As in Go, 0.0.0.0 and :: mean this machine; Dns throws for them. The system's resolver may ignore the token.
+        IPAddress[] addresses = !IPAddress.TryParse(host.Host, out var literal)
+            ? await Dns.GetHostAddressesAsync(host.Host, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false)
+            : [literal.Equals(IPAddress.Any) ? IPAddress.Loopback : literal.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : literal];
         var usable = addresses.Where(static address => address.AddressFamily == AddressFamily.InterNetwork || Socket.OSSupportsIPv6);
         return await ConnectAsync([.. usable.Select(address => new IPEndPoint(address, host.Port))], cancellationToken)
             .ConfigureAwait(false);

@@ -118,7 +118,10 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
 
         try
         {
-            var addresses = await Dns.GetHostAddressesAsync(url.Host, cancellationToken);
+            // Dns throws for 0.0.0.0, which members often listen on.
+            var addresses = IPAddress.TryParse(url.Host, out var literal)
+                ? [literal]
+                : await Dns.GetHostAddressesAsync(url.Host, cancellationToken);
             return [.. addresses.Select(address => new IPEndPoint(address, url.Port).ToString())];
         }
         catch (SocketException)

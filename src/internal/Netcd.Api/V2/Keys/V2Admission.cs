@@ -4,15 +4,15 @@ using Netcd.Server.Admission;
 
 namespace Netcd.Api.V2.Keys;
 
-/// <summary>The one place where a v2 request is attributed to its client, is checked against its limits, and waits its turn.</summary>
+/// <summary>The one place where a v2 request is attributed to its client, and checked against that client's limits.</summary>
+/// <remarks>A write waits for its turn as a proposal. A read takes none: it runs on its socket's thread, not in the pool.</remarks>
 internal static class V2Admission
 {
     public static bool IsWatch(HttpExchange exchange, V2Request request) =>
         exchange.Method == RequestMethod.Get && request.Wait && !request.Quorum;
 
-    /// <summary>Returns a task that completes when the request may run, or null if the response is a refusal.</summary>
-    /// <remarks>A write waits for its turn only as a proposal. End an admitted watch with <see cref="Requester.EndWatch"/>.</remarks>
-    public static Task? Admit(Member member, HttpExchange exchange, V2Request request, out Requester requester)
+    /// <summary>Returns false if the response is a refusal. End an admitted watch with <see cref="Requester.EndWatch"/>.</summary>
+    public static bool TryAdmit(Member member, HttpExchange exchange, V2Request request, out Requester requester)
     {
         // With prevExist=false, a refresh creates the key.
         var isRefresh = exchange.Method == RequestMethod.Put && request is { Refresh: true, PrevExist: not false };
@@ -31,11 +31,9 @@ internal static class V2Admission
             V2ResponseWriter.WriteError(exchange, V2Errors.OverLimit(refusal));
             exchange.StatusCode = 429;
             exchange.AddHeader("Retry-After"u8, "1"u8);
-            return null;
+            return false;
         }
 
-        return exchange.Method is RequestMethod.Get or RequestMethod.Head && !isWatch
-            ? member.Clients.Reads.WaitForTurnAsync(requester)
-            : Task.CompletedTask;
+        return true;
     }
 }

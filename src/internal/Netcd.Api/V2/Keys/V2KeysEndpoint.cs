@@ -116,7 +116,7 @@ internal sealed class V2KeysEndpoint(
 
     private ValueTask Admit(HttpExchange exchange, V2Request request, StoreNode? authVersion)
     {
-        if (V2Admission.Admit(member, exchange, request, out var requester) is not { } turn)
+        if (!V2Admission.TryAdmit(member, exchange, request, out var requester))
         {
             return ValueTask.CompletedTask;
         }
@@ -128,9 +128,7 @@ internal sealed class V2KeysEndpoint(
         }
 
         var started = Stopwatch.GetTimestamp();
-        var executing = turn.IsCompleted
-            ? Dispatch(exchange, path, request, authVersion, requester)
-            : DispatchInTurnAsync(turn, exchange, path, request, authVersion, requester);
+        var executing = Dispatch(exchange, path, request, authVersion, requester);
         if (!executing.IsCompletedSuccessfully)
         {
             return CountWhenDoneAsync(executing, exchange, requester, started);
@@ -183,13 +181,6 @@ internal sealed class V2KeysEndpoint(
             default:
                 return WriteAsync(exchange, kind, path, request, authVersion, requester);
         }
-    }
-
-    private async ValueTask DispatchInTurnAsync(
-        Task turn, HttpExchange exchange, KeyPath path, V2Request request, StoreNode? authVersion, Requester requester)
-    {
-        await turn;
-        await Dispatch(exchange, path, request, authVersion, requester);
     }
 
     private static bool IsTooDeep(KeyPath path) => (long)path.Span.Length * path.Depth > LengthTimesDepthMax;

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Proves the continuous backup with real processes. NETCD_PROGRAM and NETCDCTL_PROGRAM name the programs.
 
-faults  random writes of both APIs while members are killed and paused; then random moments are restored and compared
+faults  random writes of both APIs while members are killed, paused, cut off and replaced; then random moments are restored
 loss    all three members are killed under load; at most ten seconds are missing
 size    a large store is archived and restored in a limited heap, and timed beside a snapshot file
 s3      "faults" on SeaweedFS, encrypted; WEED names its program
@@ -13,6 +13,7 @@ import http.client
 import json
 import os
 import random
+import select
 import shutil
 import signal
 import socket
@@ -21,9 +22,10 @@ import sys
 import tempfile
 import threading
 import time
+from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -85,16 +87,18 @@ def encode(data: bytes) -> str:
 class Member:
     def __init__(self, folder: Path, name: str) -> None:
         self.name, self.folder, self.port, self.peer = name, folder, next(PORTS), f"http://127.0.0.1:{next(PORTS)}"
+        self.listens_at = self.peer
         self.flags: list[str] = []
         self._connections = threading.local()
 
-    def start(self) -> None:
+    def start(self, *flags: str) -> None:
         url = f"http://127.0.0.1:{self.port}"
         with (self.folder / f"{self.name}.log").open("ab") as log:
             self.process = subprocess.Popen(
                 [NETCD, f"--name={self.name}", f"--data-dir={self.folder / self.name}", f"--listen-client-urls={url}",
-                 f"--advertise-client-urls={url}", f"--listen-peer-urls={self.peer}", f"--initial-advertise-peer-urls={self.peer}",
-                 "--quota-backend-bytes=-1", *self.flags], env=VARIABLES, stdout=log, stderr=log)
+                 f"--advertise-client-urls={url}", f"--listen-peer-urls={self.listens_at}",
+                 f"--initial-advertise-peer-urls={self.peer}", "--quota-backend-bytes=-1", *self.flags, *flags],
+                env=VARIABLES, stdout=log, stderr=log)
 
     def kill(self) -> None:
         self.process.kill()
@@ -118,6 +122,52 @@ class Member:
     def read_state(self) -> tuple[Any, Any]:
         v2 = json.loads(self.send("GET", "/v2/keys/?sorted=true&quorum=true")[1])["node"]
         return self.call("kv/range", ALL_KEYS).get("kvs"), v2.get("nodes")
+
+
+class Network:
+    """Relays the connections between members, so that it can cut one off."""
+
+    def __init__(self, members: list[Member]) -> None:
+        self._cut: tuple[Member, bytes] | None = None
+        self._links: set[tuple[Member, bytes, socket.socket]] = set()
+        for member in members:
+            listener = socket.create_server(("127.0.0.1", int(member.peer.rsplit(":", 1)[1])))
+            port = next(PORTS)
+            member.listens_at = f"http://127.0.0.1:{port}"
+            threading.Thread(target=self._accept, args=(listener, member, port), daemon=True).start()
+
+    def cut_off(self, member: Member) -> None:
+        self._cut = member, b"x-server-from: %x\r" % int(member.call("kv/range", {"key": "AA=="})["header"]["member_id"])
+        for target, head, connection in list(self._links):
+            if self._is_cut(target, head):
+                with suppress(OSError):
+                    connection.shutdown(socket.SHUT_RDWR)
+
+    def heal(self) -> None:
+        self._cut = None
+
+    def _is_cut(self, target: Member, data: bytes) -> bool:
+        cut = self._cut
+        return cut is not None and (target is cut[0] or cut[1] in data.lower())
+
+    def _accept(self, listener: socket.socket, target: Member, port: int) -> None:
+        while True:
+            threading.Thread(target=self._relay, args=(listener.accept()[0], target, port), daemon=True).start()
+
+    def _relay(self, incoming: socket.socket, target: Member, port: int) -> None:
+        with incoming, suppress(OSError), socket.create_connection(("127.0.0.1", port)) as outgoing:
+            for end in (incoming, outgoing):
+                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            data = incoming.recv(1 << 16)
+            self._links.add(link := (target, data, incoming))
+            try:
+                source = incoming
+                while data and not self._is_cut(target, link[1] + data):
+                    (outgoing if source is incoming else incoming).sendall(data)
+                    source = select.select([incoming, outgoing], [], [])[0][-1]
+                    data = source.recv(1 << 16)
+            finally:
+                self._links.discard(link)
 
 
 @contextmanager
@@ -154,26 +204,25 @@ def restored(work: Path, *arguments: str) -> Iterator[Member]:
 def faults(work: Path, options: argparse.Namespace, backup: list[str] | None = None) -> str:
     backup, choice = backup or [f"--backup-url={work / 'backup'}"], random.Random(options.seed)
     moments: list[tuple[str, tuple[Any, Any]]] = []
-    with running([Member(work, name) for name in "abc"], *backup, "--snapshot-count=100") as members:
+    members, counts = [Member(work, name) for name in "abc"], Counter[str]()
+    network = Network(members)
+    with running(members, *backup, "--snapshot-count=100"):
         wait_for_backup(members[0], backup)
-        end, count = time.monotonic() + options.seconds, 0
+        end = time.monotonic() + options.seconds
         while time.monotonic() < end:
-            victims = choice.sample(members, choice.choice([1, 1, 1, 3]))
-            pauses = len(victims) == 1 and choice.random() < 0.3
+            fault = choice.choice(["kill", "stop", "kill all", "stop all", "pause", "cut off", "cut off", "replace"])
+            victims = members if fault.endswith("all") else [choice.choice(members)]
+            others = [member for member in members if member not in victims]
             for victim in victims:
-                victim.process.send_signal(signal.SIGSTOP if pauses else choice.choice([signal.SIGKILL, signal.SIGTERM]))
-            if others := [member for member in members if member not in victims]:
+                inject(fault, victim, network)
+            if others:
                 wait_until("a new leader", lambda: others[0].call("kv/range", {"key": "AA=="}))
                 moments += write_randomly(others, choice)
             for victim in victims:
-                if pauses:
-                    victim.process.send_signal(signal.SIGCONT)
-                else:
-                    victim.process.wait()
-                    victim.start()
+                heal(fault, victim, others, network)
             wait_until("all members", lambda: all(member.call("kv/range", {"key": "AA=="}) for member in members))
             moments += write_randomly(members, choice)
-            count += 1
+            counts[fault] += 1
         wait_until("a last write", lambda: members[0].call("kv/put", {"key": encode(b"last")}))
         wait_for_backup(members[0], backup)
     spans = netcdctl("archive", "verify", *backup).splitlines()
@@ -181,7 +230,28 @@ def faults(work: Path, options: argparse.Namespace, backup: list[str] | None = N
     for moment, state in choice.sample(moments, options.moments):
         with restored(work, *backup, moment) as member:
             require(member.read_state() == state, f"{moment} restores {member.read_state()}, and the cluster had {state}")
-    return f"{options.moments} of {len(moments)} moments restore exactly after {count} faults"
+    return f"{options.moments} of {len(moments)} moments restore exactly after these faults: {dict(counts)}"
+
+
+def inject(fault: str, victim: Member, network: Network) -> None:
+    if fault == "cut off":
+        network.cut_off(victim)
+    else:
+        victim.process.send_signal(signal.SIGSTOP if fault == "pause" else signal.SIGTERM if fault.startswith("stop") else signal.SIGKILL)
+
+
+def heal(fault: str, victim: Member, others: list[Member], network: Network) -> None:
+    if fault == "cut off":
+        network.heal()
+    elif fault == "pause":
+        victim.process.send_signal(signal.SIGCONT)
+    elif fault == "replace":
+        victim.process.wait()
+        shutil.rmtree(victim.folder / victim.name)
+        victim.start(f"--rejoin=http://127.0.0.1:{others[0].port}")
+    else:
+        victim.process.wait()
+        victim.start()
 
 
 def write_randomly(members: list[Member], choice: random.Random) -> list[tuple[str, tuple[Any, Any]]]:

@@ -42,10 +42,6 @@ public sealed class ObjectStoreTests : IDisposable
     [Theory]
     [InlineData("AssumeRole")]
     [InlineData("AssumeRoleWithWebIdentity")]
-    public Task A_role_gives_credentials(string source) => Every_source_gives_credentials(source);
-
-    [Theory]
-    [Trait("Runs", "Release")]
     [InlineData("profile")]
     [InlineData("process")]
     [InlineData("sso")]

@@ -156,6 +156,35 @@ public sealed class BackupFaultTests : IDisposable
         Assert.Contains(name, run.Store.ListBases());
     }
 
+    [Fact]
+    public async Task A_leader_that_has_just_received_a_snapshot_leaves_no_gap()
+    {
+        string[] names = ["a", "b", "c"];
+        await using var run = await ArchivedCluster.StartAsync(
+            Archive with { BridgeTimeout = TimeSpan.FromHours(1) },
+            static options => options with { SnapshotCount = 5, SnapshotCatchUpEntries = 1 }, names);
+        var (cluster, leader) = (run.Cluster, await run.Cluster.LeaderAsync());
+        var next = names.First(name => cluster[name] != leader);
+        run.IsDown = true;
+        await cluster.StopAsync(next);
+        for (var i = 0; i < 30; i++)
+        {
+            await run.PutAsync("a", $"{i}");
+            await cluster.TickAsync(1);
+        }
+
+        await cluster.RestartAsync(next);
+        await cluster.PublishedAsync();
+        await cluster.TickUntilDoneAsync(leader.TransferLeadershipAsync(cluster[next].Id));
+        await cluster.TickUntilAsync(() => cluster.FindLeader() == cluster[next], "the new leader");
+        await run.PutAsync("a", "last");
+        run.IsDown = false;
+        await run.WaitForArchiveAsync();
+
+        Assert.Single(run.ReadSpans());
+        Assert.InRange(run.Verify(), 31, int.MaxValue);
+    }
+
     private static bool IsPart(string name) => name.StartsWith(ArchiveStore.PartFolder, StringComparison.Ordinal);
 
     private static async Task PutAndWaitAsync(ArchivedCluster run, string key)

@@ -104,7 +104,8 @@ public sealed class ContinuousBackupTests : IDisposable
     [InlineData(3)]
     public async Task After_a_long_outage_the_backup_goes_on_from_a_new_base_and_names_the_gap(int members)
     {
-        await using var run = await ArchivedCluster.StartAsync(Archive, ArchivedCluster.WithShortTail, Names[..members]);
+        await using var run = await ArchivedCluster.StartAsync(
+            Archive with { BridgeTimeout = TimeSpan.Zero }, ArchivedCluster.WithShortTail, Names[..members]);
         var marker = $"/data/member/backup-{run.ReadSpans()[0].Chain.HistoryId}";
         await Poll.UntilAsync("all know the history", () => Names[..members].All(name => run.Cluster.DiskOf(name).FileExists(marker)));
         run.IsDown = true;

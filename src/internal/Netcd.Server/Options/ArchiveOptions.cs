@@ -21,6 +21,9 @@ public sealed record ArchiveOptions(string Url)
     /// <summary>The least time between two small uploads.</summary>
     internal TimeSpan UploadInterval { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a writer that lacks the backup's last write waits for another member to upload the ones after it.</summary>
+    internal TimeSpan BridgeTimeout { get; init; } = TimeSpan.FromSeconds(6);
+
     /// <summary>The number of segments after which a new base is due. It bounds the requests of a restore, and of a new writer.</summary>
     internal long SegmentsPerBase { get; init; } = 10_000;
 }

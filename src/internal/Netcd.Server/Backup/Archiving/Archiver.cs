@@ -40,6 +40,8 @@ internal sealed class Archiver(
     private long _jobFailedAt;
     private long? _loggedAt;
     private (long At, TimeSpan Pause) _lastLook;
+    private (ulong Term, bool HasWrite, long? Since) _bridge;
+    private long? _searchingSince;
     private long _retainedMs;
     private ulong _searchedIndex;
     private DateTimeOffset? _behindSince;
@@ -48,6 +50,8 @@ internal sealed class Archiver(
 
     /// <summary>Any thread. It stays true while a call to the store hangs: what that call uploads counts as missing.</summary>
     public ArchiveStatus Status => _status with { IsWriter = choice.IsChosen };
+
+    private long SegmentBytes => Math.Min(SegmentBytesMax, tail.BytesMax / 4);
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -99,11 +103,12 @@ internal sealed class Archiver(
         if (!isChosen && !choice.IsLeaderless)
         {
             Close();
-            _behindSince = null;
+            (_behindSince, _searchingSince) = (null, null);
             PublishStatus(pending: null);
             if (!isLast)
             {
                 LookForHistory();
+                BridgeForNewWriter();
             }
 
             return false;
@@ -133,10 +138,9 @@ internal sealed class Archiver(
         }
 
         PublishStatus(first.FirstOrDefault()?.Point.Time);
-        var segmentBytes = Math.Min(SegmentBytesMax, tail.BytesMax / 4);
         var isDue = isLast || Stopwatch.GetElapsedTime(_uploadedAt) >= options.UploadInterval;
-        if (first.Count == 0 || tail.ReadAfter(chain.Head.Last.Id.Index, segmentBytes) is not { } entries
-            || !(isDue || entries.Sum(static entry => entry.Bytes) >= segmentBytes))
+        if (first.Count == 0 || tail.ReadAfter(chain.Head.Last.Id.Index, SegmentBytes) is not { } entries
+            || !(isDue || entries.Sum(static entry => entry.Bytes) >= SegmentBytes))
         {
             return false;
         }
@@ -157,12 +161,46 @@ internal sealed class Archiver(
         _lastLook = (Stopwatch.GetTimestamp(), pause < LookPauseMax ? pause : LookPauseMax);
         try
         {
-            finder.Find(mayStart: false, NowMs, stopping);
+            finder.Find(mayStart: false, awaitsBridge: false, NowMs, stopping);
         }
         catch (IOException)
         {
             // The writer reports a store that fails.
         }
+    }
+
+    /// <summary>A new leader lacks the writes before a snapshot that it has just received, so the others upload those.</summary>
+    /// <remarks>They look after each election and after its first write, and leave the leader time to do it itself.</remarks>
+    private void BridgeForNewWriter()
+    {
+        var (term, last) = (choice.Term, tail.Last?.Id ?? default);
+        if ((term, last.Term == term) != (_bridge.Term, _bridge.HasWrite))
+        {
+            _bridge = (term, last.Term == term, _bridge.Since ?? Stopwatch.GetTimestamp());
+        }
+
+        if (_bridge.Since is not { } since || Stopwatch.GetElapsedTime(since) < 1.5 * options.UploadInterval)
+        {
+            return;
+        }
+
+        try
+        {
+            _chain = finder.FindStalled();
+            while (_chain is { } chain && chain.Head.Last.Id.Index < last.Index
+                && tail.ReadAfter(chain.Head.Last.Id.Index, SegmentBytes) is [_, ..] entries)
+            {
+                Append(chain, entries);
+            }
+
+            _bridge.Since = null;
+        }
+        catch (IOException)
+        {
+            _bridge.Since = Stopwatch.GetTimestamp(); // The writer reports a store that fails.
+        }
+
+        Close();
     }
 
     private OpenChain? Open(bool mayStart)
@@ -175,7 +213,9 @@ internal sealed class Archiver(
             return null;
         }
 
-        _chain = finder.Find(mayStart, NowMs, stopping);
+        var isPatient = _searchingSince is not { } since || Stopwatch.GetElapsedTime(since) < options.BridgeTimeout;
+        _chain = finder.Find(mayStart, awaitsBridge: isPatient && choice.HasPeers, NowMs, stopping);
+        _searchingSince = _chain is null && mayStart ? _searchingSince ?? Stopwatch.GetTimestamp() : null;
         _searchedIndex = last.Id.Index;
         if (_chain is { Base: not null } found)
         {

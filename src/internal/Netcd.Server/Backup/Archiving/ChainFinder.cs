@@ -33,7 +33,11 @@ internal sealed class ChainFinder(
     public bool IsOwn(ChainName chain) => chain.Cluster == cluster.Value && histories.Contains(chain.HistoryId);
 
     /// <summary>Returns null if the member cannot tell yet, or would need a new chain and may not start one.</summary>
-    public OpenChain? Find(bool mayStart, long nowMs, CancellationToken cancellationToken)
+    /// <param name="mayStart">Whether it may start a chain.</param>
+    /// <param name="awaitsBridge">Whether to return null, too, while a chain ends before this member's log.</param>
+    /// <param name="nowMs">The current time.</param>
+    /// <param name="cancellationToken">Ends the wait for the leader.</param>
+    public OpenChain? Find(bool mayStart, bool awaitsBridge, long nowMs, CancellationToken cancellationToken)
     {
         var reasons = new List<string>();
         var chains = ReadNewestChains(reasons);
@@ -51,9 +55,13 @@ internal sealed class ChainFinder(
         // After this barrier, the member has applied all that its cluster could have archived before the listing.
         return mayStart && proposals.ConfirmLeadershipAsync(cancellationToken).AsTask().GetAwaiter().GetResult() is null
             && tail.Last is { } last
-            ? ContinueOrStart(chains, reasons, last, nowMs)
+            ? ContinueOrStart(chains, reasons, last, awaitsBridge, nowMs)
             : null;
     }
+
+    /// <summary>Returns the chain that this member could continue, if no writer has done so in this term.</summary>
+    public OpenChain? FindStalled() => ReadNewestChains([]).Find(found => found is ({ Head.Last: var end }, Damage: null)
+        && end.Id.Term < progress.Term && (tail.Contains(end) ?? ReadFromWal(end)) == true).Chain;
 
     private List<(OpenChain Chain, string? Damage)> ReadNewestChains(List<string> reasons)
     {
@@ -72,13 +80,16 @@ internal sealed class ChainFinder(
         return chains;
     }
 
-    private OpenChain ContinueOrStart(List<(OpenChain Chain, string? Damage)> chains, List<string> reasons, ArchivePoint last, long nowMs)
+    private OpenChain? ContinueOrStart(
+        List<(OpenChain Chain, string? Damage)> chains, List<string> reasons, ArchivePoint last, bool awaitsBridge, long nowMs)
     {
+        var isAnyTooOld = false;
         (OpenChain Chain, string? Damage)? broken = null;
         foreach (var (chain, damage) in chains)
         {
             var end = chain.Head.Last;
             var isInLog = end.Id.Term > progress.Term ? false : tail.Contains(end) ?? ReadFromWal(end);
+            isAnyTooOld |= isInLog is null;
             if (isInLog is { } isOwn)
             {
                 Record(chain.Name, isOwn);
@@ -98,6 +109,11 @@ internal sealed class ChainFinder(
                 reasons.Add($"history {chain.Name.HistoryId} has writes that this "
                     + (isInLog is null ? "member does not know. It may be another cluster's." : "cluster has not made."));
             }
+        }
+
+        if (isAnyTooOld && awaitsBridge)
+        {
+            return null;
         }
 
         if (broken is null && reasons is [var reason, ..])

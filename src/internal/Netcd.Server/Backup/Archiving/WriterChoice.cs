@@ -12,6 +12,10 @@ internal sealed class WriterChoice(ClusterMembership membership, RaftProgress pr
     /// <summary>Whether no leader is known. Any member may then append the writes that it has.</summary>
     public bool IsLeaderless => progress.Leader == MemberId.None;
 
+    public ulong Term => progress.Term;
+
+    public bool HasPeers => membership.Current.Members.Count > 1;
+
     /// <summary>Whether this member leads or, while an etcd does, is the connected netcd with the lowest ID.</summary>
     public bool IsChosen => progress.Leader is var leader && (leader == membership.Id || (peers.IsEtcd(leader)
         && membership.Current.Members.Keys.TakeWhile(id => id != membership.Id)

@@ -56,9 +56,9 @@ else
     aarch64) target=linux-arm64 ;;
     *) target=linux-x64 ;;
     esac
-    # Tests that start no netcd take what processor time the others leave, from here to the end. A node of MSBuild that was there
+    # Tests that only calculate take what processor time the others leave, from here to the end. A node of MSBuild that was there
     # before would not be nice.
-    MSBUILDDISABLENODEREUSE=1 run_tests 5 -maxcpucount:2 -p:StartsNetcd=false --filter 'Runs!=Release' "$@" &
+    MSBUILDDISABLENODEREUSE=1 run_tests 5 -maxcpucount:2 -p:Calculating=true --filter 'Runs!=Release' "$@" &
     calculating=$!
     env --default-signal=INT eng/debian-root.sh &
     root=$!
@@ -69,7 +69,7 @@ else
     wait "$root" || true # Without it, the tests that need it fail and say so.
     step packaged
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
-    run_tests 0 -maxcpucount:5 -p:StartsNetcd=true --filter 'Runs!=Release' "$@" || status=$?
+    run_tests 0 -maxcpucount:5 -p:Calculating=false --filter 'Runs!=Release' "$@" || status=$?
     step "tested the servers"
     wait "$calculating" || status=$?
     wait "$linting" || { status=$?; echo "test: formatting or linting failed; see above"; }

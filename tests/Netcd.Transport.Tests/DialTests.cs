@@ -40,7 +40,16 @@ public sealed class DialTests
             "three dials have failed",
             () => Task.FromResult(host.Log.Has(text) && server.Connections > 5 ? "yes" : null),
             explain: () => host.Log.All);
-        Assert.Null(host.Transport.ActiveSince(new MemberId(0xb)));
+        if (response.EndsWith("garbage", StringComparison.Ordinal))
+        {
+            // Its handshake is valid, so each dial makes it active until the garbage is read.
+            await Poll.UntilAsync("the peer is inactive", () => host.Transport.ActiveSince(new MemberId(0xb)) is null);
+        }
+        else
+        {
+            Assert.Null(host.Transport.ActiveSince(new MemberId(0xb)));
+        }
+
         Assert.False(receiver.IsOwnRemovalReported);
         Assert.InRange(host.Log.Count(text), 1, 4); // Once for each kind of connection to the peer.
     }

@@ -22,8 +22,8 @@ IN_PROCESS = r"Z:\programs\win-x64-in-process\in-process.exe"
 LINUX_NETCD = str(REPOSITORY / "src/Netcd/bin/Release/net10.0/netcd")
 TIMEOUT_SECONDS = 120
 ENVIRONMENT = {
-    "PATH": "/usr/sbin:/usr/bin", "HOME": "/work", "LANG": "C.UTF-8", "TERM": "xterm",
-    "WINEPREFIX": "/work/prefix", "WINEDEBUG": "-all", "WINEDLLOVERRIDES": "winedbg.exe=",
+    "PATH": "/usr/sbin:/usr/bin", "HOME": "/state", "LANG": "C.UTF-8", "TERM": "xterm",
+    "WINEPREFIX": "/state/prefix", "WINEDEBUG": "-all", "WINEDLLOVERRIDES": "winedbg.exe=",
 }
 
 started: list[subprocess.Popen[bytes]] = []
@@ -32,7 +32,7 @@ started: list[subprocess.Popen[bytes]] = []
 def boot() -> None:
     """Mounts the folders into the root file system and creates Wine's prefix."""
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    for source, name in [("/dev", "dev"), ("/proc", "proc"), (str(WORK), "work"), (f"{REPOSITORY}/artifacts/native", "programs")]:
+    for source, name in [("/dev", "dev"), ("/proc", "proc"), (str(WORK), "state"), (f"{REPOSITORY}/artifacts/native", "programs")]:
         subprocess.run(["mount", "--rbind", source, ROOT / name], check=True)
     subprocess.run(["mount", "-t", "tmpfs", "tmpfs", ROOT / "tmp"], check=True)
     DRIVE.mkdir(parents=True)
@@ -61,7 +61,7 @@ def trust(authority: Path) -> None:
 
 def wine(*words: str) -> list[str]:
     """Returns the command that runs a Windows program in C:\\."""
-    return ["unshare", f"--root={ROOT}", "--wd=/work/prefix/drive_c", "/usr/lib/wine/wine64", *words]
+    return ["unshare", f"--root={ROOT}", "--wd=/state/prefix/drive_c", "/usr/lib/wine/wine64", *words]
 
 
 def start(*words: str, variables: dict[str, str] | None = None, **streams: Any) -> subprocess.Popen[bytes]:

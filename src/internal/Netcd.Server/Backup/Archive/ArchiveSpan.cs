@@ -14,7 +14,7 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
     /// <summary>Reads the spans of an archive, oldest first. A damaged object takes only the moments that need it.</summary>
     /// <param name="archive">The archive.</param>
     /// <param name="bases">Those of its bases to consider.</param>
-    /// <param name="onFault">Gets the fault of each object that was passed over.</param>
+    /// <param name="onFault">Gets the fault of each object that was skipped.</param>
     /// <exception cref="ArchiveException">No base can be used, as with a wrong key.</exception>
     public static IReadOnlyList<ArchiveSpan> Read(ArchiveStore archive, IEnumerable<BaseName> bases, Action<string>? onFault = null)
     {

@@ -102,9 +102,16 @@ public sealed class BrowserFixture : IAsyncLifetime
                 errors.Add(message.Text);
             }
         };
+        List<string> failedRequests = [];
+        page.RequestFailed += (_, request) => failedRequests.Add($"{request.Url}: {request.Failure}");
         try
         {
             await test(page);
+        }
+        catch (Exception failure) when (failure is PlaywrightException or TimeoutException)
+        {
+            // A timeout does not name its cause.
+            Assert.Fail(string.Join('\n', [failure.Message, .. errors, .. failedRequests.TakeLast(10), failure.StackTrace]));
         }
         finally
         {

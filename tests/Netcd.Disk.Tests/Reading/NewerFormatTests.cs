@@ -60,6 +60,18 @@ public sealed class NewerFormatTests
         AssertRefusedWith(refusal);
     }
 
+    [Theory]
+    [InlineData("3.5.0", null)]
+    [InlineData("3.6.0", "3.6")]
+    [InlineData("3.7.0", "3.7")]
+    public void Until_etcd_records_its_storage_version_the_cluster_version_stands_in(string cluster, string? expected)
+    {
+        _disk.WriteAll(Backend, BackendBuilder.Build(
+            [new("cluster", [("clusterVersion"u8.ToArray(), Encoding.ASCII.GetBytes(cluster))]), new("key", []), new("meta", [])], 0));
+
+        Assert.Equal(expected, StorageVersion.Read(_disk, Backend)?.ToString());
+    }
+
     [Fact]
     public void Another_version_of_bbolt_is_unknown()
     {

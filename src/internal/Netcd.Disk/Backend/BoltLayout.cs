@@ -30,6 +30,7 @@ internal static class BoltLayout
     public const string CompactionKey = "scheduledCompactRev";
     public const string FinishedCompactionKey = "finishedCompactRev";
     public const string StorageVersionKey = "storageVersion";
+    public const string ClusterVersionKey = "clusterVersion";
 
     /// <summary>
     /// The checkpoint marker: a copy of the consistent index in a file with v3 keys that netcd wrote. Other programs advance only the

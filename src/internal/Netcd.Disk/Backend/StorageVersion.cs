@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 
 namespace Netcd.Disk.Backend;
 
@@ -19,6 +20,7 @@ public static class StorageVersion
     }
 
     /// <summary>Returns the major and minor version. Null if the file has none, is missing or is corrupt.</summary>
+    /// <remarks>etcd copies it from the cluster version, up to four seconds later. Until then, the cluster version stands in.</remarks>
     public static Version? Read(IFileSystem fileSystem, string backend)
     {
         if (!fileSystem.FileExists(backend))
@@ -29,18 +31,25 @@ public static class StorageVersion
         try
         {
             using var file = fileSystem.Open(backend, FileOpenMode.Observe);
-            if (new BoltReader(file).Find(BoltLayout.MetaBucket, BoltLayout.StorageVersionKey) is not { Bytes: <= byte.MaxValue } value)
-            {
-                return null;
-            }
-
-            var text = new byte[value.Bytes];
-            file.Read(value.Offset, text);
-            return Version.TryParse(Encoding.ASCII.GetString(text), out var version) ? new Version(version.Major, version.Minor) : null;
+            return Find(file, BoltLayout.MetaBucket, BoltLayout.StorageVersionKey)
+                ?? (Find(file, BackendMembership.ClusterBucket, BoltLayout.ClusterVersionKey) is var cluster
+                    && EtcdFeatures.Of(cluster).HasStorageVersion ? cluster : null);
         }
         catch (DataDirectoryException)
         {
             return null; // Whoever needs the file reports that.
         }
+    }
+
+    private static Version? Find(IFile file, string bucket, string key)
+    {
+        if (new BoltReader(file).Find(bucket, key) is not { Bytes: <= byte.MaxValue } value)
+        {
+            return null;
+        }
+
+        var text = new byte[value.Bytes];
+        file.Read(value.Offset, text);
+        return Version.TryParse(Encoding.ASCII.GetString(text), out var version) ? new Version(version.Major, version.Minor) : null;
     }
 }

@@ -136,7 +136,7 @@ public sealed class EtcdBackupTests : IDisposable
         var plain = await RunAsync("restore", "--data-dir", Data, "--output-dir", Backup);
         using var restored = await RestoreAsync(Data, "--bump-revision", "1000", "--mark-compacted");
 
-        Assert.Contains("misses writes without an error", plain.Output, StringComparison.Ordinal);
+        Assert.Contains("misses writes without an error", plain.Errors, StringComparison.Ordinal);
         Assert.Equal(("=new", 1004), (await restored.ListAsync("k"), (await restored.PutAsync("l", "")).Header.Revision));
         var old = restored.V3.Keys.RangeAsync(new RangeRequest { Key = Bytes("k"), Revision = 30 });
         Assert.Equal(V3Errors.Compacted, (await Assert.ThrowsAsync<NetcdV3Exception>(() => old)).Message);

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Netcd.Ctl.Tests.Differential;
 using Netcd.TestKit.RawHttp;
 using Netcd.TestKit.Processes;
@@ -68,8 +69,9 @@ public sealed class V3RestoreTests(V3BackupFixture member) : IClassFixture<V3Bac
         var copy = _directory.Child("copy");
         await ChildProcess.RunAsync("/bin/cp", ["-r", member.Data, copy], new Dictionary<string, string>());
         var file = Path.Combine(copy, "member/snap/db");
-        Assert.Contains(
-            $"{file}: whole, v3 keys up to entry ", (await RunAsync("verify", "--data-dir", copy)).Output, StringComparison.Ordinal);
+        Assert.Matches(
+            $@"{Regex.Escape(file)}: whole, v3 keys up to entry \d+\n  It has \d+ v3 key",
+            (await RunAsync("verify", "--data-dir", copy)).Output);
         for (var page = 2; page < new FileInfo(file).Length / 4096; page++)
         {
             FlipBit(file, offset: (page * 4096) + 18); // Some pages are free.

@@ -209,7 +209,7 @@ internal static class VerifyCommand
                 var contents = V3Contents.Read(v3.Buckets);
                 if (v3.Buckets.Count > 0)
                 {
-                    ResultPrinter.Print(call, $"{reader.Backend}: whole, v3 keys up to entry {v3.Index}: {contents}", json =>
+                    ResultPrinter.Print(call, $"{reader.Backend}: whole, v3 keys up to entry {v3.Index}\n  It has {contents}.", json =>
                     {
                         json.WriteString("file", reader.Backend);
                         json.WriteNumber("index", v3.Index);

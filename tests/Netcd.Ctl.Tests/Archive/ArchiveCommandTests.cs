@@ -171,6 +171,59 @@ public sealed class ArchiveCommandTests : IDisposable
         Task DeleteAsync(string key) => member.V3.Keys.DeleteAsync(new DeleteRangeRequest { Key = ByteString.CopyFromUtf8(key) });
     }
 
+    [Fact]
+    public async Task An_undo_puts_back_TTLs_and_leases_and_goes_on_after_a_value_that_is_too_large()
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        using var member = await StartAsync(
+            NetcdProgram, new ServerOptions { DataDir = _directory.Child("data"), Extra = ["--max-request-bytes=4096"] });
+        await WaitForAsync("1 base");
+        var (v2, day) = (member.V2.Keys, new WriteOptions { TimeToLive = TimeSpan.FromDays(1) });
+        var (lives, ends, brief) = (await GrantAsync(86_400), await GrantAsync(86_400), await GrantAsync(3600));
+        await v2.SetDirectoryAsync("/k/day", day);
+        await v2.SetAsync("/k/dir/key", "1");
+        await v2.SetAsync("/k/same", "1", day);
+        await v2.SetAsync("/k/ttl", "1", day);
+        using (var http = new HttpClient())
+        using (var unescaped = new StringContent($"value={new string('/', 3_500_000)}", null, "application/x-www-form-urlencoded"))
+        {
+            (await http.PutAsync(new Uri($"{member.Url}/v2/keys/k/large"), unescaped)).EnsureSuccessStatusCode();
+        }
+
+        await member.PutAsync("k/ends", "1", ends);
+        await member.PutAsync("k/large", new string('x', 4060));
+        await member.PutAsync("k/lives", "1", lives); // Revision 4.
+        var hour = new WriteOptions { PreviousExists = true, TimeToLive = TimeSpan.FromHours(1) };
+        await Task.WhenAll(
+            v2.SetDirectoryAsync("/k/day", hour), v2.SetDirectoryAsync("/k/dir", hour), v2.SetAsync("/k/ttl", "1", hour),
+            v2.DeleteAsync("/k/large"), member.V3.Leases.RevokeAsync(new LeaseRevokeRequest { ID = ends }), member.DeleteAsync("k/large"));
+        await member.PutAsync("k/ends", "1", brief);
+        await member.PutAsync("k/lives", "1", await GrantAsync(86_400));
+        await WaitForAsync("(revision 8,");
+
+        string[] undo = ["--endpoints", member.Url, "undo", "k", "--revision", "4", "--api"];
+        Assert.Contains("~ /k/dir/: its TTL or lease\n", await SucceedAsync([.. undo, "v2", "-n"]), StringComparison.Ordinal);
+        await ExpectAsync("v2", "~ /k/day/\n~ /k/dir/\n! /k/large: too large for a request, and left alone\n~ /k/ttl\n3 keys put");
+        await ExpectAsync("v3", "~ k/ends\n! k/large: too large for a request, and left alone\n~ k/lives\n2 keys put");
+        await ExpectAsync("v2", "! /k/large: too large for a request, and left alone\n0 keys put");
+        await ExpectAsync("v3", "! k/large: too large for a request, and left alone\n0 keys put");
+
+        var nodes = (await v2.GetAsync("/k", new ReadOptions { Sorted = true })).Node.Nodes;
+        Assert.Equal([24, 0, 24, 24], nodes.Select(static node => Math.Round(node.TimeToLive?.TotalHours ?? 0)));
+        Assert.Equal(lives, (await member.V3.Keys.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("k/lives") })).Kvs[0].Lease);
+
+        async Task<long> GrantAsync(long ttl) => (await member.V3.Leases.GrantAsync(new LeaseGrantRequest { TTL = ttl })).ID;
+
+        async Task ExpectAsync(string api, string output)
+        {
+            var result = await RunAsync([.. undo, api]);
+            Assert.True(
+                result.ExitCode == 4 && result.Output.StartsWith(output, StringComparison.Ordinal)
+                    && result.Errors.Contains("1 key did not fit", StringComparison.Ordinal),
+                result.ToString());
+        }
+    }
+
     [Theory]
     [InlineData("v2")]
     [InlineData("v3")]

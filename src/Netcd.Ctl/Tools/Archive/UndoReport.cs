@@ -12,6 +12,7 @@ internal sealed class UndoReport(Invocation call)
 
     private long _changes;
     private long _conflicts;
+    private long _tooLarge;
 
     public bool IsDryRun { get; } = call.Flags.Switch("dry-run");
 
@@ -27,13 +28,17 @@ internal sealed class UndoReport(Invocation call)
         var (sign, action) = isConflict ? ('!', "conflict")
             : present is null ? ('+', "create") : wanted is null ? ('-', "delete") : ('~', "update");
         var detail = isConflict ? ": changed meanwhile, and left alone"
-            : IsDryRun ? $": {string.Join(" -> ", new[] { present, wanted }.OfType<byte[]>().Select(Shorten))}"
-            : ""; // Values may be secrets, and the output of a real run ends up in logs.
-        ResultPrinter.Print(call, $"{sign} {SingleLine.Escape(key)}{detail}", json =>
-        {
-            json.WriteString("action", action);
-            json.WriteString("key", RawText.Printable(key));
-        });
+            : !IsDryRun ? "" // Values may be secrets, and the output of a real run ends up in logs.
+            : sign == '~' && present.AsSpan().SequenceEqual(wanted) ? ": its TTL or lease"
+            : $": {string.Join(" -> ", new[] { present, wanted }.OfType<byte[]>().Select(Shorten))}";
+        Print(sign, action, key, detail);
+    }
+
+    /// <summary>Reports a key whose request the cluster has refused for its size.</summary>
+    public void AddTooLarge(string key)
+    {
+        _tooLarge++;
+        Print('!', "tooLarge", key, ": too large for a request, and left alone");
     }
 
     public int Finish(ArchivePoint point)
@@ -45,12 +50,27 @@ internal sealed class UndoReport(Invocation call)
                 IsDryRun ? $"{keys} would be put back to {point}. Nothing was changed." : $"{keys} put back to {point}.");
         }
 
-        return _conflicts == 0
-            ? ExitCode.Success
-            : throw new CommandException(
-                ExitCode.ServerError,
-                $"Error:  {Pluralizer.Keys(_conflicts)} changed meanwhile. To overwrite that too, repeat the command.");
+        var errors = new List<string>();
+        if (_conflicts > 0)
+        {
+            errors.Add($"Error:  {Pluralizer.Keys(_conflicts)} changed meanwhile. To overwrite that too, repeat the command.");
+        }
+
+        if (_tooLarge > 0)
+        {
+            errors.Add($"Error:  {Pluralizer.Keys(_tooLarge)} did not fit in a request. Take such a value from a restored cluster, or "
+                + "for v3 raise --max-request-bytes and repeat the command.");
+        }
+
+        return errors is [] ? ExitCode.Success : throw new CommandException(ExitCode.ServerError, string.Join('\n', errors));
     }
+
+    private void Print(char sign, string action, string key, string detail) =>
+        ResultPrinter.Print(call, $"{sign} {SingleLine.Escape(key)}{detail}", json =>
+        {
+            json.WriteString("action", action);
+            json.WriteString("key", RawText.Printable(key));
+        });
 
     private static string Shorten(byte[] value) =>
         SingleLine.Escape(ArgumentBytes.Decode(value.AsSpan(0, Math.Min(value.Length, ValueCharsMax))))

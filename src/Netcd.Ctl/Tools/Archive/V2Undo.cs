@@ -16,7 +16,9 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
 {
     private const char Replacement = '\ufffd';
 
-    private readonly HashSet<string> _startKeys = new(StringComparer.Ordinal);
+    private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(1);
+
+    private readonly Dictionary<string, DateTimeOffset?> _startExpirations = new(StringComparer.Ordinal);
     private ulong _startIndex;
     private DateTimeOffset _moment;
 
@@ -30,7 +32,7 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         (var node, _startIndex) = await ReadAsync(TopKey);
         for (var pending = new Stack<KeyNode>(node is null ? [] : [node]); pending.TryPop(out var next);)
         {
-            _startKeys.Add(next.Key);
+            _startExpirations[next.Key] = next.Expiration;
             next.Nodes.ToList().ForEach(pending.Push);
         }
 
@@ -48,11 +50,29 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
     private static bool IsMissing(NetcdException error) => error.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory;
 
     /// <summary>Compares one key, or one directory without its children.</summary>
-    private static bool IsAsWanted(KeyNode? present, StoreNode? wanted) =>
+    private bool IsAsWanted(KeyNode? present, StoreNode? wanted) =>
         present is null || wanted is not { } node ? present is null && wanted is null
-        : node.Value is not { } value ? present.IsDirectory
-        : !present.IsDirectory && Utf8.IsValid(value) && present.Value == Encoding.UTF8.GetString(value)
-            && present.Expiration is null == (node.ExpirationNs == 0);
+        : ExpiresAsWanted(present, node) && (node.Value is { } value
+            ? !present.IsDirectory && Utf8.IsValid(value) && present.Value == Encoding.UTF8.GetString(value)
+            : present.IsDirectory);
+
+    /// <summary>Whether a node has the expiration of the moment, or a later one that an earlier undo could have given it.</summary>
+    private bool ExpiresAsWanted(KeyNode present, StoreNode wanted)
+    {
+        if (present.Expiration is not { } expiration || wanted.ExpirationNs == 0)
+        {
+            return present.Expiration is null && wanted.ExpirationNs == 0;
+        }
+
+        var later = expiration - ExpirationOf(wanted);
+        return later.Duration() < Rounding || (later > TimeSpan.Zero && present.TimeToLive <= TtlOf(wanted));
+    }
+
+    private static DateTimeOffset ExpirationOf(StoreNode node) =>
+        DateTimeOffset.UnixEpoch.AddTicks(node.ExpirationNs / TimeSpan.NanosecondsPerTick);
+
+    private TimeSpan? TtlOf(StoreNode node) =>
+        node.ExpirationNs == 0 ? null : TimeSpan.FromSeconds(Math.Max(1, Math.Ceiling((ExpirationOf(node) - _moment).TotalSeconds)));
 
     private async Task PutBackAsync(string key, KeyNode? present, StoreNode? wanted)
     {
@@ -62,7 +82,8 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
             return;
         }
 
-        if ((present is null ? _startKeys.Contains(key) : present.ModifiedIndex > _startIndex) && !IsAsWanted(present, wanted))
+        var staysDirectory = present is { IsDirectory: true } && wanted is { IsDirectory: true };
+        if (!staysDirectory && HasChanged(key, present) && !IsAsWanted(present, wanted))
         {
             report.Add(key, present: null, wanted: null, isConflict: true);
             return;
@@ -83,8 +104,7 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         {
             PreviousExists = present is null ? false : null,
             PreviousIndex = present?.ModifiedIndex ?? 0,
-            TimeToLive = node.ExpirationNs == 0 ? null : TimeSpan.FromSeconds(
-                Math.Max(1, Math.Ceiling((node.ExpirationNs / 1e9) - (_moment - DateTimeOffset.UnixEpoch).TotalSeconds))),
+            TimeToLive = TtlOf(node),
         };
         if (node.Value is { } value)
         {
@@ -100,6 +120,10 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         {
             await WriteAsync($"{key}/", present, wanted: [], () => client.Keys.SetDirectoryAsync(key, options));
         }
+        else if (!IsAsWanted(present, node))
+        {
+            await SetDirectoryTtlAsync(key, options.TimeToLive);
+        }
 
         var listed = (present?.Nodes ?? []).ToDictionary(static child => child.Key, StringComparer.Ordinal);
         foreach (var child in node.Children)
@@ -114,6 +138,24 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         {
             await PutBackAsync(later.Key, later, wanted: null);
         }
+    }
+
+    /// <summary>A new TTL does not change the index of a directory.</summary>
+    private bool HasChanged(string key, KeyNode? present) => _startExpirations.TryGetValue(key, out var expiration)
+        ? present is null || present.ModifiedIndex > _startIndex || present.Expiration != expiration
+        : present?.ModifiedIndex > _startIndex;
+
+    /// <summary>v2 has no condition for a directory, so it is read once more right before the write.</summary>
+    private async Task SetDirectoryTtlAsync(string key, TimeSpan? ttl)
+    {
+        if ((await ReadAsync(key, isRecursive: false)).Node is not { IsDirectory: true } present || HasChanged(key, present))
+        {
+            report.Add($"{key}/", present: null, wanted: null, isConflict: true);
+            return;
+        }
+
+        var options = new WriteOptions { PreviousExists = true, TimeToLive = ttl };
+        await WriteAsync($"{key}/", present, wanted: [], () => client.Keys.SetDirectoryAsync(key, options));
     }
 
     /// <summary>Deletes key by key: a recursive deletion would take those that are written meanwhile.</summary>
@@ -139,15 +181,20 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         {
             isConflict = true;
         }
+        catch (NetcdException refused) when (refused.Message.Contains("too large", StringComparison.Ordinal)) // Escapes triple a value.
+        {
+            report.AddTooLarge(key);
+            return;
+        }
 
         report.Add(key, present is null ? null : Encoding.UTF8.GetBytes(present.Value ?? ""), wanted, isConflict);
     }
 
-    private async Task<(KeyNode? Node, ulong Index)> ReadAsync(string key)
+    private async Task<(KeyNode? Node, ulong Index)> ReadAsync(string key, bool isRecursive = true)
     {
         try
         {
-            var response = await client.Keys.GetAsync(key, new ReadOptions { Recursive = true, Sorted = true, Quorum = true });
+            var response = await client.Keys.GetAsync(key, new ReadOptions { Recursive = isRecursive, Sorted = true, Quorum = true });
             return (response.Node, response.StoreIndex);
         }
         catch (NetcdException missing) when (IsMissing(missing))

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
@@ -17,6 +18,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
 
     private readonly List<(KeyValue? Present, KeyValue? Wanted)> _batch = [];
     private readonly Dictionary<long, long> _leases = [];
+    private readonly Dictionary<long, long> _grantedTtls = [];
     private readonly V3KeyRange _range = V3KeyRange.Prefix(prefix);
     private readonly Dictionary<ByteString, long> _startRevisions = [];
     private long _batchBytes;
@@ -91,8 +93,8 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
 
     private async Task AddAsync(MvccReader archived, KeyValue? present, KeyValue? wanted)
     {
-        // A lease that has ended is replaced, so its ID does not count.
-        if (present is not null && wanted is not null && present.Value == wanted.Value && (present.Lease == 0) == (wanted.Lease == 0))
+        if (present is not null && wanted is not null && present.Value == wanted.Value
+            && await IsLeaseAsWantedAsync(archived, present.Lease, wanted.Lease))
         {
             return;
         }
@@ -107,11 +109,38 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
         _batchBytes += bytes;
     }
 
-    /// <summary>Each key has a nested transaction, so that one that has changed does not hold back the others.</summary>
     private async Task FlushAsync(MvccReader archived)
     {
+        await WriteWhatFitsAsync(archived, _batch);
+        _batch.Clear();
+        _batchBytes = 0;
+    }
+
+    /// <summary>The condition takes room, so a value that a plain put has stored may not fit.</summary>
+    private async Task WriteWhatFitsAsync(MvccReader archived, List<(KeyValue? Present, KeyValue? Wanted)> keys)
+    {
+        try
+        {
+            await WriteAsync(archived, keys);
+        }
+        catch (NetcdV3Exception refused) when (IsTooLarge(refused))
+        {
+            if (keys is [var (present, wanted)])
+            {
+                report.AddTooLarge(ArgumentBytes.Decode(KeyOf(present, wanted).Span));
+                return;
+            }
+
+            await WriteWhatFitsAsync(archived, keys[..(keys.Count / 2)]);
+            await WriteWhatFitsAsync(archived, keys[(keys.Count / 2)..]);
+        }
+    }
+
+    /// <summary>Each key has a nested transaction, so that one that has changed does not hold back the others.</summary>
+    private async Task WriteAsync(MvccReader archived, List<(KeyValue? Present, KeyValue? Wanted)> keys)
+    {
         var txn = new TxnRequest();
-        foreach (var (present, wanted) in report.IsDryRun ? [] : _batch)
+        foreach (var (present, wanted) in report.IsDryRun ? [] : keys)
         {
             var key = KeyOf(present, wanted);
             var revision = _startRevisions.GetValueOrDefault(key);
@@ -123,27 +152,46 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
         }
 
         var results = txn.Success.Count > 0 ? (await client.Keys.TxnAsync(txn)).Responses : null;
-        foreach (var (position, (present, wanted)) in _batch.Index())
+        foreach (var (position, (present, wanted)) in keys.Index())
         {
             report.Add(
                 ArgumentBytes.Decode(KeyOf(present, wanted).Span), present?.Value.ToByteArray(), wanted?.Value.ToByteArray(),
                 isConflict: results?[position].ResponseTxn.Succeeded == false);
         }
-
-        _batch.Clear();
-        _batchBytes = 0;
     }
 
+    private static bool IsTooLarge(NetcdV3Exception error) => error.Message == "etcdserver: request is too large"
+        || (error.Status == StatusCode.ResourceExhausted && error.Message.Contains("message larger than max", StringComparison.Ordinal));
+
     private static ByteString KeyOf(KeyValue? present, KeyValue? wanted) => (wanted ?? present)!.Key; // One of them exists.
+
+    private static long TtlOf(MvccReader archived, long lease) => archived.Leases.TryFind(lease, out var old) ? old.TtlSeconds : 1;
+
+    /// <summary>A lease that has ended would be replaced, so another one with its TTL is as good.</summary>
+    private async Task<bool> IsLeaseAsWantedAsync(MvccReader archived, long present, long wanted) => present == wanted
+        || (present != 0 && wanted != 0 && await ReadGrantedTtlAsync(wanted) == 0
+            && await ReadGrantedTtlAsync(present) == TtlOf(archived, wanted));
+
+    /// <summary>Returns 0 for a lease that has ended.</summary>
+    private async Task<long> ReadGrantedTtlAsync(long lease)
+    {
+        if (!_grantedTtls.TryGetValue(lease, out var ttl))
+        {
+            var found = await client.Leases.TimeToLiveAsync(new() { ID = lease });
+            _grantedTtls[lease] = ttl = found.TTL > 0 ? found.GrantedTTL : 0;
+        }
+
+        return ttl;
+    }
 
     /// <summary>Returns the lease itself if it lives. Otherwise a new one with its TTL, so that the key still expires.</summary>
     private async Task<long> FindLeaseAsync(MvccReader archived, long lease)
     {
         if (lease != 0 && !_leases.ContainsKey(lease))
         {
-            _leases[lease] = (await client.Leases.TimeToLiveAsync(new() { ID = lease })).TTL > 0
+            _leases[lease] = await ReadGrantedTtlAsync(lease) > 0
                 ? lease
-                : (await client.Leases.GrantAsync(new() { TTL = archived.Leases.TryFind(lease, out var old) ? old.TtlSeconds : 1 })).ID;
+                : (await client.Leases.GrantAsync(new() { TTL = TtlOf(archived, lease) })).ID;
         }
 
         return _leases.GetValueOrDefault(lease);

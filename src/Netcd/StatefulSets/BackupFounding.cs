@@ -43,16 +43,10 @@ internal static class BackupFounding
         }
     }
 
-    /// <summary>Each restore begins a history, so the newest one that had begun at the moment is the one that clients used then.</summary>
     private static string Restore(
         ArchiveStore store, List<IGrouping<string, BaseName>> histories, ArchiveMoment moment, MemberOptions options)
     {
-        var history = ArchiveSpan.Read(store, histories[^1]);
-        for (var older = histories.Count - 2; older >= 0 && moment.IsBefore(history[0].First); older--)
-        {
-            history = ArchiveSpan.Read(store, histories[older]);
-        }
-
+        var history = moment.ChooseHistory(store, histories);
         var target = new DataDirectoryOptions { Path = options.DataDirectory, WalPath = options.WalDirectory };
         var scratch = Path.Combine(options.DataDirectory, "member");
         DataCopy.Files.CreateDirectory(options.DataDirectory);

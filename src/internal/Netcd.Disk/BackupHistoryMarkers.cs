@@ -1,3 +1,4 @@
+using System.Globalization;
 using Netcd.Disk.Files;
 
 namespace Netcd.Disk;
@@ -7,6 +8,7 @@ namespace Netcd.Disk;
 public sealed class BackupHistoryMarkers
 {
     private const string Prefix = "backup-";
+    private const string ForcedPrefix = "backup-after-";
 
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
@@ -17,13 +19,25 @@ public sealed class BackupHistoryMarkers
 
     public void Set(string history, bool isOwn) => Marker(Prefix + history).Set(isOwn);
 
-    public void Clear()
+    /// <summary>Forgets all histories, and records the last entry that another cluster may have too.</summary>
+    public void StartAfter(ulong forcedIndex)
     {
-        foreach (var name in _fileSystem.List(_directory).Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal)))
+        var forced = $"{ForcedPrefix}{forcedIndex:x16}";
+        Marker(forced).Set(value: true);
+        foreach (var name in List(Prefix).Where(name => name != forced))
         {
             Marker(name).Set(value: false);
         }
     }
+
+    /// <summary>Returns the index of <see cref="StartAfter"/>; 0 if there is none.</summary>
+    public ulong ReadForcedIndex() => List(ForcedPrefix).Select(static name =>
+        ulong.TryParse(name.AsSpan(ForcedPrefix.Length), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var index)
+            ? index
+            : 0).DefaultIfEmpty().Max();
+
+    private IEnumerable<string> List(string prefix) =>
+        _fileSystem.List(_directory).Where(name => name.StartsWith(prefix, StringComparison.Ordinal));
 
     private MarkerFile Marker(string name) => new(_fileSystem, _directory, name);
 }

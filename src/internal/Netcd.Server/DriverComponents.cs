@@ -68,7 +68,9 @@ internal sealed class DriverComponents
         {
             Tail = options.Archive is null
                 ? null
-                : new AppliedTail(state, v3.Applier.DefaultRulesAt, start.State.Snapshot, options.Memory.UnsavedBytesMax),
+                : new AppliedTail(
+                    state, v3.Applier.DefaultRulesAt, start.Identity.Member, start.State.Snapshot,
+                    directory.BackupHistories.ReadForcedIndex(), options.Memory.UnsavedBytesMax),
         };
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
             directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime.Completion, options.Threads, options.Memory, logger),

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
+using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Processes;
 using Netcd.Wire;
 
@@ -43,6 +44,129 @@ public sealed class BackupFaultTests : IDisposable
         history = run.ReadSpans();
         Assert.Equal((2, history[0].Chain.History), (history.Count, history[1].Chain.History));
         Assert.Equal((kept, await run.DescribeAsync()), (run.Restore(new() { Revision = 2 }, history), run.Restore(new(), history)));
+    }
+
+    [Fact]
+    public async Task A_damaged_older_segment_names_a_moment_that_restores()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
+        await PutAndWaitAsync(run, "kept");
+        var (kept, last, lastKept) = (await run.DescribeAsync(), run.ReadSpans()[0].Last, run.Store.Objects.List("log/", after: "")[^1]);
+        run.Cluster.Clock.Jump(TimeSpan.FromSeconds(1));
+        await PutAndWaitAsync(run, "lost");
+        await PutAndWaitAsync(run, "later");
+        Damage(run.Store.Objects.List("log/", lastKept)[0]);
+
+        var refusal = Assert.Throws<ArchiveException>(() => run.Restore(new(), run.ReadSpans()));
+
+        Assert.EndsWith($"is {last}: --at {last.TimeText} restores it.", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(kept, run.Restore(new() { Time = last.Time }, run.ReadSpans()));
+        Assert.Throws<ArchiveException>(() => run.Restore(new() { Time = last.Time.AddMilliseconds(1) }, run.ReadSpans()));
+    }
+
+    [Fact]
+    public async Task An_emptied_store_gets_a_new_base_within_a_minute_of_a_write()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
+
+        // The retention would notice too. It has run once it has deleted this.
+        var abandoned = new BaseName(run.ReadSpans()[0].Chain, Index: 1, TakenMs: 1);
+        run.Store.Objects.TryCreate(abandoned.PartName(0), new byte[1]);
+        await ExpireAsync(run, abandoned);
+        await PutAndWaitAsync(run, "a");
+        Directory.Move(Archive.Url, _directory.Child("gone"));
+
+        await run.PutAsync("b", "1");
+        await Poll.UntilAsync("the write is uploaded", () => run.Store.Objects.List("log/", after: "") is not []
+            || run.Store.ListBases() is not []);
+        run.Cluster.Clock.Jump(TimeSpan.FromMinutes(1));
+        await run.WaitForArchiveAsync();
+
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), run.ReadSpans()));
+    }
+
+    [Theory]
+    [InlineData("a", 1000)]
+    [InlineData("a", 1)]
+    [InlineData("b", 1000)]
+    [InlineData("b", 1)]
+    public async Task No_member_of_a_forced_clone_continues_the_history_of_the_original(string writer, ulong snapshotCount)
+    {
+        // After a snapshot, the restarted writer has the original's last entry only in its WAL.
+        await using var run = await ArchivedCluster.StartAsync(
+            Archive with { BridgeTimeout = TimeSpan.Zero },
+            options => options.Name == writer ? options with { SnapshotCount = snapshotCount } : options, "a");
+        var cluster = run.Cluster;
+        await PutAndWaitAsync(run, "original");
+        await cluster.StopAsync("a");
+        var (original, state) = (run.ReadSpans()[0].Chain, run.Restore(new(), run.ReadSpans()));
+
+        run.IsDown = true;
+        await cluster.StartAsync("a", static options => options with { ForceNewCluster = true });
+        await run.PutAsync("clone", "1");
+        await cluster.TickUntilDoneAsync(
+            cluster["a"].Changes.AddAsync([RunningCluster.UrlOf("b")], isForced: false, CancellationToken.None).AsTask());
+        var joined = await cluster.StartAsync("b", static options => options with
+        {
+            JoinsExisting = true,
+            InitialCluster = [RunningCluster.InitialMemberOf("a"), RunningCluster.InitialMemberOf("b")],
+        });
+        await cluster.PublishedAsync();
+        await cluster.TickUntilAsync(() => !joined.Cluster.Members[joined.Id].IsLearner, "b to become a voter");
+        await run.PutAsync("clone", "2");
+        await cluster.StopAsync(writer);
+        await cluster.StartAsync(writer, static options => options with { ForceNewCluster = false });
+        await cluster.PublishedAsync();
+        if (await cluster.LeaderAsync() is var leader && leader != cluster[writer])
+        {
+            await cluster.TickUntilDoneAsync(leader.TransferLeadershipAsync(cluster[writer].Id));
+            await cluster.TickUntilAsync(() => cluster.FindLeader() == cluster[writer], "the new leader");
+        }
+
+        run.IsDown = false;
+        await run.WaitForArchiveAsync();
+
+        var histories = run.ReadSpans().ToLookup(span => span.Chain.History == original.History);
+        Assert.Equal(state, run.Restore(new(), [.. histories[true]]));
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), [.. histories[false]]));
+    }
+
+    [Fact]
+    public async Task A_time_that_has_expired_in_a_history_is_not_taken_from_an_older_one()
+    {
+        DateTimeOffset early;
+        await using (var first = await ArchivedCluster.StartAsync(Archive, static options => options, "a"))
+        {
+            // With the test's clock, two clusters have the same request IDs. The second has fewer entries in this term.
+            await first.PutAsync("first", "1");
+            await PutAndWaitAsync(first, "first");
+            early = first.Cluster.Clock.GetUtcNow();
+        }
+
+        await using var run = await ArchivedCluster.StartAsync(
+            Archive with { Retention = TimeSpan.FromHours(1) }, ArchivedCluster.WithShortTail, isDown: true, "a");
+        run.Cluster.Clock.Jump(TimeSpan.FromMinutes(1));
+        await run.PutAsync("second", "1");
+        await run.Cluster.StopAsync("a"); // The next search has the new time.
+        run.IsDown = false;
+        await run.Cluster.RestartAsync("a");
+        await PutAndWaitAsync(run, "second");
+        var (older, oldest, expired) = (run.Store.ListBases()[0], run.Store.ListBases()[^1], run.Cluster.Clock.GetUtcNow());
+
+        // After a gap, the retention deletes the whole first chain.
+        run.IsDown = true;
+        run.Cluster.Clock.Jump(TimeSpan.FromMinutes(1));
+        await run.OverflowAsync();
+        run.IsDown = false;
+        await run.WaitForArchiveAsync();
+        await ExpireAsync(run, oldest);
+
+        Assert.Equal(older.Chain, Find(new() { Time = early }).Chain);
+        Assert.Contains(
+            "does not go back to", Assert.Throws<ArchiveException>(() => Find(new() { Time = expired })).Message, StringComparison.Ordinal);
+
+        ArchiveSpan Find(ArchiveMoment moment) =>
+            moment.FindIn(moment.ChooseHistory(run.Store, [.. run.Store.ListBases().GroupBy(static name => name.Chain.History)]));
     }
 
     [Fact]

@@ -213,7 +213,7 @@ public sealed class ContinuousBackupTests : IDisposable
         content[content.AsSpan().LastIndexOf("b\u0012\u00011"u8)] = (byte)'x';
         Assert.InRange(run.Verify(), 3, int.MaxValue); // The cluster version may be set after the base.
         run.Store.Objects.Delete(name);
-        Assert.EndsWith("is missing.", Refusal(() => run.Verify()), StringComparison.Ordinal);
+        Assert.Contains("is missing.", Refusal(() => run.Verify()), StringComparison.Ordinal);
         run.Store.Objects.TryCreate(name, run.Store.Seal(name, content));
         Assert.Contains("differ from those", Refusal(() => run.Verify()), StringComparison.Ordinal);
     }

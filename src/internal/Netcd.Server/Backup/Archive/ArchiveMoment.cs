@@ -20,6 +20,21 @@ public sealed record ArchiveMoment
     /// <summary>Whether a replay from a point reaches this moment. A point with its very revision may have later leases.</summary>
     internal bool Follows(ArchivePoint point) => !IsBefore(point) && Revision != point.Revision && V2Index != point.V2Index;
 
+    /// <summary>Reads the history that clients used at this time. Each restore begins one, so it is the newest that had begun.</summary>
+    /// <param name="archive">The archive.</param>
+    /// <param name="histories">The bases of each history, oldest history first; at least one.</param>
+    /// <returns>Its spans, which may no longer have this moment.</returns>
+    public IReadOnlyList<ArchiveSpan> ChooseHistory(ArchiveStore archive, IReadOnlyList<IEnumerable<BaseName>> histories)
+    {
+        var history = ArchiveSpan.Read(archive, histories[^1]);
+        for (var older = histories.Count - 2; older >= 0 && IsBefore(history[0].First) && Time < history[0].HistoryStart; older--)
+        {
+            history = ArchiveSpan.Read(archive, histories[older]);
+        }
+
+        return history;
+    }
+
     /// <summary>Finds the span that has this moment.</summary>
     /// <param name="history">The spans of one history, oldest first.</param>
     /// <exception cref="ArchiveException">There is none. The message names the nearest moments.</exception>

@@ -112,7 +112,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <summary>Applies the next write, unless the stores have a moment already. Returns false then, and at the end of the span.</summary>
     public bool MoveNext(ArchiveMoment until)
     {
-        if (V3Store.CurrentRevision >= until.Revision || V2Store.CurrentIndex >= until.V2Index || FindNext() is not { } next
+        if (V3Store.CurrentRevision >= until.Revision || V2Store.CurrentIndex >= until.V2Index || FindNext(until) is not { } next
             || next.Point.Time > until.Time)
         {
             return false;
@@ -157,6 +157,21 @@ public sealed class ArchiveReplay : IDisposable
         }
 
         return new ArchiveReplay(archive, span, span.Bases[0], near, onRead);
+    }
+
+    /// <summary>The moment before a damaged segment does not need it.</summary>
+    private ArchivedEntry? FindNext(ArchiveMoment until)
+    {
+        try
+        {
+            return FindNext();
+        }
+        catch (ArchiveException damage)
+        {
+            return until.Time <= Point.Time
+                ? null
+                : throw new ArchiveException($"{damage.Message} The last moment before it is {Point}: --at {Point.TimeText} restores it.");
+        }
     }
 
     private ArchivedEntry? FindNext()

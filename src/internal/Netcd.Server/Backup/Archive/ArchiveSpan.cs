@@ -8,6 +8,9 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
 {
     public ChainName Chain => Bases[0].Chain;
 
+    /// <summary>When its history began. Unlike <see cref="First"/>, the retention does not move that.</summary>
+    public DateTimeOffset HistoryStart { get; private init; }
+
     /// <summary>The fault of an object with later writes, if there is one.</summary>
     public string? Damage { get; private init; }
 
@@ -61,6 +64,7 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
         return new ArchiveSpan([oldest, .. reached], first.Point, last.Id.Index > first.Point.Id.Index ? last : first.Point)
         {
             Damage = damage,
+            HistoryStart = DateTimeOffset.FromUnixTimeMilliseconds(first.HistoryStartMs),
         };
     }
 }

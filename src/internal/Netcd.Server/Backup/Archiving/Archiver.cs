@@ -30,6 +30,7 @@ internal sealed class Archiver(
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BaseAgeMax = TimeSpan.FromDays(1);
     private static readonly TimeSpan RetentionInterval = TimeSpan.FromHours(1);
+    private static readonly TimeSpan BaseCheckInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LookPauseMax = TimeSpan.FromMinutes(1);
 
@@ -37,6 +38,7 @@ internal sealed class Archiver(
     private OpenChain? _chain;
     private (Task<Action> Result, CancellationTokenSource Abandon, bool IsBase)? _job;
     private long _uploadedAt;
+    private (long? At, bool IsWanted) _baseCheck;
     private long _jobFailedAt;
     private long? _loggedAt;
     private (long At, TimeSpan Pause) _lastLook;
@@ -123,6 +125,7 @@ internal sealed class Archiver(
         var first = tail.ReadAfter(chain.Head.Last.Id.Index, bytes: 1);
         if (isChosen && !isLast)
         {
+            CheckBase(chain);
             StartJob(chain, mayStartBase: first is not null);
         }
 
@@ -251,11 +254,31 @@ internal sealed class Archiver(
             }
         }
 
-        (chain.Head, _uploadedAt) = (head, startedAt);
+        (chain.Head, _uploadedAt, _baseCheck.IsWanted) = (head, startedAt, true);
         if (_loggedAt is not null && chain.Base is not null && _jobFailedAt == 0)
         {
             _loggedAt = null;
             MemberLog.ArchiveRecovered(logger);
+        }
+    }
+
+    /// <summary>An emptied store still takes segments, which restore nothing. Only an upload is followed by a check.</summary>
+    private void CheckBase(OpenChain chain)
+    {
+        if (!_baseCheck.IsWanted || chain.Base is not var (name, _)
+            || (_baseCheck.At is { } at && clock.GetElapsedTime(at) < BaseCheckInterval))
+        {
+            return;
+        }
+
+        _baseCheck.At = clock.GetTimestamp(); // A read that fails must not keep the segments back.
+        var isMissing = archive.Objects.Read(name.ManifestName) is null;
+        _baseCheck.IsWanted = false;
+        if (isMissing)
+        {
+            Close();
+            PublishStatus(pending: null);
+            throw new ArchiveException($"its base {name.ManifestName} was deleted.");
         }
     }
 
@@ -276,7 +299,7 @@ internal sealed class Archiver(
         {
             Start(isBase: true, abandoned =>
             {
-                var saved = bases.Write(chain.Name, head, nowMs, abandoned);
+                var saved = bases.Write(chain, head, nowMs, abandoned);
                 return () => OnBaseSaved(chain, saved);
             });
         }

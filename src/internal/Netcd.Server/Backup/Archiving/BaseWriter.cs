@@ -17,12 +17,12 @@ internal sealed class BaseWriter(
 {
     private const int PartBytes = 4 * 1024 * 1024;
 
-    /// <param name="chain">The chain to add the base to.</param>
+    /// <param name="chain">The chain to add the base to. Only its constant properties are read.</param>
     /// <param name="head">Its end.</param>
     /// <param name="nowMs">The current time.</param>
     /// <param name="cancellationToken">Abandons the base.</param>
     /// <exception cref="IOException">The store has failed, or the member has nothing to save yet.</exception>
-    public (BaseName Name, BaseManifest Manifest) Write(ChainName chain, ChainHead head, long nowMs, CancellationToken cancellationToken)
+    public (BaseName Name, BaseManifest Manifest) Write(OpenChain chain, ChainHead head, long nowMs, CancellationToken cancellationToken)
     {
         using var upload = startUpload(cancellationToken);
         var (name, manifest) = AddParts(upload, chain, head, nowMs, cancellationToken);
@@ -35,13 +35,13 @@ internal sealed class BaseWriter(
             MemberLog.ArchiveOverwrites(logger);
         }
 
-        MemberLog.ArchiveBaseSaved(logger, chain.HistoryId, name.Index);
+        MemberLog.ArchiveBaseSaved(logger, chain.Name.HistoryId, name.Index);
         return (name, manifest);
     }
 
     /// <summary>Only this step holds the frozen stores and their values.</summary>
     private (BaseName, BaseManifest) AddParts(
-        BaseUpload upload, ChainName chain, ChainHead head, long nowMs, CancellationToken cancellationToken)
+        BaseUpload upload, OpenChain chain, ChainHead head, long nowMs, CancellationToken cancellationToken)
     {
         using var hold = state.V3Store.HoldValues();
         Image? captured = null;
@@ -49,7 +49,7 @@ internal sealed class BaseWriter(
         lifetime.DrainInboxAsync().Wait(cancellationToken);
         var image = captured ?? throw new IOException("the member has not caught up with its own files yet.");
         var point = image.Point with { TimeMs = Math.Max(image.Point.TimeMs, head.Last.TimeMs) };
-        var name = new BaseName(chain, image.Index, Math.Max(nowMs, point.TimeMs));
+        var name = new BaseName(chain.Name, image.Index, Math.Max(nowMs, point.TimeMs));
         var (parts, bytes) = (0, 0L);
         var output = new ChunkWriter(PartBytes, part =>
         {
@@ -63,7 +63,7 @@ internal sealed class BaseWriter(
             image.Index, image.Cluster, [.. image.State.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)], output);
         output.Flush();
         var hash = StateHashes.OfState(image.V2Roots, image.State.ReplicatedBuckets, cancellationToken);
-        return (name, new BaseManifest(point, head, v2Parts, parts, bytes, leaseTtlSecondsMin, hash));
+        return (name, new BaseManifest(point, head, v2Parts, parts, bytes, leaseTtlSecondsMin, hash, chain.HistoryStartMs));
     }
 
     private Image? Capture() => node.AppliedIndex >= state.ConsistentIndex && tail.Last is { } last

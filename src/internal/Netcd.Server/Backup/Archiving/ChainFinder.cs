@@ -73,7 +73,7 @@ internal sealed class ChainFinder(
             if (archive.FindUsable(history, reasons.Add) is var (name, manifest))
             {
                 var (head, damage) = archive.ReadHead(name.Chain, manifest.Head);
-                chains.Add((new OpenChain(name.Chain, head) { Base = (name, manifest) }, damage));
+                chains.Add((new OpenChain(name.Chain, manifest.HistoryStartMs, head) { Base = (name, manifest) }, damage));
             }
         }
 
@@ -125,7 +125,7 @@ internal sealed class ChainFinder(
         var history = previous?.Name.History ?? (_unfinished ??= BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint))));
         var name = new ChainName(cluster.Value, history, Math.Max(nowMs, (previous?.Name.StartMs ?? 0) + 1));
         histories.Set(name.HistoryId, isOwn: true);
-        return new OpenChain(name, new ChainHead(last, Segments: 0, LogBytes: 0))
+        return new OpenChain(name, previous?.HistoryStartMs ?? name.StartMs, new ChainHead(last, Segments: 0, LogBytes: 0))
         {
             Gap = previous is null ? null : (previous.Head.Last, broken?.Damage ?? "This member no longer has those writes."),
         };
@@ -141,9 +141,9 @@ internal sealed class ChainFinder(
     private bool? ReadFromWal(ArchivePoint point)
     {
         var (first, end, entries, room) = (point.Id.Index, tail.Start, new List<Entry>(), tail.FreeBytes);
-        if (room < tail.BytesMax / 4)
+        if (first <= tail.InheritedIndex || room < tail.BytesMax / 4)
         {
-            return null; // The next writes would push them out again.
+            return null; // The tail would not take them, or the next writes would push them out again.
         }
 
         try

@@ -3,9 +3,12 @@ using Netcd.Server.Backup.Archive;
 namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>The chain that a member appends to. Archiver thread only.</summary>
-internal sealed class OpenChain(ChainName name, ChainHead head)
+internal sealed class OpenChain(ChainName name, long historyStartMs, ChainHead head)
 {
     public ChainName Name => name;
+
+    /// <summary>When the first chain of its history began, in Unix time.</summary>
+    public long HistoryStartMs => historyStartMs;
 
     public ChainHead Head { get; set; } = head;
 

@@ -36,7 +36,7 @@ class Flood(NamedTuple):
     request: bytes  # Empty for a GET over HTTP/1.1.
     connections: int
     streams: int  # The calls at once on each connection.
-    keys: int = 0  # The keys that it finds under /pods/.
+    keys: int = 0  # The keys of 1 KiB that it finds under /pods/.
 
 
 PUT, RANGE, SERIALIZABLE = "/etcdserverpb.KV/Put", "/etcdserverpb.KV/Range", b"\x38\x01"
@@ -47,6 +47,8 @@ FLOODS = [
     Flood("small gets", RANGE, message(b"/pods/00000000", b""), 8, 250, keys=125),
     Flood("serializable gets", RANGE, message(b"/pods/00000000", b"", SERIALIZABLE), 8, 250, keys=125),
     Flood("v2 gets", "/v2/keys/", b"", 500, 1),
+    Flood("v2 pages", "/v2/keys/pods", b"", 500, 1, keys=50),
+    Flood("v2 lists", "/v2/keys/pods", b"", 64, 1, keys=5000),
 ]
 DISKS = [("slow follower", False, 200), ("slow leader", True, 200), ("stalled leader", True, 60_000)]  # Leader or not; delay in ms.
 
@@ -123,17 +125,29 @@ def serves_v2(port: int) -> bool:
         return connection.getresponse().status == 200
 
 
+def fill_v2(port: int, count: int) -> None:
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
+        for i in range(count):
+            connection.request("PUT", f"/v2/keys/pods/{i:08d}?value={'p' * 1024}")
+            connection.getresponse().read()
+
+
+def fill_v3(port: int, count: int) -> None:
+    value = base64.b64encode(b"p" * 1024).decode()
+    for first in range(0, count, 125):
+        keys = [base64.b64encode(b"/pods/%08d" % i).decode() for i in range(first, first + 125)]
+        call(port, "/v3/kv/txn", {"success": [{"request_put": {"key": key, "value": value}} for key in keys]})
+
+
 def measure_flood(program: str, flood: Flood, seconds: int, address: str) -> None:
-    port, value = PORTS[0], base64.b64encode(b"p" * 1024).decode()
+    port = PORTS[0]
     with cluster(program, (port,)), tempfile.NamedTemporaryFile() as body:
         if not flood.request and not serves_v2(port):
             print(f"{flood.name}: this server has no v2 API")
             return
         body.write(flood.request)
         body.flush()
-        for first in range(0, flood.keys, 125):
-            keys = [base64.b64encode(b"/pods/%08d" % i).decode() for i in range(first, first + 125)]
-            call(port, "/v3/kv/txn", {"success": [{"request_put": {"key": key, "value": value}} for key in keys]})
+        (fill_v3 if flood.request else fill_v2)(port, flood.keys)
         alone = report("alone", run_quiet_client(port, seconds, address))
         protocol = ["-d", body.name, "-H", "content-type: application/grpc", "-H", "te: trailers"] if flood.request else ["--h1"]
         with subprocess.Popen(

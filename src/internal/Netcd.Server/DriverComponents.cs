@@ -2,6 +2,7 @@ using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
+using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
@@ -66,6 +67,7 @@ internal sealed class DriverComponents
             shared.Delays,
             shared.Clock)
         {
+            Collector = options.StartsCollections ? YoungCollectionTrigger.ForThisProcess() : null,
             Tail = options.Archive is null
                 ? null
                 : new AppliedTail(

@@ -39,6 +39,36 @@ public sealed class ClientLimitTests
     }
 
     [Fact]
+    public async Task A_request_with_a_wrong_password_counts_to_its_address()
+    {
+        await using var server = await ApiServer.StartAsync();
+        await server.SetUpAuthAsync();
+
+        Assert.Equal(401, (await server.SendAsAsync("root:wrong", "GET", "/v2/keys/app/locks/a")).Status);
+
+        var client = Assert.Single(server.Member.Clients.ReadUsage(), static usage => usage.Prefixes.Contains("/app/locks/"));
+        Assert.StartsWith("address ", client.Name, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Every_listing_of_a_flood_is_whole_under_contention()
+    {
+        await using var server = await ApiServer.StartAsync();
+        for (var i = 0; i < 10; i++)
+        {
+            await server.SendAsync("PUT", $"/v2/keys/app/{i}", $"value={new string('x', 60_000)}");
+        }
+
+        var alone = (await server.GetAsync("/v2/keys/app")).Body;
+        server.Member.Clients.ReportContention();
+
+        var listings = await Task.WhenAll(
+            Enumerable.Range(0, 16).Select(_ => server.ConnectWithCertificate("app").SendAsync("GET", "/v2/keys/app", form: "")));
+
+        Assert.All(listings, listing => Assert.Equal(alone, listing.Body));
+    }
+
+    [Fact]
     public async Task A_watch_counts_until_it_ends()
     {
         await using var server = await ApiServer.StartAsync();

@@ -88,6 +88,12 @@ public sealed class ClientLimitCallTests : IAsyncLifetime
         await SendAsync(new() { CancelRequest = new() { WatchId = first.WatchId } });
         Assert.False((await SendAsync(create)).Canceled);
 
+        // Reloads reach the open stream.
+        _member.Clients.Limits.Apply(LimitsFile.Parse(""));
+        Assert.False((await SendAsync(create)).Canceled);
+        _member.Clients.Limits.Apply(LimitsFile.Parse("certificate app watches=1"));
+        Assert.Equal((false, true), ((await SendAsync(create)).Canceled, (await SendAsync(create)).Canceled));
+
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
 
@@ -119,6 +125,20 @@ public sealed class ClientLimitCallTests : IAsyncLifetime
             Enumerable.Range(0, 40).Select(_ => _app.RangeAsync(new() { Key = Put.Key }, CancellationToken.None)));
 
         Assert.All(ranges, static range => Assert.Single(range.Kvs));
+    }
+
+    [Fact]
+    public async Task A_response_of_many_chunks_is_whole_under_contention()
+    {
+        var value = ByteString.CopyFrom(new byte[200_000]);
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(
+            number => _app.PutAsync(new() { Key = ByteString.CopyFromUtf8($"k{number}"), Value = value }, CancellationToken.None)));
+        _member.Clients.ReportContention();
+        var all = new RangeRequest { Key = ByteString.CopyFromUtf8("k"), RangeEnd = ByteString.CopyFromUtf8("l") };
+
+        var ranges = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => _app.RangeAsync(all, CancellationToken.None)));
+
+        Assert.All(ranges, range => Assert.Equal(Enumerable.Repeat(value, 8), range.Kvs.Select(static pair => pair.Value)));
     }
 
     private static async Task AssertRefusedAsync(Task call, string limit)

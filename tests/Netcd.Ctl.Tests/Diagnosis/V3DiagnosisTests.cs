@@ -39,6 +39,20 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
     }
 
     [Theory]
+    [InlineData("requests", "busy")]
+    [InlineData("bytes", "large")]
+    [InlineData("watches", "watcher")]
+    public void Top_orders_the_clients_by_the_chosen_column(string order, string first)
+    {
+        ClientRow[] rows = [Row("watcher", requests: 1, bytes: 1, watches: 500), Row("busy", 900, 900, 0), Row("large", 2, 90_000, 0)];
+
+        Assert.Equal(first, ClientRow.Sort(rows, order).First().Now.Name);
+
+        static ClientRow Row(string name, long requests, long bytes, int watches) =>
+            new("a", Before: null, new() { Name = name, Requests = requests, Bytes = bytes, Watches = watches }, Seconds: 1);
+    }
+
+    [Theory]
     [InlineData("netcd")]
     [InlineData("etcd")]
     public async Task Du_counts_old_revisions_alike_live_and_in_a_snapshot(string server)

@@ -74,6 +74,24 @@ public sealed class LimitsFileTests : IDisposable
         Assert.Null(From("10.0.0.1", user: "a").AdmitWatch());
     }
 
+    [Fact]
+    public void The_mode_log_runs_up_no_debt_and_a_lowered_limit_inherits_none()
+    {
+        Apply("mode log\nuser a bytes=1KB\nuser b requests=2000");
+        var (reader, flood) = (From("10.0.0.1", user: "a"), From("10.0.0.1", user: "b"));
+        for (var i = 0; i < 2000; i++)
+        {
+            reader.CountResponse(bytes: 500);
+            flood.Admit([], bytes: 0);
+        }
+
+        _clock.Advance(TimeSpan.FromSeconds(0.5));
+        reader.Admit([], bytes: 0);
+        Assert.Equal(0, _clients.Limits.ExcessesOf(LimitKind.Bytes));
+        Apply("user b requests=3");
+        Assert.Equal(3, Admitted(flood));
+    }
+
     private static int Admitted(Requester from) => Enumerable.Range(0, 5).Count(_ => from.Admit([], bytes: 0) is null);
 
     private void Apply(string text) => _clients.Limits.Apply(LimitsFile.Parse(text));

@@ -73,6 +73,21 @@ public sealed class ReadSchedulerTests : IDisposable
     }
 
     [Fact]
+    public void The_chunks_of_large_responses_run_one_in_each_round()
+    {
+        _clients.ReportContention();
+        var chunks = new List<Task>();
+        _pool.Run(() => chunks.AddRange(Enumerable.Range(0, 16).Select(_ => Identify("lists", port: 1).WaitForChunkTurnAsync(256 * 1024))));
+        Assert.Equal(1, chunks.Count(static chunk => chunk.IsCompleted));
+
+        _pool.RunNext();
+        Assert.Equal(2, chunks.Count(static chunk => chunk.IsCompleted));
+
+        _pool.RunAll();
+        Assert.All(chunks, static chunk => Assert.True(chunk.IsCompleted));
+    }
+
+    [Fact]
     public void A_quiet_connection_passes_a_flood_of_its_own_client()
     {
         Read("kubernetes", count: Contention.FloodRequestsMin);
@@ -125,7 +140,7 @@ public sealed class ReadSchedulerTests : IDisposable
 
         async Task ReadAsync()
         {
-            await _clients.Reads.WaitForTurnAsync(Identify(user, port));
+            await Identify(user, port).WaitForReadTurnAsync();
             _served.Add(reader ?? user);
         }
     }

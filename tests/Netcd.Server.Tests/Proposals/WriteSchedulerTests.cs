@@ -101,6 +101,18 @@ public sealed class WriteSchedulerTests : IDisposable
     }
 
     [Fact]
+    public void A_flood_yields_to_a_quiet_reader_at_a_follower()
+    {
+        Submit("flood", count: 2000);
+        Commit();
+        _writes.OnForeignRead();
+        _writes.Tick();
+        Submit("flood", count: 2000);
+
+        Assert.Equal(Window, Commit().Count);
+    }
+
+    [Fact]
     public void Nothing_is_held_longer_than_a_period_and_an_abandoned_write_is_dropped()
     {
         _clients.ReportContention();
@@ -154,6 +166,20 @@ public sealed class WriteSchedulerTests : IDisposable
         Submit("flood", count: 1, writer: "revocation", isMetered: false);
 
         Assert.Contains("revocation", Commit());
+    }
+
+    [Fact]
+    public void A_flood_of_urgent_writes_takes_turns_and_other_urgent_writes_pass_it()
+    {
+        _clients.ReportContention();
+        Submit("flood", count: 2000, isMetered: false);
+        Submit("app", count: 3, isMetered: false);
+
+        var first = Commit();
+
+        Assert.Equal((Window + 3, "app"), (first.Count, first[^1]));
+        Submit("flood", count: 1, writer: "again", isMetered: false);
+        Assert.Contains("again", Commit());
     }
 
     [Fact]

@@ -26,9 +26,19 @@ internal sealed record ClientRow(string Member, ClientActivity? Before, ClientAc
 
     private double? OverLimit => Rate(static client => client.OverLimit);
 
-    /// <summary>Returns the clients of all members, that which takes the most time first.</summary>
-    public static IEnumerable<ClientRow> Of(IEnumerable<MemberActivity> members) => members.SelectMany(RowsOf)
-        .OrderByDescending(static row => row.InFlight).ThenByDescending(static row => row.Requests ?? row.Now.Requests);
+    /// <summary>Returns the clients of all members.</summary>
+    public static IEnumerable<ClientRow> Of(IEnumerable<MemberActivity> members) => members.SelectMany(RowsOf);
+
+    /// <summary>Puts the client with the most time, requests, bytes or watches first.</summary>
+    public static IEnumerable<ClientRow> Sort(IEnumerable<ClientRow> rows, string order) => rows
+        .OrderByDescending(row => order switch
+        {
+            "time" => row.InFlight,
+            "bytes" => row.Bytes ?? row.Now.Bytes,
+            "watches" => row.Now.Watches,
+            _ => null,
+        })
+        .ThenByDescending(static row => row.Requests ?? row.Now.Requests);
 
     public override string ToString() =>
         $"{SingleLine.Escape(Now.Name),-28} {SingleLine.Escape(Member),-16} {Text(Requests),10} {Text(Bytes / 1000),9} {Text(InFlight),9} "

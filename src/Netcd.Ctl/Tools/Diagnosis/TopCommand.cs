@@ -20,6 +20,10 @@ internal static class TopCommand
             new(FlagKind.Number, "interval", "seconds between refreshes", "2"),
             new(FlagKind.Number, "count", "number of refreshes; 0 for no limit", "0"),
             new(FlagKind.Number, "clients", "number of clients to show", "10"),
+            new(FlagKind.Text, "sort", "order of the clients: time, requests, bytes or watches", "time")
+            {
+                Choices = ["time", "requests", "bytes", "watches"],
+            },
         ],
         Run = RunAsync,
     };
@@ -79,7 +83,7 @@ internal static class TopCommand
     private static void Print(Invocation call, MemberActivity[] states)
     {
         var clientsMax = (int)Math.Clamp(call.Flags.Number("clients"), 0, int.MaxValue);
-        ClientRow[] clients = [.. ClientRow.Of(states).Take(clientsMax)];
+        ClientRow[] clients = [.. ClientRow.Sort(ClientRow.Of(states), call.Flags.Text("sort")).Take(clientsMax)];
         if (call.WantsJson)
         {
             JsonLine.Print(call.Console.Output, json =>

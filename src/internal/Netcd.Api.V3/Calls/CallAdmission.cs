@@ -1,4 +1,5 @@
 using Netcd.Mvcc.Requests;
+using Netcd.Server.Admission;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
@@ -21,9 +22,8 @@ internal static class CallAdmission
             throw RpcErrors.OverLimit(refusal);
         }
 
-        return call.Request is RangeRequest or TxnRequest { IsReadOnly: true }
-            ? member.Clients.Reads.WaitForTurnAsync(call.Requester)
-            : Task.CompletedTask;
+        var isRead = call.Request is RangeRequest or TxnRequest { IsReadOnly: true };
+        return isRead ? call.Requester.WaitForReadTurnAsync() : Task.CompletedTask;
     }
 
     /// <summary>Counts a call that has ended. One that was rejected before its admission counts too.</summary>
@@ -40,10 +40,13 @@ internal static class CallAdmission
         }
     }
 
+    /// <summary>Finds a call's client, and the limits that apply to it now.</summary>
+    public static Requester Identify(Member member, V3Call call, bool isMetered) =>
+        member.Clients.Identify(call.User, call.Origin.IsRelayed ? null : call.Origin.CommonName, call.Origin.Remote, isMetered);
+
     private static string? Attribute(Member member, V3Call call, bool isMetered)
     {
-        var origin = call.Origin;
-        call.Requester = member.Clients.Identify(call.User, origin.IsRelayed ? null : origin.CommonName, origin.Remote, isMetered);
+        call.Requester = Identify(member, call, isMetered);
         return call.Requester.Admit(KeyOf(call.Request).Span, call.RequestBytes);
     }
 

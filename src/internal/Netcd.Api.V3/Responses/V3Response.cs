@@ -1,3 +1,4 @@
+using Netcd.Server.Admission;
 using Netcd.Server.Scheduling;
 
 namespace Netcd.Api.V3.Responses;
@@ -15,6 +16,9 @@ internal abstract class V3Response
 
     public bool IsComplete => _written == Length;
 
+    /// <summary>In whose turn the chunks after the first are encoded.</summary>
+    public Requester Requester { get; set; }
+
     /// <summary>The buffer size that <see cref="WriteChunkAsync"/> needs.</summary>
     public int NextChunkBytes => Length - _written <= ChunkBytes ? (int)(Length - _written) : Math.Max(ChunkBytes, NextItemBytes);
 
@@ -22,12 +26,20 @@ internal abstract class V3Response
     protected abstract int NextItemBytes { get; }
 
     /// <summary>Encodes as many items as fit, and returns their size. Moves to a thread of its own if a value is only on disk.</summary>
-    public ValueTask<int> WriteChunkAsync(Memory<byte> buffer) =>
-        TryWriteItems(buffer.Span, mayBlock: false, out var length) ? new(length) : WriteFromDiskAsync(buffer, length);
+    public ValueTask<int> WriteChunkAsync(Memory<byte> buffer) => _written == 0 ? WriteItemsAsync(buffer) : WriteInTurnAsync(buffer);
 
     /// <summary>Encodes the next part that cannot be split, such as one key.</summary>
     /// <returns>False if it would have to wait for the disk. The caller then discards what it wrote.</returns>
     protected abstract bool TryWriteItem(ref FieldWriter writer, bool mayBlock);
+
+    private async ValueTask<int> WriteInTurnAsync(Memory<byte> buffer)
+    {
+        await Requester.WaitForChunkTurnAsync(NextChunkBytes);
+        return await WriteItemsAsync(buffer);
+    }
+
+    private ValueTask<int> WriteItemsAsync(Memory<byte> buffer) =>
+        TryWriteItems(buffer.Span, mayBlock: false, out var length) ? new(length) : WriteFromDiskAsync(buffer, length);
 
     private async ValueTask<int> WriteFromDiskAsync(Memory<byte> buffer, int start)
     {

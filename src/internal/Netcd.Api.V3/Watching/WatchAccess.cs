@@ -1,25 +1,26 @@
 using Grpc.Core;
 using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Calls;
-using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Admission;
+using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Watching;
 
 /// <summary>Checks that the caller of a watch stream may read what it watches: at creation, and after each change of permissions.</summary>
-internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, MvccReader store)
+internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, Member member)
 {
-    private V3AuthState _lastSeen = store.Auth;
+    private V3AuthState _lastSeen = member.V3.Store.Auth;
 
     /// <summary>The user whom the last successful <see cref="FindDenialAsync"/> identified; null while authentication is off.</summary>
     public string? User => call.Identity.User;
 
-    public Requester Requester => call.Requester;
-
     /// <summary>The cancel reason for a status, as Go prints one. Go clients compare it to decide whether to log in again.</summary>
     public static string ReasonOf(Status status) => $"rpc error: code = {status.StatusCode} desc = {status.Detail}";
+
+    /// <summary>Finds the client of a new watch. The limits may have been reloaded since the stream began.</summary>
+    public Requester IdentifyClient() => CallAdmission.Identify(member, call, isMetered: false);
 
     /// <summary>Returns why a new watch is rejected, or null.</summary>
     public async ValueTask<string?> FindDenialAsync(KeyRange keys)
@@ -36,12 +37,13 @@ internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, MvccRe
     }
 
     /// <summary>Whether users or roles have changed since the last call.</summary>
-    public bool HasChanged() => Interlocked.Exchange(ref _lastSeen, store.Auth) != _lastSeen;
+    public bool HasChanged() => Interlocked.Exchange(ref _lastSeen, member.V3.Store.Auth) != _lastSeen;
 
     /// <summary>Whether a watch may get what has been read for it. Once it may not, it never may again: it has missed events.</summary>
     /// <exception cref="RpcException">Authentication was enabled, and the client must log in. It resumes where the stream ends.</exception>
     public ValueTask<bool> AllowsAsync(V3Watch watch)
     {
+        var store = member.V3.Store;
         var auth = store.Auth;
         if (watch.User is null && auth.IsEnabled)
         {

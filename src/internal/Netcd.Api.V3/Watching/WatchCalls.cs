@@ -29,7 +29,7 @@ internal sealed class WatchCalls(Member member, ResponseHeaders headers, CallAut
                 watches,
                 member.V3.Store,
                 _history,
-                new WatchAccess(call, authorizer, member.V3.Store),
+                new WatchAccess(call, authorizer, member),
                 new WatchResponseSender(headers, member.V3.MvccCounters, watches, call, options.MessageBytesMax),
                 options,
                 member)

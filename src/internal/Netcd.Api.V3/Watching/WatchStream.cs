@@ -155,7 +155,7 @@ internal sealed class WatchStream(
             return;
         }
 
-        var requester = access.Requester;
+        var requester = access.IdentifyClient();
         if (requester.AdmitWatch() is { } refusal)
         {
             await sender.SendRejectedAsync(refusal, current);

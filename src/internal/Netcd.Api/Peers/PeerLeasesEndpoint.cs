@@ -17,6 +17,7 @@ internal sealed class PeerLeasesEndpoint(Member member)
     public ValueTask HandleKeepAliveAsync(HttpExchange exchange) => HandleAsync(exchange, async body =>
     {
         var lease = LeaseMessages.ReadRenewRequest(body.Span);
+        member.Clients.ReportContention(); // A renewal waits for a read index, and so for the writes in flight.
         var time = await member.V3.LeaseTimes.RenewLocalAsync(lease, exchange.Aborted);
         return (time, time is null ? default : LeaseMessages.WriteRenewResponse(lease, time.SecondsLeft));
     });

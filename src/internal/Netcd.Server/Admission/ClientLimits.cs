@@ -18,6 +18,8 @@ public sealed class ClientLimits
 
     internal TimeProvider Time { get; }
 
+    internal bool OnlyLogs => _onlyLogs;
+
     /// <summary>Replaces the limits. A rule that stays keeps its count of watches and leases. One thread at a time.</summary>
     public void Apply(LimitsFile file)
     {

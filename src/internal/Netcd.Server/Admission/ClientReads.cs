@@ -1,17 +1,19 @@
 namespace Netcd.Server.Admission;
 
 /// <summary>What the <see cref="ReadScheduler"/> knows of one client. Any thread may call it: a race only miscounts a read.</summary>
-internal sealed class ClientReads
+internal sealed class ClientReads(ReadScheduler scheduler)
 {
-    /// <summary>So that one list does not put the client's next small read far behind all others.</summary>
+    /// <summary>A larger response is sent in chunks, which take turns of their own.</summary>
     private const int ResponseBytesMax = 256 * 1024;
 
     private volatile int _responseBytes;
     private int _round;
     private long _usedCost;
 
-    /// <summary>The expected cost of a read. Its size is not known yet, so that of the last response stands in.</summary>
-    public long Cost => Requester.RequestCost + _responseBytes;
+    public ReadScheduler Scheduler => scheduler;
+
+    /// <summary>The size of a read is not known before it runs, so that of the last response stands in.</summary>
+    public int ExpectedBytes => _responseBytes;
 
     /// <summary>Its reads that wait. It changes only under the scheduler's lock.</summary>
     public int Held { get; set; }

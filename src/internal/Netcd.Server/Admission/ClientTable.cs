@@ -15,7 +15,8 @@ public sealed class ClientTable
     private const int SweepPeriods = 60;
 
     private readonly ConcurrentDictionary<ClientKey, TrackedClient> _clients = new();
-    private readonly TrackedClient _others = new("other clients");
+    private readonly TrackedClient _others;
+    private readonly ReadScheduler _reads;
     private readonly int _periodTicks;
     private readonly ILogger _logger;
     private long? _loggedAt;
@@ -30,14 +31,13 @@ public sealed class ClientTable
         (_periodTicks, _logger) = (periodTicks, logger);
         Limits = new ClientLimits(time, logger);
         Contention = new Contention(periodTicks);
-        Reads = new ReadScheduler(Contention);
+        _reads = new ReadScheduler(Contention);
+        _others = new TrackedClient("other clients", _reads);
     }
 
     public ClientLimits Limits { get; }
 
     public int Count => Volatile.Read(ref _count);
-
-    public ReadScheduler Reads { get; }
 
     internal Contention Contention { get; }
 
@@ -80,7 +80,7 @@ public sealed class ClientTable
     internal void Tick()
     {
         Contention.Tick();
-        if (Reads.Tick() is { } longest)
+        if (_reads.Tick() is { } longest)
         {
             LogHeld(longest);
         }
@@ -111,7 +111,7 @@ public sealed class ClientTable
         var name = key.User is { } user ? $"user {user}"
             : key.Certificate is { } certificate ? $"certificate {certificate}"
             : $"address {(address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)?.ToString() ?? "unknown"}";
-        var added = new TrackedClient(name);
+        var added = new TrackedClient(name, _reads);
         var client = _clients.GetOrAdd(key, added);
         if (client == added)
         {

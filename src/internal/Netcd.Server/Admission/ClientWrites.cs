@@ -14,6 +14,9 @@ internal sealed class ClientWrites
 
     public int Count { get; private set; }
 
+    /// <summary>Those of them that were urgent, and so took no turn.</summary>
+    public int UrgentCount { get; set; }
+
     /// <summary>Adds a write. Returns whether it is that of a quiet connection beside one that floods.</summary>
     /// <param name="connection">The connection's slot.</param>
     /// <param name="cost">The cost of the write.</param>

@@ -20,10 +20,14 @@ internal sealed class LimitAccount(LimitRule rule, ClientLimits limits)
 
     public LimitRule Rule => _rule;
 
+    /// <summary>Takes the new limits, and forgives the debt: it arose under others, and could now take hours to pay.</summary>
     public LimitAccount Update(LimitRule changed)
     {
-        _rule = changed;
-        return this;
+        lock (_gate)
+        {
+            (_rule, _usedRequests, _usedBytes) = (changed, 0, 0);
+            return this;
+        }
     }
 
     public string? AdmitRequest(TrackedClient client, long bytes)
@@ -49,7 +53,8 @@ internal sealed class LimitAccount(LimitRule rule, ClientLimits limits)
         lock (_gate)
         {
             Drain();
-            _usedBytes += bytes;
+            var wouldBeRefused = limits.OnlyLogs && _usedBytes >= Rule.LimitOf(LimitKind.Bytes);
+            _usedBytes += wouldBeRefused ? 0 : bytes;
         }
     }
 

@@ -4,11 +4,11 @@ namespace Netcd.Server.Admission;
 
 /// <summary>Decides when a client's read runs, so that a flood of reads does not delay others. Thread-safe.</summary>
 /// <remarks>
-/// The thread pool is first come, first served, and every call passes through it several times. So under contention a flood waits here
-/// instead. A worker runs one round of reads, and then goes to the end of the pool's queue. That keeps the queue about one round long.
-/// A client's reads are held only if they outrun that worker, which shows that the pool is behind.
+/// The thread pool and the socket threads are first come, first served. So under contention a flood waits here instead. A worker runs one
+/// round of reads, and then goes to the end of the pool's queue. That keeps the queue about one round long. A client's reads are held only
+/// if they outrun that worker, which shows that the member is behind.
 /// </remarks>
-public sealed class ReadScheduler
+internal sealed class ReadScheduler(Contention contention)
 {
     /// <summary>The cost of the smallest round: less than a millisecond of work.</summary>
     internal const long RoundCost = 32 * Requester.RequestCost;
@@ -21,24 +21,21 @@ public sealed class ReadScheduler
 
     private static readonly int WorkersMax = Math.Max(1, Environment.ProcessorCount - 1);
 
-    private readonly Contention _contention;
     private readonly Lock _gate = new();
     private readonly ClientQueue<(TaskCompletionSource Turn, ClientReads Client, long Cost)> _held = new();
     private long _heldCost;
     private int _workers;
     private int _round;
 
-    internal ReadScheduler(Contention contention) => _contention = contention;
-
-    /// <summary>Completes when a read may run. Mostly that is at once, and without a lock.</summary>
-    public Task WaitForTurnAsync(in Requester from)
+    /// <summary>Completes when a read, or a further chunk of its response, may run. Mostly that is at once, and without a lock.</summary>
+    public Task WaitForTurnAsync(TrackedClient client, int connection, long cost)
     {
-        if (!_contention.IsActive || from is not { IsMetered: true, Client: { Reads: var reads } client })
+        if (!contention.IsActive)
         {
             return Task.CompletedTask;
         }
 
-        var cost = reads.Cost;
+        var reads = client.Reads;
         var used = reads.Use(Volatile.Read(ref _round), cost);
         var turn = reads.Held > 0 || used >= UnheldCostMax ? new TaskCompletionSource() : null;
         if (turn is null && (used + cost <= RoundCost || Volatile.Read(ref _workers) > 0))
@@ -51,7 +48,7 @@ public sealed class ReadScheduler
         {
             if (turn is not null)
             {
-                _held.Enqueue(client, from.Connection, (turn, reads, cost), cost);
+                _held.Enqueue(client, connection, (turn, reads, cost), cost);
                 _heldCost += cost;
                 reads.Held++;
                 client.CountHeld();
@@ -70,7 +67,7 @@ public sealed class ReadScheduler
     }
 
     /// <summary>Begins a round, so that a slow client never needs a worker. Returns the client with the most held reads, if any.</summary>
-    internal (object Client, int Count)? Tick()
+    public (object Client, int Count)? Tick()
     {
         Interlocked.Increment(ref _round);
         lock (_gate)

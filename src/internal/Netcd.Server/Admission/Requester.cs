@@ -36,6 +36,14 @@ public readonly record struct Requester
         return IsMetered ? _account?.AdmitRequest(client, bytes) : null;
     }
 
+    /// <summary>Completes when a read may run.</summary>
+    public Task WaitForReadTurnAsync() => WaitForChunkTurnAsync(Client?.Reads.ExpectedBytes ?? 0);
+
+    /// <summary>Completes when a further chunk of a large response may be encoded.</summary>
+    public Task WaitForChunkTurnAsync(int bytes) => IsMetered && Client is { } client
+        ? client.Reads.Scheduler.WaitForTurnAsync(client, Connection, RequestCost + bytes)
+        : Task.CompletedTask;
+
     /// <summary>Counts the size of a response. It is sent whatever the limit, and later requests pay for it.</summary>
     public void CountResponse(long bytes)
     {

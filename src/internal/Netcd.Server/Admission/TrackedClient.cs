@@ -1,7 +1,7 @@
 namespace Netcd.Server.Admission;
 
 /// <summary>The counters of one client. Thread-safe.</summary>
-internal sealed class TrackedClient(string name)
+internal sealed class TrackedClient(string name, ReadScheduler reads)
 {
     /// <summary>One request in this many has its key sampled. A prime, so as not to fall in step with a client's loop.</summary>
     private const int SampleEvery = 31;
@@ -21,7 +21,7 @@ internal sealed class TrackedClient(string name)
     /// <summary>Its writes in flight. Only the write scheduler uses it, under its lock.</summary>
     public ClientWrites? Writes { get; set; }
 
-    public ClientReads Reads { get; } = new();
+    public ClientReads Reads { get; } = new(reads);
 
     public void CountRequest(ReadOnlySpan<byte> key)
     {

@@ -7,6 +7,7 @@ using Netcd.Server.Counters;
 using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Time;
@@ -52,6 +53,9 @@ internal sealed class MemberDriver(
     /// <summary>Gets every applied entry, if the member has an archive.</summary>
     public AppliedTail? Tail { get; init; }
 
+    /// <summary>Null unless the member owns its process.</summary>
+    public YoungCollectionTrigger? Collector { get; init; }
+
     /// <summary>The Raft node. Driver thread only.</summary>
     public RaftNode Node => node;
 
@@ -85,6 +89,11 @@ internal sealed class MemberDriver(
         foreach (var message in batch.Messages)
         {
             inFlight.OnMessageFrom(message.From);
+            if (message.Type == MessageType.ReadIndex)
+            {
+                writes.OnForeignRead();
+            }
+
             // Backpressure: the leader sends the entries again.
             if (message is not { Type: MessageType.Append, Entries.Count: > 0 } || !snapshots.IsBackendFarBehind)
             {
@@ -302,13 +311,14 @@ internal sealed class MemberDriver(
         }
 
         var (nowNs, startedAt) = (time.NowNs(), time.GetTimestamp());
+        var (waiting, hasV2) = (pending.Count, false);
         foreach (var entry in committed)
         {
             inFlight.OnApplying(entry.Term);
             snapshots.RecordApplied(entry);
             if (entry.Type == EntryType.Normal)
             {
-                ApplyCommand(entry, nowNs);
+                hasV2 |= ApplyCommand(entry, nowNs) is not null;
             }
             else
             {
@@ -320,9 +330,15 @@ internal sealed class MemberDriver(
             delays.RecordApply(time.GetElapsedTime(startedAt, endedAt));
             startedAt = endedAt;
         }
+
+        if (hasV2)
+        {
+            Collector?.OnBatch(waiting);
+        }
     }
 
-    private void ApplyCommand(Entry entry, long nowNs)
+    /// <returns>The command if it is one of v2.</returns>
+    private V2Command? ApplyCommand(Entry entry, long nowNs)
     {
         var command = applier.ApplyCommand(entry, nowNs);
         snapshots.Barrier.OnApplied(entry.Index, command);
@@ -338,6 +354,8 @@ internal sealed class MemberDriver(
         {
             snapshots.OnV3Entry(entry.Index);
         }
+
+        return command;
     }
 
     private void ApplyConfChange(Entry entry, long nowNs)

@@ -18,12 +18,15 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
     /// <summary>A few milliseconds of work, and enough for an efficient group commit.</summary>
     internal const long FullWindow = 128 * Requester.RequestCost;
 
+    /// <summary>Further urgent writes of a client in flight are a flood themselves, and take turns.</summary>
+    internal const int UrgentWritesMax = 64;
+
     private const double WindowShareMin = 0.25;
 
     /// <summary>The full window grows to this fraction of all unfinished writes, which bounds the round trips that a flood waits.</summary>
     private const int RoundsMax = 16;
 
-    /// <summary>Other members' clients count as quiet if they write this many times less than those of this member.</summary>
+    /// <summary>Other members' clients count as quiet if they send this many times less than those of this member write.</summary>
     private const int QuietFactor = 8;
 
     /// <summary>Where a commit takes less, a smaller window keeps the member as busy. It shrinks in proportion, to a quarter.</summary>
@@ -37,6 +40,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
     private long _tick;
     private long _writesInTick;
     private long _foreignWritesSeen;
+    private long _foreignReadsInTick;
     private long _heldCount;
     private TimeSpan? _fastestInTick; // The shortest time in flight: that of a commit without the queue before it.
     private double _windowShare = 1;
@@ -49,7 +53,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
     /// <summary>Posts a proposal now or later. Dispose of the result when its waiter has completed or given up.</summary>
     public Turn Submit(Proposal proposal, in Requester from)
     {
-        if (from is not { IsMetered: true, Client: { } client })
+        if (from.Client is not { } client)
         {
             Post(proposal);
             return default;
@@ -57,6 +61,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
 
         var cost = Requester.RequestCost + proposal.Data.Length;
         ClientWrites writes;
+        bool isUrgent;
         lock (_gate)
         {
             writes = client.Writes ??= new ClientWrites();
@@ -67,23 +72,28 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
 
             _writesInTick++;
             _unfinishedCost += cost;
-            if (writes.Count > 1 && (_held.Count > 0 || !HasRoom)) // A client's only write never waits.
+            isUrgent = !from.IsMetered && writes.UrgentCount < UrgentWritesMax;
+            writes.UrgentCount += isUrgent ? 1 : 0;
+            if (!isUrgent && writes.Count > 1 && (_held.Count > 0 || !HasRoom)) // A client's only write never waits.
             {
                 var held = new HeldWrite(proposal, cost, _tick + periodTicks);
                 _held.Enqueue(client, from.Connection, held, cost);
                 _byAge.Enqueue(held);
                 _heldCount++;
                 client.CountHeld();
-                return new Turn(this, writes, from.Connection, cost, PostedAt: 0, held);
+                return new Turn(this, writes, from.Connection, cost, PostedAt: 0, held, IsUrgent: false);
             }
 
             _inFlightCost += cost;
         }
 
-        var turn = new Turn(this, writes, from.Connection, cost, time.GetTimestamp(), Held: null);
+        var turn = new Turn(this, writes, from.Connection, cost, time.GetTimestamp(), Held: null, isUrgent);
         Post(proposal);
         return turn;
     }
+
+    /// <summary>Counts a follower's request for a read index, which waits for the writes in flight. Driver thread.</summary>
+    public void OnForeignRead() => _foreignReadsInTick++;
 
     /// <summary>Driver thread, at each tick.</summary>
     public void Tick()
@@ -94,13 +104,13 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
             // Every member applies every write. So it sees without a message that its own flood delays a quiet client elsewhere.
             var foreignWrites = pending.ForeignResults - _foreignWritesSeen;
             _foreignWritesSeen += foreignWrites;
-            if (foreignWrites > 0 && foreignWrites * QuietFactor < _writesInTick)
+            if (foreignWrites + _foreignReadsInTick is > 0 and var foreign && foreign * QuietFactor < _writesInTick)
             {
                 clients.ReportContention();
             }
 
             _windowShare = _fastestInTick is { } fastest ? Math.Clamp(fastest / FullWindowCommitTime, WindowShareMin, 1) : _windowShare;
-            (_tick, _writesInTick, _fastestInTick) = (_tick + 1, 0, null);
+            (_tick, _writesInTick, _foreignReadsInTick, _fastestInTick) = (_tick + 1, 0, 0, null);
             PostHeld();
             if (_held.Count > 0)
             {
@@ -115,6 +125,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
         lock (_gate)
         {
             turn.Writes.Remove(turn.Connection, turn.Cost);
+            turn.Writes.UrgentCount -= turn.IsUrgent ? 1 : 0;
             _unfinishedCost -= turn.Cost;
             if (turn.Held is { IsWaiting: true } abandoned)
             {
@@ -163,7 +174,8 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
 
     /// <summary>A write's place in the window or the queue. The default has none.</summary>
     internal readonly record struct Turn(
-        WriteScheduler? Scheduler, ClientWrites Writes, int Connection, long Cost, long PostedAt, HeldWrite? Held) : IDisposable
+        WriteScheduler? Scheduler, ClientWrites Writes, int Connection, long Cost, long PostedAt, HeldWrite? Held, bool IsUrgent)
+        : IDisposable
     {
         public void Dispose() => Scheduler?.End(this);
     }

@@ -87,7 +87,7 @@ internal sealed class InProcessV3Api(Member member, string? user = null, V3Optio
             watches,
             member.V3.Store,
             new WatchHistoryReader(member.V3.Store, Options),
-            new WatchAccess(call, authorizer, member.V3.Store),
+            new WatchAccess(call, authorizer, member),
             new WatchResponseSender(new ResponseHeaders(member), member.V3.MvccCounters, watches, call, Options.MessageBytesMax),
             Options,
             member);

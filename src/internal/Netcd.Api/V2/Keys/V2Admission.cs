@@ -5,11 +5,14 @@ using Netcd.Server.Admission;
 namespace Netcd.Api.V2.Keys;
 
 /// <summary>The one place where a v2 request is attributed to its client, and checked against that client's limits.</summary>
-/// <remarks>A write waits for its turn as a proposal. A read takes none: it runs on its socket's thread, not in the pool.</remarks>
 internal static class V2Admission
 {
     public static bool IsWatch(HttpExchange exchange, V2Request request) =>
         exchange.Method == RequestMethod.Get && request.Wait && !request.Quorum;
+
+    /// <summary>Completes when an admitted request may run. A write waits for its turn only as a proposal.</summary>
+    public static Task WaitForTurnAsync(HttpExchange exchange, in Requester requester) =>
+        exchange.Method is RequestMethod.Get or RequestMethod.Head ? requester.WaitForReadTurnAsync() : Task.CompletedTask;
 
     /// <summary>Returns false if the response is a refusal. End an admitted watch with <see cref="Requester.EndWatch"/>.</summary>
     public static bool TryAdmit(Member member, HttpExchange exchange, V2Request request, out Requester requester)
@@ -22,8 +25,7 @@ internal static class V2Admission
             member.Clients.ReportContention();
         }
 
-        var certificate = exchange.ClientCommonName is { } name && !exchange.IsRelayed ? name : null;
-        requester = member.Clients.Identify(exchange.User, certificate, exchange.RemoteEndPoint, isMetered: !isUrgent);
+        requester = Identify(member, exchange, isMetered: !isUrgent);
         var key = exchange.Path[V2KeysEndpoint.Prefix.Length..];
         var isWatch = IsWatch(exchange, request);
         if ((requester.Admit(key, key.Length + request.Value.Length) ?? (isWatch ? requester.AdmitWatch() : null)) is { } refusal)
@@ -36,4 +38,11 @@ internal static class V2Admission
 
         return true;
     }
+
+    /// <summary>Counts a request that lacks the permission, so that a flood of them has a name too.</summary>
+    public static void CountDenied(Member member, HttpExchange exchange) =>
+        Identify(member, exchange, isMetered: false).Admit(exchange.Path[V2KeysEndpoint.Prefix.Length..], exchange.Path.Length);
+
+    private static Requester Identify(Member member, HttpExchange exchange, bool isMetered) => member.Clients.Identify(
+        exchange.User, exchange.ClientCommonName is { } name && !exchange.IsRelayed ? name : null, exchange.RemoteEndPoint, isMetered);
 }

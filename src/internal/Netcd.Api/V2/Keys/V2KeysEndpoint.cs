@@ -101,6 +101,7 @@ internal sealed class V2KeysEndpoint(
             return Admit(exchange, request, authVersion);
         }
 
+        V2Admission.CountDenied(member, exchange);
         WriteError(exchange, decision);
         return ValueTask.CompletedTask;
     }
@@ -128,7 +129,9 @@ internal sealed class V2KeysEndpoint(
         }
 
         var started = Stopwatch.GetTimestamp();
-        var executing = Dispatch(exchange, path, request, authVersion, requester);
+        var executing = V2Admission.WaitForTurnAsync(exchange, requester) is { IsCompleted: false } turn
+            ? DispatchInTurnAsync(turn, exchange, path, request, authVersion, requester)
+            : Dispatch(exchange, path, request, authVersion, requester);
         if (!executing.IsCompletedSuccessfully)
         {
             return CountWhenDoneAsync(executing, exchange, requester, started);
@@ -164,6 +167,13 @@ internal sealed class V2KeysEndpoint(
         }
     }
 
+    private async ValueTask DispatchInTurnAsync(
+        Task turn, HttpExchange exchange, KeyPath path, V2Request request, StoreNode? authVersion, Requester requester)
+    {
+        await turn;
+        await Dispatch(exchange, path, request, authVersion, requester);
+    }
+
     /// <summary>Executes an admitted request. <c>authVersion</c> identifies the users and roles that it was authorized against.</summary>
     private ValueTask Dispatch(HttpExchange exchange, KeyPath path, V2Request request, StoreNode? authVersion, Requester requester)
     {
@@ -172,9 +182,9 @@ internal sealed class V2KeysEndpoint(
         switch (kind)
         {
             case V2RequestKind.Get or V2RequestKind.Head:
-                return ReadAsync(exchange, kind, path, request);
+                return ReadAsync(exchange, kind, path, request, requester);
             case V2RequestKind.QuorumGet:
-                return ReadLinearizableAsync(exchange, path, request, authVersion);
+                return ReadLinearizableAsync(exchange, path, request, authVersion, requester);
             case V2RequestKind.Put or V2RequestKind.Post when IsTooDeep(path):
                 V2ResponseWriter.WriteError(exchange, V2Errors.KeyTooDeep(LengthTimesDepthMax));
                 return ValueTask.CompletedTask;
@@ -195,13 +205,13 @@ internal sealed class V2KeysEndpoint(
         _ => throw new UnreachableException($"{method} was refused before."),
     };
 
-    private ValueTask ReadAsync(HttpExchange exchange, V2RequestKind kind, KeyPath path, V2Request request)
+    private ValueTask ReadAsync(HttpExchange exchange, V2RequestKind kind, KeyPath path, V2Request request, Requester requester)
     {
         var started = Stopwatch.GetTimestamp();
         switch (member.V2Store.Get(path))
         {
             case V2GetResult.Found found:
-                var written = _responseWriter.WriteReadAsync(exchange, found, request.Recursive, member.Clock.NowNs());
+                var written = _responseWriter.WriteReadAsync(exchange, found, request.Recursive, member.Clock.NowNs(), requester);
                 metrics.Completed(kind, Stopwatch.GetElapsedTime(started)); // Exclude the time to send, which depends on the client.
                 return written;
             case V2GetResult.NotFound refused:
@@ -213,11 +223,11 @@ internal sealed class V2KeysEndpoint(
     }
 
     private async ValueTask ReadLinearizableAsync(
-        HttpExchange exchange, KeyPath path, V2Request request, StoreNode? authVersion)
+        HttpExchange exchange, KeyPath path, V2Request request, StoreNode? authVersion, Requester requester)
     {
         if (await TryCatchUpAsync(exchange, V2RequestKind.QuorumGet, request, authVersion))
         {
-            await ReadAsync(exchange, V2RequestKind.QuorumGet, path, request);
+            await ReadAsync(exchange, V2RequestKind.QuorumGet, path, request, requester);
         }
     }
 

@@ -3,6 +3,7 @@ using System.Text;
 using Netcd.Api.Audit;
 using Netcd.Http;
 using Netcd.Server;
+using Netcd.Server.Admission;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Events;
 using Netcd.Store.V2.Json;
@@ -32,7 +33,7 @@ internal sealed class V2ResponseWriter(Member member)
     }
 
     /// <summary>Writes the response to a read. Streams a large listing in chunks, with backpressure from the client.</summary>
-    public ValueTask WriteReadAsync(HttpExchange exchange, V2GetResult.Found found, bool recursive, long nowNs)
+    public ValueTask WriteReadAsync(HttpExchange exchange, V2GetResult.Found found, bool recursive, long nowNs, Requester requester)
     {
         AddSuccessHeaders(exchange, found.Index);
         if (!found.Node.IsDirectory)
@@ -42,7 +43,7 @@ internal sealed class V2ResponseWriter(Member member)
         }
 
         var listing = new ListingJson(found.Node, recursive, nowNs);
-        return listing.Write(exchange.Body, ChunkBytes) ? ValueTask.CompletedTask : WriteRestAsync(exchange, listing);
+        return listing.Write(exchange.Body, ChunkBytes) ? ValueTask.CompletedTask : WriteRestAsync(exchange, listing, requester);
     }
 
     /// <summary>Writes the response to a successful write.</summary>
@@ -76,12 +77,13 @@ internal sealed class V2ResponseWriter(Member member)
             exchange.Body, error.Code, error.Message, Encoding.UTF8.GetBytes(error.Cause), index: 0);
     }
 
-    private static async ValueTask WriteRestAsync(HttpExchange exchange, ListingJson listing)
+    private static async ValueTask WriteRestAsync(HttpExchange exchange, ListingJson listing, Requester requester)
     {
         do
         {
             await exchange.FlushAsync();
             await Task.Yield(); // This may be the socket thread, which also serves other clients.
+            await requester.WaitForChunkTurnAsync(ChunkBytes);
         }
         while (!exchange.IsResponseAborted && !listing.Write(exchange.Body, ChunkBytes));
     }

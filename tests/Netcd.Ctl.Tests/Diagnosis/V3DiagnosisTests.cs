@@ -49,7 +49,7 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         Assert.Equal(first, ClientRow.Sort(rows, order).First().Now.Name);
 
         static ClientRow Row(string name, long requests, long bytes, int watches) =>
-            new("a", Before: null, new() { Name = name, Requests = requests, Bytes = bytes, Watches = watches }, Seconds: 1);
+            new("a", Before: null, new(name, []) { Requests = requests, Bytes = bytes, Watches = watches }, Seconds: 1);
     }
 
     [Theory]

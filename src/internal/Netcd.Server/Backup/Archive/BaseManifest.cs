@@ -8,13 +8,13 @@ namespace Netcd.Server.Backup.Archive;
 /// <param name="Bytes">The size of their content.</param>
 /// <param name="LeaseTtlSecondsMin">The least TTL that the cluster grants; 0 if it skips all v3 entries.</param>
 /// <param name="StateHash">What the member has computed with <see cref="StateHashes.OfState"/>.</param>
-/// <param name="HistoryStartMs">When the first chain of the history began, which the retention may have deleted. In Unix time.</param>
+/// <param name="HistoryStartMs">When the first chain of the history began, which the retention may have deleted. 0 if absent.</param>
 internal sealed record BaseManifest(
     ArchivePoint Point, ChainHead Head, int V2Parts, int Parts, long Bytes, long LeaseTtlSecondsMin, ulong StateHash, long HistoryStartMs)
 {
     public static BaseManifest Read(BinaryReader input) => new(
         ArchivePoint.Read(input), ChainHead.Read(input), input.ReadInt32(), input.ReadInt32(), input.ReadInt64(), input.ReadInt64(),
-        input.ReadUInt64(), input.ReadInt64());
+        input.ReadUInt64(), input.BaseStream.Position < input.BaseStream.Length ? input.ReadInt64() : 0);
 
     public void Write(BinaryWriter output)
     {

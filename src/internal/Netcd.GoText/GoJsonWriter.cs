@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Netcd.GoText;
 
@@ -19,12 +20,39 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
     private static readonly SearchValues<byte> SafeBytes = SearchValues.Create(
         " !#$%'()*+,-./0123456789:;=?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_`abcdefghijklmnopqrstuvwxyz{|}~\u007f"u8);
 
+    // The other ASCII bytes, without the frequent quotes and newlines.
+    private static readonly SearchValues<byte> RareEscapes = SearchValues.Create(
+        "\0\x01\x02\x03\x04\x05\x06\a\b\t\v\f\r\x0e\x0f\x10\x11\x12\x13\x14\x15\x16\x17\x18\x19\x1a\e\x1c\x1d\x1e\x1f&<>\\"u8);
+
     private Span<byte> _buffer;
     private int _used;
     private long _committed;
 
     /// <summary>The number of bytes written, including those not yet committed to the output.</summary>
     public readonly long BytesWritten => _committed + _used;
+
+    /// <summary>Returns how many bytes <see cref="Text"/> writes between the quotes. Much faster than writing them.</summary>
+    public static long MeasureText(ReadOnlySpan<byte> text)
+    {
+        if (!text.ContainsAnyExcept(SafeBytes))
+        {
+            return text.Length;
+        }
+
+        var bytes = (long)text.Length + text.Count((byte)'"') + text.Count((byte)'\n');
+        for (var rest = text; rest.IndexOfAny(RareEscapes) is >= 0 and var at; rest = rest[(at + 1)..])
+        {
+            bytes += rest[at] is (byte)'\\' or (byte)'\r' or (byte)'\t' ? 1 : EscapeBytesMax - 1;
+        }
+
+        if (Ascii.IsValid(text))
+        {
+            return bytes;
+        }
+
+        var separators = text.Count("\u2028"u8) + text.Count("\u2029"u8);
+        return bytes + ((long)separators * (EscapeBytesMax - "\u2028"u8.Length)) + (CountInvalid(text) * (EscapeBytesMax - 1));
+    }
 
     /// <summary>Copies text that is already JSON.</summary>
     // Inlined, a literal becomes a few stores. Native AOT has no profile data to find that out.
@@ -205,6 +233,19 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
         output.Advance(_used);
         _committed += _used;
         _used = 0;
+    }
+
+    private static long CountInvalid(ReadOnlySpan<byte> text)
+    {
+        var count = 0L;
+        for (var rest = Utf8.IsValid(text) ? [] : text; !rest.IsEmpty;)
+        {
+            var isValid = Rune.DecodeFromUtf8(rest, out _, out var bytes) == OperationStatus.Done;
+            count += isValid ? 0 : 1;
+            rest = rest[(isValid ? bytes : 1)..];
+        }
+
+        return count;
     }
 
     private static byte HexDigit(int value) => "0123456789abcdef"u8[value];

@@ -36,10 +36,7 @@ public sealed class V2Store : V2ExpiryReader
     /// </summary>
     public void SetHistorySize(int eventCount) => Hub.ExtendedHistory.CountMax = Math.Max(0, eventCount - EventHistory.DefaultCapacity);
 
-    /// <summary>The memory of a key besides its name and value.</summary>
-    public static int NodeOverheadBytes => Node.OverheadBytes;
-
-    /// <summary>The approximate memory of all keys, without the event history. Any thread.</summary>
+    /// <summary>The <see cref="NodeSize"/> of all keys with the index of their TTLs, without the event history. Any thread.</summary>
     public long MemoryBytes => State.Root.Bytes + Expiries.Bytes;
 
     /// <summary>Lowers the byte limit of the event history, for a member with little memory. Call before the first write.</summary>
@@ -149,7 +146,7 @@ public sealed class V2Store : V2ExpiryReader
 
         // As in etcd, the event has the new index, but the directory keeps its modified index.
         var changed = new DirectoryNode(
-            directory.Name, directory.Children, expiration.ExpirationNs,
+            directory.Name, directory.Children, directory.TextBytes, expiration.ExpirationNs,
             directory.CreatedIndex, directory.ModifiedIndex, directory.Bytes);
         return ApplyChange(StoreAction.Update, path, directory, changed, expiration, nowNs);
     }
@@ -318,9 +315,10 @@ public sealed class V2Store : V2ExpiryReader
         var index = State.Index + 1;
         var name = path.Name.ToArray();
         var expirationNs = expiration.ExpirationNs < MinExpirationNs ? 0 : expiration.ExpirationNs;
+        var textBytes = NodeSize.OfTexts(path, value);
         Node node = value is null
-            ? new DirectoryNode(name, NodeMap.Empty, expirationNs, index, index)
-            : new FileNode(name, value, expirationNs, index, index);
+            ? new DirectoryNode(name, NodeMap.Empty, textBytes, expirationNs, index, index)
+            : new FileNode(name, value, textBytes, expirationNs, index, index);
         return ApplyChange(action, path, replaced, node, expiration, nowNs);
     }
 
@@ -328,9 +326,8 @@ public sealed class V2Store : V2ExpiryReader
     private V2WriteResult.Done UpdateFile(
         StoreAction action, KeyPath path, FileNode file, byte[] value, Expiration expiration, long nowNs)
     {
-        var node = new FileNode(
-            file.Name, expiration.Refresh ? file.Value : value, expiration.ExpirationNs, file.CreatedIndex,
-            modifiedIndex: State.Index + 1);
+        var (newValue, textBytes) = expiration.Refresh ? (file.Value, file.TextBytes) : (value, NodeSize.OfTexts(path, value));
+        var node = new FileNode(file.Name, newValue, textBytes, expiration.ExpirationNs, file.CreatedIndex, modifiedIndex: State.Index + 1);
         return ApplyChange(action, path, file, node, expiration, nowNs);
     }
 
@@ -363,6 +360,7 @@ public sealed class V2Store : V2ExpiryReader
                 Directory = node is DirectoryNode,
                 ModifiedIndex = index,
                 CreatedIndex = node.CreatedIndex,
+                Bytes = NodeSize.OfText(path.Span),
             },
             PrevNode = NodeView.Of(path, node, nowNs),
         };
@@ -388,11 +386,10 @@ public sealed class V2Store : V2ExpiryReader
 
     private static StoreState InitialState()
     {
-        var children = NodeMap.Empty.With(Directory(KeySpaces.Cluster.Name, NodeMap.Empty))
-            .With(Directory(KeySpaces.Client.Name, NodeMap.Empty));
-        return new StoreState(Directory(name: [], children), Index: 0);
+        var children = NodeMap.Empty.With(Directory(KeySpaces.Cluster, NodeMap.Empty)).With(Directory(KeySpaces.Client, NodeMap.Empty));
+        return new StoreState(Directory(KeyPath.Root, children), Index: 0);
 
-        static DirectoryNode Directory(ReadOnlySpan<byte> name, NodeMap children) =>
-            new(name.ToArray(), children, expirationNs: 0, createdIndex: 0, modifiedIndex: 0);
+        static DirectoryNode Directory(KeyPath path, NodeMap children) =>
+            new(path.Name.ToArray(), children, path.IsRoot ? 0 : path.Span.Length, expirationNs: 0, createdIndex: 0, modifiedIndex: 0);
     }
 }

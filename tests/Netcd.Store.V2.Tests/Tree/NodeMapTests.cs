@@ -86,7 +86,7 @@ public class NodeMapTests
     }
 
     private static FileNode File(string name) =>
-        new(Encoding.ASCII.GetBytes(name), [], expirationNs: 0, createdIndex: 1, modifiedIndex: 1);
+        new(Encoding.ASCII.GetBytes(name), [], textBytes: 0, expirationNs: 0, createdIndex: 1, modifiedIndex: 1);
 
     private static List<Node> Nodes(NodeMap map)
     {

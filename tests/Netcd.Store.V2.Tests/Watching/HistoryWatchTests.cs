@@ -78,7 +78,7 @@ public class HistoryWatchTests
     public void Large_values_that_were_overwritten_do_not_fill_the_memory(int countMin, int first)
     {
         _store.Store.SetHistorySize(countMin);
-        var value = new byte[1_000_000];
+        var value = Enumerable.Repeat((byte)'x', 1_000_000).ToArray();
         for (var i = 0; i < 200; i++)
         {
             _store.Store.Set(StoreDriver.Key("/k"), directory: false, value, Expiration.None, _store.NowNs);
@@ -94,7 +94,7 @@ public class HistoryWatchTests
     public void An_event_larger_than_the_history_limit_is_kept_alone()
     {
         Write(count: 3);
-        var value = new byte[130_000_000];
+        var value = Enumerable.Repeat((byte)'x', 130_000_000).ToArray();
         value.AsSpan().Fill((byte)'x'); // Zero bytes would take six times the space in JSON.
         _store.Store.Set(StoreDriver.Key("/k"), directory: false, value, Expiration.None, _store.NowNs);
 

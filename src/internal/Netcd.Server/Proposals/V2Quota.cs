@@ -4,6 +4,7 @@ using Netcd.Server.Entries;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Store.V2;
+using Netcd.Store.V2.Tree;
 
 namespace Netcd.Server.Proposals;
 
@@ -32,8 +33,7 @@ internal sealed class V2Quota(V2Store store, MvccReader v3, MemoryBudget memory,
             return null;
         }
 
-        // Every level of the path may be a new directory.
-        var cost = command.Value.Length + command.Path.Span.Length + ((long)command.Path.Depth * V2Store.NodeOverheadBytes);
+        var cost = NodeSize.OfNewKey(command.Path, command.Value);
         if (Interlocked.Add(ref _reservedBytes, cost) + Bytes <= BytesMax)
         {
             bytes = cost;
@@ -62,9 +62,9 @@ internal sealed class V2Quota(V2Store store, MvccReader v3, MemoryBudget memory,
     private static bool IsClientData(V2Command command) =>
         command.Path.IsWithin(KeySpaces.Client) || (command.Path.IsWithin(KeySpaces.Auth) && command.Path.Depth > 2);
 
-    /// <summary>Whether a command only renews a key, or replaces its value by one that is no longer. Locks and leaders need that.</summary>
+    /// <summary>Whether a command only renews a key, or replaces its value by one that is no larger. Locks and leaders need that.</summary>
     private bool AddsNothing(V2Command command) => command.Method == V2Method.Put
         && store.Peek(command.Path) is { } node
-        && command.Value.Length <= (node.Value?.Length ?? 0)
+        && NodeSize.OfText(command.Value) <= NodeSize.OfText(node.Value)
         && (command.ExpirationNs == 0 || node.ExpirationNs != 0);
 }

@@ -14,7 +14,7 @@ internal sealed class EventHistory
 
     /// <summary>
     /// The limit on key and value bytes in all events. A value counts both in the event that wrote it and in the one that replaced it,
-    /// although they share it until the next restart. Values of up to 60 KB never reach the limit.
+    /// although they share it until the next restart. Values of up to 60 KB as JSON never reach the limit.
     /// </summary>
     public const long BytesMax = 128_000_000;
 

@@ -25,7 +25,7 @@ public sealed class StoreEvent
     /// <summary>The store index after this event. Unique per event.</summary>
     public ulong Index => Node.ModifiedIndex;
 
-    /// <summary>The total size of the event's keys and values.</summary>
+    /// <summary>The total size of the event's keys and values as JSON.</summary>
     internal long Bytes => Node.Bytes + (PrevNode?.Bytes ?? 0);
 
     /// <summary>

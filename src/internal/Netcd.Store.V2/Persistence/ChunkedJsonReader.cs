@@ -6,7 +6,13 @@ namespace Netcd.Store.V2.Persistence;
 /// <summary>Reads JSON tokens from input that arrives in chunks. Buffers little more than one chunk.</summary>
 internal ref struct ChunkedJsonReader
 {
+    /// <summary>A longer string is unescaped in pieces, since its escapes may take six times as much memory.</summary>
+    private const int PieceBytesMin = 256 * 1024;
+
+    private const int EscapeBytes = 6;
+
     private readonly IEnumerator<ReadOnlyMemory<byte>> _chunks;
+    private readonly List<byte[]> _pieces = [];
     private byte[] _text = [];
     private int _textLength;
     private long _textOffset; // The input offset of the first byte of _text.
@@ -26,25 +32,7 @@ internal ref struct ChunkedJsonReader
     public readonly ReadOnlySpan<byte> RawName => _json.ValueSpan;
 
     /// <summary>Reads the next token. Throws at the end of the input.</summary>
-    public void Read()
-    {
-        try
-        {
-            while (!_json.Read())
-            {
-                if (_json.IsFinalBlock)
-                {
-                    throw CreateError("the text ends too early");
-                }
-
-                Refill();
-            }
-        }
-        catch (JsonException e)
-        {
-            throw new V2StoreFormatException(_textOffset + _json.BytesConsumed, "this is not JSON", e);
-        }
-    }
+    public void Read() => ReadToken(inPieces: false);
 
     /// <summary>Reads the next token, which must have the expected type.</summary>
     public void Read(JsonTokenType expected)
@@ -75,29 +63,28 @@ internal ref struct ChunkedJsonReader
     }
 
     /// <summary>Returns the current string or property name, unescaped.</summary>
-    public readonly byte[] GetUnescaped()
-    {
-        if (!_json.ValueIsEscaped)
-        {
-            return _json.ValueSpan.ToArray();
-        }
-
-        try
-        {
-            var text = new byte[_json.ValueSpan.Length];
-            return text[.._json.CopyString(text)];
-        }
-        catch (InvalidOperationException e)
-        {
-            throw new V2StoreFormatException(_textOffset + _json.TokenStartIndex, "the string has a broken escape", e);
-        }
-    }
+    public readonly byte[] GetUnescaped() => Unescape(in _json);
 
     /// <summary>Reads the next token as a string.</summary>
     public byte[] ReadString()
     {
-        Read(JsonTokenType.String);
-        return GetUnescaped();
+        ReadToken(inPieces: true);
+        Expect(JsonTokenType.String);
+        if (_pieces.Count == 0)
+        {
+            return GetUnescaped();
+        }
+
+        _pieces.Add(GetUnescaped());
+        var (text, length) = (new byte[_pieces.Sum(static piece => piece.Length)], 0);
+        foreach (var piece in _pieces)
+        {
+            piece.CopyTo(text, length);
+            length += piece.Length;
+        }
+
+        _pieces.Clear();
+        return text;
     }
 
     /// <summary>Reads the next token as a timestamp. Returns 0 for Go's zero time, which means "never".</summary>
@@ -150,9 +137,80 @@ internal ref struct ChunkedJsonReader
     public readonly V2StoreFormatException CreateError(string problem) =>
         new(_textOffset + _json.TokenStartIndex, problem, inner: null);
 
-    private void Refill()
+    /// <summary>Returns the length of the character, escape or surrogate pair with which a part of a string starts.</summary>
+    private static int UnitLength(ReadOnlySpan<byte> text) => text switch
     {
-        var consumed = (int)_json.BytesConsumed;
+        [(byte)'\\', (byte)'u', var first, var second, ..] =>
+            (first | 0x20) == 'd' && "89abAB"u8.Contains(second) ? 2 * EscapeBytes : EscapeBytes,
+        [(byte)'\\', ..] => 2,
+        [var lead, ..] => lead < 0xc0 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4,
+        [] => 0,
+    };
+
+    private void ReadToken(bool inPieces)
+    {
+        try
+        {
+            while (!_json.Read())
+            {
+                if (_json.IsFinalBlock)
+                {
+                    throw CreateError("the text ends too early");
+                }
+
+                var consumed = (int)_json.BytesConsumed;
+                Refill(consumed + (inPieces ? TakePiece(_text.AsSpan(consumed.._textLength)) : 0));
+            }
+        }
+        catch (JsonException e)
+        {
+            throw new V2StoreFormatException(_textOffset + _json.BytesConsumed, "this is not JSON", e);
+        }
+    }
+
+    /// <summary>Unescapes the start of a long, unfinished string. Returns where its opening quote is afterwards.</summary>
+    private readonly int TakePiece(Span<byte> unfinished)
+    {
+        if (unfinished.Length < PieceBytesMin || unfinished[0] != '"')
+        {
+            return 0;
+        }
+
+        var end = 1;
+        while (end + (2 * EscapeBytes) < unfinished.Length)
+        {
+            end += UnitLength(unfinished[end..]);
+        }
+
+        var next = unfinished[end];
+        unfinished[end] = (byte)'"';
+        var piece = new Utf8JsonReader(unfinished[..(end + 1)]);
+        piece.Read();
+        _pieces.Add(Unescape(in piece));
+        (unfinished[end - 1], unfinished[end]) = ((byte)'"', next);
+        return end - 1;
+    }
+
+    private readonly byte[] Unescape(scoped in Utf8JsonReader json)
+    {
+        if (!json.ValueIsEscaped)
+        {
+            return json.ValueSpan.ToArray();
+        }
+
+        try
+        {
+            var text = new byte[json.ValueSpan.Length];
+            return text[..json.CopyString(text)];
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new V2StoreFormatException(_textOffset + json.TokenStartIndex, "the string has a broken escape", e);
+        }
+    }
+
+    private void Refill(int consumed)
+    {
         var rest = _textLength - consumed;
         _text.AsSpan(consumed, rest).CopyTo(_text);
         _textOffset += consumed;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Netcd.Store.V2.Events;
+using Netcd.Store.V2.Tree;
 
 namespace Netcd.Store.V2.Persistence;
 
@@ -165,6 +166,6 @@ internal sealed class HistoryReader
             }
         }
 
-        return view;
+        return view with { Bytes = NodeSize.OfTexts(view.Key, view.Value) };
     }
 }

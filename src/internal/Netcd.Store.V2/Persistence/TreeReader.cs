@@ -9,7 +9,7 @@ namespace Netcd.Store.V2.Persistence;
 internal sealed class TreeReader(List<ExpiringKey> expiring)
 {
     private readonly Stack<NodeBuilder> _parents = new();
-    private NodeBuilder _node = new(name: [], pathLength: 0);
+    private NodeBuilder _node = new(name: [], pathLength: 0, pathBytes: 0);
     private byte[] _path = new byte[256];
 
     /// <summary>Reads the root node. The reader must be positioned on its opening brace.</summary>
@@ -96,7 +96,7 @@ internal sealed class TreeReader(List<ExpiringKey> expiring)
         _path[_node.PathLength] = (byte)'/';
         name.CopyTo(_path, _node.PathLength + 1);
         _parents.Push(_node);
-        _node = new NodeBuilder(name, length);
+        _node = new NodeBuilder(name, length, _node.PathBytes + 1 + NodeSize.OfText(name));
     }
 
     private Node Finish(NodeBuilder node)
@@ -108,17 +108,20 @@ internal sealed class TreeReader(List<ExpiringKey> expiring)
 
         return node.Directory
             ? new DirectoryNode(
-                node.Name, NodeMap.FromUnsorted(node.Children), node.ExpirationNs,
+                node.Name, NodeMap.FromUnsorted(node.Children), node.PathBytes, node.ExpirationNs,
                 node.CreatedIndex, node.ModifiedIndex)
-            : new FileNode(node.Name, node.Value, node.ExpirationNs, node.CreatedIndex, node.ModifiedIndex);
+            : new FileNode(
+                node.Name, node.Value, node.PathBytes + NodeSize.OfText(node.Value), node.ExpirationNs,
+                node.CreatedIndex, node.ModifiedIndex);
     }
 
-    private struct NodeBuilder(byte[] name, int pathLength)
+    private struct NodeBuilder(byte[] name, int pathLength, long pathBytes)
     {
         private List<Node>? _children;
 
         public readonly byte[] Name = name;
         public readonly int PathLength = pathLength;
+        public readonly long PathBytes = pathBytes; // As NodeSize counts it.
         public byte[] Value = [];
         public long ExpirationNs;
         public ulong CreatedIndex;

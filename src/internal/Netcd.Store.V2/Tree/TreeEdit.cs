@@ -45,7 +45,8 @@ internal static class TreeEdit
             rest = rest[(name.Length + 1)..];
             var found = (DirectoryNode?)parents[i - 1].Children.Find(name);
             existing += found is null ? 0 : 1;
-            parents[i] = found ?? new DirectoryNode(name.ToArray(), NodeMap.Empty, expirationNs: 0, newIndex, newIndex);
+            parents[i] = found ?? new DirectoryNode(
+                name.ToArray(), NodeMap.Empty, parents[i - 1].TextBytes + 1 + NodeSize.OfText(name), expirationNs: 0, newIndex, newIndex);
         }
 
         return parents;

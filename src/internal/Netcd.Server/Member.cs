@@ -54,8 +54,8 @@ public sealed class Member : IAsyncDisposable
             Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
             parts.Clock);
         _status = new ClusterStatusReader(
-            Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3.Store : null,
-            V3.MvccCounters, parts.EtcdReleases, parts.V2Gate, parts.Inbox, parts.Inquiry, Completion);
+            Id, parts.StartTime, parts.Node, Progress, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3.Store : null,
+            V3.MvccCounters, parts.EtcdReleases, parts.V2Gate, parts.Inbox, parts.Inquiry, parts.Time, Completion);
         var etcds = new EtcdLearnerCheck(parts.Options.LearnersMax, parts.Membership, parts.Inquiry, parts.PeerCapabilities.IsEtcd);
         var changes = new MembershipChanges(
             Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry),
@@ -266,6 +266,7 @@ public sealed class Member : IAsyncDisposable
     public bool IsActive(MemberId other) => _parts.Peers.ActiveSince(other) is not null;
 
     /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
+    /// <remarks>A member that waits for its disk responds after a second, without the members' progress.</remarks>
     public Task<ClusterStatus> ReadStatusAsync() => _status.ReadAsync();
 
     /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>

@@ -203,6 +203,7 @@ public sealed class DoctorTests
     [InlineData("netcd_server_refuses_writes 1\netcd_server_has_leader 1", "fault", "Member one takes no writes: its disk is full")]
     [InlineData("netcd_server_refuses_writes 0\netcd_server_has_leader 0", "fault", "Member one takes no writes: it has no leader")]
     [InlineData("etcd_server_has_leader 1\netcd_server_is_learner 1", "warning", "Member one still catches up")]
+    [InlineData("etcd_server_has_leader 1\nnetcd_server_slow_disk 1", "fault", "Member one takes no writes: it waits for its disk")]
     [InlineData("", "fault", "Member one responds, but accepts no writes")]
     public async Task A_member_that_rejects_writes_is_reported_with_the_reason(string metrics, string level, string text)
     {
@@ -272,6 +273,23 @@ public sealed class DoctorTests
 
         Expect(
             await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitHealthy, "warning", "The members have different versions: 3.4.23, 3.3.27");
+    }
+
+    [Fact]
+    public async Task A_member_that_does_not_say_which_netcd_it_is_has_no_different_version()
+    {
+        using var member = new MockMember
+        {
+            Version = "2.3.8", // So that no gRPC is expected of the second.
+            Status = """{"members":[],"self":{"netcdVersion":"0.2.0","commit":"abc","servesV3":false}}""",
+        };
+        using var second = new MockMember("b2") { Version = member.Version, Status = "{" };
+        member.Members = [MockMember.Member("a1", "one", member.Url), MockMember.Member("b2", "two", second.Url)];
+
+        var result = await Netcdctl.RunAtAsync(member.Url, "doctor");
+
+        Assert.Contains("2 of 2 members are healthy", result.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("different versions", result.Output, StringComparison.Ordinal);
     }
 
     [Theory]

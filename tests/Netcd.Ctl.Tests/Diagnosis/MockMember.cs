@@ -46,6 +46,9 @@ internal sealed class MockMember : IDisposable
     /// <summary>The body of <c>/metrics</c>. If empty, the path returns 404.</summary>
     public string Metrics { get; set; } = "";
 
+    /// <summary>The body of <c>/netcd/members</c>. By default that of a netcd without v3, so that no gRPC is expected of it.</summary>
+    public string Status { get; set; } = """{"members":[]}""";
+
     /// <summary>How far the member's clock is ahead.</summary>
     public TimeSpan ClockSkew { get; set; }
 
@@ -109,7 +112,7 @@ internal sealed class MockMember : IDisposable
             "/v2/members" => $$"""{"members":[{{string.Join(',', Members.Count > 0 ? Members : [Member(Id, "one", Url)])}}]}""",
             "/netcd/members"
                 when Learner.Length > 0 => $$"""{"members":[{"id":"{{Id}}","role":"voter"},{"id":"{{Learner}}","role":"learner"}]}""",
-            "/netcd/members" => """{"members":[]}""", // A netcd without v3, so that no gRPC is expected of it.
+            "/netcd/members" => Status,
             "/v2/stats/self" => $$"""{"name":"one","id":"{{Id}}","startTime":"{{Url}}"}""",
             "/version" => $$"""{"etcdserver":"{{Version}}","etcdcluster":"3.4.0"}""",
             "/metrics" when Metrics.Length > 0 => Metrics,

@@ -90,8 +90,7 @@ internal static class DoctorCommand
             pair => pair.Second.Response is { IsHealthy: true })];
         findings.Add(CheckQuorum(voters.Length, voters.Count(isHealthy => isHealthy)));
 
-        // gRPC does not tell which netcd a member is.
-        string[] versions = [.. reached.Where(member => !member.IsGrpcOnly).Select(member => member.VersionText).Distinct()];
+        string[] versions = [.. reached.Where(member => member.IsProgramKnown).Select(member => member.VersionText).Distinct()];
         if (versions.Length > 1)
         {
             findings.Add(new(

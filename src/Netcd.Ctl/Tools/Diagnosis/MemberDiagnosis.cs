@@ -124,6 +124,10 @@ internal static class MemberDiagnosis
             FindingLevel.Warning,
             $"Member {name} still catches up with the others",
             "Wait. If it takes long, its log says why. A standby stays a learner until you run 'member promote'."),
+        { HasSlowDisk: true } => new(
+            FindingLevel.Fault,
+            $"Member {name} takes no writes: it waits for its disk",
+            "Move its clients to another member, then repair the disk or replace the member."),
         _ => new(
             FindingLevel.Fault,
             $"Member {name} responds, but accepts no writes",

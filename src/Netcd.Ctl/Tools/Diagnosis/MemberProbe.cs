@@ -48,9 +48,15 @@ internal static class MemberProbe
 
         // An operator may serve /metrics on another port, and a proxy may pass only etcd's paths.
         var metrics = MemberHealthMetrics.Parse(await OptionalAsync(client.Statistics.GetMetricsAsync()) ?? "");
-        var netcd = await OptionalAsync(client.Statistics.GetNetcdInfoAsync());
+        var program = client.Statistics.GetNetcdInfoAsync();
+        var netcd = await OptionalAsync(program);
         var hasV2Auth = await OptionalAsync(client.Auth.IsEnabledAsync());
-        return new MemberProbeResult(url, version, isHealthy, hasSpaceAlarm, clock?.Skew, metrics) { Netcd = netcd, HasV2Auth = hasV2Auth };
+        return new MemberProbeResult(url, version, isHealthy, hasSpaceAlarm, clock?.Skew, metrics)
+        {
+            Netcd = netcd,
+            IsProgramKnown = program.IsCompletedSuccessfully,
+            HasV2Auth = hasV2Auth,
+        };
     }
 
     private static async Task<T?> OptionalAsync<T>(Task<T> request)

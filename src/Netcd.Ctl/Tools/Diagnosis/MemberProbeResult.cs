@@ -12,8 +12,11 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 internal sealed record MemberProbeResult(
     Uri Url, VersionAnswer Version, bool IsHealthy, bool HasSpaceAlarm, TimeSpan? ClockSkew, MemberHealthMetrics Metrics)
 {
-    /// <summary>Which netcd it is; null for an etcd.</summary>
+    /// <summary>Which netcd it is; null for an etcd, or if that is not known.</summary>
     public NetcdInfo? Netcd { get; init; }
+
+    /// <summary>Whether it has said which netcd it is, or that it is none. gRPC does not tell.</summary>
+    public bool IsProgramKnown { get; init; }
 
     /// <summary>Whether v2 authentication is on.</summary>
     public bool HasV2Auth { get; init; }

@@ -4,6 +4,7 @@ using Netcd.Raft.Progress;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
 using Netcd.Server.Counters;
+using Netcd.Server.Leadership;
 using Netcd.Server.Proposals;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
@@ -15,6 +16,7 @@ internal sealed class ClusterStatusReader(
     MemberId self,
     DateTimeOffset startTime,
     RaftNode node,
+    RaftProgress progress,
     ClusterMembership membership,
     IPeerTransport peers,
     MvccReader? v3,
@@ -23,17 +25,22 @@ internal sealed class ClusterStatusReader(
     V2Gate v2,
     DriverInbox inbox,
     IClusterInquiry inquiry,
+    TimeProvider time,
     Task completion)
 {
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Reads on the driver thread, which owns the Raft node.</summary>
+    /// <summary>Half of what netcdctl and a follower wait for the status.</summary>
+    private static readonly TimeSpan DriverTimeout = PeerTimeout / 2;
+
+    private TaskCompletionSource<ClusterStatus>? _queued;
+
+    /// <summary>Reads on the driver thread, which owns the Raft node. If that is stalled, the members' progress is left out.</summary>
     public async Task<ClusterStatus> ReadAsync()
     {
-        var result = new TaskCompletionSource<ClusterStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
-        inbox.Post(() => result.SetResult(Read()));
-        await Task.WhenAny(result.Task, completion);
-        return result.Task.IsCompleted ? await result.Task : Read(); // The driver has stopped, so the state no longer changes.
+        var read = QueueRead();
+        await Task.WhenAny(read, completion, Task.Delay(DriverTimeout, time));
+        return read.IsCompleted ? await read : ReadPublished();
     }
 
     /// <summary>
@@ -57,39 +64,71 @@ internal sealed class ClusterStatusReader(
         return null;
     }
 
+    /// <summary>Callers share a read that has not begun, so they cannot fill the inbox of a stalled driver.</summary>
+    private Task<ClusterStatus> QueueRead()
+    {
+        var read = new TaskCompletionSource<ClusterStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (Interlocked.CompareExchange(ref _queued, read, comparand: null) is { } queued)
+        {
+            return queued.Task;
+        }
+
+        inbox.Post(() =>
+        {
+            Volatile.Write(ref _queued, null);
+            read.SetResult(Read());
+        });
+        return read.Task;
+    }
+
+    /// <summary>Driver thread only.</summary>
     private ClusterStatus Read()
     {
         var followers = node.Progress().ToDictionary(follower => follower.Id);
-        return new ClusterStatus
+        var status = ReadPublished();
+        return status with
         {
-            ReportedBy = self,
             Leader = node.Leader,
             Term = node.Term,
             CommitIndex = node.CommitIndex,
+            Members = [.. status.Members.Select(member => WithProgress(member, followers.GetValueOrDefault(member.Member.Id)))],
+        };
+    }
+
+    /// <summary>Reads what the driver has last published.</summary>
+    private ClusterStatus ReadPublished()
+    {
+        var leader = progress.Leader;
+        return new ClusterStatus
+        {
+            ReportedBy = self,
+            Leader = leader,
+            Term = progress.Term,
+            CommitIndex = progress.CommitIndex,
             V3Revision = v3?.CurrentRevision,
             IsV3AuthEnabled = v3?.Auth.IsEnabled,
             EtcdRelease = v3 is null ? null : etcdReleases.Latest,
             IsWayBackClosed = v2.IsWayBackClosed,
             V2Refusal = v2.Refusal?.Cause,
             V3LeasesGranted = v3 is { CurrentRevision: 1 } && (counters.GrantedLeases > 0 || v3.Leases.List().Count > 0),
-            Members = [.. membership.Current.Members.Values.Select(
-                member => StatusOf(
-                    member with { IsLearner = node.Configuration.Learners.Contains(member.Id) },
-                    followers.GetValueOrDefault(member.Id)))],
+            Members = [.. membership.Current.Members.Values.Select(member => new MemberStatus
+            {
+                Member = member,
+                IsLeader = member.Id == leader,
+                ReachableSince = member.Id == self ? startTime : peers.ActiveSince(member.Id),
+            })],
         };
     }
 
-    private MemberStatus StatusOf(MemberRecord member, MemberProgress? follower)
+    private MemberStatus WithProgress(MemberStatus published, MemberProgress? follower)
     {
-        var last = node.Last.Index;
-        var isSelf = member.Id == self;
-        var status = new MemberStatus
+        var (id, last) = (published.Member.Id, node.Last.Index);
+        var status = published with
         {
-            Member = member,
-            IsLeader = member.Id == node.Leader,
-            ReachableSince = isSelf ? startTime : peers.ActiveSince(member.Id),
+            Member = published.Member with { IsLearner = node.Configuration.Learners.Contains(id) },
+            IsLeader = id == node.Leader,
         };
-        if (isSelf)
+        if (id == self)
         {
             return status with { Match = last, Lag = node.Role == RaftRole.Leader ? 0 : null };
         }

@@ -1,10 +1,13 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Netcd.Api.V3.Messages;
+using Netcd.Server.Entries;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
+using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Simulation.Clients.V3;
+using Netcd.Store.V2;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Tests.Calls;
@@ -126,6 +129,24 @@ public sealed class QuotaCallTests : IAsyncLifetime
         }
 
         Assert.InRange(await FillAsync(i => TxnAsync(Put($"{i}".PadRight(50_000), bytes: 1))), 20, 42);
+    }
+
+    [Fact]
+    public async Task V2_keys_that_fill_their_share_leave_v3_an_eighth_of_the_heap()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = -1, Memory = new(56 * MiB) }, "a");
+        var (quota, keys) = (_leader.V3.Quota, 0);
+        Assert.True(quota.Fits(16 * MiB));
+
+        var put = new V2Command { Method = V2Method.Post, Path = KeySpaces.Client, Value = [.. Enumerable.Repeat((byte)'x', 500_000)] };
+        while (await _leader.Proposals.ProposeAsync(put, default) is not ProposalResult.Failed)
+        {
+            Assert.InRange(++keys, 1, 30);
+        }
+
+        Assert.InRange(quota.MemoryBytesMax, 7 * MiB, 9 * MiB);
+        Assert.Null(quota.TryReserve(9 * MiB));
+        Assert.Equal("OK", await ResultAsync(TxnAsync(Put("k", 1))));
     }
 
     [Fact]

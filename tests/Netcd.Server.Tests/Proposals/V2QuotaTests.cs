@@ -3,25 +3,26 @@ using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Store.V2;
+using Netcd.Store.V2.Tree;
 using Netcd.Store.V2.Watching;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.Server.Tests.Proposals;
 
 public sealed class V2QuotaTests
 {
     private static readonly string Large = new('x', 200_000);
+    private static readonly MemberOptions Small = new() { Name = "default", DataDirectory = "/data", Memory = new(40 * MemoryBudget.MiB) };
 
     [Fact]
     public async Task A_full_member_refuses_only_the_writes_that_add_data()
     {
-        var memory = new MemoryBudget(40 * MemoryBudget.MiB);
-        await using var running = await RunningMember.StartAsync(
-            new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", Memory = memory });
+        await using var running = await RunningMember.StartAsync(new MemoryFileSystem(), Small);
 
         var results = await Task.WhenAll(Enumerable.Range(0, 40).Select(i => PutAsync($"/k{i}")));
 
-        var fitting = (int)(memory.V2BytesMax(storeBytes: 0) / Large.Length);
+        var fitting = (int)(Small.Memory.V2BytesMax(storeBytes: 0) / Large.Length);
         Assert.InRange(results.Count(static result => result is ProposalResult.V2Applied), 1, fitting);
         var next = 40;
         while (next < 80 && await PutAsync($"/k{next}") is ProposalResult.V2Applied)
@@ -36,11 +37,45 @@ public sealed class V2QuotaTests
         var refusal = await running.Member.Proposals.ProposeAsync(role, CancellationToken.None);
         Assert.True(Assert.IsType<ProposalResult.Failed>(refusal).IsRefusal);
         Assert.IsType<ProposalResult.V2Applied>(await PutAsync("/k0"));
+        var binary = RunningMember.Put("/k0", "") with { Value = [.. Enumerable.Repeat((byte)0xff, Large.Length)] };
+        Assert.IsType<ProposalResult.Failed>(await running.Member.Proposals.ProposeAsync(binary, CancellationToken.None));
         await running.ExecuteAsync(new V2Command { Method = V2Method.Delete, Path = KeyPath.Parse("/1/k0") });
         Assert.IsType<ProposalResult.V2Applied>(await PutAsync("/new"));
 
         Task<ProposalResult> PutAsync(string key) =>
             running.Member.Proposals.ProposeAsync(RunningMember.Put(key, Large), CancellationToken.None).AsTask();
+    }
+
+    [Theory]
+    [InlineData(1, 1_500_000)]
+    [InlineData(2000, 0)]
+    public async Task A_write_is_refused_if_it_outgrows_the_limit_in_a_snapshot(int depth, int invalidBytes)
+    {
+        await using var running = await RunningMember.StartAsync(new MemoryFileSystem(), Small);
+        var put = RunningMember.Put(string.Concat(Enumerable.Repeat("/a", depth)), "") with
+        {
+            Value = [.. Enumerable.Repeat((byte)0xff, invalidBytes)],
+        };
+
+        Assert.True(Assert.IsType<ProposalResult.Failed>(await running.Member.Proposals.ProposeAsync(put, default)).IsRefusal);
+    }
+
+    [Fact]
+    public async Task A_large_snapshot_does_not_let_the_log_outgrow_what_a_start_can_hold()
+    {
+        var files = new MemoryFileSystem();
+        await using var running = await RunningMember.StartAsync(files, Small);
+
+        for (var i = 0; i < 90; i++)
+        {
+            await running.PutAsync($"/k{i % 14}", Large);
+            await running.Member.DrainInboxAsync();
+            await Poll.UntilAsync("no snapshot is being saved", () => !running.Member.IsSavingSnapshot);
+
+            var snapshot = files.List("/data/member/snap").LastOrDefault(static name => name.EndsWith(".snap", StringComparison.Ordinal));
+            var entries = running.Member.Progress.AppliedIndex - Convert.ToUInt64(snapshot?[17..33], fromBase: 16);
+            Assert.InRange((long)entries * Large.Length, 0, Small.Memory.ReplayBytesMax + (2 * Large.Length));
+        }
     }
 
     [Fact]
@@ -50,7 +85,9 @@ public sealed class V2QuotaTests
         var empty = store.MemoryBytes;
 
         store.Set(KeyPath.Parse("/1/a/b/c"), directory: false, new byte[1000], Expiration.At(0), nowNs: 0);
-        Assert.Equal(empty + 1000 + (3 * (V2Store.NodeOverheadBytes + 1)), store.MemoryBytes);
+        Assert.Equal(
+            empty + (1000 * @"\u0000".Length) + (3 * NodeSize.OverheadBytes) + "/1/a/1/a/b/1/a/b/c".Length,
+            store.MemoryBytes);
         store.Set(KeyPath.Parse("/1/a/b/c"), directory: false, new byte[10], expiring, nowNs: 0);
         store.Set(KeyPath.Parse("/1/a/d/e"), directory: false, new byte[10], expiring, nowNs: 0);
         store.Update(KeyPath.Parse("/1/a/d"), value: [], expiring, nowNs: 0);

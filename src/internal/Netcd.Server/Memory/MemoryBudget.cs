@@ -10,13 +10,15 @@ public readonly record struct MemoryBudget(long LimitBytes)
 
     private const long BaseBytes = 32 * MiB;
 
+    private const long StoreBytesMin = 4 * MiB;
+
     /// <summary>v2 keys and log entries take this many times their size in a file.</summary>
     private const long LoadFactor = 3;
 
     public static MemoryBudget OfThisProcess => new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
-    /// <summary>The limit for <see cref="Mvcc.MvccSize.MemoryBytes"/>, whatever the quota.</summary>
-    public long StoreBytesMax => Math.Max((LimitBytes - BaseBytes) / 5 * 4, 4 * MiB);
+    /// <summary>What the v2 keys and the v3 store share.</summary>
+    public long StoreBytesMax => Math.Max((LimitBytes - BaseBytes) / 5 * 4, StoreBytesMin);
 
     /// <summary>The memory for the newest v3 values.</summary>
     public long ValueCacheBytes { get; init; } = Math.Min(LimitBytes / 16, 128 * MiB);
@@ -27,8 +29,11 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>This much is saved without a delay.</summary>
     public long CommitBytes => UnsavedBytesMax / 8;
 
-    /// <summary>The limit for log entries in memory, and between two snapshots.</summary>
+    /// <summary>The limit for log entries in memory, and between two small snapshots.</summary>
     public long LogBytesMax => LimitBytes / 32;
+
+    /// <summary>The limit for log entries between two large snapshots. A start holds them all in memory.</summary>
+    public long ReplayBytesMax => LimitBytes / 8;
 
     /// <summary>The limit for the v2 event history.</summary>
     public long V2HistoryBytesMax => LimitBytes / 8;
@@ -39,9 +44,17 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>How far large HTTP/1.1 bodies may fill the heap. The rest is kept for the member's other work.</summary>
     public long BodyHeapBytesMax => LimitBytes - (LimitBytes / 8);
 
+    /// <summary>What the v2 keys may take however much v3 takes.</summary>
+    private long V2BytesMin => LimitBytes / 16;
+
     /// <summary>Returns the limit for v2 keys: half of what v3 leaves, since a member that installs a snapshot holds two trees.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of the v3 store.</param>
-    public long V2BytesMax(long storeBytes) => Math.Max((StoreBytesMax - storeBytes) / 2, LimitBytes / 16);
+    public long V2BytesMax(long storeBytes) => Math.Max((StoreBytesMax - storeBytes) / 2, V2BytesMin);
+
+    /// <summary>Returns the limit for <see cref="Mvcc.MvccSize.MemoryBytes"/>, whatever the quota.</summary>
+    /// <param name="v2Bytes">The size of the v2 keys.</param>
+    /// <remarks>Their minimum does not count. So v2 keys that grow to their limit leave v3 some room, and raise no alarm.</remarks>
+    public long V3BytesMax(long v2Bytes) => Math.Max(StoreBytesMax - (2 * Math.Max(v2Bytes - V2BytesMin, 0)), StoreBytesMin);
 
     /// <summary>Returns the heap that a member needs.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of its v3 store.</param>

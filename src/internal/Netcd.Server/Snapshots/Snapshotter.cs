@@ -53,12 +53,12 @@ internal sealed class Snapshotter(
     public void RecordApplied(Entry applied) => _appliedBytes += applied.Data.Length;
 
     /// <summary>
-    /// Whether enough was applied since the last snapshot and none is being written. The byte threshold is at least the size of the
-    /// last snapshot, so a large store is written less often.
+    /// Whether enough was applied since the last snapshot and none is being written. The byte threshold grows with the size of the
+    /// last snapshot, so a large store is written less often, but only as far as a start can hold the log.
     /// </summary>
     public bool IsDue => _saving.IsCompleted && !HasUnmarked
-        && (node.AppliedIndex - _lastSnapshot.Index > options.SnapshotCount || _appliedBytes > Math.Max(options.LogBytesMax, _lastBytes)
-            || IsRequired);
+        && (node.AppliedIndex - _lastSnapshot.Index > options.SnapshotCount || IsRequired
+            || _appliedBytes > Math.Max(options.LogBytesMax, Math.Min(_lastBytes, options.Memory.ReplayBytesMax)));
 
     /// <inheritdoc cref="BackendCommitter.IsFarBehind"/>
     public bool IsBackendFarBehind => backend is { IsFarBehind: true };

@@ -9,6 +9,7 @@ using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.V3.Compaction;
+using Netcd.Store.V2;
 using Netcd.Wire;
 
 namespace Netcd.Server.V3.Quota;
@@ -24,6 +25,7 @@ public sealed class StorageQuota
 
     private readonly MemberId _self;
     private readonly MvccReader _store;
+    private readonly V2Store _v2;
     private readonly MvccCounters _counts;
     private readonly Proposer _proposals;
     private readonly MemoryBudget _memory;
@@ -34,9 +36,10 @@ public sealed class StorageQuota
     private long _reservedBytes;
     private long _writesSeen;
 
-    internal StorageQuota(MemberId self, MemberOptions options, MvccStore store, MvccCounters counts, Proposer proposals, ILogger logger)
+    internal StorageQuota(
+        MemberId self, MemberOptions options, MvccStore store, V2Store v2, MvccCounters counts, Proposer proposals, ILogger logger)
     {
-        (_self, _store, _counts, _proposals, _logger) = (self, store, counts, proposals, logger);
+        (_self, _store, _v2, _counts, _proposals, _logger) = (self, store, v2, counts, proposals, logger);
         (Bytes, _memory) = (options.QuotaBytes == 0 ? DefaultBytes : Math.Max(options.QuotaBytes, -1), options.Memory);
         _compaction = options.CompactsNearQuota ? new QuotaCompaction(store, proposals, logger) : null;
     }
@@ -44,14 +47,14 @@ public sealed class StorageQuota
     /// <summary>The quota in effect; negative if there is none.</summary>
     public long Bytes { get; }
 
-    /// <summary>The limit for <see cref="MvccSize.MemoryBytes"/>.</summary>
-    public long MemoryBytesMax => _memory.StoreBytesMax;
+    /// <summary>The limit for <see cref="MvccSize.MemoryBytes"/>. It falls as the v2 keys grow.</summary>
+    public long MemoryBytesMax => _memory.V3BytesMax(_v2.MemoryBytes);
 
     /// <summary>Whether any member has raised NOSPACE, as far as this one has applied the log.</summary>
     public bool IsAlarmActive => _store.Alarms.Has(AlarmKind.NoSpace);
 
     /// <summary>Whether the store holds more memory than its share.</summary>
-    internal bool IsMemoryShort => _store.ReadSize().MemoryBytes >= _memory.StoreBytesMax;
+    internal bool IsMemoryShort => _store.ReadSize().MemoryBytes >= MemoryBytesMax;
 
     private long Writes => _counts.Puts + _counts.GrantedLeases;
 
@@ -93,9 +96,9 @@ public sealed class StorageQuota
     internal void Start()
     {
         _writesSeen = Writes;
-        if (_store.ReadSize() is var size && size.MemoryBytes >= _memory.StoreBytesMax)
+        if (_store.ReadSize() is var size && size.MemoryBytes >= MemoryBytesMax)
         {
-            var need = _memory.Describe(MemoryBudget.NeedOf(size.MemoryBytes, loadedBytes: 0));
+            var need = _memory.Describe(MemoryBudget.NeedOf(size.MemoryBytes, _v2.MemoryBytes));
             MemberLog.DataExceedsMemory(_logger, MemoryBudget.ToMiB(size.Bytes), need);
         }
     }
@@ -114,7 +117,7 @@ public sealed class StorageQuota
 
     private bool FitsQuota(MvccSize size, long bytes, double share) => Bytes < 0 || size.Bytes + bytes < Bytes * share;
 
-    private bool FitsMemory(MvccSize size, long bytes, double share) => size.MemoryBytes + bytes < _memory.StoreBytesMax * share;
+    private bool FitsMemory(MvccSize size, long bytes, double share) => size.MemoryBytes + bytes < MemoryBytesMax * share;
 
     /// <summary>A compaction frees quota at once, but memory only after its sweep.</summary>
     private bool TryCompact(long bytes, double share) => _compaction is { } compaction

@@ -39,8 +39,8 @@ public sealed class V2Store : V2ExpiryReader
     /// <summary>The <see cref="NodeSize"/> of all keys with the index of their TTLs, without the event history. Any thread.</summary>
     public long MemoryBytes => State.Root.Bytes + Expiries.Bytes;
 
-    /// <summary>Lowers the byte limit of the event history, for a member with little memory. Call before the first write.</summary>
-    public void LimitHistory(long bytesMax) => Hub.HistoryBytesMax = Math.Min(bytesMax, EventHistory.BytesMax);
+    /// <summary>Limits the event history as JSON, for a member with little memory. Call before the first write.</summary>
+    public void LimitHistory(long bytesMax) => Hub.HistoryBytesMax = bytesMax;
 
     /// <summary>Loads a store that <see cref="V2StoreSnapshot.WriteTo"/> or etcd wrote.</summary>
     /// <exception cref="V2StoreFormatException">The data is not a valid v2 store.</exception>
@@ -360,7 +360,7 @@ public sealed class V2Store : V2ExpiryReader
                 Directory = node is DirectoryNode,
                 ModifiedIndex = index,
                 CreatedIndex = node.CreatedIndex,
-                Bytes = NodeSize.OfText(path.Span),
+                TextBytes = NodeSize.OfText(path.Span),
             },
             PrevNode = NodeView.Of(path, node, nowNs),
         };

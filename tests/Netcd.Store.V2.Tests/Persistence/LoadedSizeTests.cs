@@ -67,6 +67,19 @@ public sealed class LoadedSizeTests
     }
 
     [Fact]
+    public void With_enough_memory_escapes_do_not_shorten_the_history()
+    {
+        var value = new byte[1_000_000];
+
+        for (var i = 0; i < 30; i++)
+        {
+            Set(Key, value);
+        }
+
+        Assert.IsNotType<V2WatchResult.Refused>(_store.Watch(Key, recursive: false, stream: false, sinceIndex: 1));
+    }
+
+    [Fact]
     public void A_long_value_is_loaded_without_a_buffer_for_all_of_its_escapes()
     {
         Set(Key, new byte[1_000_000]);

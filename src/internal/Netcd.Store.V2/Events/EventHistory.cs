@@ -14,12 +14,13 @@ internal sealed class EventHistory
 
     /// <summary>
     /// The limit on key and value bytes in all events. A value counts both in the event that wrote it and in the one that replaced it,
-    /// although they share it until the next restart. Values of up to 60 KB as JSON never reach the limit.
+    /// although they share it until the next restart. Values of up to 60 KB never reach the limit.
     /// </summary>
     public const long BytesMax = 128_000_000;
 
     private readonly StoreEvent?[] _events;
     private long _bytes;
+    private long _textBytes;
 
     public EventHistory()
         : this(new StoreEvent?[DefaultCapacity], front: 0, back: 0, count: 0)
@@ -36,6 +37,7 @@ internal sealed class EventHistory
         for (var i = 0; i < count; i++)
         {
             _bytes += At(i).Bytes;
+            _textBytes += At(i).TextBytes;
         }
     }
 
@@ -59,9 +61,9 @@ internal sealed class EventHistory
     public ReadOnlySpan<StoreEvent?> Slots => _events;
 
     /// <summary>Evicts and returns the oldest event if the next one does not fit yet. Returns null once it fits.</summary>
-    public StoreEvent? EvictFor(StoreEvent next, long bytesMax = BytesMax)
+    public StoreEvent? EvictFor(StoreEvent next, long textBytesMax = long.MaxValue)
     {
-        if (Count == 0 || (Count < Capacity && _bytes + next.Bytes <= bytesMax))
+        if (Count == 0 || (Count < Capacity && _bytes + next.Bytes <= BytesMax && _textBytes + next.TextBytes <= textBytesMax))
         {
             return null;
         }
@@ -71,6 +73,7 @@ internal sealed class EventHistory
         Front = (Front + 1) % Capacity;
         Count--;
         _bytes -= oldest.Bytes;
+        _textBytes -= oldest.TextBytes;
         return oldest;
     }
 
@@ -81,6 +84,7 @@ internal sealed class EventHistory
         Back = (Back + 1) % Capacity;
         Count++;
         _bytes += added.Bytes;
+        _textBytes += added.TextBytes;
     }
 
     /// <summary>

@@ -23,8 +23,10 @@ public sealed record NodeView
 
     public required ulong CreatedIndex { get; init; }
 
+    internal long Bytes => Key.Span.Length + (Value?.Length ?? 0);
+
     /// <summary>The <see cref="NodeSize.OfText"/> of its key and value.</summary>
-    internal long Bytes { get; init; }
+    internal long TextBytes { get; init; }
 
     internal static NodeView Of(KeyPath key, Node node, long nowNs) => new()
     {
@@ -35,6 +37,6 @@ public sealed record NodeView
         Ttl = RemainingTtl.Seconds(node.ExpirationNs, nowNs),
         ModifiedIndex = node.ModifiedIndex,
         CreatedIndex = node.CreatedIndex,
-        Bytes = node.TextBytes,
+        TextBytes = node.TextBytes,
     };
 }

@@ -25,8 +25,11 @@ public sealed class StoreEvent
     /// <summary>The store index after this event. Unique per event.</summary>
     public ulong Index => Node.ModifiedIndex;
 
-    /// <summary>The total size of the event's keys and values as JSON.</summary>
+    /// <summary>The total size of the event's keys and values.</summary>
     internal long Bytes => Node.Bytes + (PrevNode?.Bytes ?? 0);
+
+    /// <summary>Their size as JSON, which a snapshot has.</summary>
+    internal long TextBytes => Node.TextBytes + (PrevNode?.TextBytes ?? 0);
 
     /// <summary>
     /// The event as clients see it: one JSON document without the key space prefix, and a newline. Encoded once and shared by all

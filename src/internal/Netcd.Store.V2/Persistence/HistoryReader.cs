@@ -166,6 +166,6 @@ internal sealed class HistoryReader
             }
         }
 
-        return view with { Bytes = NodeSize.OfTexts(view.Key, view.Value) };
+        return view with { TextBytes = NodeSize.OfTexts(view.Key, view.Value) };
     }
 }

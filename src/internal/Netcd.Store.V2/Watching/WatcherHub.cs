@@ -20,8 +20,8 @@ internal sealed class WatcherHub(EventHistory initialHistory)
     /// <summary>The number of active watchers.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>The byte limit of the main history. Configure it before the first event.</summary>
-    public long HistoryBytesMax { get; set; } = EventHistory.BytesMax;
+    /// <summary>The limit of the main history as JSON. Configure it before the first event.</summary>
+    public long HistoryBytesMax { get; set; } = long.MaxValue;
 
     /// <summary>Returns a copy of the history. Driver thread only.</summary>
     public EventHistory CopyHistory() => _history.Copy();

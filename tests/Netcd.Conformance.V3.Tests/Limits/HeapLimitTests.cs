@@ -43,7 +43,7 @@ public sealed partial class HeapLimitTests : IDisposable
             var rejected = await Assert.ThrowsAsync<RpcException>(() => PutAsync(transactions: 200, keyBytes: 2000, valueBytes: 1));
 
             Assert.Equal("etcdserver: mvcc: database space exceeded", rejected.Status.Detail);
-            Assert.Contains("NOSPACE alarm: v3 data needs", server.Log, StringComparison.Ordinal);
+            await Poll.UntilLoggedAsync("NOSPACE alarm: v3 data needs", () => server.Log);
             Assert.Equal(503, (await server.GetAsync("/health")).Status);
             await server.KillAsync();
         }

@@ -1,5 +1,6 @@
 using Netcd.EndToEnd.Tests.Cluster.Recording;
 using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 
@@ -28,7 +29,7 @@ public sealed class CatchUpTests
 
         await BulkLoad.AssertKeptAsync(written, added);
         SnapshotCatchUp.AssertGotSnapshot(added);
-        Assert.Contains("enabled capabilities for version 3.4", added.Log, StringComparison.Ordinal); // Tools wait for it.
+        await Poll.UntilLoggedAsync("enabled capabilities for version 3.4", () => added.Log); // Tools wait for it.
         await ReplicationCheck.AssertAsync(cluster);
     }
 }

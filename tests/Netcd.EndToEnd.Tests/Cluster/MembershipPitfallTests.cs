@@ -86,7 +86,7 @@ public sealed class MembershipPitfallTests
 
         await member.StopAsync();
         await RejoinAsync(member, other); // A leftover --rejoin flag does nothing.
-        Assert.Contains("--rejoin: nothing to do", member.Log, StringComparison.Ordinal);
+        await Poll.UntilLoggedAsync("--rejoin: nothing to do", () => member.Log);
         await member.WaitForAsync("/k", "x");
     }
 
@@ -145,7 +145,7 @@ public sealed class MembershipPitfallTests
         // An operator cannot know that a restart does not help. It must not hide the information that the next step needs.
         survivor.Launch();
         await AssertReportsQuorumLossAsync(survivor, others[0]);
-        Assert.Contains("serving client requests without a leader", survivor.Log, StringComparison.Ordinal);
+        await Poll.UntilLoggedAsync("serving client requests without a leader", () => survivor.Log);
         Assert.Equal(2, survivor.Log.Split("ready to serve client requests").Length); // The only occurrence is from the first start.
 
         await others[0].StopAsync();

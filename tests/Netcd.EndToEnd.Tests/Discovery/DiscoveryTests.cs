@@ -77,7 +77,7 @@ public sealed class DiscoveryTests
         await Poll.UntilAsync(
             "the second passes requests on", async () => await MemberCountAsync(second) == 1 ? "yes" : null, () => second.Log);
 
-        Assert.Contains("falling back to proxy", second.Log, StringComparison.Ordinal);
+        await Poll.UntilLoggedAsync("falling back to proxy", () => second.Log);
         Assert.True(File.Exists(Path.Combine(second.Options.DataDir, "proxy", "cluster")));
     }
 

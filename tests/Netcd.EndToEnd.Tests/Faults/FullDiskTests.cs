@@ -61,8 +61,8 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         Assert.Equal(1, await server.WaitForExitAsync());
 
         output.WriteLine(server.Log);
-        Assert.Contains("no space left on device", server.Log, StringComparison.Ordinal);
-        Assert.Contains("Free some space", server.Log, StringComparison.Ordinal);
+        await Poll.UntilLoggedAsync("no space left on device", () => server.Log);
+        await Poll.UntilLoggedAsync("Free some space", () => server.Log);
     }
 
     /// <summary>Writes until every writer has failed a few times. Checks that reads still work.</summary>

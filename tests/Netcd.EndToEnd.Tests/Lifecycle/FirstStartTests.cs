@@ -36,7 +36,7 @@ public sealed class FirstStartTests : IDisposable
         using (var first = await ServerProcess.StartAsync(TestServers.Netcd, Options() with { Extra = ["--wal-dir", $"{data}/wal/"] }))
         {
             Assert.Equal(201, (await first.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/a", "value=1"))).Status);
-            Assert.Contains("version.txt does not belong in the data directory", first.Log, StringComparison.Ordinal);
+            await Poll.UntilLoggedAsync("version.txt does not belong in the data directory", () => first.Log);
             Assert.DoesNotContain(" wal does not belong", first.Log, StringComparison.Ordinal);
             await first.StopAsync();
         }

@@ -113,7 +113,7 @@ public sealed class ProxyTests : IDisposable
         using var restarted = await ServerProcess.StartAsync(TestServers.Netcd, options with { Extra = [] });
 
         Assert.Contains("\"value\":\"1\"", (await restarted.GetAsync("/v2/keys/a")).Body, StringComparison.Ordinal);
-        Assert.Contains("already initialized as proxy before", restarted.Log, StringComparison.Ordinal);
+        await Poll.UntilLoggedAsync("already initialized as proxy before", () => restarted.Log);
     }
 
     [Fact]

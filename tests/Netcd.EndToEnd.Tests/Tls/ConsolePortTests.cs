@@ -41,7 +41,7 @@ public sealed class ConsolePortTests : IDisposable
             Assert.True(isAsked || response.Contains("--console-without-client-cert", StringComparison.Ordinal), response);
         }
 
-        Assert.Contains(warning, server.Log, StringComparison.Ordinal);
+        await Poll.UntilLoggedAsync(warning, () => server.Log);
         Assert.EndsWith("000", await CurlAsync([$"{secure}/v3/kv/put", .. put]), StringComparison.Ordinal);
         Assert.EndsWith(
             "200",

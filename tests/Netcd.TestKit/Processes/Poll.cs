@@ -42,4 +42,8 @@ public static class Poll
     /// <summary>Polls until <paramref name="condition"/> is true.</summary>
     public static Task UntilAsync(string what, Func<bool> condition) =>
         UntilAsync(what, () => Task.FromResult(condition() ? "yes" : null), explain: () => string.Empty);
+
+    /// <summary>Waits for a text in the log of a running process, which may arrive after the response that it belongs to.</summary>
+    public static Task UntilLoggedAsync(string text, Func<string> readLog) => UntilAsync(
+        $"the log has \"{text}\"", () => Task.FromResult(readLog().Contains(text, StringComparison.Ordinal) ? text : null), readLog);
 }

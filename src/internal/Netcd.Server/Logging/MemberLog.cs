@@ -357,7 +357,7 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3304, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: v3 data needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
-            + "and the rest is reserved for restarts, requests and v2 keys. " + NoSpaceRemedy + "; or give the member more memory")]
+            + "and the rest is reserved for restarts and requests. " + NoSpaceRemedy + "; or give the member more memory")]
     public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB);
 
     [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,

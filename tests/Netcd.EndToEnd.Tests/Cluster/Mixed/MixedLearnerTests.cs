@@ -29,10 +29,10 @@ public sealed class MixedLearnerTests(ITestOutputHelper output)
             await ClusterProgress.WaitForVoterAsync(cluster.Members[0], added.Id);
             await added.WaitUntilHealthyAsync();
             load.Watch(added);
-            Assert.Contains($"added member {added.Id} ", cluster.Members[0].Log, StringComparison.Ordinal);
+            await Poll.UntilLoggedAsync($"added member {added.Id} ", () => cluster.Members[0].Log);
         }
 
-        Assert.Contains("as a learner", cluster.Members[0].Log, StringComparison.Ordinal);
+        await Poll.UntilLoggedAsync("as a learner", () => cluster.Members[0].Log);
         await load.WaitForWritesAsync(WritesBetweenSteps);
         output.WriteLine(await load.AssertNothingLostAsync());
     }

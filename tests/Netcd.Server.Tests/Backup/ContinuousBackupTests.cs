@@ -139,6 +139,7 @@ public sealed class ContinuousBackupTests : IDisposable
             await run.ProposeAsync(EntryEnvelope.Decode(V3CommandCodec.EncodeCompaction(requestId: 0, revision: i + 1)));
         }
 
+        await run.PutAsync("last", "1"); // The wait compares revisions, which a compaction does not change.
         await run.WaitForArchiveAsync();
         using var replay = ArchiveReplay.Open(run.Store, run.ReadSpans().Single(), new(), _directory.Path, static _ => { });
 

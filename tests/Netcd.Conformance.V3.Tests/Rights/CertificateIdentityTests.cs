@@ -67,6 +67,10 @@ public sealed class CertificateIdentityTests : IDisposable
             {
                 Assert.Contains("CommonName of client sending a request against gateway", json.Body, StringComparison.Ordinal);
             }
+            else if (isEtcd)
+            {
+                Assert.Contains((int?)JsonNode.Parse(json.Body)!["code"], (int?[])[jsonCode, 7]); // Now and then etcd denies it with 7.
+            }
             else
             {
                 Assert.Equal((subject, jsonCode), (subject, (int?)JsonNode.Parse(json.Body)!["code"] ?? 0));

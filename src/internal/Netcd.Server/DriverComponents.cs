@@ -71,7 +71,7 @@ internal sealed class DriverComponents
             Tail = options.Archive is null
                 ? null
                 : new AppliedTail(
-                    state, v3.Applier.DefaultRulesAt, start.Identity.Member, start.State.Snapshot,
+                    state, v3.Applier.DefaultRulesAt, start.State.Snapshot,
                     directory.BackupHistories.ReadForcedIndex(), options.Memory.UnsavedBytesMax),
         };
         shared.Receiver.Connect(Driver, new SnapshotReceiver(

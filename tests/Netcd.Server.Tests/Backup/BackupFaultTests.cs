@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
-using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Processes;
 using Netcd.Wire;
 
@@ -86,16 +85,14 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a", 1000)]
-    [InlineData("a", 1)]
-    [InlineData("b", 1000)]
-    [InlineData("b", 1)]
-    public async Task No_member_of_a_forced_clone_continues_the_history_of_the_original(string writer, ulong snapshotCount)
+    [InlineData(1000)]
+    [InlineData(1)]
+    public async Task The_forced_member_of_a_clone_does_not_continue_the_history_of_the_original(ulong snapshotCount)
     {
         // After a snapshot, the restarted writer has the original's last entry only in its WAL.
         await using var run = await ArchivedCluster.StartAsync(
             Archive with { BridgeTimeout = TimeSpan.Zero },
-            options => options.Name == writer ? options with { SnapshotCount = snapshotCount } : options, "a");
+            options => options with { SnapshotCount = snapshotCount }, "a");
         var cluster = run.Cluster;
         await PutAndWaitAsync(run, "original");
         await cluster.StopAsync("a");
@@ -104,24 +101,9 @@ public sealed class BackupFaultTests : IDisposable
         run.IsDown = true;
         await cluster.StartAsync("a", static options => options with { ForceNewCluster = true });
         await run.PutAsync("clone", "1");
-        await cluster.TickUntilDoneAsync(
-            cluster["a"].Changes.AddAsync([RunningCluster.UrlOf("b")], isForced: false, CancellationToken.None).AsTask());
-        var joined = await cluster.StartAsync("b", static options => options with
-        {
-            JoinsExisting = true,
-            InitialCluster = [RunningCluster.InitialMemberOf("a"), RunningCluster.InitialMemberOf("b")],
-        });
-        await cluster.PublishedAsync();
-        await cluster.TickUntilAsync(() => !joined.Cluster.Members[joined.Id].IsLearner, "b to become a voter");
+        await cluster.StopAsync("a");
+        await cluster.StartAsync("a", static options => options with { ForceNewCluster = false });
         await run.PutAsync("clone", "2");
-        await cluster.StopAsync(writer);
-        await cluster.StartAsync(writer, static options => options with { ForceNewCluster = false });
-        await cluster.PublishedAsync();
-        if (await cluster.LeaderAsync() is var leader && leader != cluster[writer])
-        {
-            await cluster.TickUntilDoneAsync(leader.TransferLeadershipAsync(cluster[writer].Id));
-            await cluster.TickUntilAsync(() => cluster.FindLeader() == cluster[writer], "the new leader");
-        }
 
         run.IsDown = false;
         await run.WaitForArchiveAsync();

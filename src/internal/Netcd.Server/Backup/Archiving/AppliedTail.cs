@@ -1,7 +1,5 @@
 using Netcd.Mvcc.Commands;
-using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
@@ -13,16 +11,15 @@ namespace Netcd.Server.Backup.Archiving;
 /// <summary>The newest writes of a member, with their times. Every member keeps them, so that any can go on with the archive.</summary>
 /// <remarks>
 /// The driver adds, and never waits for more than a copy of references. Over the limit, the oldest are dropped. It has no entry from
-/// before the member was added or forced a new cluster: a clone shares those with its original, so they prove nothing about a backup.
+/// before the member forced a new cluster: a clone shares those with its original, so they prove nothing about a backup.
 /// </remarks>
 /// <param name="state">The stores. Only the driver reads them.</param>
 /// <param name="defaultRulesAt">Returns the rules that the member adds to an entry.</param>
-/// <param name="self">The member.</param>
 /// <param name="start">The entry after which the member starts to apply.</param>
 /// <param name="forcedIndex">The end of the log when the member last forced a new cluster; 0 if it never has.</param>
 /// <param name="bytesMax">The limit.</param>
 internal sealed class AppliedTail(
-    AppliedState state, Func<ulong, ApplyRules> defaultRulesAt, MemberId self, EntryId start, ulong forcedIndex, long bytesMax)
+    AppliedState state, Func<ulong, ApplyRules> defaultRulesAt, EntryId start, ulong forcedIndex, long bytesMax)
 {
     private const long NanosecondsPerMs = 1_000_000;
 
@@ -32,11 +29,9 @@ internal sealed class AppliedTail(
     private long _bytes;
     private EntryId _start = start;
     private ulong _v2Index = state.V2Store.CurrentIndex;
-    private bool _isAdded = state.Cluster.View.Members.ContainsKey(self);
-    private ulong _inheritedIndex = forcedIndex;
 
-    /// <summary>The last entry that is known to be from before the member's time in this cluster.</summary>
-    public ulong InheritedIndex => Volatile.Read(ref _inheritedIndex);
+    /// <summary>The last entry that a clone may share with its original.</summary>
+    public ulong InheritedIndex => forcedIndex;
 
     public long BytesMax => bytesMax;
 
@@ -65,12 +60,6 @@ internal sealed class AppliedTail(
     /// <summary>Keeps an entry that was just applied, unless it cannot have changed anything. Driver thread only.</summary>
     public void Add(Entry entry, long nowNs)
     {
-        if (!_isAdded)
-        {
-            _isAdded = state.Cluster.View.Members.ContainsKey(self);
-            Volatile.Write(ref _inheritedIndex, Math.Max(_inheritedIndex, _isAdded ? entry.Index - 1 : entry.Index));
-        }
-
         if (entry.Index <= InheritedIndex)
         {
             StartAfter(entry.Id);
@@ -107,7 +96,6 @@ internal sealed class AppliedTail(
     /// <summary>Starts anew, as after a leader's snapshot. Driver thread only.</summary>
     public void StartAfter(EntryId last)
     {
-        _isAdded = state.Cluster.View.Members.ContainsKey(self);
         using var scope = _gate.EnterScope();
         _entries.Clear();
         (_first, _bytes, _start, _v2Index) = (0, 0, last, state.V2Store.CurrentIndex);
@@ -118,7 +106,7 @@ internal sealed class AppliedTail(
     {
         var writes = older.Select(static entry => (Entry: entry, Class: Classify(entry)))
             .Where(static found => found.Class.MayWriteV2 || found.Class.IsV3Write).ToList();
-        var isInherited = older[0].Index <= InheritedIndex || older.Skip(1).Any(AddsSelf);
+        var isInherited = older[0].Index <= InheritedIndex;
         using var scope = _gate.EnterScope();
         if (isInherited || older[^1].Id != _start || _first == _entries.Count)
         {
@@ -160,10 +148,6 @@ internal sealed class AppliedTail(
 
     /// <summary>etcd 3.6 makes the store anew for each snapshot, so the members agree on its index only while v2 is in use.</summary>
     private bool IsV2IndexShared => !state.Cluster.View.Features.HasStorageVersion || V2WayBack.IsClosed(state.V2Store);
-
-    private bool AddsSelf(Entry entry) => entry.Type == EntryType.ConfChange
-        && ConfChangeCodec.Decode(entry.Data.Span) is { Type: ConfChangeType.AddMember or ConfChangeType.AddLearner } change
-        && change.Member == self;
 
     private ArchivedEntry At(int position) => _entries[position]!; // Only those before _first are null.
 

@@ -56,6 +56,24 @@ public sealed partial class SourceTests
             where logs.Count() > 1
             select string.Join(", ", logs));
 
+    /// <summary>Whatever awaits such a socket must never block, so a library must not get one (decision 9).</summary>
+    [Fact]
+    public void Only_listeners_peer_streams_and_the_proxy_complete_on_socket_threads()
+    {
+        string[] switches = ["SOCKETS_INLINE_COMPLETIONS", "SocketThreads.CompleteInline(", "CompletesInline = true"];
+
+        Assert.Equal(
+            ["HttpListeners", "LimitedListenerFactory", "PeerHttp", "PeerTransport", "ProxyServer", "SocketThreads"],
+            from project in Repository.Projects
+            where project.IsSource
+            from file in project.SourceFiles
+            let text = File.ReadAllText(file)
+            where switches.Any(name => text.Contains(name, StringComparison.Ordinal))
+            let type = Path.GetFileNameWithoutExtension(file)
+            orderby type
+            select type);
+    }
+
     /// <summary>Tests and benchmarks run only on Linux, and may call it directly.</summary>
     [Fact]
     public void Only_the_platform_layer_makes_system_calls()

@@ -31,7 +31,7 @@ internal sealed class ProxyServer : IDisposable
         var metrics = new ProxyMetrics(meters);
         var peerUrls = LoadPeerUrls(settings, file, main);
         _inquiry = new ClusterInquiry(TimeProvider.System, loggers, peerTls);
-        _members = new PeerHttp(settings.Proxy.DialTimeout, TimeProvider.System, clientTls);
+        _members = new PeerHttp(settings.Proxy.DialTimeout, TimeProvider.System, clientTls) { CompletesInline = true };
         Refresher = new EndpointRefresher(
             peerUrls, _inquiry, endpoints, file, settings.Proxy.RefreshInterval, TimeProvider.System, main);
         var forwarder = new Forwarder(endpoints, _members, settings.Proxy, metrics, TimeProvider.System, logger);

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.SecurityToken;
@@ -9,7 +10,7 @@ namespace Netcd.S3;
 
 /// <summary>Creates the SDK's client at its first use: finding the region may need the network, and must not delay a start.</summary>
 /// <remarks>Thread-safe. An endpoint and keys come from the caller's variables. The SDK finds all else in the process's own.</remarks>
-internal sealed class S3Clients : HttpClientFactory, IDisposable
+internal sealed class S3Clients : IDisposable
 {
     /// <summary>More than the SDK's default: a restore makes thousands of requests, and ends at the first that fails.</summary>
     private const int RetriesMin = 4;
@@ -19,8 +20,11 @@ internal sealed class S3Clients : HttpClientFactory, IDisposable
     private readonly Lock _gate = new();
     private readonly Func<string, string> _readVariable;
     private readonly string? _endpoint;
-    private readonly HttpClient _http;
+    private readonly S3Http _http;
     private AmazonS3Client? _client;
+
+    /// <summary>The SDK creates the clients for roles and SSO itself. They would wait for a stalled response on the thread pool.</summary>
+    static S3Clients() => AWSConfigs.HttpClientFactory = new S3Http();
 
     public S3Clients(Func<string, string> readVariable)
     {
@@ -32,8 +36,7 @@ internal sealed class S3Clients : HttpClientFactory, IDisposable
             throw new IOException("AWS_ENDPOINT_URL must be a URL such as https://host:9000, without a user.");
         }
 
-        var sockets = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
-        _http = new HttpClient(new StallTimeoutHandler(sockets, TimeProvider.System)) { Timeout = Timeout.InfiniteTimeSpan };
+        _http = new S3Http();
     }
 
     public AmazonS3Client Get()
@@ -41,12 +44,6 @@ internal sealed class S3Clients : HttpClientFactory, IDisposable
         using var scope = _gate.EnterScope();
         return _client ??= Create();
     }
-
-    public override HttpClient CreateHttpClient(IClientConfig clientConfig) => _http;
-
-    public override bool UseSDKHttpClientCaching(IClientConfig clientConfig) => false;
-
-    public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
 
     public void Dispose()
     {
@@ -68,7 +65,7 @@ internal sealed class S3Clients : HttpClientFactory, IDisposable
     {
         var config = new AmazonS3Config
         {
-            HttpClientFactory = this,
+            HttpClientFactory = _http,
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED, // Every object has its own.
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };

@@ -37,10 +37,6 @@ internal sealed class StallTimeoutHandler(HttpMessageHandler inner, TimeProvider
             cancellationToken.ThrowIfCancellationRequested();
             throw new IOException(stalled.IsCancellationRequested ? "no response in time" : failure.GetBaseException().Message, failure);
         }
-        finally
-        {
-            await Task.Yield(); // The SDK may block, and a member's socket threads serve its clients.
-        }
 
         void OnProgress() => stalled.CancelAfter(limit);
     }

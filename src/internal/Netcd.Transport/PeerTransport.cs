@@ -23,7 +23,7 @@ public sealed class PeerTransport : IPeerTransport
         IPeerTls? tls = null)
     {
         ArgumentNullException.ThrowIfNull(options);
-        _http = new PeerHttp(options.DialTimeout, time, tls);
+        _http = new PeerHttp(options.DialTimeout, time, tls) { CompletesInline = true };
         Statistics = new PeerStatistics(time);
         var local = new LocalMember
         {

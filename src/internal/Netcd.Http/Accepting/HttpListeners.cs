@@ -44,6 +44,7 @@ public sealed class HttpListeners : IAsyncDisposable
     public void Add(Socket socket, ConnectionHandler handler)
     {
         var endPoint = socket.LocalEndPoint ?? throw new ArgumentException("The socket is not bound.", nameof(socket));
+        SocketThreads.CompleteInline(socket);
         _sockets.Add(endPoint, socket);
         _options.Listen(endPoint, listen => listen.Run(handler.OnConnectedAsync));
     }

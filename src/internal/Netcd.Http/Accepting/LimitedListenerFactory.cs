@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
 
 namespace Netcd.Http.Accepting;
@@ -27,6 +28,11 @@ public sealed class LimitedListenerFactory(IConnectionListenerFactory inner, Con
             if (await inner.AcceptAsync(cancellationToken) is not { } accepted)
             {
                 return null;
+            }
+
+            if (accepted.Features.Get<IConnectionSocketFeature>() is { } feature)
+            {
+                SocketThreads.CompleteInline(feature.Socket);
             }
 
             try

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
+using Netcd.Http.Accepting;
 using Netcd.SharedSource;
 
 namespace Netcd.Transport.Outbound;
@@ -35,6 +36,9 @@ public sealed class PeerHttp : IDisposable
         (_dialTimeout, _time, _tls) = (dialTimeout, time, tls);
         _client = new(CreateClient);
     }
+
+    /// <summary>Whether callers resume on a socket thread, where they must not block. Default: on the thread pool.</summary>
+    public bool CompletesInline { get; init; }
 
     /// <summary>
     /// Whether a request failed for a reason outside this process. If so, returns etcd's text for it. Anything else is a bug.
@@ -83,6 +87,11 @@ public sealed class PeerHttp : IDisposable
     {
         context.InitialRequestMessage.Options.TryGetValue(UnixSocketUrl.OptionKey, out var unix);
         var stream = unix is null ? await DialAsync(context, cancellationToken) : await DialAsync(unix, cancellationToken);
+        if (CompletesInline)
+        {
+            SocketThreads.CompleteInline(stream.Socket);
+        }
+
         var server = unix is null ? context.DnsEndPoint : new DnsEndPoint(unix.Host, port: 0);
         return context.InitialRequestMessage.RequestUri?.Scheme == Uri.UriSchemeHttps && _tls is not null
             ? await HandshakeAsync(stream, server, _tls, cancellationToken)
@@ -116,7 +125,7 @@ public sealed class PeerHttp : IDisposable
     }
 
     /// <summary>Needs no timeout: connecting to a Unix socket succeeds or fails at once.</summary>
-    private static async ValueTask<Stream> DialAsync(UnixSocketUrl url, CancellationToken cancellationToken)
+    private static async ValueTask<NetworkStream> DialAsync(UnixSocketUrl url, CancellationToken cancellationToken)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
@@ -136,7 +145,7 @@ public sealed class PeerHttp : IDisposable
         }
     }
 
-    private async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    private async ValueTask<NetworkStream> DialAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         using var deadline = new CancellationTokenSource(_dialTimeout, _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);

@@ -55,7 +55,9 @@ internal sealed class DriverComponents
             CreateLeaderDuties(shared, changes, promotion, v3),
             Snapshots,
             new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger),
-            new MessageSender(peers, shared.ClockSync, transfers, filter),
+            new MessageSender(
+                peers, shared.ClockSync, transfers, filter,
+                new V3EntryFilter(shared.PeerCapabilities, state.V3Store, shared.Receiver, logger)),
             shared.Inbox,
             pending,
             inFlight,

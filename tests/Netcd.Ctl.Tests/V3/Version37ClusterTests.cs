@@ -93,7 +93,32 @@ public sealed class Version37ClusterTests : IDisposable
     }
 
     [Fact]
-    public async Task The_tools_work_while_v2_writes_are_refused_and_say_when_the_first_has_closed_the_way_back()
+    public async Task The_tools_work_while_v2_writes_are_refused()
+    {
+        const string Refusal = "not capable: after a downgrade";
+        using var server = await ServerProcess.StartAsync(Program, OptionsOf("data", "--dialect=3.6"));
+        await WaitForClusterVersionAsync("3.6.0");
+        await RunAsync(server, "downgrade enable 3.5");
+        await WaitForClusterVersionAsync("3.5.0");
+
+        await RunAsync(server, $"member add n2 --learner --peer-urls=http://127.0.0.1:{FreePorts.Take()}");
+
+        Assert.Matches($"v2 writes are refused.*{Refusal}", await RunAsync(server, "doctor"));
+        Assert.EndsWith("is healthy\n", await RunAsync(server, "endpoint health"), StringComparison.Ordinal);
+        foreach (var write in (string[][])[["set", "/a", "b"], ["role", "add", "r"]])
+        {
+            var refused = await Netcdctl.RunAsync("netcdctl", ["--endpoints", server.Options.ClientUrl, .. write], input: "");
+            Assert.Contains(Refusal, refused.Errors, StringComparison.Ordinal);
+        }
+
+        Task WaitForClusterVersionAsync(string version) => Poll.UntilAsync(
+            $"the version is {version}",
+            async () => (await server.GetAsync("/version")).Body.Contains($"cluster\":\"{version}", StringComparison.Ordinal) ? "" : null,
+            () => server.Log);
+    }
+
+    [Fact]
+    public async Task The_tools_say_when_the_first_v2_write_has_closed_the_way_back()
     {
         const string Closed = "first v2 write closed the way back";
         using var server = await StartAsync("data", "--dialect=3.7");
@@ -102,16 +127,7 @@ public sealed class Version37ClusterTests : IDisposable
         await RunAsync(server, "put k v3");
         Assert.Equal(new(0, "k\nv3\n", ""), await Netcdctl.RunAsync("etcdctl", ["--endpoints", server.Options.ClientUrl, "get", "k"], ""));
 
-        var unseen = (await RunAsync(server, $"member add n2 --learner --peer-urls=http://127.0.0.1:{FreePorts.Take()}"))[7..23].Trim();
-        Assert.Matches($"v2 writes are refused.*not capable: member {unseen}", await RunAsync(server, "doctor"));
-        Assert.EndsWith("is healthy\n", await RunAsync(server, "endpoint health"), StringComparison.Ordinal);
-        foreach (var write in (string[][])[["set", "/a", "b"], ["role", "add", "r"]])
-        {
-            var refused = await Netcdctl.RunAsync("netcdctl", ["--endpoints", server.Options.ClientUrl, .. write], input: "");
-            Assert.Contains($"not capable: member {unseen}", refused.Errors, StringComparison.Ordinal);
-        }
-
-        await RunAsync(server, $"member remove {unseen}");
+        await RunAsync(server, $"member add n2 --learner --peer-urls=http://127.0.0.1:{FreePorts.Take()}"); // It never starts.
         await RunAsync(server, "set /a b");
 
         Assert.All(

@@ -62,9 +62,25 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_v2_write_waits_for_a_member_that_is_down_and_was_not_seen()
+    public async Task A_netcd_that_is_down_stops_no_v2_write_and_gets_the_same_index()
     {
         await BootstrapAsync("3.7");
+        await _cluster.StopAsync("c");
+        await ReturnAsync("a", etcd: null);
+
+        await _cluster.PutAsync(_cluster["a"], "/k", "v");
+        var late = await _cluster.RestartAsync("c");
+
+        await _cluster.TickUntilAsync(() => RunningCluster.Read(late, "/k") == "v", "the key");
+        Assert.True(late.IsWayBackClosed);
+        Assert.Equal(_cluster["a"].V2Store.CurrentIndex, late.V2Store.CurrentIndex);
+    }
+
+    [Fact]
+    public async Task A_v2_write_waits_for_an_etcd_that_is_down_and_was_not_seen()
+    {
+        await BootstrapAsync("3.7");
+        await ReturnAsync("c", "3.7.1");
         var down = _cluster["c"].Id;
         await _cluster.StopAsync("c");
         await ReturnAsync("a", etcd: null);
@@ -73,6 +89,7 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
         Assert.Contains($"member {down} at http://c:2380 has not responded yet", refused.Cause, StringComparison.Ordinal);
         Assert.False(_cluster["a"].IsWayBackClosed);
 
+        _etcds.Clear();
         await _cluster.RestartAsync("c");
         await _cluster.PutAsync(_cluster["a"], "/k", "v");
 

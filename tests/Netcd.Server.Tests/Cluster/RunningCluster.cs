@@ -63,6 +63,9 @@ internal sealed class RunningCluster : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>Creates a cluster in which no member has started.</summary>
+    public static RunningCluster Create(Func<MemberOptions, MemberOptions> adapt) => new(adapt, static _ => TimeSpan.Zero);
+
     public static InitialMember InitialMemberOf(string name) => new(name, [UrlOf(name)]);
 
     public static string UrlOf(string name) => $"http://{name}:2380";

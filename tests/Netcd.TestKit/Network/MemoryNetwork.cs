@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Transport;
@@ -58,6 +59,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
 
     /// <summary>Selects the peer URLs that report no status whatever <see cref="Status"/> is, as an etcd. Default: none.</summary>
     public Func<string, bool> IsEtcd { get; set; } = static _ => false;
+
+    /// <summary>What single peer URLs report instead of <see cref="Status"/>.</summary>
+    public ConcurrentDictionary<string, byte[]?> StatusAt { get; } = new(StringComparer.Ordinal);
 
     /// <summary>How often <see cref="Status"/> was requested.</summary>
     public int StatusRequests => Volatile.Read(ref _statusRequests);
@@ -137,7 +141,8 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         string peerUrl, TimeSpan timeout, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _statusRequests);
-        return Task.FromResult(ResponderAt(peerUrl) is null ? null : IsEtcd(peerUrl) ? [] : Status); // Only the API layer has a real one.
+        var status = StatusAt.GetValueOrDefault(peerUrl, Status); // Only the API layer has a real one.
+        return Task.FromResult(ResponderAt(peerUrl) is null ? null : IsEtcd(peerUrl) ? [] : status);
     }
 
     public Task<byte[]?> SendLeaseRequestAsync(

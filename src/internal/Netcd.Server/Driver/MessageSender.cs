@@ -6,11 +6,12 @@ using Netcd.Transport;
 namespace Netcd.Server.Driver;
 
 /// <summary>Sends Raft messages to other members. Driver thread only.</summary>
-internal sealed class MessageSender(IPeerTransport peers, LeaderClockSync time, SnapshotTransfers snapshots, V2EntryFilter filter)
+internal sealed class MessageSender(
+    IPeerTransport peers, LeaderClockSync time, SnapshotTransfers snapshots, V2EntryFilter filter, V3EntryFilter v3Filter)
 {
     public void Send(IReadOnlyList<Message> messages)
     {
-        var stamped = time.Stamp(filter.Apply(messages));
+        var stamped = time.Stamp(v3Filter.Apply(filter.Apply(messages)));
         if (stamped.Count == 0)
         {
             return;

@@ -407,6 +407,11 @@ internal static partial class MemberLog
             + "Remove it, or replace it by a netcd with --rejoin. Before the next try, {Advice}")]
     public static partial void EtcdExcluded(ILogger logger, MemberId member, Version release, string advice);
 
+    [LoggerMessage(EventId = 3670, Level = LogLevel.Error,
+        Message = "member {Member} gets no further entries: the cluster has v3 {Content}, at which that netcd would stop. "
+            + "Upgrade it and start it without --allow-v3-keys, or remove it")]
+    public static partial void EntriesWithheld(ILogger logger, MemberId member, string content);
+
     [LoggerMessage(EventId = 3603, Level = LogLevel.Information, Message = "a downgrade of the cluster to {Target} is enabled")]
     public static partial void DowngradeEnabled(ILogger logger, string target);
 

@@ -12,8 +12,8 @@ using Netcd.Wire;
 namespace Netcd.Server.Proposals;
 
 /// <summary>
-/// Blocks the first v3 write until every member is known to keep v3 data, and the first v3 user or role until every member is known to
-/// enforce them: an older netcd would stop at that entry. Tracks the releases of the etcds among the members. Thread-safe.
+/// Refuses the first v3 write beside a member that keeps no v3 data, and the first v3 user or role beside one that does not enforce
+/// them: an older netcd would stop at that entry. Tracks the releases of the etcds among the members. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Peers are probed in the background, once per connection, since a peer that reconnects may be another program. The result is kept
@@ -33,6 +33,9 @@ internal sealed class PeerCapabilities(
     ILogger logger,
     CancellationToken stopping)
 {
+    /// <summary>After this many failed probes on one connection, a peer is taken for one that will not say what it is.</summary>
+    private const int FailedProbesMax = 3;
+
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
@@ -41,6 +44,7 @@ internal sealed class PeerCapabilities(
     private bool _isStarted;
     private volatile Version? _etcdRelease;
     private volatile PeerProgram? _etcdWithoutV2;
+    private volatile MemberId[] _mayLackV3 = [];
 
     private enum Support
     {
@@ -124,9 +128,11 @@ internal sealed class PeerCapabilities(
             Task probes;
             lock (_gate)
             {
-                var unconfirmed = UpdatePeers().FindAll(
-                    peer => !Accepts(peer.Support, kind) || peer.Support == Support.Etcd || HasReconnected(peer)
-                        || !peer.Probe.IsCompleted);
+                var peers = UpdatePeers();
+                var skipsAbsent = FindIncapable(peers, kind) is null; // Their probes may take until the timeout.
+                var unconfirmed = peers.FindAll(
+                    peer => (!Accepts(peer.Support, kind) || peer.Support == Support.Etcd || HasReconnected(peer)
+                        || !peer.Probe.IsCompleted) && !(skipsAbsent && IsAbsent(peer)));
                 isFinal = round > 1 || unconfirmed.TrueForAll(static peer => peer.Probe.IsCompleted);
                 probes = Task.WhenAll(unconfirmed.Select(Probe));
             }
@@ -134,7 +140,7 @@ internal sealed class PeerCapabilities(
             await probes.WaitAsync(cancellationToken);
             lock (_gate)
             {
-                var incapable = UpdatePeers().Find(peer => !Accepts(peer.Support, kind));
+                var incapable = FindIncapable(UpdatePeers(), kind);
                 if (incapable is null || isFinal)
                 {
                     return incapable is not null && IsChecked(kind) ? NotCapable(incapable, kind) : null;
@@ -143,6 +149,38 @@ internal sealed class PeerCapabilities(
         }
 
         return null;
+    }
+
+    /// <summary>Whether a peer is not known to apply every v3 entry. Takes no lock.</summary>
+    public bool MayLackV3(MemberId id) => _mayLackV3.AsSpan().Contains(id);
+
+    /// <summary>
+    /// Returns whether a peer may be sent v3 data, or else v3 users. Returns null, and probes the peer, if that is not known yet.
+    /// </summary>
+    public bool? MayReceive(MemberId id, bool users)
+    {
+        lock (_gate)
+        {
+            var peers = UpdatePeers();
+            if (peers.Find(peer => peer.Record.Id == id) is not { } peer || IsMute(peer))
+            {
+                return true;
+            }
+
+            if (peer.Support == Support.Unknown)
+            {
+                _ = IsAbsent(peer) ? null : Probe(peer);
+                return null;
+            }
+
+            // If no quorum is left without those that stop, withholding would stop the v2 API too.
+            return !Stops(peer) || !IsQuorum(peers, other => !Stops(other));
+        }
+
+        // A current netcd keeps no v3 data only with --allow-v3-keys, and then skips it.
+        bool Stops(Peer peer) => users
+            ? peer.Support is Support.KeepsV3 or Support.NetcdWithoutV3
+            : peer is { Support: Support.NetcdWithoutV3, Program.IsOlderNetcd: true };
     }
 
     /// <summary>
@@ -168,29 +206,36 @@ internal sealed class PeerCapabilities(
     }
 
     /// <summary>Probes the peers that may be another program by now, or were never seen.</summary>
-    public Task RefreshAsync()
+    public Task RefreshAsync(bool skipsAbsent)
     {
         lock (_gate)
         {
-            return Task.WhenAll(UpdatePeers().FindAll(peer => !peer.IsConfirmed || HasReconnected(peer)).Select(Probe));
+            return Task.WhenAll(UpdatePeers()
+                .FindAll(peer => (!peer.IsConfirmed || HasReconnected(peer)) && !(skipsAbsent && IsAbsent(peer))).Select(Probe));
         }
     }
 
-    /// <summary>Returns a member that has not responded since this one started, or null.</summary>
+    /// <summary>Returns a member that has not responded since this one started, and that a v2 write must wait for; or null.</summary>
+    /// <remarks>The write would cut off an etcd. One that is merely absent is no reason to wait, unless the quorum needs it.</remarks>
     public MemberRecord? FindUnseen()
     {
         lock (_gate)
         {
-            return UpdatePeers().Find(static peer => peer.Program is null)?.Record;
+            var peers = UpdatePeers();
+            var hasQuorum = IsQuorum(peers, static peer => peer.Program is not null);
+            return peers.Find(peer => peer.Program is null
+                && (!hasQuorum || IsMute(peer) || (peer.Record.HasPublished && etcdReleases.Present is not null)))?.Record;
         }
     }
 
     /// <summary>Whether every peer was a netcd later than 0.1.0 when it was last probed.</summary>
+    /// <remarks>From cluster version 3.6 on, a peer that was not seen is one too, or gets no v2 entry: 0.1.0 does not run there.</remarks>
     public bool AreAllCurrentNetcds()
     {
         lock (_gate)
         {
-            return UpdatePeers().TrueForAll(static peer => peer.Program is { Status: not null, IsOlderNetcd: false });
+            return UpdatePeers().TrueForAll(peer => peer.Program is { Status: not null, IsOlderNetcd: false }
+                || (peer.Program is null && membership.Current.Features.LacksV2));
         }
     }
 
@@ -262,6 +307,26 @@ internal sealed class PeerCapabilities(
         ? support is Support.KeepsV3AndUsers or Support.Etcd
         : KeepsV3(support) || (support == Support.Unknown && membership.Current.Features.LacksV2);
 
+    /// <summary>A peer that is merely absent stops nothing while the others are a quorum: the leader protects it when it comes.</summary>
+    private Peer? FindIncapable(List<Peer> peers, EntryKind kind)
+    {
+        var incapable = peers.FindAll(peer => !Accepts(peer.Support, kind));
+        return incapable.Find(peer => peer.Support != Support.Unknown || IsMute(peer))
+            ?? (IsQuorum(peers, peer => Accepts(peer.Support, kind)) ? null : incapable.FirstOrDefault());
+    }
+
+    /// <summary>Whether this member and the selected peers are a majority of the voters.</summary>
+    private bool IsQuorum(List<Peer> peers, Predicate<Peer> isSelected)
+    {
+        var voters = peers.FindAll(static peer => !peer.Record.IsLearner);
+        var self = membership.Self is { IsLearner: false } ? 1 : 0;
+        return voters.FindAll(isSelected).Count + self > (voters.Count + self) / 2;
+    }
+
+    private bool IsAbsent(Peer peer) => transport.ActiveSince(peer.Record.Id) is null;
+
+    private bool IsMute(Peer peer) => peer.FailedProbes >= FailedProbesMax && !IsAbsent(peer) && !HasReconnected(peer);
+
     private bool HasReconnected(Peer peer) => transport.ActiveSince(peer.Record.Id) is { } since && since != peer.ProbedConnection;
 
     /// <summary>Syncs the peer table with the membership, and returns the other members.</summary>
@@ -297,9 +362,15 @@ internal sealed class PeerCapabilities(
     private async Task ProbeAsync(Peer peer)
     {
         peer.IsConfirmed = false;
+        if (HasReconnected(peer))
+        {
+            peer.FailedProbes = 0;
+        }
+
         (peer.ProbedConnection, peer.ProbedAt) = (transport.ActiveSince(peer.Record.Id), time.GetTimestamp());
         if (await QueryAsync(peer.Record, isConnected: peer.ProbedConnection is not null) is not { } program)
         {
+            peer.FailedProbes++;
             return;
         }
 
@@ -311,6 +382,7 @@ internal sealed class PeerCapabilities(
             }
 
             (peer.Program, peer.IsConfirmed, peer.SeenOn) = (program, true, peer.ProbedConnection);
+            peer.FailedProbes = 0;
             peer.Support = program.Status switch
             {
                 null => Support.Etcd,
@@ -359,6 +431,9 @@ internal sealed class PeerCapabilities(
         }
 
         _etcdRelease = release ?? (hasUnseenPeer ? etcdReleases.Present : null);
+        _mayLackV3 = directory.KeepsV3Data
+            ? [.. from peer in peers where peer.Support is not (Support.KeepsV3AndUsers or Support.Etcd) select peer.Record.Id]
+            : [];
         _etcdWithoutV2 = etcds.Find(static etcd => etcd.LacksV2);
         if (etcds.Count > 0 || !hasUnseenPeer)
         {
@@ -398,6 +473,9 @@ internal sealed class PeerCapabilities(
 
         /// <summary>The connection on which it said that.</summary>
         public DateTimeOffset? SeenOn { get; set; }
+
+        /// <summary>How many probes in a row have failed on the present connection.</summary>
+        public int FailedProbes { get; set; }
 
         public bool HadPublished { get; set; }
 

@@ -34,7 +34,7 @@ internal sealed class V2Gate(
     {
         if (IsActive && !V2WayBack.IsClosed(store))
         {
-            await peers.RefreshAsync().WaitAsync(cancellationToken);
+            await peers.RefreshAsync(skipsAbsent: Refusal is null).WaitAsync(cancellationToken);
         }
 
         return Refusal;

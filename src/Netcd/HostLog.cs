@@ -299,4 +299,7 @@ internal static partial class HostLog
 
     [LoggerMessage(EventId = 5308, Level = LogLevel.Warning, Message = "--statefulset: deleted {Directory}, which an earlier removal left")]
     public static partial void DeletedOlderAside(ILogger logger, string directory);
+
+    [LoggerMessage(EventId = 5309, Level = LogLevel.Information, Message = "--statefulset: member {Member} now has the peer URL {Url}")]
+    public static partial void PeerUrlUpdated(ILogger logger, MemberId member, string url);
 }

@@ -274,15 +274,14 @@ internal sealed class NetcdProcess : IDisposable
             () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls));
         using var stop = new CancellationTokenSource();
         var serving = host.ServeAsync(CreateServer(ports), clients.Handlers, () => WriteReady(member), stop.Token);
-        var scaleDown = _statefulSet?.ScaleDownOf(member);
-        var sweeping = scaleDown?.SweepAsync(stop.Token) ?? Task.CompletedTask;
+        var reconciling = _statefulSet?.RunAsync(member, stop.Token) ?? Task.CompletedTask;
         if (await _signal.ArrivesBeforeAsync(serving))
         {
-            await (scaleDown?.LeaveIfUnwantedAsync() ?? Task.CompletedTask);
+            await (_statefulSet?.LeaveIfUnwantedAsync(member) ?? Task.CompletedTask);
         }
 
         await stop.CancelAsync();
-        await Task.WhenAll(serving, sweeping);
+        await Task.WhenAll(serving, reconciling);
         StartupLog.WriteClosed(_settings, _serverLogger);
         return ExitCodeOf(member.Completion);
     }

@@ -11,36 +11,49 @@ namespace Netcd.StatefulSets;
 internal static class BackupFounding
 {
     /// <summary>Creates the data directory from the backup. Does nothing if there is none, and none was asked for.</summary>
-    /// <exception cref="IOException">The cluster must not be founded yet.</exception>
-    public static void Prepare(MemberOptions options, ArchiveMoment? moment, ILogger logger)
+    /// <returns>Null, or why the cluster must not be founded yet.</returns>
+    public static Placement.Wait? Prepare(MemberOptions options, ArchiveMoment? moment, ILogger logger) => Examine(options, store =>
+    {
+        var histories = store.ListBases().GroupBy(static name => name.Chain.HistoryId).ToList();
+        switch (histories.Count, moment)
+        {
+            case (0, null):
+                return null;
+            case (0, _):
+                return "--restore-at finds no backup there. Correct the URL, or leave the flag out to start empty";
+            case (_, null):
+                return "no pod has data, but the backup has. Set --restore-at, or another --backup-url to start empty";
+            default:
+                HostLog.PodRestored(logger, Restore(store, histories, moment, options));
+                return null;
+        }
+    });
+
+    /// <summary>Keeps a copied volume from writing into the backup of its original, where a restore would take it for the newest.</summary>
+    public static Placement.Wait? RequireEmpty(MemberOptions options) => Examine(options, static store => store.ListBases().Any()
+        ? "this volume comes from another pod, and the backup there may be the original's. Set another --backup-url (backup.url)"
+        : null);
+
+    private static Placement.Wait? Examine(MemberOptions options, Func<ArchiveStore, string?> findObjection)
     {
         if (options.Archive is not { } archive)
         {
-            return;
+            return null;
         }
 
+        string? objection;
         try
         {
             using var store = ArchiveStore.Open(archive);
-            var histories = store.ListBases().GroupBy(static name => name.Chain.HistoryId).ToList();
-            switch (histories.Count, moment)
-            {
-                case (0, null):
-                    return;
-                case (0, _):
-                    throw new IOException("--restore-at finds no backup there. Correct the URL, or leave the flag out to start empty");
-                case (_, null):
-                    throw new IOException("no pod has data, but the backup has. Set --restore-at, or another --backup-url to start empty");
-                default:
-                    HostLog.PodRestored(logger, Restore(store, histories, moment, options));
-                    return;
-            }
+            objection = findObjection(store);
         }
         catch (Exception failure) when (DataCopy.IsDataError(failure))
         {
-            // A rolling update does not reach pod 0 while the others are not ready.
-            throw new IOException($"--backup-url: {failure.Message.TrimEnd('.')}. After changing a flag, delete this pod", failure);
+            objection = failure.Message.TrimEnd('.');
         }
+
+        // A rolling update does not reach this pod while the others are not ready.
+        return objection is null ? null : new Placement.Wait($"--backup-url: {objection}. After changing a flag, delete this pod");
     }
 
     private static string Restore(

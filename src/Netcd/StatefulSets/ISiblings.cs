@@ -1,4 +1,3 @@
-using Netcd.Server.Options;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.StatefulSets;
@@ -6,16 +5,30 @@ namespace Netcd.StatefulSets;
 /// <summary>The other pods of the StatefulSet.</summary>
 internal interface ISiblings
 {
-    /// <summary>Asks a pod at its peer URL what it is.</summary>
-    Task<SiblingState> ProbeAsync(StatefulSetPod pod, CancellationToken cancellationToken);
+    /// <summary>Asks at a peer URL, normally the pod's own, what the pod is.</summary>
+    Task<SiblingState> ProbeAsync(StatefulSetPod pod, string peerUrl, CancellationToken cancellationToken);
 
-    /// <summary>Adds this pod to a running cluster, in place of its former self, and returns the options to join with.</summary>
-    /// <exception cref="IOException">The cluster did not admit it this time.</exception>
-    Task<MemberOptions> RegisterAsync(string clientUrl, CancellationToken cancellationToken);
+    /// <summary>Adds this pod to a running cluster, in place of its former self.</summary>
+    Task<Placement> RegisterAsync(string clientUrl, CancellationToken cancellationToken);
 }
 
 /// <summary>What a pod has responded.</summary>
 /// <param name="Pod">The pod.</param>
 /// <param name="Cluster">Its cluster, if it is a running member.</param>
-/// <param name="IsEmpty">Whether it waits without any data, or with the data of a removed member; null if it does not say so.</param>
-internal sealed record SiblingState(StatefulSetPod Pod, RemoteCluster? Cluster = null, bool? IsEmpty = null);
+/// <param name="Volume">What its volume holds, if it waits.</param>
+internal sealed record SiblingState(StatefulSetPod Pod, RemoteCluster? Cluster = null, VolumeContent? Volume = null)
+{
+    /// <summary>Where a pod can join through this one. Empty unless it is a voter under its own peer URL.</summary>
+    public IEnumerable<string> VoterClientUrls => Cluster?.Members
+        .Where(member => !member.IsLearner && member.PeerUrls.Contains(Pod.PeerUrl)).SelectMany(static member => member.ClientUrls) ?? [];
+}
+
+internal enum VolumeContent
+{
+    Empty,
+
+    /// <summary>The data of a removed member.</summary>
+    OldData,
+
+    Member,
+}

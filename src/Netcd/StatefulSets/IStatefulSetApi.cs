@@ -1,12 +1,23 @@
 namespace Netcd.StatefulSets;
 
-/// <summary>What Kubernetes knows of this pod's StatefulSet. Each method throws an <see cref="IOException"/> if it cannot tell.</summary>
-/// <remarks>The exception has an inner one if a retry may help, and none if the request was refused.</remarks>
+/// <summary>What Kubernetes knows of this pod's StatefulSet.</summary>
 internal interface IStatefulSetApi
 {
     /// <summary>Returns the desired number of pods.</summary>
-    Task<int> ReadReplicasAsync(CancellationToken cancellationToken);
+    Task<ApiResult<int>> ReadReplicasAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the names of its volume claims by ordinal, including those that a scale-down has left.</summary>
-    Task<IReadOnlyDictionary<int, string>> ListClaimsAsync(CancellationToken cancellationToken);
+    Task<ApiResult<IReadOnlyDictionary<int, string>>> ListClaimsAsync(CancellationToken cancellationToken);
 }
+
+/// <summary>What the Kubernetes API has returned, or why it has not.</summary>
+/// <param name="Value">Meaningless after a failure.</param>
+/// <param name="Failure">Null after a success.</param>
+internal readonly record struct ApiResult<T>(T Value, ApiFailure? Failure)
+{
+    public static implicit operator ApiResult<T>(ApiFailure failure) => new(default!, failure); // Nobody reads that value.
+}
+
+/// <param name="Reason">For the log.</param>
+/// <param name="IsTransient">Whether a retry may help. If not, the request was refused.</param>
+internal sealed record ApiFailure(string Reason, bool IsTransient);

@@ -26,17 +26,31 @@ internal sealed class KubernetesApi(string set, string? server, string account) 
         return new KubernetesApi(set, server, "/var/run/secrets/kubernetes.io/serviceaccount");
     }
 
-    public Task<int> ReadReplicasAsync(CancellationToken cancellationToken) => ReadSpecAsync(
-        spec => spec.TryGetProperty("ordinals", out var ordinals) && ordinals.TryGetProperty("start", out var start) && start.GetInt32() > 0
-            ? throw new IOException($"the StatefulSet {set} sets spec.ordinals.start; its pods must count from 0")
-            : spec.GetProperty("replicas").GetInt32(),
-        cancellationToken);
+    public async Task<ApiResult<int>> ReadReplicasAsync(CancellationToken cancellationToken)
+    {
+        var ((start, replicas), failure) = await ReadSpecAsync(
+            static spec => (FirstOrdinalIn(spec), spec.GetProperty("replicas").GetInt32()), cancellationToken);
+        return start > 0
+            ? new ApiFailure($"the StatefulSet {set} sets spec.ordinals.start; its pods must count from 0", IsTransient: false)
+            : new ApiResult<int>(replicas, failure);
+    }
 
-    public async Task<IReadOnlyDictionary<int, string>> ListClaimsAsync(CancellationToken cancellationToken)
+    public async Task<ApiResult<IReadOnlyDictionary<int, string>>> ListClaimsAsync(CancellationToken cancellationToken)
     {
         // By name and not by label: claims that another chart has left have other labels.
-        var templates = await ReadSpecAsync(spec => NamesIn(spec, "volumeClaimTemplates"), cancellationToken);
-        var names = await GetAsync("api/v1", "persistentvolumeclaims", MetadataOnly, list => NamesIn(list, "items"), cancellationToken);
+        var (templates, noTemplates) = await ReadSpecAsync(spec => NamesIn(spec, "volumeClaimTemplates"), cancellationToken);
+        if (noTemplates is not null)
+        {
+            return noTemplates;
+        }
+
+        var (names, noNames) = await GetAsync(
+            "api/v1", "persistentvolumeclaims", MetadataOnly, list => NamesIn(list, "items"), cancellationToken);
+        if (noNames is not null)
+        {
+            return noNames;
+        }
+
         var claims = new Dictionary<int, string>();
         foreach (var (template, name) in templates.SelectMany(_ => names, (template, name) => (template, name)))
         {
@@ -46,24 +60,28 @@ internal sealed class KubernetesApi(string set, string? server, string account) 
             }
         }
 
-        return claims;
+        return new(claims, Failure: null);
     }
+
+    private static int FirstOrdinalIn(JsonElement spec) =>
+        spec.TryGetProperty("ordinals", out var ordinals) && ordinals.TryGetProperty("start", out var start) ? start.GetInt32() : 0;
 
     private static string[] NamesIn(JsonElement parent, string list) =>
         parent.TryGetProperty(list, out var items) && items.ValueKind == JsonValueKind.Array
             ? [.. items.EnumerateArray().Select(static item => item.GetProperty("metadata").GetProperty("name").GetString() ?? "")]
             : [];
 
-    private Task<T> ReadSpecAsync<T>(Func<JsonElement, T> read, CancellationToken cancellationToken) => GetAsync(
+    private Task<ApiResult<T>> ReadSpecAsync<T>(Func<JsonElement, T> read, CancellationToken cancellationToken) => GetAsync(
         "apis/apps/v1", $"statefulsets/{Uri.EscapeDataString(set)}", "application/json", json => read(json.GetProperty("spec")),
         cancellationToken);
 
-    private async Task<T> GetAsync<T>(
+    private async Task<ApiResult<T>> GetAsync<T>(
         string group, string resource, string accept, Func<JsonElement, T> read, CancellationToken cancellationToken)
     {
         if (server is null || !Directory.Exists(account))
         {
-            throw new IOException($"KUBERNETES_SERVICE_HOST or {account} is missing: run it in a pod with a service account token");
+            return new ApiFailure(
+                $"KUBERNETES_SERVICE_HOST or {account} is missing: run it in a pod with a service account token", IsTransient: false);
         }
 
         try
@@ -74,28 +92,25 @@ internal sealed class KubernetesApi(string set, string? server, string account) 
             request.Headers.Authorization = new("Bearer", Read("token"));
             request.Headers.TryAddWithoutValidation("Accept", accept);
             using var response = await http.SendAsync(request, cancellationToken);
-            if (response.StatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError)
-            {
-                response.EnsureSuccessStatusCode();
-            }
-
             if (!response.IsSuccessStatusCode)
             {
-                throw new IOException($"the Kubernetes API returned {(int)response.StatusCode} for {resource}" + (
-                    response.StatusCode == HttpStatusCode.Forbidden
-                        ? ": let the service account get its StatefulSet, and list persistentvolumeclaims"
-                        : ""));
+                var advice = response.StatusCode == HttpStatusCode.Forbidden
+                    ? ": let the service account get its StatefulSet, and list persistentvolumeclaims"
+                    : "";
+                return new ApiFailure(
+                    $"the Kubernetes API returned {(int)response.StatusCode} for {resource}{advice}",
+                    IsTransient: response.StatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError);
             }
 
             using var json = JsonDocument.Parse(await response.Content.ReadAsByteArrayAsync(cancellationToken));
-            return read(json.RootElement);
+            return new(read(json.RootElement), Failure: null);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested && failure
             is HttpRequestException or OperationCanceledException or UnauthorizedAccessException or CryptographicException or JsonException
-            or KeyNotFoundException or InvalidOperationException or FormatException)
+            or KeyNotFoundException or InvalidOperationException or FormatException or IOException)
         {
             var reason = failure is OperationCanceledException ? "no response in time" : failure.GetBaseException().Message;
-            throw new IOException($"cannot read {resource} from the Kubernetes API at {server}: {reason}", failure);
+            return new ApiFailure($"cannot read {resource} from the Kubernetes API at {server}: {reason}", IsTransient: true);
         }
     }
 

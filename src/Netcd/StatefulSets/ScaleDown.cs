@@ -20,11 +20,23 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
     /// <summary>Runs when this pod is told to stop. It must still vote for the removals, so the others cannot do this for it.</summary>
     public async Task LeaveIfUnwantedAsync()
     {
+        if (self.Ordinal == 0)
+        {
+            return;
+        }
+
         using var timeout = new CancellationTokenSource(LeaveTimeout, member.Clock);
         var reason = "the removal timed out";
         try
         {
-            if (self.Ordinal == 0 || !IsUnwanted(self, await ReadReplicasPatientlyAsync(timeout.Token)))
+            var (replicas, failure) = await ReadReplicasPatientlyAsync(timeout.Token);
+            if (failure is not null)
+            {
+                HostLog.PodStaysMember(logger, failure.Reason);
+                return;
+            }
+
+            if (!IsUnwanted(self, replicas))
             {
                 return;
             }
@@ -43,9 +55,9 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
                 await Task.Delay(RetryInterval, member.Clock, timeout.Token);
             }
         }
-        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        catch (OperationCanceledException)
         {
-            HostLog.PodStaysMember(logger, failure is IOException ? failure.Message : reason);
+            HostLog.PodStaysMember(logger, reason);
         }
     }
 
@@ -69,19 +81,18 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
 
     private static string ReasonOf(MembershipResult.Failed failed) => failed.Explanation ?? failed.Failure.ToString();
 
-    private async Task<int> ReadReplicasPatientlyAsync(CancellationToken cancellationToken)
+    private async Task<ApiResult<int>> ReadReplicasPatientlyAsync(CancellationToken cancellationToken)
     {
         var start = member.Clock.GetTimestamp();
         while (true)
         {
-            try
+            var result = await kubernetes.ReadReplicasAsync(cancellationToken);
+            if (result.Failure is not { IsTransient: true } || member.Clock.GetElapsedTime(start) >= ApiPatience)
             {
-                return await kubernetes.ReadReplicasAsync(cancellationToken);
+                return result;
             }
-            catch (IOException failure) when (failure.InnerException is not null && member.Clock.GetElapsedTime(start) < ApiPatience)
-            {
-                await Task.Delay(RetryInterval, member.Clock, cancellationToken);
-            }
+
+            await Task.Delay(RetryInterval, member.Clock, cancellationToken);
         }
     }
 
@@ -98,21 +109,20 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
             return;
         }
 
-        try
+        var (replicas, failure) = await kubernetes.ReadReplicasAsync(stop);
+        if (failure is not null)
         {
-            var replicas = await kubernetes.ReadReplicasAsync(stop);
-            foreach (var (id, pod) in absent.Where(other => other.Pod is not null && IsUnwanted(other.Pod, replicas)))
-            {
-                HostLog.RemovesAbsentPod(logger, id, pod!.Name);
-                if (await member.Changes.RemoveAsync(id, isForced: false, stop) is MembershipResult.Failed failed)
-                {
-                    HostLog.AbsentPodsStay(logger, ReasonOf(failed));
-                }
-            }
+            HostLog.AbsentPodsStay(logger, failure.Reason);
+            return;
         }
-        catch (IOException failure)
+
+        foreach (var (id, pod) in absent.Where(other => other.Pod is not null && IsUnwanted(other.Pod, replicas)))
         {
-            HostLog.AbsentPodsStay(logger, failure.Message);
+            HostLog.RemovesAbsentPod(logger, id, pod!.Name);
+            if (await member.Changes.RemoveAsync(id, isForced: false, stop) is MembershipResult.Failed failed)
+            {
+                HostLog.AbsentPodsStay(logger, ReasonOf(failed));
+            }
         }
     }
 }

@@ -20,19 +20,19 @@ internal sealed class Siblings(
     /// <summary>After this, the next attempt may go through another pod.</summary>
     private static readonly TimeSpan RegisterTimeout = TimeSpan.FromSeconds(30);
 
-    public async Task<SiblingState> ProbeAsync(StatefulSetPod pod, CancellationToken cancellationToken) =>
-        await inquiry.GetPageAsync(pod.PeerUrl, WaitingPodApi.Path, ProbeTimeout, cancellationToken) switch
+    public async Task<SiblingState> ProbeAsync(StatefulSetPod pod, string peerUrl, CancellationToken cancellationToken) =>
+        await inquiry.GetPageAsync(peerUrl, WaitingPodApi.Path, ProbeTimeout, cancellationToken) switch
         {
             null => new SiblingState(pod),
-            [] => new SiblingState(pod, await inquiry.GetMembersAsync(pod.PeerUrl, ProbeTimeout, cancellationToken)),
-            var page => new SiblingState(pod, IsEmpty: WaitingPodApi.Parse(pod, Encoding.UTF8.GetString(page))),
+            [] => new SiblingState(pod, await inquiry.GetMembersAsync(peerUrl, ProbeTimeout, cancellationToken)),
+            var page => new SiblingState(pod, Volume: WaitingPodApi.Parse(pod, Encoding.UTF8.GetString(page))),
         };
 
-    public async Task<MemberOptions> RegisterAsync(string clientUrl, CancellationToken cancellationToken)
+    public async Task<Placement> RegisterAsync(string clientUrl, CancellationToken cancellationToken)
     {
         if (!HostUrl.TryParse(clientUrl, out var url, out var problem))
         {
-            throw new IOException($"a member advertises an invalid client URL: {problem}");
+            return new Placement.Wait($"a member advertises an invalid client URL: {problem}");
         }
 
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -41,18 +41,22 @@ internal sealed class Siblings(
         {
             // An outdated list could show this pod's former self as never started, and the pod would take its ID without its votes.
             var cluster = new V3RejoinClient(url, clientTls, login) { IsLinearizable = true };
-            return await new MemberRejoiner(cluster, options, files, TimeProvider.System, logger).PrepareAsync(timeout.Token);
+            var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, logger);
+            return new Placement.Start(await rejoiner.PrepareAsync(timeout.Token));
         }
         catch (NetcdV3Exception failure)
         {
-            throw new IOException($"{url} did not admit it: {failure.Message}. " + (V3RejoinClient.IsDenied(failure)
+            return new Placement.Wait($"{url} did not admit it: {failure.Message}. " + (V3RejoinClient.IsDenied(failure)
                 ? "Give root's current password in --root-password-file"
-                : "If most members have lost their volumes, the quorum is gone: see docs/helm.md"), failure);
+                : "If most members have lost their volumes, the quorum is gone: see docs/helm.md"));
         }
-        catch (Exception failure) when (failure is MemberStartException || (timeout.IsCancellationRequested && failure
-            is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception failure) when (failure is MemberStartException or IOException)
         {
-            throw new IOException(failure is MemberStartException ? failure.Message : $"{url} has not admitted it yet", failure);
+            return new Placement.Wait(failure.Message);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            return new Placement.Wait($"{url} has not admitted it yet");
         }
     }
 }

@@ -6,7 +6,9 @@ using Netcd.Disk.Files;
 using Netcd.Host.Ports;
 using Netcd.Rejoining;
 using Netcd.Server;
+using Netcd.Server.Backup;
 using Netcd.Server.Options;
+using Netcd.Server.Startup;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
@@ -15,6 +17,9 @@ namespace Netcd.StatefulSets;
 /// <summary>Implements <c>--statefulset</c>: what a pod does before its member starts, while it runs, and after it was removed.</summary>
 internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settings, ILoggerFactory loggers)
 {
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(1);
+
     private readonly KubernetesApi _kubernetes = KubernetesApi.InPod(pod.Set);
     private readonly ILogger _logger = loggers.CreateLogger("etcdserver");
     private readonly PhysicalFileSystem _files = new();
@@ -29,18 +34,29 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
     {
         using var inquiry = new ClusterInquiry(TimeProvider.System, loggers, tls.Peers);
         var siblings = new Siblings(inquiry, tls.Clients, login, options, _files, _logger);
-        var placement = new MemberPlacement(pod, options, _kubernetes, siblings, TimeProvider.System, _logger)
-        {
-            IsEmpty = DirectoryOf(options).IsEmpty(),
-            PrepareFounding = () => BackupFounding.Prepare(options, settings.RestoreAt, _logger),
-        };
-        var hasMember = MemberOptionsFactory.MemberExists(settings);
-        await using var waiting = await ports.ServePeersAsync(new WaitingPodApi(pod, hasMember ? null : placement.IsEmpty));
-        var placed = hasMember ? await placement.ResumeAsync(CancellationToken.None) : await placement.PlaceAsync(CancellationToken.None);
+        var volume = MemberOptionsFactory.MemberExists(settings) ? VolumeContent.Member
+            : DirectoryOf(options).IsEmpty() ? VolumeContent.Empty
+            : VolumeContent.OldData;
+        await using var waiting = await ports.ServePeersAsync(new WaitingPodApi(pod, volume));
+        var placed = await RetryAsync(volume == VolumeContent.Member
+            ? new MemberRestart(pod, options, ReadMembership(options), siblings)
+            {
+                CheckBackup = () => BackupFounding.RequireEmpty(options),
+            }.TryPlaceAsync
+            : new MemberPlacement(pod, options, _kubernetes, siblings, _logger)
+            {
+                Volume = volume,
+                PrepareFounding = () => BackupFounding.Prepare(options, settings.RestoreAt, _logger),
+            }.TryPlaceAsync);
         return placed.JoinsExisting ? placed : placed with { InitialClusterToken = TakeToken(placed) };
     }
 
-    public ScaleDown ScaleDownOf(Member member) => new(pod, member, _kubernetes, _logger);
+    /// <summary>Keeps the membership in line with the StatefulSet, until it is canceled.</summary>
+    public Task RunAsync(Member member, CancellationToken stop) => Task.WhenAll(
+        new ScaleDown(pod, member, _kubernetes, _logger).SweepAsync(stop), new PeerUrlUpdater(pod, member, _logger).RunAsync(stop));
+
+    /// <inheritdoc cref="ScaleDown.LeaveIfUnwantedAsync"/>
+    public Task LeaveIfUnwantedAsync(Member member) => new ScaleDown(pod, member, _kubernetes, _logger).LeaveIfUnwantedAsync();
 
     /// <summary>Moves the data of a removed member aside, in place of what an earlier removal left.</summary>
     public void Retire()
@@ -56,6 +72,38 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
         {
             Directory.Delete(path, recursive: true);
             HostLog.DeletedOlderAside(_logger, path);
+        }
+    }
+
+    private async Task<MemberOptions> RetryAsync(Func<int, CancellationToken, Task<Placement>> tryPlace)
+    {
+        var time = TimeProvider.System;
+        (string Reason, long At) logged = ("", 0);
+        for (var round = 0; ; round++)
+        {
+            switch (await tryPlace(round, CancellationToken.None))
+            {
+                case Placement.Start start:
+                    return start.Options;
+                case Placement.Wait wait when wait.Reason != logged.Reason || time.GetElapsedTime(logged.At) >= ReminderInterval:
+                    logged = (wait.Reason, time.GetTimestamp());
+                    HostLog.PodWaits(_logger, wait.Reason);
+                    break;
+            }
+
+            await Task.Delay(RetryInterval, time);
+        }
+    }
+
+    private StoredMembership? ReadMembership(MemberOptions options)
+    {
+        try
+        {
+            return StoredMembership.Read(_files, PathsOf(options));
+        }
+        catch (Exception failure) when (failure is OutOfMemoryException || DataCopy.IsDataError(failure))
+        {
+            return null; // The member's start meets the same, and explains it.
         }
     }
 
@@ -75,6 +123,8 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
         return File.Exists(file) ? File.ReadAllText(file) : options.InitialClusterToken;
     }
 
-    private OfflineDataDirectory DirectoryOf(MemberOptions options) =>
-        new(_files, new DataDirectoryOptions { Path = options.DataDirectory, WalPath = options.WalDirectory });
+    private OfflineDataDirectory DirectoryOf(MemberOptions options) => new(_files, PathsOf(options));
+
+    private static DataDirectoryOptions PathsOf(MemberOptions options) =>
+        new() { Path = options.DataDirectory, WalPath = options.WalDirectory };
 }

@@ -37,6 +37,14 @@ internal sealed record StatefulSetPod
 
     public StatefulSetPod Sibling(int ordinal) => this with { Ordinal = ordinal };
 
+    /// <summary>Returns the pods with these ordinals, in order and without this one.</summary>
+    public IEnumerable<StatefulSetPod> SiblingsAmong(IEnumerable<int> ordinals) =>
+        ordinals.Where(ordinal => ordinal != Ordinal).Order().Select(Sibling);
+
+    /// <summary>Whether a URL has this pod's DNS name, or a short form of it that the search domains complete.</summary>
+    public bool IsNamedBy(string peerUrl) => Uri.TryCreate(peerUrl, UriKind.Absolute, out var url)
+        && $"{new Uri(PeerUrl).Host}.".StartsWith($"{url.Host.TrimEnd('.')}.", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Returns the pod of this StatefulSet that has a peer URL; null for a member that runs elsewhere.</summary>
     public StatefulSetPod? SiblingAt(string peerUrl) =>
         OrdinalAfter($"{_scheme}://{Set}-", peerUrl.Replace($".{_domainAndPort}", "", StringComparison.Ordinal)) is { } ordinal

@@ -1,28 +1,33 @@
+using System.Diagnostics;
 using System.Text;
 using Netcd.Http;
 using Netcd.Http.Responses;
 
 namespace Netcd.StatefulSets;
 
-/// <summary>The peer API of a pod that is no member yet. It only says whether the pod has data. Thread-safe.</summary>
+/// <summary>The peer API of a pod that runs no member yet. It only says what the volume holds. Thread-safe.</summary>
 /// <remarks>The response names the pod: DNS may still give the address of one pod for another, and they share a certificate.</remarks>
-/// <param name="self">This pod.</param>
-/// <param name="isEmpty">Null for a pod whose member is about to restart.</param>
-internal sealed class WaitingPodApi(StatefulSetPod self, bool? isEmpty) : IHttpHandler
+internal sealed class WaitingPodApi(StatefulSetPod self, VolumeContent volume) : IHttpHandler
 {
     public const string Path = "/netcd/waiting";
 
-    public static string Describe(StatefulSetPod pod, bool isEmpty) => $"{pod.PeerUrl} {(isEmpty ? "is empty" : "has old data")}";
+    public static string Describe(StatefulSetPod pod, VolumeContent volume) => pod.PeerUrl + volume switch
+    {
+        VolumeContent.Empty => " is empty",
+        VolumeContent.OldData => " has old data",
+        VolumeContent.Member => " has a member",
+        _ => throw new UnreachableException($"{volume} has no text."),
+    };
 
-    /// <summary>Returns whether a response says that a pod is empty; null if it is not that pod's.</summary>
-    public static bool? Parse(StatefulSetPod pod, string response) =>
-        response.TrimEnd() == Describe(pod, isEmpty: true) ? true : response.TrimEnd() == Describe(pod, isEmpty: false) ? false : null;
+    /// <summary>Returns null if the response is not that pod's.</summary>
+    public static VolumeContent? Parse(StatefulSetPod pod, string response) =>
+        Array.FindAll(Enum.GetValues<VolumeContent>(), volume => Describe(pod, volume) == response.TrimEnd()) is [var found] ? found : null;
 
     public ValueTask HandleAsync(HttpExchange exchange)
     {
-        if (isEmpty is { } empty && Ascii.Equals(exchange.Path, Path))
+        if (Ascii.Equals(exchange.Path, Path))
         {
-            TextPage.Write(exchange, statusCode: 200, Encoding.UTF8.GetBytes(Describe(self, empty)));
+            TextPage.Write(exchange, statusCode: 200, Encoding.UTF8.GetBytes(Describe(self, volume)));
         }
         else
         {

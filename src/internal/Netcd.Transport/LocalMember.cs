@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Netcd.Transport.Duplicates;
 using Netcd.Transport.Outbound;
 using Netcd.Transport.Statistics;
 
@@ -8,6 +9,11 @@ namespace Netcd.Transport;
 internal sealed record LocalMember
 {
     public required TransportOptions Options { get; init; }
+
+    /// <summary>This process's <see cref="ProcessIdentity"/>.</summary>
+    public required string Identity { get; init; }
+
+    public Quarantine Quarantine { get; } = new();
 
     public required IPeerReceiver Receiver { get; init; }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
+using Netcd.Transport.Duplicates;
 using Netcd.Transport.Framing;
 using Netcd.Transport.Inbound;
 using Netcd.Transport.Outbound;
@@ -28,6 +29,7 @@ public sealed class PeerTransport : IPeerTransport
         var local = new LocalMember
         {
             Options = options,
+            Identity = ProcessIdentity.Create(options.ClusterId, options.Id),
             Receiver = receiver,
             Time = time,
             Logger = loggers.CreateLogger<PeerTransport>(),

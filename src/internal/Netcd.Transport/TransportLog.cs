@@ -90,6 +90,11 @@ internal static partial class TransportLog
     public static partial void RequestRefused(
         ILogger logger, string member, string place, string reason, SuppressedLines held);
 
+    [LoggerMessage(EventId = 2061, Level = LogLevel.Error,
+        Message = "refused a second process with the ID of member {Member}: it dials from {Address}, and is not the one at {Url}. "
+            + "It runs on a copy of that member's data directory: stop it{Held}")]
+    public static partial void DuplicateRefused(ILogger logger, string address, MemberId member, string url, SuppressedLines held);
+
     [LoggerMessage(EventId = 2070, Level = LogLevel.Error,
         Message = "{Task} with peer {Member} failed; this is a bug in netcd: report it")]
     public static partial void TaskFailed(ILogger logger, string task, MemberId member, Exception exception);

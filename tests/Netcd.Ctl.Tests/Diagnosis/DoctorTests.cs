@@ -232,6 +232,34 @@ public sealed class DoctorTests
         Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitHealthy, "warning", text);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0)]
+    public async Task A_second_process_that_a_member_refuses_is_a_fault(int isRefused)
+    {
+        using var one = new MockMember("a1") { Metrics = $"netcd_network_duplicate_peer{{From=\"b2\"}} {isRefused}\n" };
+        using var two = new MockMember("b2");
+        one.Members = [MockMember.Member("a1", "one", one.Url), MockMember.Member("b2", "two", two.Url)];
+
+        var result = await Netcdctl.RunAtAsync(one.Url, "doctor");
+
+        Assert.Equal(isRefused == 1 ? ExitUnhealthy : ExitHealthy, result.ExitCode);
+        Assert.Equal(isRefused == 1, result.Output.Contains("A second process has the ID of member two", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Two_endpoints_with_the_ID_of_one_member_are_a_fault()
+    {
+        using var one = new MockMember("a1");
+        using var two = new MockMember("b2");
+        using var copy = new MockMember("b2");
+        one.Members = two.Members = copy.Members = [MockMember.Member("a1", "one", one.Url), MockMember.Member("b2", "two", two.Url)];
+
+        var result = await Netcdctl.RunAtAsync($"{one.Url},{two.Url},{copy.Url}", "doctor");
+
+        Expect(result, ExitUnhealthy, "fault", $"{two.Url} and {copy.Url} are two processes with the ID of member b2");
+    }
+
     [Fact]
     public async Task A_member_that_accepts_but_never_responds_is_a_fault()
     {

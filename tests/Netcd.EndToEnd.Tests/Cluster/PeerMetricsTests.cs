@@ -24,6 +24,7 @@ public sealed partial class PeerMetricsTests
             Assert.All(Samples(metrics, "etcd_network_peer_sent_bytes_total{To="), bytes => Assert.NotEqual(0, bytes));
             Assert.All(Samples(metrics, "etcd_network_peer_received_bytes_total{From="), bytes => Assert.NotEqual(0, bytes));
             Assert.Equal([1, 1], Samples(metrics, "etcd_network_active_peers{Local="));
+            Assert.Equal([0, 0], Samples(metrics, "netcd_network_duplicate_peer{From="));
             Assert.Equal(2, Samples(metrics, "etcd_network_peer_sent_failures_total{To=").Length);
         }
 

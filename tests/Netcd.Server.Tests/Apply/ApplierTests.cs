@@ -168,6 +168,35 @@ public sealed class ApplierTests : IDisposable
         Assert.Equal(index, _store.CurrentIndex);
     }
 
+    [Fact]
+    public void A_new_member_dials_no_peer_URL_from_before_its_addition()
+    {
+        var self = new MemberRecord { Id = new MemberId(1), PeerUrls = ["http://new:2380"] };
+        var leader = new MemberRecord { Id = new MemberId(2), PeerUrls = ["http://copy:2380"] };
+        var original = leader with { PeerUrls = ["http://original:2380"] };
+        var membership = new ClusterMembership(new WalMetadata(self.Id, new ClusterId(1)), new ClusterState(_store));
+        membership.AddJoined([self, leader]);
+        var network = new MemoryNetwork(TimeProvider.System);
+        var peers = Connect(network, self, membership);
+        Connect(network, leader, membership);
+        var roster = new PeerRoster(self.Id, peers);
+        roster.Reset(membership.Current);
+        var applier = Applier(membership, roster, allowV3: false);
+
+        Assert.True(ReachesLeaderAfter(ConfChangeType.AddMember, original));
+        Assert.True(ReachesLeaderAfter(ConfChangeType.UpdateMember, leader));
+        Assert.True(ReachesLeaderAfter(ConfChangeType.AddMember, self));
+        Assert.False(ReachesLeaderAfter(ConfChangeType.UpdateMember, original));
+
+        bool ReachesLeaderAfter(ConfChangeType type, MemberRecord member)
+        {
+            var data = new ArrayBufferWriter<byte>();
+            ConfChangeCodec.Encode(data, new ConfChange { Type = type, Member = member.Id, Context = MemberJson.WriteContext(member) });
+            Assert.NotNull(applier.ApplyConfChange(EntryOf(data.WrittenSpan.ToArray()) with { Type = EntryType.ConfChange }, nowNs: 0));
+            return peers.ActiveSince(leader.Id) is not null;
+        }
+    }
+
     public void Dispose() => _pending.Dispose();
 
     private static V2Command Put() => new()
@@ -184,18 +213,25 @@ public sealed class ApplierTests : IDisposable
     private Applier Applier(bool allowV3) =>
         Applier(new ClusterMembership(new WalMetadata(new MemberId(1), new ClusterId(1)), new ClusterState(_store)), allowV3);
 
+    private static IPeerTransport Connect(MemoryNetwork network, MemberRecord member, ClusterMembership membership) => network.Connect(
+        new TransportOptions
+        {
+            Id = member.Id,
+            ClusterId = new ClusterId(1),
+            PeerUrls = member.PeerUrls,
+            Version = AnnouncedVersion.Etcd3,
+            ElectionTimeout = TimeSpan.FromSeconds(1),
+        },
+        new PeerReceiver(member.Id, membership, new DriverInbox()));
+
     private Applier Applier(ClusterMembership membership, bool allowV3)
     {
-        var peers = new MemoryNetwork(TimeProvider.System).Connect(
-            new TransportOptions
-            {
-                Id = new MemberId(1),
-                ClusterId = new ClusterId(1),
-                PeerUrls = [],
-                Version = AnnouncedVersion.Etcd3,
-                ElectionTimeout = TimeSpan.FromSeconds(1),
-            },
-            new PeerReceiver(new MemberId(1), membership, new DriverInbox()));
+        var peers = Connect(new MemoryNetwork(TimeProvider.System), new MemberRecord { Id = new MemberId(1) }, membership);
+        return Applier(membership, new PeerRoster(new MemberId(1), peers), allowV3);
+    }
+
+    private Applier Applier(ClusterMembership membership, PeerRoster roster, bool allowV3)
+    {
         var membershipLogger = new MembershipLogger(new ClusterId(1), loggedIndex: 0, NullLogger.Instance);
         return new Applier(
             new V2Applier(_store, new ClusterState(_store)),
@@ -203,7 +239,7 @@ public sealed class ApplierTests : IDisposable
             membership,
             new VersionGate(membership, AnnouncedVersion.Etcd3, membershipLogger),
             etcdReleaseAt: static _ => null,
-            new PeerRoster(new MemberId(1), peers),
+            roster,
             _pending,
             new WriteTracer(_pending),
             allowV3,

@@ -39,6 +39,7 @@ internal static class DoctorCommand
                     && !seeds[0].Members.SelectMany(member => member.Endpoints).Contains(endpoint.Url))
                 .Select(endpoint => endpoint.Finding with { Level = FindingLevel.Warning }));
             findings.AddRange(seeds.Skip(1).Where(seed => !seed.IsSameClusterAs(seeds[0])).Select(ForeignClusterFinding));
+            findings.AddRange(DuplicateDiagnosis.CheckEndpoints(seeds));
             findings.AddRange(await LoginCheck.CheckAsync(options, seeds[0].Url, key));
             await CheckMembersAsync(options, seeds, findings);
         }
@@ -85,6 +86,7 @@ internal static class DoctorCommand
         var examined = await Task.WhenAll(members.Select(member => CheckMemberAsync(options, member, seeds)));
         findings.AddRange(examined.SelectMany(member => member.Findings));
         MemberProbeResult[] reached = [.. examined.Select(member => member.Response).OfType<MemberProbeResult>()];
+        findings.AddRange(DuplicateDiagnosis.CheckReports(members, [.. examined.Select(member => member.Response?.Metrics)]));
 
         bool[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seeds[0])).Select(
             pair => pair.Second.Response is { IsHealthy: true })];

@@ -62,6 +62,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it writes the continuous backup; null without <c>--backup-url</c>.</summary>
     public bool? IsBackupWriter { get; private init; }
 
+    /// <summary>The IDs of the peers of which it refuses a second process; netcd only.</summary>
+    public IReadOnlyList<string> DuplicatePeers { get; private init; } = [];
+
     /// <summary>Returns the few values that gRPC tells.</summary>
     public static MemberHealthMetrics Of(StatusResponse? status) => status is null ? new() : new()
     {
@@ -112,6 +115,8 @@ internal sealed record MemberHealthMetrics
             BackupLagSeconds = Number("netcd_backup_lag_seconds"),
             BackupAgeSeconds = Number("netcd_backup_last_write_age_seconds"),
             IsBackupWriter = Flag("netcd_backup_is_writer"),
+            DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
+                .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],
         };
     }
 }

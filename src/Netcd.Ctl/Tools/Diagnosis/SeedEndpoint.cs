@@ -39,6 +39,13 @@ internal sealed record SeedEndpoint(Uri Url, IReadOnlyList<ClusterMember> Member
     /// <remarks>Standalone members with the same settings have the same ID, so their start times are compared, if known.</remarks>
     public bool IsSameClusterAs(SeedEndpoint other) =>
         Self.Id == other.Self.Id
-            ? Self.StartTime == other.Self.StartTime || Self.StartTime.Length == 0 || other.Self.StartTime.Length == 0
+            ? !HasOtherStartTime(other) || IsDuplicateOf(other)
             : Members.Any(member => member.Id == other.Self.Id) || other.Members.Any(member => member.Id == Self.Id);
+
+    /// <summary>Returns whether they are two processes of one member that has peers.</summary>
+    public bool IsDuplicateOf(SeedEndpoint other) =>
+        Self.Id == other.Self.Id && HasOtherStartTime(other) && Members.Count > 1 && other.Members.Count > 1;
+
+    private bool HasOtherStartTime(SeedEndpoint other) =>
+        Self.StartTime != other.Self.StartTime && Self.StartTime.Length > 0 && other.Self.StartTime.Length > 0;
 }

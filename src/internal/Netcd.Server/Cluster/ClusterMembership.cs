@@ -28,6 +28,9 @@ internal sealed class ClusterMembership(WalMetadata self, ClusterState state)
     /// <summary>Whether there is no other member.</summary>
     public bool IsAlone => Current.Members is { Count: 1 } members && members.ContainsKey(Id);
 
+    /// <summary>Whether a new member still applies the log from before its addition. Driver thread only.</summary>
+    public bool IsBeforeOwnAddition => !state.Joined.IsEmpty && !state.View.Members.ContainsKey(Id);
+
     /// <summary>Adds the members of the cluster being joined, until the log has them.</summary>
     public void AddJoined(ImmutableArray<MemberRecord> members)
     {

@@ -97,7 +97,11 @@ internal sealed class Applier(
         pending.Complete(change.RequestId, new ProposalResult.ConfChangeApplied(result));
         if (result is MembershipResult.Done done)
         {
-            roster.Apply(change.Type, done.Member);
+            if (!membership.IsBeforeOwnAddition) // Old peer URLs may be those of the cluster that this one was copied from.
+            {
+                roster.Apply(change.Type, done.Member);
+            }
+
             membershipLog.LogChange(change, done.Member);
             return change;
         }

@@ -36,6 +36,11 @@ public sealed class PeerInstruments
         AddCounter("etcd_network_peer_sent_failures_total", unit: null, "The total number of send failures from peers.",
             peer => new(peer.Failures, To(peer.Member)));
         meter.CreateObservableGauge(
+            "netcd_network_duplicate_peer",
+            () => member.Statistics.Peers.Select(peer => new Measurement<long>(
+                peer.HasDuplicate ? 1 : 0, new KeyValuePair<string, object?>("From", peer.Member.ToString()))),
+            unit: null, "Whether a second process with the peer's ID is being refused.");
+        meter.CreateObservableGauge(
             "netcd_hash_mismatch",
             () => member.V3.Corruption.Etcds.Results.Select(result => new Measurement<long>(result.Differs ? 1 : 0, To(result.Member))),
             unit: null, "Whether the v3 keys of an etcd member differed from this member's at the last comparison.");

@@ -1,11 +1,15 @@
+using System.Text;
 using Netcd.Http;
+using Netcd.Http.Responses;
 using Netcd.Http.Routing;
+using Netcd.Transport.Duplicates;
 
 namespace Netcd.Transport.Inbound;
 
 /// <summary>The endpoints under <c>/raft</c> that a member serves to its peers. Thread-safe.</summary>
 public sealed class PeerEndpoints
 {
+    private readonly PeerSet _peers;
     private readonly MessageEndpoint _messages;
     private readonly StreamEndpoint _streams;
     private readonly SnapshotEndpoint _snapshots;
@@ -14,10 +18,11 @@ public sealed class PeerEndpoints
     internal PeerEndpoints(LocalMember local, PeerSet peers, MessageIntake intake)
     {
         var admission = new PeerAdmission(local.Options, new LogThrottle(local.Time), local.Logger);
+        _peers = peers;
         _messages = new MessageEndpoint(local, admission, intake, peers);
         _streams = new StreamEndpoint(local, admission, peers);
         _snapshots = new SnapshotEndpoint(local, admission, peers);
-        _probing = new ProbingEndpoint(local.Time);
+        _probing = new ProbingEndpoint(local.Time, local.Identity);
     }
 
     /// <summary>Handles a request for one of these endpoints. A stream request completes only when the stream closes.</summary>
@@ -28,17 +33,17 @@ public sealed class PeerEndpoints
         var path = exchange.Path;
         if (path.SequenceEqual("/raft"u8))
         {
-            return HandledAsync(_messages.HandleAsync(exchange));
+            return HandleUnlessDuplicateAsync(exchange, _messages.HandleAsync);
         }
 
         if (path.StartsWith("/raft/stream/"u8))
         {
-            return HandledAsync(_streams.HandleAsync(exchange));
+            return HandleUnlessDuplicateAsync(exchange, _streams.HandleAsync);
         }
 
         if (path.SequenceEqual("/raft/snapshot"u8))
         {
-            return HandledAsync(_snapshots.HandleAsync(exchange));
+            return HandleUnlessDuplicateAsync(exchange, _snapshots.HandleAsync);
         }
 
         if (path.SequenceEqual("/raft/probing"u8))
@@ -56,9 +61,18 @@ public sealed class PeerEndpoints
         return ValueTask.FromResult(false);
     }
 
-    private static async ValueTask<bool> HandledAsync(ValueTask handling)
+    private async ValueTask<bool> HandleUnlessDuplicateAsync(HttpExchange exchange, Func<HttpExchange, ValueTask> handle)
     {
-        await handling;
+        if (HexId.TryParse(exchange.Header("X-Server-From"u8), out var from) && _peers.Find(from) is { } peer
+            && !await peer.Duplicates.AdmitsAsync(exchange))
+        {
+            TextPage.Write(exchange, statusCode: 412, Encoding.ASCII.GetBytes(DuplicateGuard.Refusal));
+        }
+        else
+        {
+            await handle(exchange);
+        }
+
         return true;
     }
 }

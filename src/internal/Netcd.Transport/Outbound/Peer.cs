@@ -1,4 +1,5 @@
 using Netcd.Raft.Messages;
+using Netcd.Transport.Duplicates;
 using Netcd.Transport.Framing;
 using Netcd.Transport.Inbound;
 using Netcd.Transport.Probing;
@@ -23,6 +24,7 @@ internal sealed class Peer : IAsyncDisposable
         _appends = new StreamSlot(contact, StreamKind.Append);
         _pipeline = new Pipeline(contact);
         _snapshots = new SnapshotSender(contact, _stop.Token);
+        Duplicates = new DuplicateGuard(contact, _stop.Token);
         _running = Task.WhenAll(
             Run("reading messages", new PeerStreamReader(contact, StreamKind.Message, intake).RunAsync),
             Run("reading appends", new PeerStreamReader(contact, StreamKind.Append, intake).RunAsync),
@@ -32,6 +34,8 @@ internal sealed class Peer : IAsyncDisposable
 
     public DateTimeOffset? ActiveSince => _contact.ActiveSince;
 
+    public DuplicateGuard Duplicates { get; }
+
     /// <summary>Returns the slot of the stream that the peer dials and this member writes to.</summary>
     public StreamSlot Slot(StreamKind kind) => kind == StreamKind.Append ? _appends : _messages;
 
@@ -40,6 +44,11 @@ internal sealed class Peer : IAsyncDisposable
     /// <summary>Sends the message on the best available route. Drops it if that route's queue is full.</summary>
     public void Send(Message message)
     {
+        if (_contact.IsExcluded)
+        {
+            return;
+        }
+
         var slot = message.Type == MessageType.Append && _appends.IsAttached ? _appends : _messages;
         var isQueued = slot.IsAttached ? slot.TryQueue(message) : _pipeline.TryQueue(message);
         if (!isQueued)

@@ -24,6 +24,9 @@ internal sealed class PeerContext(MemberId member, UrlPicker urls, LocalMember l
 
     public PeerTraffic Traffic { get; } = local.Statistics.TrafficWith(member);
 
+    /// <inheritdoc cref="Duplicates.Quarantine.Excludes"/>
+    public bool IsExcluded => local.Quarantine.Excludes(member);
+
     private ILogger Logger => local.Logger;
 
     /// <summary>When the peer became active; null if the last operation failed.</summary>

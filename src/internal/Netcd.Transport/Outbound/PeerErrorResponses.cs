@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using Netcd.Raft;
+using Netcd.Transport.Duplicates;
 
 namespace Netcd.Transport.Outbound;
 
@@ -86,6 +87,12 @@ internal static class PeerErrorResponses
                     "address",
                     $"request sent was ignored (a member other than {member} listens there)",
                     "correct the peer URL, or the data directory of that member");
+            case DuplicateGuard.Refusal:
+                return new PeerFailure(
+                    PeerFailure.Duplicate,
+                    $"request sent was ignored (another process runs as member {local.Id} at its peer URL)",
+                    "this one runs on a copy of its data directory, and stays out of the cluster: stop it, and see "
+                        + "\"A machine was cloned\" in operations.md");
             default:
                 return new PeerFailure("precondition", $"unhandled error {body} when precondition failed", Advice: null);
         }

@@ -9,5 +9,8 @@ internal sealed record PeerFailure(string Cause, string Reason, string? Advice)
     /// <summary>The cause when the host responds that nothing listens at the port.</summary>
     public const string Refused = "refused";
 
+    /// <summary>The cause when the peer knows another process with this member's ID.</summary>
+    public const string Duplicate = "duplicate";
+
     public override string ToString() => Advice is null ? Reason : $"{Reason}; {Advice}";
 }

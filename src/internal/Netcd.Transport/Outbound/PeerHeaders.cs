@@ -1,4 +1,5 @@
 using Netcd.Raft;
+using Netcd.Transport.Duplicates;
 
 namespace Netcd.Transport.Outbound;
 
@@ -12,8 +13,10 @@ internal static class PeerHeaders
     public const string MinClusterVersion = "X-Min-Cluster-Version";
     public const string PeerUrls = "X-Peerurls";
 
-    public static void Add(HttpRequestMessage request, TransportOptions local)
+    public static void Add(HttpRequestMessage request, LocalMember sender)
     {
+        var local = sender.Options;
+        request.Headers.TryAddWithoutValidation(ProcessIdentity.Header, sender.Identity);
         request.Headers.TryAddWithoutValidation(From, local.Id.ToString());
         request.Headers.TryAddWithoutValidation(Version, local.ServerVersion.ToString());
         request.Headers.TryAddWithoutValidation(MinClusterVersion, local.Version.MinCluster.ToString());

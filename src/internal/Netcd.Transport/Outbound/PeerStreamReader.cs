@@ -12,6 +12,8 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
     private const int RedialMsMin = 10;
     private const int RedialMsMax = 100;
 
+    private const int DuplicateRedialMs = 1000;
+
     /// <summary>The peer sends a link heartbeat every 5/3 s.</summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
@@ -25,12 +27,19 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
         var wasEstablished = false;
         while (true)
         {
+            while (contact.IsExcluded)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(DuplicateRedialMs), Local.Time, stopped);
+            }
+
             var url = contact.Urls.Current;
             var isEstablished = false;
+            var isDuplicate = false;
             try
             {
                 using var response = await DialAsync(url, stopped);
                 isEstablished = wasEstablished = true;
+                Local.Quarantine.OnAdmitted(contact.Member);
                 contact.MarkActive();
                 contact.LogStateChange($"established {kind} reader", suppressed => TransportLog.Established(
                     Local.Logger, contact.Member, _source, "reader", suppressed));
@@ -49,6 +58,12 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
                 }
 
                 var classified = PeerFailures.Classify(failure, url);
+                isDuplicate = classified.Cause == PeerFailure.Duplicate;
+                if (isDuplicate)
+                {
+                    Local.Quarantine.OnRefused(contact.Member);
+                }
+
                 contact.MarkInactive(isEstablished ? "read" : "dial", _source, classified);
                 if (wasEstablished && classified.Cause == PeerFailure.Refused)
                 {
@@ -57,7 +72,7 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
                 }
             }
 
-            redialMs = isEstablished ? RedialMsMin : Math.Min(2 * redialMs, RedialMsMax);
+            redialMs = isDuplicate ? DuplicateRedialMs : isEstablished ? RedialMsMin : Math.Min(2 * redialMs, RedialMsMax);
             await Task.Delay(TimeSpan.FromMilliseconds(redialMs), Local.Time, stopped);
         }
     }
@@ -68,7 +83,7 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
         var path = $"/raft/stream/{StreamKinds.PathOf(kind)}/{Local.Options.Id}";
         using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, path);
-        PeerHeaders.Add(request, Local.Options);
+        PeerHeaders.Add(request, Local);
         PeerHeaders.AddRecipient(request, contact.Member);
         try
         {
@@ -110,7 +125,7 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
         using var input = new FrameReader(body, Local.Time, ReadTimeout, stopped);
         var decoder = StreamKinds.CreateDecoder(kind, contact.Member, Local.Options.Id);
         var countedBytes = 0L;
-        while (true)
+        while (!contact.IsExcluded)
         {
             var next = await decoder.ReadAsync(input);
             contact.Traffic.AddReceived(input.ReceivedBytes - countedBytes);

@@ -75,7 +75,7 @@ internal sealed class Pipeline(PeerContext contact)
         using var deadline = new CancellationTokenSource(PostTimeout, Local.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
         using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, "/raft");
-        PeerHeaders.Add(request, Local.Options);
+        PeerHeaders.Add(request, Local);
         request.Content = new ReadOnlyMemoryContent(encoded.WrittenMemory);
         request.Content.Headers.ContentType = Protobuf;
         try

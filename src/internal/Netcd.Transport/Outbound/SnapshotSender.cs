@@ -84,7 +84,7 @@ internal sealed class SnapshotSender(PeerContext contact, CancellationToken stop
         var dialect = Local.Options.Dialect;
         var path = dialect == Dialect.Etcd23 ? "/raft" : "/raft/snapshot";
         using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, path);
-        PeerHeaders.Add(request, Local.Options);
+        PeerHeaders.Add(request, Local);
         var body = new SnapshotBody(message, content, dialect);
         request.Content = body;
         using var response = await Local.Http.SendAsync(request, stopped);

@@ -24,7 +24,7 @@ public sealed class PeerStatistics(TimeProvider time)
         _followers.GetOrAdd(member, static _ => new FollowerLatency());
 
     internal PeerTraffic TrafficWith(MemberId member) =>
-        _traffic.GetOrAdd(member, static id => new PeerTraffic(id));
+        _traffic.GetOrAdd(member, static (id, time) => new PeerTraffic(id, time), time);
 
     /// <summary>Counts the bytes of a received request. Does nothing if the sender is unknown.</summary>
     internal void RecordReceived(MemberId from, long bytes) => _traffic.GetValueOrDefault(from)?.AddReceived(bytes);

@@ -1,10 +1,15 @@
+using System.Runtime.CompilerServices;
 using Netcd.Raft;
 
 namespace Netcd.Transport.Statistics;
 
 /// <summary>The traffic to and from one peer since it was added. Thread-safe.</summary>
-public sealed class PeerTraffic(MemberId member)
+public sealed class PeerTraffic(MemberId member, TimeProvider time)
 {
+    /// <summary>A duplicate dials once a second.</summary>
+    private static readonly TimeSpan DuplicateSilence = TimeSpan.FromSeconds(10);
+
+    private volatile StrongBox<long>? _duplicateSeenAt;
     private long _sentBytes;
     private long _receivedBytes;
     private long _failures;
@@ -19,6 +24,11 @@ public sealed class PeerTraffic(MemberId member)
 
     /// <summary>The number of messages known to have been dropped or lost.</summary>
     public long Failures => Interlocked.Read(ref _failures);
+
+    /// <summary>Whether a second process with the peer's ID is trying to connect.</summary>
+    public bool HasDuplicate => _duplicateSeenAt is { } seenAt && time.GetElapsedTime(seenAt.Value) < DuplicateSilence;
+
+    internal void RecordDuplicate() => _duplicateSeenAt = new(time.GetTimestamp());
 
     internal void AddSent(long bytes) => Interlocked.Add(ref _sentBytes, bytes);
 

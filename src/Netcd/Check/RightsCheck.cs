@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Configuration;
+using Netcd.Mvcc.Commands;
 
 namespace Netcd.Check;
 
@@ -12,7 +13,7 @@ internal sealed class RightsCheck(ImmutableArray<string> openCalls, Version? rel
     private const string Login = "will need a login";
     private const string Root = "will need the role root";
 
-    private static readonly FirstPatches CallsChecked = new(42, 28, 9);
+    private static readonly FirstPatches CallsChecked = EtcdApplyRules.ChecksCalls;
 
     private static readonly (string Call, FirstPatches Since, string Change)[] Calls =
     [
@@ -21,10 +22,10 @@ internal sealed class RightsCheck(ImmutableArray<string> openCalls, Version? rel
         ("LeaseGrant", CallsChecked, Login),
         ("LeaseTimeToLive", CallsChecked, $"{Login}, and READ on the keys that it lists"),
         ("LeaseLeases", CallsChecked, $"{Login} and READ on the keys of all leases"),
-        ("Status", new(42, 28, 0), $"{Login}: 'etcdctl endpoint status'"),
+        ("Status", EtcdApplyRules.ChecksMaintenanceCalls, $"{Login}: 'etcdctl endpoint status'"),
         ("Alarm", CallsChecked, $"{Login}, as in 'etcdctl endpoint health', and the role root to raise or disarm one"),
         ("Compact", CallsChecked, $"{Root}. The API server of Kubernetes compacts"),
-        ("MoveLeader", new(42, 28, 0), Root),
+        ("MoveLeader", EtcdApplyRules.ChecksMaintenanceCalls, Root),
     ];
 
     /// <summary>What no flag opens. Most of it is checked when an entry is applied, where all members must agree.</summary>
@@ -32,9 +33,12 @@ internal sealed class RightsCheck(ImmutableArray<string> openCalls, Version? rel
     [
         (CallsChecked, $"LeaseRevoke {Login}, also for a lease without keys (give the client a user)"),
         (CallsChecked, "a nested transaction will need the permissions of its operations (grant them before the swap)"),
-        (new(44, 30, 11), "a put in a transaction will need READ for prev_kv, and WRITE on all keys of its lease (grant them first)"),
-        (new(int.MaxValue, 33, 14), "a watch from a key onwards will need READ on all those keys (grant it, or watch a prefix)"),
-        (new(25, 8, 0), "a permission with an empty key or range can no longer be granted (leave it out: it allows nothing)"),
+        (EtcdApplyRules.ChecksTxnPuts,
+            "a put in a transaction will need READ for prev_kv, and WRITE on all keys of its lease (grant them first)"),
+        (EtcdApplyRules.ChecksOpenWatches,
+            "a watch from a key onwards will need READ on all those keys (grant it, or watch a prefix)"),
+        (EtcdApplyRules.ValidatesPermissions,
+            "a permission with an empty key or range can no longer be granted (leave it out: it allows nothing)"),
     ];
 
     /// <summary>The oldest release that can have written the directory, if that is known. It stands in for an unknown one.</summary>
@@ -95,15 +99,5 @@ internal sealed class RightsCheck(ImmutableArray<string> openCalls, Version? rel
         }
     }
 
-    private bool IsBefore(FirstPatches since) => (release ?? Oldest) switch
-    {
-        null or { Major: < 3 } or { Major: 3, Minor: < 4 } => true,
-        { Major: 3, Minor: 4, Build: var patch } => patch < since.Of34,
-        { Major: 3, Minor: 5, Build: var patch } => patch < since.Of35,
-        { Major: 3, Minor: 6, Build: var patch } => patch < since.Of36,
-        _ => false,
-    };
-
-    /// <summary>The first patch releases of etcd 3.4, 3.5 and 3.6 that have a rule.</summary>
-    private readonly record struct FirstPatches(int Of34, int Of35, int Of36);
+    private bool IsBefore(FirstPatches since) => since.AreAfter(release ?? Oldest);
 }

@@ -64,7 +64,7 @@ public sealed class PeerApi : IHttpHandler
         {
             return _status.HandlePeerAsync(exchange);
         }
-        else if (_member.Version.HasV3Api)
+        else if (_member.Version.Features.HasV3Api)
         {
             return HandleEtcd3PathAsync(exchange);
         }

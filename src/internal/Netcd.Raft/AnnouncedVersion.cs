@@ -9,7 +9,6 @@ public sealed record AnnouncedVersion
         Server = new Version(2, 3, 8),
         MinCluster = new Version(2, 2, 0),
         MaxCluster = new Version(2, 3, 0),
-        NeedsSyncEntries = true,
     };
 
     public static AnnouncedVersion Etcd3 { get; } = new()
@@ -18,10 +17,6 @@ public sealed record AnnouncedVersion
         Server = new Version(3, 4, 23),
         MinCluster = new Version(3, 0, 0),
         MaxCluster = new Version(3, 7, 0),
-        HasV3Api = true,
-        HasLearners = true,
-        HasReadIndex = true,
-        ReportsCommitIndex = true,
     };
 
     /// <summary>What a member tells its peers in a cluster of version 3.5, and its clients in one of 3.5 or earlier.</summary>
@@ -38,7 +33,7 @@ public sealed record AnnouncedVersion
     public required Version Server { get; init; }
 
     /// <summary>The version that clients are told. They choose features by it.</summary>
-    public Version ForClients => HasV3Api && Server < Etcd35.Server ? Etcd35.Server : Server;
+    public Version ForClients => Features.HasV3Api && Server < Etcd35.Server ? Etcd35.Server : Server;
 
     /// <summary>What the announced release has.</summary>
     public EtcdFeatures Features => EtcdFeatures.Of(Server);
@@ -48,21 +43,6 @@ public sealed record AnnouncedVersion
 
     /// <summary>The highest cluster version whose log and snapshots it understands.</summary>
     public required Version MaxCluster { get; init; }
-
-    /// <summary>Whether the release has the v3 API, and its routes on the peer port.</summary>
-    public bool HasV3Api { get; init; }
-
-    /// <summary>Whether it has learners. The cluster must have reached 3.4 too.</summary>
-    public bool HasLearners { get; init; }
-
-    /// <summary>Whether every leader responds to a read index request.</summary>
-    public bool HasReadIndex { get; init; }
-
-    /// <summary>Whether <c>X-Raft-Index</c> is the commit index rather than the applied index.</summary>
-    public bool ReportsCommitIndex { get; init; }
-
-    /// <summary>Whether peers expect SYNC entries even when no key is due.</summary>
-    public bool NeedsSyncEntries { get; init; }
 
     /// <summary>The version of a cluster whose members are all of this release.</summary>
     public Version Cluster => ClusterVersionOf(Server);

@@ -1,11 +1,23 @@
 namespace Netcd.Raft;
 
-/// <summary>The table from a version of etcd to what it has. The default stands for an undecided version, or one before 3.1.</summary>
+/// <summary>The table from a version of etcd to what it has. The default stands for an unknown version, or one before 3.0.</summary>
 public readonly record struct EtcdFeatures
 {
-    private readonly int _minor;
+    private readonly int? _minor;
 
     private EtcdFeatures(int minor) => _minor = minor;
+
+    /// <summary>Whether it has the v3 API, and its routes on the peer port.</summary>
+    public bool HasV3Api => IsFrom(minor: 0);
+
+    /// <summary>Whether <c>X-Raft-Index</c> is the commit index rather than the applied index.</summary>
+    public bool ReportsCommitIndex => IsFrom(minor: 0);
+
+    /// <summary>Whether peers expect SYNC entries even when no key is due.</summary>
+    public bool NeedsSyncEntries => !IsFrom(minor: 0);
+
+    /// <summary>Whether every leader responds to a read index request.</summary>
+    public bool HasReadIndex => IsFrom(minor: 1);
 
     /// <summary>Whether all members have agreed on it. A new cluster is at 3.0 until they have all responded.</summary>
     public bool IsDecided => IsFrom(minor: 1);

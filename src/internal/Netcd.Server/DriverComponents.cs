@@ -50,7 +50,7 @@ internal sealed class DriverComponents
                 membership, versions, shared.EtcdReleases.ReleaseOfChangeAt, _roster, pending, shared.WriteSteps, options.AllowV3Keys,
                 _membershipLog, logger),
             new ReadIndexBatcher(
-                node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.HasReadIndex,
+                node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.Features.HasReadIndex,
                 mayUseLog: () => !membership.Current.Features.AdmitsEtcd36 && !shared.V2Gate.IsActive, shared.Delays),
             CreateLeaderDuties(shared, changes, promotion, v3),
             Snapshots,
@@ -107,7 +107,7 @@ internal sealed class DriverComponents
         new V2ExpirySweep(
             shared.State.V2Store,
             shared.Options.ElectionTimeout,
-            alwaysSyncs: () => shared.Version.NeedsSyncEntries && !shared.Membership.IsAlone),
+            alwaysSyncs: () => shared.Version.Features.NeedsSyncEntries && !shared.Membership.IsAlone),
         shared.V2Gate,
         new WayBackKeeper(shared.Node, shared.State.V2Store, shared.V2Gate, () => Snapshots.Barrier.IsSaved, shared.Clock, shared.Logger),
         v3.LeaseExpiry,

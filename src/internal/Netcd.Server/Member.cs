@@ -76,7 +76,7 @@ public sealed class Member : IAsyncDisposable
         V3.Quota.Start();
         parts.Played.OnClusterChanged();
         parts.Membership.Changed += parts.Played.OnClusterChanged;
-        if (Version.HasV3Api)
+        if (Version.Features.HasV3Api)
         {
             parts.PeerCapabilities.Start();
         }
@@ -217,7 +217,7 @@ public sealed class Member : IAsyncDisposable
 
             var isRestart = directory.IsInitialized;
             var start = await new StartupStateLoader(options, directory, inquiry, logger).LoadAsync(cancellationToken);
-            if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).HasV3Api)
+            if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).Features.HasV3Api)
             {
                 MemberLog.V3OffByDialect(logger);
             }

@@ -64,7 +64,7 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
     /// </summary>
     public void FollowInChanges(ulong from, Version? release)
     {
-        if (_changesFrom is null && MembershipRules.UpdatesOnlyUrls(release))
+        if (_changesFrom is null && EtcdApplyRules.UpdatesOnlyUrls(release))
         {
             markers.SetChangesFrom(from);
             _changesFrom = from;

@@ -1,3 +1,4 @@
+using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
 
@@ -32,11 +33,6 @@ internal static class MembershipRules
         change == ConfChangeType.RemoveMember
             ? view with { Members = view.Members.Remove(member.Id), Removed = view.Removed.Add(member.Id) }
             : view with { Members = view.Members.SetItem(member.Id, member) };
-
-    /// <summary>Whether an etcd leaves the learner flag alone when it applies an update. Earlier releases overwrite it.</summary>
-    /// <remarks>An unknown 3.6 counts as a late one: a flag that is lost would reject a promotion that its log has.</remarks>
-    public static bool UpdatesOnlyUrls(Version? etcd) =>
-        etcd is { Major: 3, Minor: 5, Build: >= 31 } or { Major: 3, Minor: 6, Build: < 0 } || etcd >= new Version(3, 6, 12);
 
     public static bool IsPeerUrlTaken(ClusterView view, MemberRecord member) => view.Members.Values.Any(
         other => other.Id != member.Id && other.PeerUrls.Any(url => member.PeerUrls.Contains(url)));
@@ -80,7 +76,7 @@ internal static class MembershipRules
 
         // etcd's own updates omit the flag, and whether that clears it decides the next promotion. An update that has the flag is a
         // netcd's, and every netcd has always taken it.
-        var isLearner = member.IsLearner || (known.IsLearner && UpdatesOnlyUrls(etcd));
+        var isLearner = member.IsLearner || (known.IsLearner && EtcdApplyRules.UpdatesOnlyUrls(etcd));
         return IsPeerUrlTaken(view, member)
             ? new MembershipResult.Failed(MembershipFailure.PeerUrlExists)
             : new MembershipResult.Done(known with { PeerUrls = member.PeerUrls, IsLearner = isLearner });

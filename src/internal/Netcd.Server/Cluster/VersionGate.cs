@@ -29,7 +29,7 @@ internal sealed class VersionGate(ClusterMembership membership, AnnouncedVersion
             ? "Start a version that the cluster speaks with this data directory."
             : $"netcd takes over clusters up to version {highest.ToString(2)}: start the etcd that the directory came from. Then "
                 + $"downgrade the cluster to {highest.ToString(2)}, or save a snapshot and restore it with 'netcdctl snapshot restore'.";
-        var newest = announced.HasV3Api ? AnnouncedVersion.Playing(highest).Server : announced.Server;
+        var newest = announced.Features.HasV3Api ? AnnouncedVersion.Playing(highest).Server : announced.Server;
         throw new MemberStartException(
             $"cluster cannot be downgraded (current version: {newest} is lower than determined cluster "
             + $"version: {cluster.ToString(2)}). {advice}");

@@ -32,7 +32,7 @@ internal sealed class V2EntryFilter(
         messages.Count > 0 && (gate.IsActive || IsBeingFounded) ? [.. messages.Where(Admits)] : messages;
 
     /// <summary>Whether a founder of any release may still start, after the others have published themselves with v2 puts.</summary>
-    private bool IsBeingFounded => played.Current.HasV3Api && !EtcdFeatures.Of(played.Cluster).IsDecided;
+    private bool IsBeingFounded => played.Current.Features.HasV3Api && !EtcdFeatures.Of(played.Cluster).IsDecided;
 
     /// <summary>Whether an entry is one for v2 that a release does not apply. Null stands for any release.</summary>
     private static bool IsFatal(Entry entry, PeerProgram? etcd)

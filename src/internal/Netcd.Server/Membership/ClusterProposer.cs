@@ -24,7 +24,7 @@ internal sealed class ClusterProposer(
     /// <summary>Waits until the command is applied, or the member stops. Failures are returned, not thrown.</summary>
     public async Task<ProposalResult> ProposeAsync(ClusterCommand command)
     {
-        if (played.Current.HasV3Api && !EtcdFeatures.Of(played.Cluster).IsDecided && !membership.IsAlone)
+        if (played.Current.Features.HasV3Api && !EtcdFeatures.Of(played.Cluster).IsDecided && !membership.IsAlone)
         {
             return await ProposeToFoundersAsync(command);
         }

@@ -1,3 +1,4 @@
+using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Transport.Inquiry;
@@ -28,7 +29,7 @@ internal sealed class EtcdLearnerCheck(int learnersMax, ClusterMembership member
         var peers = await QueryPeersAsync(view, cancellationToken);
         return view.Features.HasLearnerLimit && !peers.Any(static peer => peer.IsOlderNetcd)
             ? peers.FirstOrDefault(peer => peer.IsEtcd3 && view.LearnerCount >= learnersMax)
-            : peers.FirstOrDefault(static peer => peer.IsEtcd3 && MembershipRules.UpdatesOnlyUrls(peer.Release));
+            : peers.FirstOrDefault(static peer => peer.IsEtcd3 && EtcdApplyRules.UpdatesOnlyUrls(peer.Release));
     }
 
     /// <summary>Whether a netcd 0.1.0 is a member. It admits one learner with the flag at every version.</summary>

@@ -187,7 +187,7 @@ internal sealed class MembershipChanges(
     private bool IsLearner(MemberId member) =>
         membership.Current.Members.TryGetValue(member, out var known) && known.IsLearner;
 
-    private bool SupportsLearners(ClusterView view) => announced.HasLearners && view.Features.HasLearners;
+    private bool SupportsLearners(ClusterView view) => announced.Features.HasLearners && view.Features.HasLearners;
 
     private async ValueTask<MembershipResult.Failed?> ValidateAddAsync(
         ClusterView view, IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellationToken)

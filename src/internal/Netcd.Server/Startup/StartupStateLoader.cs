@@ -172,7 +172,8 @@ internal sealed class StartupStateLoader(
             return PeerSurvey.None;
         }
 
-        var mayBeEtcd35 = view.Features.AdmitsEtcd36 || directory.IsFromEtcd || directory.EtcdReleases.Read() is [.., (_, { Minor: >= 5 })];
+        var mayBeEtcd35 = view.Features.AdmitsEtcd36 || directory.IsFromEtcd
+            || EtcdFeatures.Of(new EtcdReleaseHistory(directory.EtcdReleases).Latest).AdmitsEtcd36;
         return mayBeEtcd35
             ? await PeerSurvey.TakeAsync(view.Members.Remove(identity.Member).Values, inquiry, SurveyTimeout, cancellationToken)
             : PeerSurvey.None;

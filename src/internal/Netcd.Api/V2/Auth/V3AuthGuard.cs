@@ -32,7 +32,7 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
     public async ValueTask<AccessDecision> CheckMembershipChangeAsync(HttpExchange exchange)
     {
         // Without v3 users and a quorum, go on: the safety checks of the change then say which members are missing.
-        if ((member.V3.HasUsers || (member.Version.HasV3Api && member.Changes.IsQuorumConnected)) && !await TryCatchUpAsync())
+        if ((member.V3.HasUsers || (member.Version.Features.HasV3Api && member.Changes.IsQuorumConnected)) && !await TryCatchUpAsync())
         {
             return AccessDecision.NoQuorum;
         }

@@ -28,7 +28,7 @@ internal sealed class V2ResponseWriter(Member member)
         AddNumber(
             exchange,
             "X-Raft-Index"u8,
-            member.Version.ReportsCommitIndex ? progress.CommitIndex : progress.AppliedIndex);
+            member.Version.Features.ReportsCommitIndex ? progress.CommitIndex : progress.AppliedIndex);
         AddNumber(exchange, "X-Raft-Term"u8, progress.Term);
     }
 

@@ -15,6 +15,7 @@ public sealed partial class ServerLevelTests
         ["Options"],
         ["Admission", "Cluster"],
         ["Entries", "Leadership", "State"],
+        ["Compatibility"],
         ["Proposals"],
         ["Membership", "Snapshots", "V2", "V3"],
         ["Backup"],

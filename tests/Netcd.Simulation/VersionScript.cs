@@ -1,6 +1,7 @@
 using Netcd.Disk.Files;
 using Netcd.Server;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Simulation.Checks;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.HandOver;

@@ -4,6 +4,7 @@ using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Server.Backup;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.V2.Auth;

@@ -21,7 +21,7 @@ internal static class ArchiveComponents
             archive,
             wanted,
             tail,
-            new WriterChoice(shared.Membership, shared.Progress, shared.PeerCapabilities, shared.Peers),
+            new WriterChoice(shared.Membership, shared.Progress, shared.Mixed.Prober, shared.Peers),
             new ChainFinder(
                 archive, tail, wal, shared.Directory.BackupHistories, shared.Membership.ClusterId, shared.Progress, shared.Proposals,
                 shared.Logger),

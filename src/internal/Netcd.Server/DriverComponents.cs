@@ -1,5 +1,7 @@
 using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Proposing;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
 using Netcd.Server.Memory;
@@ -28,7 +30,7 @@ internal sealed class DriverComponents
         _roster = new PeerRoster(shared.Id, peers);
         var versions = new VersionGate(membership, shared.Version, _membershipLog);
 
-        var transfers = new SnapshotTransfers(node, state, peers, shared.Receiver, shared.PeerCapabilities, shared.Clock, logger);
+        var transfers = new SnapshotTransfers(node, state, peers, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
         var backend = directory.KeepsV3Data ? new BackendCommitter(directory, state, options, shared.Time, logger) : null;
         Snapshots = new Snapshotter(directory, state, node, log, backend, shared.Inbox, options, logger)
@@ -38,8 +40,7 @@ internal sealed class DriverComponents
         Snapshots.StartFrom(start.State.Snapshot);
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
-        var filter = new V2EntryFilter(
-            shared.V2Gate, shared.Played, shared.PeerCapabilities, state.V2Store, log, shared.Receiver, shared.Inbox, logger);
+        var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));
         Driver = new MemberDriver(
             shared.Id,
             node,
@@ -47,23 +48,21 @@ internal sealed class DriverComponents
             new Applier(
                 new V2Applier(state.V2Store, state.Cluster),
                 directory.KeepsV3Data ? v3.Applier : null,
-                membership, versions, shared.EtcdReleases.ReleaseOfChangeAt, _roster, pending, shared.WriteSteps, options.AllowV3Keys,
+                membership, versions, shared.Mixed.Releases.ReleaseOfChangeAt, _roster, pending, shared.WriteSteps, options.AllowV3Keys,
                 _membershipLog, logger),
             new ReadIndexBatcher(
                 node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.Features.HasReadIndex,
-                mayUseLog: () => !membership.Current.Features.AdmitsEtcd36 && !shared.V2Gate.IsActive, shared.Delays),
+                mayUseLog: () => !membership.Current.Features.AdmitsEtcd36 && !shared.Mixed.V2Gate.IsActive, shared.Delays),
             CreateLeaderDuties(shared, changes, promotion, v3),
             Snapshots,
             new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger),
-            new MessageSender(
-                peers, shared.ClockSync, transfers, filter,
-                new V3EntryFilter(shared.PeerCapabilities, state.V3Store, shared.Receiver, logger)),
+            new MessageSender(peers, shared.ClockSync, transfers, filter),
             shared.Inbox,
             pending,
             inFlight,
             shared.Leaders,
             new TickMonitor(options, directory.Dialect, peers, shared.Delays, shared.Time, logger),
-            new LeaderFailureDetector(node, peers, shared.PeerCapabilities, inFlight, logger),
+            new LeaderFailureDetector(node, peers, shared.Mixed.Prober, inFlight, logger),
             shared.SlowDisk,
             shared.Writes,
             shared.Delays,
@@ -73,7 +72,7 @@ internal sealed class DriverComponents
             Tail = options.Archive is null
                 ? null
                 : new AppliedTail(
-                    state, v3.Applier.DefaultRulesAt, start.State.Snapshot,
+                    state, shared.Mixed.Rules.DefaultAt, start.State.Snapshot,
                     directory.BackupHistories.ReadForcedIndex(), options.Memory.UnsavedBytesMax),
         };
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
@@ -108,12 +107,13 @@ internal sealed class DriverComponents
             shared.State.V2Store,
             shared.Options.ElectionTimeout,
             alwaysSyncs: () => shared.Version.Features.NeedsSyncEntries && !shared.Membership.IsAlone),
-        shared.V2Gate,
-        new WayBackKeeper(shared.Node, shared.State.V2Store, shared.V2Gate, () => Snapshots.Barrier.IsSaved, shared.Clock, shared.Logger),
+        shared.Mixed.V2Gate,
+        new WayBackKeeper(
+            shared.Node, shared.State.V2Store, shared.Mixed.V2Gate, () => Snapshots.Barrier.IsSaved, shared.Clock, shared.Logger),
         v3.LeaseExpiry,
         v3.AutoCompaction,
         v3.Quota,
-        shared.PeerCapabilities,
+        shared.Mixed.Prober,
         v3.Corruption,
         new AutoPromoter(
             shared.Options.ElectionTicks, shared.Membership, changes, promotion, shared.Proposals, shared.Peers, shared.Lifetime.Stopping),

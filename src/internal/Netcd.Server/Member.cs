@@ -7,6 +7,7 @@ using Netcd.Server.Admission;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Proposing;
 using Netcd.Server.Driver;
 using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
@@ -55,8 +56,8 @@ public sealed class Member : IAsyncDisposable
             parts.Clock);
         _status = new ClusterStatusReader(
             Id, parts.StartTime, parts.Node, Progress, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3.Store : null,
-            V3.MvccCounters, parts.EtcdReleases, parts.V2Gate, parts.Inbox, parts.Inquiry, parts.Time, Completion);
-        var etcds = new EtcdLearnerCheck(parts.Options.LearnersMax, parts.Membership, parts.Inquiry, parts.PeerCapabilities.IsEtcd);
+            V3.MvccCounters, parts.Mixed.Releases, parts.Mixed.V2Gate, parts.Inbox, parts.Inquiry, parts.Time, Completion);
+        var etcds = new EtcdLearnerCheck(parts.Options.LearnersMax, parts.Membership, parts.Inquiry, parts.Mixed.Prober.IsEtcd);
         var changes = new MembershipChanges(
             Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry),
             new LearnerLimit(parts.Options.LearnersMax, parts.Membership, new PeerHashes(parts.Membership, parts.Inquiry), etcds), etcds,
@@ -78,7 +79,7 @@ public sealed class Member : IAsyncDisposable
         parts.Membership.Changed += parts.Played.OnClusterChanged;
         if (Version.Features.HasV3Api)
         {
-            parts.PeerCapabilities.Start();
+            parts.Mixed.Prober.Start();
         }
     }
 
@@ -142,10 +143,10 @@ public sealed class Member : IAsyncDisposable
             : Version.Features.HasStorageVersion || Cluster.IsDowngrading ? AnnouncedVersion.Etcd35.Cluster : null;
 
     /// <summary>Why v2 writes are refused now, or null.</summary>
-    public string? V2Refusal => _parts.V2Gate.Refusal?.Cause;
+    public string? V2Refusal => _parts.Mixed.V2Gate.Refusal;
 
     /// <summary>Whether v2 is in use in a cluster of version 3.6 or later, so that no etcd can be a member.</summary>
-    public bool IsWayBackClosed => _parts.V2Gate.IsWayBackClosed;
+    public bool IsWayBackClosed => _parts.Mixed.V2Gate.IsWayBackClosed;
 
     /// <summary>The clock that sets the expiration times of keys and expires them.</summary>
     public TimeProvider Clock => _parts.Clock;
@@ -372,7 +373,7 @@ public sealed class Member : IAsyncDisposable
         var version = Cluster.Version is { } known ? MembershipLogger.FormatVersion(known) : "to_be_decided";
         MemberLog.ServerStarts(_parts.Logger, own, version);
         var proposer = new ClusterProposer(
-            _parts.Membership, _parts.Played, _parts.PeerCapabilities, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry,
+            _parts.Membership, _parts.Played, _parts.Mixed.Etcds, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry,
             RequestTimeout, _parts.Clock);
         var monitor = new ClusterVersionMonitor(
             _parts.Membership, _parts.Played, proposer, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,

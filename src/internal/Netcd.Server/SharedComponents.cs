@@ -3,6 +3,8 @@ using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Admission;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Driver;
 using Netcd.Server.Leadership;
@@ -64,17 +66,15 @@ internal sealed class SharedComponents
         WriteSteps = new WriteTracer(Pending);
         Log = new RaftLogWriter(directory, Pending, WriteSteps, logger);
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
-        EtcdReleases = new EtcdReleaseHistory(directory.EtcdReleases);
-        PeerCapabilities = new PeerCapabilities(
-            Membership, State.V3Store, Peers, inquiry, directory, EtcdReleases, Played, Node, Inbox, Clock, logger, Lifetime.Stopping);
-        V2Gate = new V2Gate(Membership, Played, EtcdReleases, PeerCapabilities, State.V2Store);
+        Mixed = new MixedCluster(
+            Membership, State, Played, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
         SlowDisk = new SlowDiskHandover(Id, options, directory.Dialect, Peers, time, logger);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, logger);
         Clients = new ClientTable(options.ElectionTicks, time, logger);
         Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, time);
         Proposals = new Proposer(
-            Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Log.IsDiskFull, PeerCapabilities,
-            V2Gate, V2Quota, Writes);
+            Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Log.IsDiskFull, Mixed,
+            V2Quota, Writes);
     }
 
     public MemberId Id => Membership.Id;
@@ -88,9 +88,7 @@ internal sealed class SharedComponents
     /// <summary>The release that this member announces now.</summary>
     public AnnouncedVersion Version => Played.Current;
 
-    public V2Gate V2Gate { get; }
-
-    public EtcdReleaseHistory EtcdReleases { get; }
+    public MixedCluster Mixed { get; }
 
     public ILogger Logger { get; }
 
@@ -143,8 +141,6 @@ internal sealed class SharedComponents
     public PendingProposals Pending { get; }
 
     public RequestIdSequence RequestIds { get; }
-
-    public PeerCapabilities PeerCapabilities { get; }
 
     public SlowDiskHandover SlowDisk { get; }
 

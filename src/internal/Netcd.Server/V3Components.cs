@@ -4,6 +4,8 @@ using Netcd.Mvcc.Alarms;
 using Netcd.Raft;
 using Netcd.Server.Admission;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Applying;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
@@ -51,7 +53,8 @@ public sealed class V3Components
             new CorruptionChecks(
                 shared.Membership, shared.State.V3Store, Hashes, peers, shared.Proposals, options.RequestTimeout, shared.Logger),
             new EtcdHashComparison(
-                shared.Membership, shared.PeerCapabilities, shared.Peers, Store, Hashes, peers, shared.Proposals, shared.Logger),
+                shared.Membership, shared.Mixed.Prober, shared.Peers, Store, Hashes.ComputeAsync, peers,
+                async cancellationToken => await shared.Proposals.ConfirmLeadershipAsync(cancellationToken) is null, shared.Logger),
             IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock);
@@ -62,9 +65,8 @@ public sealed class V3Components
             id, Store, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock,
             options.RequestTimeout);
         Applier = new V3Applier(
-            shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.EtcdReleases, shared.Membership, clock, options.ElectionTimeout,
-            shared.Logger);
-        _etcdReleases = shared.EtcdReleases;
+            shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.Mixed.Rules, clock, options.ElectionTimeout, shared.Logger);
+        _etcdReleases = shared.Mixed.Releases;
         var checkpoints = options.CheckpointsLeases ? new LeaseCheckpoints(shared.Node, LeaseClocks, shared.RequestIds, clock) : null;
         LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
         AutoCompaction = new AutoCompaction(shared.Node, Store, options.CompactionRule, shared.RequestIds, clock);

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
+using Netcd.Disk.Netcd010;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;

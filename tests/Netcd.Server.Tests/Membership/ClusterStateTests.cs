@@ -1,6 +1,7 @@
 using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Store.V2;
 
 namespace Netcd.Server.Tests.Membership;

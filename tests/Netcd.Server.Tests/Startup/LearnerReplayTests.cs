@@ -6,6 +6,7 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Options;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Netcd.Api.Netcd010;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
@@ -33,7 +34,7 @@ internal sealed class PeerHashEndpoint(Member member, ClusterIdHeader clusterId)
         {
             TextPage.Write(exchange, statusCode: 400, "error reading body"u8);
         }
-        else if (!member.V3.IsKept || IsJoinProbeOfOlderNetcd(exchange, body.Bytes.Span))
+        else if (!member.V3.IsKept || JoinProbe.Matches(exchange, body.Bytes.Span))
         {
             TextPage.NotFound(exchange);
         }
@@ -46,10 +47,6 @@ internal sealed class PeerHashEndpoint(Member member, ClusterIdHeader clusterId)
             await RespondAsync(exchange, revision);
         }
     }
-
-    /// <summary>An older netcd takes a member that responds for an etcd, and refuses to join if it has v3 keys.</summary>
-    private static bool IsJoinProbeOfOlderNetcd(HttpExchange exchange, ReadOnlySpan<byte> body) =>
-        exchange.ContentType.SequenceEqual("text/plain; charset=utf-8"u8) && body.SequenceEqual("""{"revision":0}"""u8);
 
     /// <summary>Parses as Go does: names ignore case, the last one wins, and null changes nothing.</summary>
     private static long? ParseRevision(ReadOnlyMemory<byte> body)

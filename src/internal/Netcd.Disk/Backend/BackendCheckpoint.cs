@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Netcd.Disk.Files;
+using Netcd.Disk.Netcd010;
 using Netcd.Disk.Snapshots;
 
 namespace Netcd.Disk.Backend;

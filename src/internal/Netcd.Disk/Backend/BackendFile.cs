@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Files;
+using Netcd.Disk.Netcd010;
 using Netcd.Disk.Snapshots;
 
 namespace Netcd.Disk.Backend;

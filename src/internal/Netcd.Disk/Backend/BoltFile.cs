@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Disk.Files;
+using Netcd.Disk.Netcd010;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 

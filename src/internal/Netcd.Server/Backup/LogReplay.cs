@@ -8,6 +8,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
+using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Entries;
 using Netcd.Server.Memory;
 using Netcd.Server.State;
@@ -114,15 +115,14 @@ public sealed class LogReplay : IDisposable
     }
 
     /// <param name="entry">The next entry.</param>
-    /// <param name="defaultRules">What <see cref="V3.V3Applier.DefaultRulesAt"/> has said on the member.</param>
+    /// <param name="defaultRules">What <see cref="ApplyRuleChoice.DefaultAt"/> has said on the member.</param>
     /// <param name="nowNs">The time, for the TTLs shown in the event history.</param>
     /// <exception cref="EntryNotApplicableException">The entry is malformed.</exception>
     internal void Apply(Entry entry, ApplyRules defaultRules, long nowNs)
     {
         if (DecodedEntry.Guard(entry, entry => ApplyOrDecodeV3(entry, nowNs)) is { } v3)
         {
-            var rules = v3.Rules == ApplyRules.None ? defaultRules : v3.Rules | (defaultRules & ApplyRules.HonorsEmptyKeys);
-            _v3?.Apply(v3, hasWaiter: false, rules);
+            _v3?.Apply(v3, hasWaiter: false, ApplyRuleChoice.Combine(v3, defaultRules));
             LimitMemory(entry.Index);
         }
     }
@@ -143,8 +143,9 @@ public sealed class LogReplay : IDisposable
             case { V2: { } v2 }:
                 _v2.Apply(v2, entry.Index, nowNs);
                 return null;
-            case var other:
-                return _v3 is null || (State.HasInactiveUsers && other.CreatesUsersOfEtcd) ? null : V3CommandCodec.Decode(other.Envelope);
+            case { Envelope: var envelope }:
+                var verdict = V3EntryVerdict.Of(envelope, keepsV3Data: _v3 is not null, State.HasInactiveUsers, allowsSkipping: true);
+                return verdict.Action == V3EntryAction.Apply ? V3CommandCodec.Decode(envelope) : null;
         }
     }
 

@@ -4,6 +4,7 @@ using Netcd.Disk.Reading;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
+using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Entries;
 using Netcd.Wire;
 

@@ -5,6 +5,8 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Applying;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Entries;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
@@ -52,8 +54,7 @@ internal sealed class Applier(
     public V2Command? ApplyCommand(Entry entry, long nowNs)
     {
         membershipLog.BeginEntry(entry.Index);
-        var decoded = DecodedEntry.Of(entry);
-        var (envelope, v2, cluster) = decoded;
+        var (envelope, v2, cluster) = DecodedEntry.Of(entry);
         if (cluster is not null)
         {
             ApplyCluster(cluster, entry.Id, nowNs);
@@ -67,22 +68,18 @@ internal sealed class Applier(
             return v2;
         }
 
-        if (v3Applier is null && UnservedV3Request.CreatesNetcdUsers(envelope))
+        var verdict = V3EntryVerdict.Of(envelope, keepsV3Data: v3Applier is not null, v3Applier is { HasInactiveUsers: true }, allowV3);
+        switch (verdict.Action)
         {
-            throw new EntryNotApplicableException(entry.Id, UnservedV3Request.UsersNotKeptError);
-        }
-
-        if (v3Applier is { HasInactiveUsers: true } && decoded.CreatesUsersOfEtcd)
-        {
-            SkipV3Write(entry.Id, UnservedV3Request.InactiveUsersError); // An etcd adds to users that this member has not loaded.
-        }
-        else if (v3Applier is not null && V3CommandCodec.Decode(envelope) is { } v3)
-        {
-            ApplyV3(v3Applier, v3 is V3Command.Login login ? login with { Index = entry.Index } : v3, entry.Id);
-        }
-        else if (UnservedV3Request.FindWrite(envelope) is { } written)
-        {
-            SkipV3Write(entry.Id, UnservedV3Request.DescribeError(written));
+            case V3EntryAction.Apply when v3Applier is not null && V3CommandCodec.Decode(envelope) is { } v3:
+                ApplyV3(v3Applier, v3 is V3Command.Login login ? login with { Index = entry.Index } : v3, entry.Id);
+                break;
+            case V3EntryAction.Skip when !_hasLoggedV3Skip:
+                _hasLoggedV3Skip = true;
+                MemberLog.V3RequestsPassedOver(logger, entry.Index);
+                break;
+            case V3EntryAction.Stop:
+                throw new EntryNotApplicableException(entry.Id, verdict.Error);
         }
 
         return null;
@@ -152,19 +149,5 @@ internal sealed class Applier(
 
         using var step = tracer.StartApply(index, command.RequestId);
         pending.Complete(command.RequestId, applier.Apply(command, entry, hasWaiter: pending.IsWaiting(command.RequestId)));
-    }
-
-    private void SkipV3Write(EntryId entry, string error)
-    {
-        if (!allowV3)
-        {
-            throw new EntryNotApplicableException(entry, error);
-        }
-
-        if (!_hasLoggedV3Skip)
-        {
-            _hasLoggedV3Skip = true;
-            MemberLog.V3RequestsPassedOver(logger, entry.Index);
-        }
     }
 }

@@ -1,9 +1,10 @@
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
+using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Compatibility.Proposing;
 using Netcd.Server.Entries;
 using Netcd.Server.Membership;
-using Netcd.Server.Proposals;
 using Netcd.Server.Time;
 using Netcd.Server.V2;
 using Netcd.Server.V3.Compaction;
@@ -24,7 +25,7 @@ namespace Netcd.Server.Driver;
 /// <param name="leases">Expires v3 leases.</param>
 /// <param name="compaction">Compacts old v3 revisions.</param>
 /// <param name="quota">Raises the alarm when memory runs low, on followers too.</param>
-/// <param name="capabilities">Probes the other members, on followers too.</param>
+/// <param name="prober">Probes the other members, on followers too.</param>
 /// <param name="corruption">Compares hashes with the other members, on followers too.</param>
 /// <param name="learners">Detects when learners have caught up.</param>
 /// <param name="time">Distributes the leader's time, which followers adopt.</param>
@@ -37,7 +38,7 @@ internal sealed class LeaderDuties(
     LeaseExpiry leases,
     AutoCompaction compaction,
     StorageQuota quota,
-    PeerCapabilities capabilities,
+    PeerProber prober,
     CorruptionMonitor corruption,
     AutoPromoter learners,
     LeaderClockSync time,
@@ -64,7 +65,7 @@ internal sealed class LeaderDuties(
     {
         time.Tick();
         quota.Tick();
-        capabilities.ProbeInBackground();
+        prober.ProbeInBackground();
         corruption.Tick();
         learners.Observe(node);
         wayBack.Tick();

@@ -1,15 +1,15 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Logging;
-using Netcd.Server.Proposals;
 using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
 
 /// <summary>Tells Raft what the connections reveal about the leader, which speeds up the next election. Driver thread only.</summary>
 internal sealed class LeaderFailureDetector(
-    RaftNode node, IPeerTransport peers, PeerCapabilities capabilities, InFlightProposals inFlight, ILogger logger)
+    RaftNode node, IPeerTransport peers, PeerProber prober, InFlightProposals inFlight, ILogger logger)
 {
     /// <summary>Call it before each tick.</summary>
     public void Tick()
@@ -26,7 +26,7 @@ internal sealed class LeaderFailureDetector(
     /// </summary>
     public void OnConnectionRefused(MemberId member)
     {
-        if (member == node.Leader && !node.SuspectsLeader && capabilities.ConfirmsRenewals(member))
+        if (member == node.Leader && !node.SuspectsLeader && prober.ConfirmsRenewals(member))
         {
             MemberLog.LeaderSuspected(logger, member);
             node.SuspectLeader();

@@ -1,17 +1,17 @@
 using Netcd.Raft;
 using Netcd.Raft.Messages;
+using Netcd.Server.Compatibility.Sending;
 using Netcd.Server.Snapshots;
 using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
 
 /// <summary>Sends Raft messages to other members. Driver thread only.</summary>
-internal sealed class MessageSender(
-    IPeerTransport peers, LeaderClockSync time, SnapshotTransfers snapshots, V2EntryFilter filter, V3EntryFilter v3Filter)
+internal sealed class MessageSender(IPeerTransport peers, LeaderClockSync time, SnapshotTransfers snapshots, SendFilter filter)
 {
     public void Send(IReadOnlyList<Message> messages)
     {
-        var stamped = time.Stamp(v3Filter.Apply(filter.Apply(messages)));
+        var stamped = time.Stamp(filter.Apply(messages));
         if (stamped.Count == 0)
         {
             return;

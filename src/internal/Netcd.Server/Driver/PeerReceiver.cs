@@ -2,7 +2,7 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Cluster;
-using Netcd.Server.Entries;
+using Netcd.Server.Compatibility.Netcd010;
 using Netcd.Server.Proposals;
 using Netcd.Transport;
 

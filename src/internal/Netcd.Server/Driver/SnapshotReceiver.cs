@@ -7,7 +7,7 @@ using Netcd.Disk.Snapshots;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
-using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;

@@ -31,7 +31,4 @@ internal readonly record struct DecodedEntry(EntryEnvelope Envelope, V2Command? 
             throw new EntryNotApplicableException(entry.Id, malformed.Message);
         }
     }
-
-    /// <summary>Whether an etcd creates a user or a role with it. A member whose users are inactive cannot apply that.</summary>
-    public bool CreatesUsersOfEtcd => UnservedV3Request.CreatesUsers(Envelope) && !UnservedV3Request.CreatesNetcdUsers(Envelope);
 }

@@ -1,5 +1,7 @@
 using Netcd.Raft;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Leadership;
 using Netcd.Server.Proposals;
 using Netcd.Transport.Inquiry;
@@ -11,7 +13,7 @@ namespace Netcd.Server.Membership;
 internal sealed class ClusterProposer(
     ClusterMembership membership,
     PlayedVersion played,
-    PeerCapabilities peers,
+    EtcdMembers etcds,
     Proposer proposals,
     LeaderObserver leaders,
     MemberLifetime life,
@@ -34,7 +36,7 @@ internal sealed class ClusterProposer(
 
     private bool AllHaveEntries(ClusterCommand command) =>
         EtcdFeatures.Of(played.Cluster).HasClusterEntries
-        || peers.EtcdWithoutV2 is not null // It proposes such entries itself.
+        || etcds.WithoutV2 is not null // It proposes such entries itself.
         || (membership.IsAlone && played.Current.Features.HasClusterEntries)
         || (command is ClusterCommand.SetVersion set && EtcdFeatures.Of(Version.Parse(set.Version)).HasClusterEntries);
 

@@ -3,6 +3,8 @@ using Netcd.Raft;
 using Netcd.Raft.Progress;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Proposing;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Leadership;
 using Netcd.Server.Proposals;
@@ -109,7 +111,7 @@ internal sealed class ClusterStatusReader(
             IsV3AuthEnabled = v3?.Auth.IsEnabled,
             EtcdRelease = v3 is null ? null : etcdReleases.Latest,
             IsWayBackClosed = v2.IsWayBackClosed,
-            V2Refusal = v2.Refusal?.Cause,
+            V2Refusal = v2.Refusal,
             V3LeasesGranted = v3 is { CurrentRevision: 1 } && (counters.GrantedLeases > 0 || v3.Leases.List().Count > 0),
             Members = [.. membership.Current.Members.Values.Select(member => new MemberStatus
             {

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;

@@ -1,4 +1,5 @@
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Proposing;
 
 namespace Netcd.Server.Membership;
 

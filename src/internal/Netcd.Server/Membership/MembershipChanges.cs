@@ -5,6 +5,7 @@ using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Proposing;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Transport;

@@ -3,6 +3,7 @@ using Netcd.Mvcc.Commands;
 using Netcd.Raft.Roles;
 using Netcd.Server.Admission;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility;
 using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
@@ -22,8 +23,7 @@ public sealed class Proposer
     private readonly SteadyClock _clock;
     private readonly Task _clockSynchronized;
     private readonly Func<bool> _isDiskFull;
-    private readonly PeerCapabilities _capabilities;
-    private readonly V2Gate _v2;
+    private readonly MixedCluster _mixed;
     private readonly V2Quota _v2Quota;
     private readonly WriteScheduler _writes;
 
@@ -35,8 +35,7 @@ public sealed class Proposer
     /// <param name="clock">The clock for key expiry.</param>
     /// <param name="clockSynchronized">Completes when that clock is synchronized with the cluster.</param>
     /// <param name="isDiskFull">Reports whether the disk is full.</param>
-    /// <param name="capabilities">Checks that all members support v3 requests.</param>
-    /// <param name="v2">Checks that all members support v2 requests.</param>
+    /// <param name="mixed">Checks that no member would stop at a request.</param>
     /// <param name="v2Quota">Checks that a v2 write fits into memory.</param>
     /// <param name="writes">Decides when a proposal enters the inbox.</param>
     internal Proposer(
@@ -48,19 +47,18 @@ public sealed class Proposer
         SteadyClock clock,
         Task clockSynchronized,
         Func<bool> isDiskFull,
-        PeerCapabilities capabilities,
-        V2Gate v2,
+        MixedCluster mixed,
         V2Quota v2Quota,
         WriteScheduler writes)
     {
         (_inbox, _pending, _requestIds, _membership) = (inbox, pending, requestIds, membership);
         (_progress, _clock, _clockSynchronized, _isDiskFull) = (progress, clock, clockSynchronized, isDiskFull);
-        (_capabilities, _v2, _v2Quota, _writes) = (capabilities, v2, v2Quota, writes);
+        (_mixed, _v2Quota, _writes) = (mixed, v2Quota, writes);
     }
 
     /// <summary>Whether an etcd among the members may apply a transaction without checking all of its permissions.</summary>
     public bool MaySkipPermissions =>
-        (_capabilities.ProposalRules & (ApplyRules.SkipsNestedPermissions | ApplyRules.SkipsTxnPutPermissions)) != ApplyRules.None;
+        (_mixed.Etcds.ProposalRules & (ApplyRules.SkipsNestedPermissions | ApplyRules.SkipsTxnPutPermissions)) != ApplyRules.None;
 
     /// <summary>Proposes a command and waits until it is applied. Failures are returned, not thrown.</summary>
     /// <remarks>
@@ -84,7 +82,7 @@ public sealed class Proposer
 
     /// <summary>Like <see cref="ProposeAsync(V2Command, bool, CancellationToken)"/>, in a client's turn.</summary>
     public ValueTask<ProposalResult> ProposeAsync(
-        V2Command command, Requester from, bool completeInline, CancellationToken cancellationToken) => _v2.IsActive
+        V2Command command, Requester from, bool completeInline, CancellationToken cancellationToken) => _mixed.V2Gate.IsActive
         ? AdmitAsync(command, from, completeInline, cancellationToken)
         : SubmitAsync(command, from, completeInline, cancellationToken);
 
@@ -143,14 +141,13 @@ public sealed class Proposer
         }
 
         var field = body.Kind;
-        if (await _capabilities.FindObstacleAsync(field, cancellationToken) is { } rejection)
+        if (await _mixed.FindV3RefusalAsync(field, cancellationToken) is { } rejection)
         {
-            return _pending.Reject(rejection);
+            return _pending.Reject(new ProposalResult.Failed(rejection));
         }
 
         var requestId = _requestIds.Next();
-        var rules = field is EntryKind.Txn or EntryKind.LeaseRevoke ? _capabilities.ProposalRules : ApplyRules.None; // Others need none.
-        var data = body.Encode(requestId, caller, rules);
+        var data = body.Encode(requestId, caller, _mixed.ProposalRulesFor(field));
         if (data.Length > bytesMax)
         {
             return _pending.Reject(ProposalResult.TooLarge);
@@ -192,12 +189,12 @@ public sealed class Proposer
     private async ValueTask<ProposalResult> AdmitAsync(
         V2Command command, Requester from, bool completeInline, CancellationToken cancellationToken)
     {
-        if (await _v2.FindRefusalAsync(cancellationToken) is { } refusal)
+        if (await _mixed.V2Gate.FindRefusalAsync(cancellationToken) is { } refusal)
         {
-            return _pending.Reject(refusal);
+            return _pending.Reject(new ProposalResult.Failed(refusal) { IsRefusal = true });
         }
 
-        return _v2.FindMissingRecord() is { } record
+        return _mixed.V2Gate.FindMissingRecord() is { } record
             && await SubmitAsync(record, from: default, completeInline: false, cancellationToken) is ProposalResult.Failed failed
             ? failed
             : await SubmitAsync(command, from, completeInline, cancellationToken);

@@ -5,27 +5,18 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Logging;
-using Netcd.Server.Proposals;
 using Netcd.Server.State;
 using Netcd.Transport;
 
 namespace Netcd.Server.Snapshots;
 
 /// <summary>Sends snapshots of the applied state to followers that are far behind. Driver thread only.</summary>
-internal sealed class SnapshotTransfers(
-    RaftNode node,
-    AppliedState state,
-    IPeerTransport peers,
-    IPeerReceiver receiver,
-    PeerCapabilities capabilities,
-    TimeProvider time,
-    ILogger logger)
+internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeerTransport peers, TimeProvider time, ILogger logger)
 {
     /// <summary>How long the log is kept for a follower to catch up after it has received its snapshot.</summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(30);
 
     private readonly List<Transfer> _transfers = [];
-    private MemberId _lastRefused; // Raft retries at each heartbeat, and one log line is enough.
 
     /// <summary>
     /// The lowest index of the snapshots in flight, or null if there are none. The log after it must be kept, or the follower would
@@ -57,12 +48,6 @@ internal sealed class SnapshotTransfers(
     /// <summary>Sends the applied state together with Raft's snapshot message.</summary>
     public void Begin(Message message)
     {
-        if (state.V3Store.Auth.IsUsed && !EnforcesUsers(message.To))
-        {
-            receiver.ReportSnapshot(message.To, isReceived: false);
-            return;
-        }
-
         var index = node.AppliedIndex;
         var metadata = new SnapshotMetadata
         {
@@ -76,18 +61,6 @@ internal sealed class SnapshotTransfers(
         MemberLog.SendsSnapshot(logger, index, message.To);
         peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
             frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output)));
-    }
-
-    private bool EnforcesUsers(MemberId follower)
-    {
-        var enforces = capabilities.EnforcesUsers(follower);
-        if (enforces == false && follower != _lastRefused)
-        {
-            _lastRefused = follower;
-            MemberLog.SnapshotWithheld(logger, follower);
-        }
-
-        return enforces == true;
     }
 
     /// <param name="To">The follower.</param>

@@ -3,6 +3,7 @@ using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Server.Compatibility.Snapshotting;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;

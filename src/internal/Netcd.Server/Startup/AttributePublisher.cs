@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.State;
 
 namespace Netcd.Server.Startup;

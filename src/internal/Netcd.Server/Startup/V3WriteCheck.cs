@@ -1,5 +1,5 @@
 using Netcd.Raft.Log;
-using Netcd.Server.Entries;
+using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.State;
 using Netcd.Wire;
@@ -27,21 +27,15 @@ internal static class V3WriteCheck
         try
         {
             var envelope = EntryEnvelope.Decode(entry.Data);
-            var isFromNetcd = UnservedV3Request.CreatesNetcdUsers(envelope);
-            if (!keepsV3Data && isFromNetcd)
-            {
-                return UnservedV3Request.UsersNotKeptError;
-            }
 
             // The first user that a netcd creates replaces the inactive ones, unless an etcd has applied that entry.
-            if (UnservedV3Request.CreatesUsers(envelope) && applied.HasInactiveUsers)
+            if (entry.Index <= applied.ConsistentIndex && UnservedV3Request.CreatesNetcdUsers(envelope) && applied.HasInactiveUsers)
             {
-                return (isFromNetcd ? entry.Index <= applied.ConsistentIndex : !allowV3) ? UnservedV3Request.InactiveUsersError : null;
+                return UnservedV3Request.InactiveUsersError;
             }
 
-            return !allowV3 && !(keepsV3Data && Enum.IsDefined(envelope.Kind)) && UnservedV3Request.FindWrite(envelope) is { } written
-                ? UnservedV3Request.DescribeError(written)
-                : null;
+            var verdict = V3EntryVerdict.Of(envelope, keepsV3Data, applied.HasInactiveUsers, allowV3);
+            return verdict.Action == V3EntryAction.Stop ? verdict.Error : null;
         }
         catch (WireFormatException)
         {

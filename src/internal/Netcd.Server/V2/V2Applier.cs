@@ -1,5 +1,6 @@
 using Netcd.Raft.Log;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Entries;
 using Netcd.Server.Proposals;
 using Netcd.Store.V2;

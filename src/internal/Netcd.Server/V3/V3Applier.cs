@@ -3,13 +3,11 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
 using Netcd.Server.Admission;
-using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Counters;
-using Netcd.Server.Entries;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
-using Netcd.Server.V3.Auth;
 using Netcd.Server.V3.Corruption;
 using Netcd.Server.V3.Leases;
 using Netcd.Server.V3.Quota;
@@ -23,8 +21,7 @@ internal sealed class V3Applier(
     KeyHashes hashes,
     MvccCounters counts,
     StorageQuota quota,
-    EtcdReleaseHistory etcdReleases,
-    ClusterMembership membership,
+    ApplyRuleChoice ruleChoice,
     TimeProvider time,
     TimeSpan electionTimeout,
     ILogger logger)
@@ -54,8 +51,7 @@ internal sealed class V3Applier(
         var leasedKeys = command is V3Command.Revocation revoked ? state.V3Store.Leases.CountKeysOf(revoked.Lease) : 0;
         var compactedBefore = state.V3Store.CompactedRevision;
         var startedAt = time.GetTimestamp();
-        var rules = (command.Rules == ApplyRules.None ? FindRules(command, entry) : command.Rules)
-            | (etcdReleases.HonorsEmptyKeysAt(entry.Index) ? ApplyRules.HonorsEmptyKeys : ApplyRules.None);
+        var rules = ruleChoice.Find(command, entry, _commands);
         var result = _commands.Apply(command, hasWaiter, rules);
         counts.RequestTimes.RecordApply(command, result, time.GetElapsedTime(startedAt));
         if (_commands.WaivedError is { } waived)
@@ -101,10 +97,6 @@ internal sealed class V3Applier(
         return new ProposalResult.V3Applied(result);
     }
 
-    /// <summary>Returns the rules that this member would add to an entry that names none.</summary>
-    public ApplyRules DefaultRulesAt(ulong index) => (etcdReleases.ReleaseAt(index) is { } release ? RulesOf(release) : ApplyRules.None)
-        | (etcdReleases.HonorsEmptyKeysAt(index) ? ApplyRules.HonorsEmptyKeys : ApplyRules.None);
-
     /// <inheritdoc cref="MvccStore.ContinueCompaction"/>
     public bool FreeCompacted()
     {
@@ -125,32 +117,6 @@ internal sealed class V3Applier(
 
         return hasMore;
     }
-
-    /// <summary>Returns the rules for an entry that names none.</summary>
-    /// <exception cref="EntryNotApplicableException">A guess could make this member drift from the others.</exception>
-    private ApplyRules FindRules(V3Command command, EntryId entry)
-    {
-        if (etcdReleases.ReleaseAt(entry.Index) is not { } release)
-        {
-            return ApplyRules.None;
-        }
-
-        if (!EtcdApplyRules.IsKnown(release) && _commands.DependsOnRelease(command, release))
-        {
-            throw new EntryNotApplicableException(
-                entry,
-                "some releases of etcd apply this request and others reject it, and no etcd runs to say which one this cluster had. "
-                    + "Start that etcd on this directory, let it catch up, write one key, and swap again. If the cluster has other "
-                    + "members, you can instead start this one with --rejoin after the leader's next snapshot");
-        }
-
-        return RulesOf(release);
-    }
-
-    /// <remarks>A single member always had the waiting client, so it has checked the ranges. At 3.7 every member does.</remarks>
-    private ApplyRules RulesOf(Version release) => membership.IsAlone || membership.Current.Features.ChecksTxnRanges
-        ? EtcdApplyRules.Of(release) & ~ApplyRules.SkipsRangeErrors
-        : EtcdApplyRules.Of(release);
 
     /// <summary>As in etcd, 1.5 election timeouts, so that a lease survives a leader change.</summary>
     public static long LeaseTtlSecondsMin(TimeSpan electionTimeout) => (long)Math.Ceiling(1.5 * electionTimeout.TotalSeconds);

@@ -2,7 +2,7 @@ using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.State;
 using Netcd.Wire;
 

@@ -1,13 +1,13 @@
 using Netcd.Raft;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Leadership;
-using Netcd.Server.Proposals;
 using Netcd.Transport;
 
 namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>Chooses the member that writes the archive. Two may briefly think so; the store lets only one create each segment.</summary>
-internal sealed class WriterChoice(ClusterMembership membership, RaftProgress progress, PeerCapabilities peers, IPeerTransport transport)
+internal sealed class WriterChoice(ClusterMembership membership, RaftProgress progress, PeerProber peers, IPeerTransport transport)
 {
     /// <summary>Whether no leader is known. Any member may then append the writes that it has.</summary>
     public bool IsLeaderless => progress.Leader == MemberId.None;

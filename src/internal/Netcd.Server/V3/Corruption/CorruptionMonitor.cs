@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
 using Netcd.Raft.Roles;
+using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;

@@ -1,0 +1,79 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Mvcc.Commands;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Applying;
+using Netcd.Server.Compatibility.Netcd010;
+using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Compatibility.Proposing;
+using Netcd.Server.Compatibility.Sending;
+using Netcd.Server.Compatibility.Versions;
+using Netcd.Server.State;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+using Netcd.Wire;
+
+namespace Netcd.Server.Compatibility;
+
+/// <summary>Wires up what a member needs only beside an etcd or an older netcd. Thread-safe.</summary>
+internal sealed class MixedCluster
+{
+    private readonly PlayedVersion _played;
+    private readonly AppliedState _state;
+    private readonly V3Gate _v3Gate;
+    private readonly V3EntryFilter _v3Filter;
+    private readonly ILogger _logger;
+
+    public MixedCluster(
+        ClusterMembership membership,
+        AppliedState state,
+        PlayedVersion played,
+        DataDirectory directory,
+        RaftNode node,
+        IPeerTransport transport,
+        IClusterInquiry inquiry,
+        Action<Action> postToDriver,
+        TimeProvider time,
+        ILogger logger,
+        CancellationToken stopping)
+    {
+        (_played, _state, _logger) = (played, state, logger);
+        var writer = new MarkerWriter(postToDriver);
+        Releases = new EtcdReleaseHistory(directory.EtcdReleases);
+        Rules = new ApplyRuleChoice(Releases, membership);
+        Prober = new PeerProber(membership, transport, inquiry, new V3PeerMarks(directory, writer), time, logger, stopping);
+        Etcds = new EtcdMembers(membership, Releases, played, node, writer, directory.KeepsV3Data);
+        V2Gate = new V2Gate(membership, played, Releases, Etcds, Prober, state.V2Store);
+        _v3Gate = new V3Gate(membership, state.V3Store, Prober);
+        _v3Filter = new V3EntryFilter(Prober, state.V3Store, directory.KeepsV3Data, logger);
+        Prober.Observed += Etcds.Observe;
+        Prober.Observed += _v3Filter.Observe;
+    }
+
+    public PeerProber Prober { get; }
+
+    public EtcdMembers Etcds { get; }
+
+    public EtcdReleaseHistory Releases { get; }
+
+    /// <summary>Decides whether a v2 entry may be proposed.</summary>
+    public V2Gate V2Gate { get; }
+
+    /// <summary>Decides by which rules an entry is applied.</summary>
+    public ApplyRuleChoice Rules { get; }
+
+    /// <inheritdoc cref="V3Gate.FindRefusalAsync"/>
+    public ValueTask<string?> FindV3RefusalAsync(EntryKind kind, CancellationToken cancellationToken) =>
+        _v3Gate.FindRefusalAsync(kind, cancellationToken);
+
+    /// <summary>Returns the rules that a proposal names. Only transactions and revocations need any.</summary>
+    public ApplyRules ProposalRulesFor(EntryKind kind) =>
+        kind is EntryKind.Txn or EntryKind.LeaseRevoke ? Etcds.ProposalRules : ApplyRules.None;
+
+    /// <summary>Creates what decides whether a message may be sent.</summary>
+    /// <param name="receiver">Learns of a withheld snapshot.</param>
+    /// <param name="discardThrough">Discards the log up to an index. It must wait for the end of the current Ready.</param>
+    public SendFilter CreateSendFilter(IPeerReceiver receiver, Action<ulong> discardThrough) =>
+        new(new V2EntryFilter(V2Gate, _played, Prober, _state.V2Store, discardThrough, _logger), _v3Filter, receiver);
+}

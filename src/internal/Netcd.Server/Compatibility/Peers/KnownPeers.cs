@@ -1,0 +1,26 @@
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+
+namespace Netcd.Server.Compatibility.Peers;
+
+/// <summary>What this member knows about all others, at one moment. The gates and filters decide by it.</summary>
+/// <param name="Cluster">The membership.</param>
+/// <param name="Self">This member.</param>
+/// <param name="Others">The other members.</param>
+internal sealed record KnownPeers(ClusterView Cluster, MemberId Self, IReadOnlyList<KnownPeer> Others)
+{
+    /// <summary>Whether every peer was a netcd later than 0.1.0 when it was last probed.</summary>
+    /// <remarks>From cluster version 3.6 on, a peer that was not seen is one too, or gets no v2 entry: 0.1.0 does not run there.</remarks>
+    public bool AreAllCurrentNetcds => Others.All(
+        peer => peer.Program is { Status: not null, IsOlderNetcd: false } || (peer.Program is null && Cluster.Features.LacksV2));
+
+    public KnownPeer? Find(Func<KnownPeer, bool> isSought) => Others.Where(isSought).Cast<KnownPeer?>().FirstOrDefault();
+
+    /// <summary>Whether this member and the selected peers are a majority of the voters.</summary>
+    public bool IsQuorum(Func<KnownPeer, bool> isSelected)
+    {
+        var voters = Others.Where(static peer => !peer.Record.IsLearner).ToList();
+        var self = Cluster.Members.GetValueOrDefault(Self) is { IsLearner: false } ? 1 : 0;
+        return voters.Count(isSelected) + self > (voters.Count + self) / 2;
+    }
+}

@@ -1,0 +1,33 @@
+using System.Text.Json;
+using Netcd.Server.Compatibility.Versions;
+using Netcd.Transport;
+
+namespace Netcd.Server.Compatibility.Peers;
+
+/// <summary>What a netcd's <c>/netcd/members</c> reveals about its program.</summary>
+/// <param name="KeepsV3">Whether it keeps v3 data.</param>
+/// <param name="KeepsUsers">Whether it enforces v3 users.</param>
+/// <param name="EtcdRelease">The release of the etcds that it has last shared its log with; null for none.</param>
+/// <param name="KnowsWayBack">Whether it applies the record of <see cref="V2WayBack"/>.</param>
+internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? EtcdRelease, bool KnowsWayBack)
+{
+    /// <summary>Returns null if the response is not such a status.</summary>
+    public static NetcdPeerStatus? Parse(byte[] json)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(json);
+            return document.RootElement is { ValueKind: JsonValueKind.Object } root
+                ? new NetcdPeerStatus(
+                    root.TryGetProperty("v3Revision", out _),
+                    root.TryGetProperty("v3AuthEnabled", out _),
+                    root.TryGetProperty("etcdRelease", out var text) && EtcdVersion.TryParse($"{text}", out var release) ? release : null,
+                    root.TryGetProperty("wayBackClosed", out _))
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}

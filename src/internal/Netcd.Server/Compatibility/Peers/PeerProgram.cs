@@ -1,0 +1,50 @@
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Compatibility.Peers;
+
+/// <summary>The program that runs as another member, as it describes itself.</summary>
+/// <param name="Id">The member.</param>
+/// <param name="Release">The etcd release that it is, or announces.</param>
+/// <param name="Cluster">The cluster version that it knows, or <c>not_decided</c>.</param>
+/// <param name="Status">What a netcd adds; null for an etcd, and in the 2.3 dialect.</param>
+internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster, NetcdPeerStatus? Status)
+{
+    public bool IsEtcd3 => Status is null && Release.Major >= 3;
+
+    /// <summary>Whether it panics at a v2 entry.</summary>
+    public bool LacksV2 => IsEtcd3 && EtcdFeatures.Of(Release).LacksV2;
+
+    /// <summary>Whether it is a netcd 0.1.0, which knows neither the record of the way back nor a limit of learners.</summary>
+    public bool IsOlderNetcd => Status is { KnowsWayBack: false };
+
+    public V3Support Support => Status switch
+    {
+        null => V3Support.Etcd,
+        { KeepsV3: false } => V3Support.NetcdWithoutV3,
+        { KeepsUsers: false } => V3Support.KeepsV3,
+        _ => V3Support.KeepsV3AndUsers,
+    };
+
+    /// <summary>Returns null if the member does not respond at any of its URLs.</summary>
+    public static async Task<PeerProgram?> QueryAsync(
+        MemberRecord member, IClusterInquiry inquiry, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        foreach (var url in member.PeerUrls)
+        {
+            if (await inquiry.GetVersionAsync(url, timeout, cancellationToken) is { } version
+                && EtcdVersion.TryParse(version.Server, out var release))
+            {
+                // Only a response tells an etcd from a netcd. A timeout tells nothing.
+                if ((release.Major >= 3 ? await inquiry.GetStatusAsync(url, timeout, cancellationToken) : []) is { } status)
+                {
+                    return new PeerProgram(member.Id, release, version.Cluster, status is [] ? null : NetcdPeerStatus.Parse(status));
+                }
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,59 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Raft;
+using Netcd.Raft.Roles;
+using Netcd.Server.Compatibility.Versions;
+using Netcd.Server.Entries;
+using Netcd.Server.Logging;
+using Netcd.Store.V2;
+
+namespace Netcd.Server.Compatibility.Proposing;
+
+/// <summary>Logs when the way back to etcd closes and opens. As leader, opens it once v2 is out of use. Driver thread only.</summary>
+/// <param name="node">The Raft node.</param>
+/// <param name="store">The v2 store.</param>
+/// <param name="gate">Knows whether a v2 entry may be proposed.</param>
+/// <param name="isBarrierSaved">Whether a snapshot covers every entry that an etcd must not replay.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logger">Logs for the operator.</param>
+internal sealed class WayBackKeeper(
+    RaftNode node, V2StoreReader store, V2Gate gate, Func<bool> isBarrierSaved, TimeProvider time, ILogger logger)
+{
+    /// <summary>Opening costs a snapshot on every member, so a store that is empty for a moment stays in use.</summary>
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
+
+    private bool _hasLoggedClosure;
+    private (ulong Index, long Since)? _idle;
+
+    /// <summary>Call it on each tick.</summary>
+    public void Tick()
+    {
+        Log();
+        if (node.Role != RaftRole.Leader || !V2WayBack.IsRecorded(store) || V2WayBack.HasData(store))
+        {
+            _idle = null;
+        }
+        else if (_idle is not { } idle || idle.Index != store.CurrentIndex)
+        {
+            _idle = (store.CurrentIndex, time.GetTimestamp());
+        }
+        else if (time.GetElapsedTime(idle.Since) >= IdleTime && gate.Refusal is null)
+        {
+            _idle = null;
+            node.Propose(V2CommandCodec.Encode(new V2Command { Method = V2Method.Delete, Path = V2WayBack.Key }));
+        }
+    }
+
+    private void Log()
+    {
+        if (!_hasLoggedClosure && gate.IsWayBackClosed)
+        {
+            _hasLoggedClosure = true;
+            MemberLog.WayBackClosed(logger, V2WayBack.HowToOpen);
+        }
+        else if (_hasLoggedClosure && !V2WayBack.IsClosed(store) && isBarrierSaved())
+        {
+            _hasLoggedClosure = false;
+            MemberLog.WayBackOpen(logger);
+        }
+    }
+}

@@ -22,6 +22,12 @@ public sealed class NamespaceTests(ITestOutputHelper output)
             return;
         }
 
+        if (!OwnNetwork.IsEntered)
+        {
+            output.WriteLine(await OwnNetwork.RunAsync(typeof(NamespaceTests)));
+            return;
+        }
+
         await using var namespaces = await NetworkNamespaces.CreateAsync(Members);
         await using var cluster = await ProcessCluster.StartAsync(
             ProcessClusterOptions.Of(TestServers.Netcd, Members) with { Namespaces = namespaces });

@@ -5,8 +5,8 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Cluster.Running;
 
 /// <summary>
-/// One network namespace per member, bridged with the host. The bridge has its own namespace, so the host's packet filters do not
-/// apply. Its ports are named after the members.
+/// One network namespace per member, bridged with the test host's <see cref="OwnNetwork"/>. The bridge has a namespace too. Its ports are
+/// named after the members.
 /// </summary>
 internal sealed class NetworkNamespaces : IAsyncDisposable
 {
@@ -56,6 +56,7 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
     /// <summary>Creates the namespaces for members n1, n2, ... Disposing removes them.</summary>
     public static async Task<NetworkNamespaces> CreateAsync(int members)
     {
+        Assert.True(OwnNetwork.IsEntered, "This would change the machine's network.");
         var namespaces = new NetworkNamespaces(members);
         try
         {

@@ -1,0 +1,32 @@
+using System.Runtime.CompilerServices;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.EndToEnd.Tests.Cluster.Running;
+
+/// <summary>Runs a test in a second test host that has a network namespace of its own.</summary>
+/// <remarks>When the machine gets a link or an address, Chromium aborts the requests of the console's tests.</remarks>
+internal static class OwnNetwork
+{
+    private const string Variable = "NETCD_TEST_HAS_OWN_NETWORK";
+
+    /// <summary>Whether this is such a test host.</summary>
+    public static bool IsEntered => Environment.GetEnvironmentVariable(Variable) is not null;
+
+    /// <summary>Runs the calling test there, and returns its output. The namespaces and processes that it leaves end with it.</summary>
+    public static async Task<string> RunAsync(Type tests, [CallerMemberName] string test = "")
+    {
+        var result = await ChildProcess.RunAsync(
+            "/usr/bin/unshare",
+            [
+                "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
+                "mount -t tmpfs tmpfs /run/netns && /usr/sbin/ip link set lo up && \"$@\"", "sh",
+                "dotnet", "vstest", tests.Assembly.Location, $"--TestCaseFilter:FullyQualifiedName={tests.FullName}.{test}",
+                "--logger:console;verbosity=detailed",
+            ],
+            new Dictionary<string, string> { [Variable] = "1", ["DOTNET_CLI_UI_LANGUAGE"] = "en" });
+
+        Assert.True(result.Status == 0, result.Output + result.Errors);
+        Assert.Contains($"Passed {tests.FullName}.{test}", result.Output, StringComparison.Ordinal); // No match would succeed too.
+        return result.Output;
+    }
+}

@@ -3,7 +3,6 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Server.Backup;
-using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;

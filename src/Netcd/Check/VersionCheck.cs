@@ -1,6 +1,5 @@
 using Netcd.Configuration;
 using Netcd.Raft;
-using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Versions;
 
 namespace Netcd.Check;

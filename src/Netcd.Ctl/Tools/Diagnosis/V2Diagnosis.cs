@@ -1,5 +1,4 @@
 using Netcd.Client.Statistics;
-using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Versions;
 
 namespace Netcd.Ctl.Tools.Diagnosis;

@@ -72,7 +72,14 @@ internal static class Program
         var (command, isV3, notice) = new ApiSelector(v2, v3).Select(arguments, variables);
         if (isV3)
         {
-            return await new V3CommandLineTool(v3).RunAsync(arguments, console, variables);
+            try
+            {
+                return await new V3CommandLineTool(v3) { IsGuessed = notice is not null }.RunAsync(arguments, console, variables);
+            }
+            catch (KeyOfV2Exception)
+            {
+                // The v2 command runs instead.
+            }
         }
 
         var isOwn = command is { IsEtcdctlCommand: false };

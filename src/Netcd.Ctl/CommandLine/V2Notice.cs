@@ -17,6 +17,10 @@ internal sealed class V2Notice
         "Note: This command uses the v2 API. Set ETCDCTL_API=3 for v3, whose keys and users are separate, or ETCDCTL_API=2 to hide this.",
         yieldsToV3);
 
+    public static V2Notice OfKey() => new(
+        "Note: This command uses the v2 API, because v3 lacks the key. Set ETCDCTL_API=3 for v3, or ETCDCTL_API=2 to hide this.",
+        yieldsToV3: false);
+
     /// <param name="cause">The flag or subcommand that only v2 has.</param>
     public static V2Notice DespiteVariable(string cause) => new(
         $"Note: This command uses the v2 API despite ETCDCTL_API=3, because only v2 has {cause}. Set ETCDCTL_API=2 to hide this.",
@@ -35,3 +39,6 @@ internal sealed class V2Notice
 
 /// <summary>Thrown before a command changes anything, if v2 was only the default and the member serves only v3.</summary>
 internal sealed class V2NotServedException() : Exception("The member serves only the v3 API.");
+
+/// <summary>Thrown before a read prints anything, if v3 was only a guess and the key is v2's.</summary>
+internal sealed class KeyOfV2Exception() : Exception("Only the v2 API has the key.");

@@ -13,6 +13,9 @@ internal sealed class V3CommandLineTool(Command root)
 
     public static Command HelpCommand { get; } = new("help", "Help about any command") { Arguments = "[command]" };
 
+    /// <inheritdoc cref="Invocation.IsV3Guessed"/>
+    public bool IsGuessed { get; init; }
+
     private bool IsEtcdutl => root.Name == "etcdutl";
 
     private IReadOnlyDictionary<string, string> Aliases => IsEtcdutl ? ParsedFlags.NoAliases : FlagAliases.OfV3Commands;
@@ -44,7 +47,7 @@ internal sealed class V3CommandLineTool(Command root)
             return PrintHelp(path, values, console);
         }
 
-        var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl" };
+        var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl", IsV3Guessed = IsGuessed };
         try
         {
             return await path.Command.Run(call);

@@ -13,6 +13,7 @@ internal sealed class OutputFile : IDisposable
     private const int ReadOnlyFileSystem = 30;
 
     private readonly string? _path; // Null for a pipe or a device, which must not be replaced.
+    private bool _keepsAccess;
 
     private OutputFile(FileStream stream, string? path) => (Stream, _path) = (stream, path);
 
@@ -34,8 +35,8 @@ internal sealed class OutputFile : IDisposable
     }
 
     /// <summary>
-    /// Like <see cref="Create"/>, but follows a symbolic link. Writes directly to a pipe, a device, an open descriptor, and a file whose
-    /// directory is not writable.
+    /// Like <see cref="Create"/>, but follows a symbolic link, and whoever may read the old file may read the new one. Writes directly to a
+    /// pipe, a device, an open descriptor, and a file whose directory is not writable.
     /// </summary>
     public static OutputFile Open(string path)
     {
@@ -63,7 +64,9 @@ internal sealed class OutputFile : IDisposable
         var target = file.LinkTarget is null ? path : file.ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? path;
         try
         {
-            return Create(target);
+            var output = Create(target);
+            output._keepsAccess = true;
+            return output;
         }
         catch (Exception denied) when (denied is UnauthorizedAccessException or IOException { HResult: ReadOnlyFileSystem }
             && File.Exists(target) && !Path.Exists(target + PartSuffix))
@@ -95,19 +98,29 @@ internal sealed class OutputFile : IDisposable
 
     private static FileStream Overwrite(string path) => new(path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
 
-    private static void Replace(string path)
+    private static void CopyOver(string path)
     {
+        using var complete = File.OpenRead(path + PartSuffix);
+        using var old = Overwrite(path);
+        complete.CopyTo(old);
+        old.Flush(flushToDisk: true);
+    }
+
+    private void Replace(string path)
+    {
+        if (_keepsAccess && File.Exists(path) && !SystemFiles.Current.TryCopyAccess(path, path + PartSuffix))
+        {
+            CopyOver(path); // Such as another user's file.
+            return;
+        }
+
         try
         {
             SystemFiles.Current.Rename(path + PartSuffix, path);
         }
         catch (IOException failure) when (failure.HResult == Busy)
         {
-            // The file is a mount point, as with a container's volume of one file.
-            using var complete = File.OpenRead(path + PartSuffix);
-            using var mounted = Overwrite(path);
-            complete.CopyTo(mounted);
-            mounted.Flush(flushToDisk: true);
+            CopyOver(path); // The file is a mount point, as with a container's volume of one file.
         }
     }
 

@@ -35,6 +35,9 @@ public abstract class SystemFiles
     /// <summary>Creates or truncates a file for writing, with the permissions of another one in the same directory.</summary>
     public abstract FileStream CreateLike(string path, string original);
 
+    /// <summary>Gives a file the owner, group, mode and access list of another. Returns false if it cannot give all of them.</summary>
+    public virtual bool TryCopyAccess(string original, string path) => false;
+
     /// <summary>Opens or creates a log for <see cref="Append"/>. Does not wait for the reader of a named pipe.</summary>
     public abstract FileStream OpenForAppend(string path, bool isPrivate);
 

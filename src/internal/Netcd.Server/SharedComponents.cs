@@ -69,7 +69,7 @@ internal sealed class SharedComponents
         Mixed = new MixedCluster(
             Membership, State, Played, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
         SlowDisk = new SlowDiskHandover(Id, options, directory.Dialect, Peers, time, logger);
-        V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, logger);
+        V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, Membership, logger);
         Clients = new ClientTable(options.ElectionTicks, time, logger);
         Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, time);
         Proposals = new Proposer(

@@ -58,7 +58,7 @@ public sealed class V3Components
             IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock);
-        Quota = new StorageQuota(id, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.Logger);
+        Quota = new StorageQuota(shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.Logger);
         _taskOptions = options.Threads.CompletionOptions;
         LeaseClocks = new LeaseClocks(Store, clock, options.ElectionTimeout);
         LeaseTimes = new LeaseTtlService(

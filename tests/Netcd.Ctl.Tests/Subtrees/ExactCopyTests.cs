@@ -56,6 +56,35 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
                 : $"text={Assert.Single((await Keys.GetAsync($"{top}-copy")).Node.Nodes).Value}");
     }
 
+    [Theory]
+    [InlineData("migrate")]
+    [InlineData("copy")]
+    [InlineData("keys.json")]
+    [InlineData("keys.yaml")]
+    public async Task Noncharacters_are_valid_text_and_are_carried(string way)
+    {
+        const string Text = "a\uffff\ufffe\ufffd\U0010ffff";
+        var top = $"/noncharacters-{way}";
+        await Keys.SetAsync($"{top}/{Text}", Text);
+
+        var result = await Member.RunAsync(way switch
+        {
+            "migrate" => [way, top, "--once"],
+            "copy" => [way, top, "--once", "--to", Member.Url, "--to-key", $"{top}-copy"],
+            _ => ["export", top, _directory.Child(way)],
+        });
+
+        Assert.Equal(0, result.ExitCode);
+        if (way == "migrate")
+        {
+            Assert.Equal($"{Text}={Text}", await Member.ListAsync($"{top}/"));
+            return;
+        }
+
+        Assert.Equal(0, way == "copy" ? 0 : (await Member.RunAsync("import", _directory.Child(way), $"{top}-copy")).ExitCode);
+        Assert.Equal(Text, (await Keys.GetAsync($"{top}-copy/{Text}")).Node.Value);
+    }
+
     [Fact]
     public async Task Directories_get_the_TTL_of_their_source_and_an_empty_one_is_created()
     {
@@ -79,11 +108,12 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task An_export_is_private_and_replaces_the_last_one_only_when_it_is_complete()
+    public async Task An_export_replaces_the_last_one_only_when_it_is_complete_and_keeps_its_mode()
     {
         var link = _directory.Child("link.json");
         await Keys.SetAsync("/private/k", "v");
         await File.WriteAllTextAsync(ExportFile, "old");
+        File.SetUnixFileMode(ExportFile, (UnixFileMode)0b110_110_000);
         File.CreateSymbolicLink(link, ExportFile);
         var obstacle = Directory.CreateDirectory($"{ExportFile}.part");
 
@@ -91,8 +121,19 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
 
         obstacle.Delete();
         Assert.Equal(0, (await Member.RunAsync("export", "/private", link)).ExitCode);
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(ExportFile));
+        Assert.Equal((UnixFileMode)0b110_110_000, File.GetUnixFileMode(ExportFile));
         Assert.Equal("{\n  \"k\": \"v\"\n}\n", await File.ReadAllTextAsync(ExportFile));
+    }
+
+    [Fact]
+    [UnsupportedOSPlatform("windows")]
+    public async Task A_new_export_is_private()
+    {
+        await Keys.SetAsync("/private/k", "v");
+
+        Assert.Equal(0, (await Member.RunAsync("export", "/private", ExportFile)).ExitCode);
+
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(ExportFile));
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Grpc.Core;
 using Netcd.Client.V3;
@@ -92,6 +94,30 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
 
         Assert.Equal((0, output), (result.ExitCode, result.Output));
         Assert.Contains($"only v2 has {found}. For v2, set ETCDCTL_API=2", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "get /guess/two", "2\n")]
+    [InlineData("", "get /guess/both", "/guess/both\n3\n")]
+    [InlineData("", "get /guess/none", "")]
+    [InlineData("", "get /guess/two --prefix", "")]
+    [InlineData("", "del /guess/two", "0\n")]
+    [InlineData("ETCDCTL_API=3 ", "get /guess/two", "")]
+    public async Task A_certificate_variable_leaves_a_key_to_v2_if_only_v2_has_it(string variable, string line, string output)
+    {
+        using var directory = new TemporaryDirectory();
+        using var key = ECDsa.Create();
+        using var ca = new CertificateRequest("CN=ca", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+        await File.WriteAllTextAsync(directory.Child("ca.pem"), ca.ExportCertificatePem());
+        await server.RunAsync("netcdctl set /guess/two 2");
+        await server.RunAsync("netcdctl set /guess/both 2");
+        await server.RunAsync("netcdctl put /guess/both 3");
+
+        var result = await server.RunAsync($"{variable}ETCDCTL_CACERT={directory.Child("ca.pem")} etcdctl {line}");
+
+        Assert.Equal((0, output), (result.ExitCode, result.Output));
+        Assert.Equal(output == "2\n", result.Errors.Contains("uses the v2 API, because v3 lacks the key", StringComparison.Ordinal));
     }
 
     [Theory]

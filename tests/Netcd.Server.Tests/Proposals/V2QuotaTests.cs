@@ -22,7 +22,7 @@ public sealed class V2QuotaTests
 
         var results = await Task.WhenAll(Enumerable.Range(0, 40).Select(i => PutAsync($"/k{i}")));
 
-        var fitting = (int)(Small.Memory.V2BytesMax(storeBytes: 0) / Large.Length);
+        var fitting = (int)((Small.Memory with { IsAlone = true }).V2BytesMax(storeBytes: 0) / Large.Length);
         Assert.InRange(results.Count(static result => result is ProposalResult.V2Applied), 1, fitting);
         var next = 40;
         while (next < 80 && await PutAsync($"/k{next}") is ProposalResult.V2Applied)
@@ -30,6 +30,8 @@ public sealed class V2QuotaTests
             next++;
         }
 
+        var applied = results.Count(static result => result is ProposalResult.V2Applied) + next - 40;
+        Assert.Equal(fitting, applied);
         await running.RestartAsync();
         Assert.Contains("delete keys", Assert.IsType<ProposalResult.Failed>(await PutAsync("/new")).Cause, StringComparison.Ordinal);
         Assert.True(running.Log.Has("v2 writes are refused"));
@@ -44,6 +46,19 @@ public sealed class V2QuotaTests
 
         Task<ProposalResult> PutAsync(string key) =>
             running.Member.Proposals.ProposeAsync(RunningMember.Put(key, Large), CancellationToken.None).AsTask();
+    }
+
+    [Theory]
+    [InlineData(true, 119)] // Room for 1100 values of 100 KiB.
+    [InlineData(false, 89)] // A snapshot from a leader must fit beside the keys.
+    public void A_member_without_peers_takes_more_and_still_leaves_room_for_v3(bool isAlone, long limitMiB)
+    {
+        var memory = new MemoryBudget(256 * MemoryBudget.MiB) { IsAlone = isAlone };
+
+        var limit = memory.V2BytesMax(storeBytes: 0);
+
+        Assert.Equal(limitMiB, limit / MemoryBudget.MiB);
+        Assert.InRange(memory.V3BytesMax(limit), 24 * MemoryBudget.MiB, 33 * MemoryBudget.MiB);
     }
 
     [Theory]

@@ -186,7 +186,8 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         var hidden = call.Flags.IsGiven("data-dir") ? StoredV2Data.Read(call, state.Members).FindHidden(plan.Top) : [];
         foreach (var path in hidden.Except(plan.Hidden))
         {
-            _report.Omit($"the hidden key {path}", "it is newer than this run. Run the command again before v3 clients start");
+            _report.Omit(
+                $"the hidden key {InvalidUtf8.Show(path)}", "it is newer than this run. Run the command again before v3 clients start");
         }
     }
 

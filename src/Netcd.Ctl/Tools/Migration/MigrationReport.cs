@@ -29,12 +29,14 @@ internal sealed class MigrationReport(Invocation call, MigrationPlan plan)
     {
         foreach (var path in migrator.Source.EmptyDirectories.Order(StringComparer.Ordinal))
         {
-            Omit($"the directory {path}", "it is empty or has only hidden keys, and v3 has no directories");
+            Omit($"the directory {InvalidUtf8.Show(path)}", "it is empty or has only hidden keys, and v3 has no directories");
         }
 
         foreach (var path in migrator.Source.SkippedKeys.Order(StringComparer.Ordinal))
         {
-            Omit($"the hidden key {path}", "it has changed during this run. If it still exists, run the command again with --hidden");
+            Omit(
+                $"the hidden key {InvalidUtf8.Show(path)}",
+                "it has changed during this run. If it still exists, run the command again with --hidden");
         }
 
         foreach (var path in migrator.Source.Unreadable)
@@ -46,7 +48,7 @@ internal sealed class MigrationReport(Invocation call, MigrationPlan plan)
         {
             if (migrator.Target.Oversized.Count > 0 && migrator.Target.Oversized.Contains(plan.TargetOf(path)))
             {
-                Omit($"the value of {path}", "it exceeds the target's --max-request-bytes");
+                Omit($"the value of {InvalidUtf8.Show(path)}", "it exceeds the target's --max-request-bytes");
             }
         }
     }

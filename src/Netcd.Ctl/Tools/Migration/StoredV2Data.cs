@@ -45,7 +45,7 @@ internal sealed class StoredV2Data(V2Store store)
                 if (child.Path.Name.StartsWith("_"u8))
                 {
                     var path = child.Path.ToString()[KeySpaces.Client.Span.Length..];
-                    yield return Utf8.IsValid(child.Path.Span) ? path : path.Replace('\ufffd', InvalidUtf8.Mark);
+                    yield return Utf8.IsValid(child.Path.Span) ? path : path.Replace("\ufffd", InvalidUtf8.Mark, StringComparison.Ordinal);
                 }
             }
         }

@@ -28,12 +28,6 @@ internal static class ImportCommand
         var clients = ClientsOf(call);
         var wanted = await ReadFileAsync(call, call.Argument(index: 0, "file required"), isV3: false);
         var top = V2KeyInvocation.Clean(call.Arguments.Count > 1 ? call.Arguments[1] : "/");
-        if (wanted.FirstOrDefault(entry => entry.IsUnreadable) is { } marked)
-        {
-            throw new CommandException(
-                ExitCode.BadArguments, $"{InvalidUtf8.Show(marked.Path)} has the noncharacter U+FFFF. Write that key with netcdctl set.");
-        }
-
         if (top == "/" && wanted.Any(entry => entry is { Path: "", IsDirectory: true, TimeToLive: not null }))
         {
             call.Console.Errors.WriteLine("Warning: the exported directory had a TTL, and / cannot have one. Name another directory.");

@@ -1,3 +1,4 @@
+using System.Net;
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
@@ -8,7 +9,7 @@ using Netcd.Ctl.V2.Keys;
 
 namespace Netcd.Ctl.V3.Keys;
 
-/// <summary>Tells the user of a v3 command about a key that only v2 has.</summary>
+/// <summary>Tells the user of a v3 command about a key that only v2 has, or leaves the command to v2.</summary>
 internal static class V2KeyHint
 {
     /// <summary>Looks up the command's key or prefix in v2, if v3 has nothing in the range.</summary>
@@ -16,28 +17,52 @@ internal static class V2KeyHint
     /// <param name="v3">The command's client.</param>
     /// <param name="key">The key or prefix, as the user wrote it.</param>
     /// <param name="range">The range that v3 must lack; null if the command has found it empty.</param>
+    /// <exception cref="KeyOfV2Exception">The v2 command must run instead.</exception>
     public static async Task NoteAsync(Invocation call, NetcdV3Client v3, string key, V3KeyRange? range)
     {
+        var mayYield = call.IsV3Guessed && call.Arguments.Count == 1;
         using var timeout = new CancellationTokenSource(v3.Options.ConnectTimeout, v3.Options.Time);
         try
         {
-            using var client = V3Clients.OpenV2AsGuest(v3);
-            var node = (await client.Keys.GetAsync(V2KeyInvocation.Clean(key), cancellationToken: timeout.Token)).Node;
-            if ((!node.IsDirectory || node.Nodes.Count > 0)
-                && (range is not { } keys || await IsEmptyAsync(v3, keys, timeout.Token)))
+            if (await FindAsync(call, v3, key, mayYield, timeout.Token) is not { } found
+                || (range is { } keys && !await IsEmptyAsync(v3, keys, timeout.Token)))
             {
-                lock (call.Console.Errors)
-                {
-                    call.Console.Errors.WriteLine(
-                        $"Note: This command uses the v3 API, but only v2 has {(node.IsDirectory ? "keys at" : "the key")} "
-                            + $"{GoStrings.Quote(key)}. For v2, set ETCDCTL_API=2 and use get, ls, watch or rm.");
-                    call.Console.Errors.Flush();
-                }
+                return;
+            }
+
+            if (mayYield)
+            {
+                throw new KeyOfV2Exception();
+            }
+
+            lock (call.Console.Errors)
+            {
+                call.Console.Errors.WriteLine(
+                    $"Note: This command uses the v3 API, but only v2 has {found} {GoStrings.Quote(key)}. For v2, set ETCDCTL_API=2 and "
+                        + "use get, ls, watch or rm.");
+                call.Console.Errors.Flush();
             }
         }
         catch (Exception problem) when (problem is NetcdException or NetcdV3Exception or OperationCanceledException or ArgumentException)
         {
             // There is no such key, no v2 API or no permission, or the endpoint has a form that only v3 accepts.
+        }
+    }
+
+    /// <summary>Returns the words for what v2 has at a key; null if that is nothing.</summary>
+    private static async Task<string?> FindAsync(
+        Invocation call, NetcdV3Client v3, string key, bool mayYield, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var client = V3Clients.OpenV2AsGuest(v3);
+            var node = (await client.Keys.GetAsync(V2KeyInvocation.Clean(key), cancellationToken: cancellationToken)).Node;
+            return !node.IsDirectory ? "the key" : node.Nodes.Count > 0 ? "keys at" : null;
+        }
+        catch (NetcdException denied) when (denied.StatusCode is HttpStatusCode.Unauthorized && mayYield
+            && (call.Variable("ETCDCTL_USERNAME").Length > 0 || (call.Global.IsGiven("user") && call.Variable("ETCDCTL_USER").Length == 0)))
+        {
+            return "the key"; // A guest cannot tell, and the user is given in v2's way.
         }
     }
 

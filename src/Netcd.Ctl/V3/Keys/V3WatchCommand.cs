@@ -48,9 +48,20 @@ internal static class V3WatchCommand
         }
 
         // The hint must not delay the start of the watch.
-        await Task.WhenAll(
-            PrintAsync(call, session, Watch(client, keys, call.Flags), program, new(), CancellationToken.None),
-            V2KeyHint.NoteAsync(call, client, keys[0], RangeOf(keys, call.Flags)));
+        using var stop = new CancellationTokenSource();
+        var printing = PrintAsync(call, session, Watch(client, keys, call.Flags), program, new(), stop.Token);
+        try
+        {
+            await V2KeyHint.NoteAsync(call, client, keys[0], RangeOf(keys, call.Flags));
+        }
+        catch (KeyOfV2Exception)
+        {
+            await stop.CancelAsync();
+            await printing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        await printing;
         throw V3Exit.Error(V3Exit.Interrupted, "watch is canceled by the server");
     }
 

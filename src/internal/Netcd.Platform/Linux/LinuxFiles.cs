@@ -31,9 +31,13 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
     private const int EmptyPath = 0x1000;
     private const uint WithType = 1;
     private const uint WithLinks = 4;
+    private const uint WithOwners = 0x18;
     private const int FileTypeMask = 0xF000;
     private const int Pipe = 0x1000;
     private const int RegularFile = 0x8000;
+
+    private const string AccessList = "system.posix_acl_access";
+    private const int AttributeBytesMax = 64 * 1024;
 
     private bool _hasPReadV2 = true;
 
@@ -75,6 +79,31 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
         && LinuxCalls.Fcntl(file, SetSignal, UrgentSignal) == 0
         && LinuxCalls.Fcntl(file, SetLease, WriteLock) == 0
         && LinuxCalls.Fcntl(file, SetLease, NoLock) == 0;
+
+    /// <remarks>The mode comes last, so that the wrong group never has its rights.</remarks>
+    public override bool TryCopyAccess(string original, string path)
+    {
+        using var from = OpenUnlocked(original, FileAccess.Write);
+        using var to = OpenUnlocked(path, FileAccess.Write);
+        if (StatusOf(from, WithOwners) is not { } owners || LinuxCalls.FChown(to, owners.User, owners.Group) != 0)
+        {
+            return false;
+        }
+
+        var list = new byte[AttributeBytesMax];
+        var bytes = LinuxCalls.GetAttribute(from, AccessList, list, list.Length);
+        if (bytes <= 0)
+        {
+            _ = LinuxCalls.RemoveAttribute(to, AccessList); // The directory may have given it one.
+        }
+        else if (LinuxCalls.SetAttribute(to, AccessList, list, bytes, flags: 0) != 0)
+        {
+            return false;
+        }
+
+        File.SetUnixFileMode(to, File.GetUnixFileMode(from));
+        return true;
+    }
 
     /// <remarks>Uses O_APPEND. .NET tracks the offset itself, so a file truncated by logrotate would start with zeros.</remarks>
     public override FileStream OpenForAppend(string path, bool isPrivate)

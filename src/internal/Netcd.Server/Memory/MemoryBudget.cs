@@ -17,6 +17,9 @@ public readonly record struct MemoryBudget(long LimitBytes)
 
     public static MemoryBudget OfThisProcess => new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
+    /// <summary>Whether the member is the only one, and so never receives a snapshot.</summary>
+    public bool IsAlone { get; init; }
+
     /// <summary>What the v2 keys and the v3 store share.</summary>
     public long StoreBytesMax => Math.Max((LimitBytes - BaseBytes) / 5 * 4, StoreBytesMin);
 
@@ -47,14 +50,18 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>What the v2 keys may take however much v3 takes.</summary>
     private long V2BytesMin => LimitBytes / 16;
 
-    /// <summary>Returns the limit for v2 keys: half of what v3 leaves, since a member that installs a snapshot holds two trees.</summary>
+    /// <summary>What two bytes of v2 keys need. Installing a snapshot takes two trees; a start, one with its history and the log.</summary>
+    private long V2NeedPerTwoBytes => IsAlone ? 3 : 4;
+
+    /// <summary>Returns the limit for v2 keys: what fits into the share that v3 leaves.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of the v3 store.</param>
-    public long V2BytesMax(long storeBytes) => Math.Max((StoreBytesMax - storeBytes) / 2, V2BytesMin);
+    public long V2BytesMax(long storeBytes) => Math.Max((StoreBytesMax - storeBytes) / V2NeedPerTwoBytes * 2, V2BytesMin);
 
     /// <summary>Returns the limit for <see cref="Mvcc.MvccSize.MemoryBytes"/>, whatever the quota.</summary>
     /// <param name="v2Bytes">The size of the v2 keys.</param>
     /// <remarks>Their minimum does not count. So v2 keys that grow to their limit leave v3 some room, and raise no alarm.</remarks>
-    public long V3BytesMax(long v2Bytes) => Math.Max(StoreBytesMax - (2 * Math.Max(v2Bytes - V2BytesMin, 0)), StoreBytesMin);
+    public long V3BytesMax(long v2Bytes) =>
+        Math.Max(StoreBytesMax - (Math.Max(v2Bytes - V2BytesMin, 0) * V2NeedPerTwoBytes / 2), StoreBytesMin);
 
     /// <summary>Returns the heap that a member needs.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of its v3 store.</param>

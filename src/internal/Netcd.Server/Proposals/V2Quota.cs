@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
+using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
@@ -10,14 +11,14 @@ namespace Netcd.Server.Proposals;
 
 /// <summary>Refuses the v2 writes that would grow the keys beyond their share of memory. Thread-safe.</summary>
 /// <remarks>The check precedes the proposal. An entry in the log is always applied, as etcd applies it.</remarks>
-internal sealed class V2Quota(V2Store store, MvccReader v3, MemoryBudget memory, ILogger logger)
+internal sealed class V2Quota(V2Store store, MvccReader v3, MemoryBudget memory, ClusterMembership membership, ILogger logger)
 {
     private long _reservedBytes;
     private int _hasLogged;
 
     public long Bytes => store.MemoryBytes;
 
-    public long BytesMax => memory.V2BytesMax(v3.ReadSize().MemoryBytes);
+    public long BytesMax => (memory with { IsAlone = membership.IsAlone }).V2BytesMax(v3.ReadSize().MemoryBytes);
 
     /// <summary>Whether deletions are urgent.</summary>
     public bool IsNearlyFull => Bytes > BytesMax / 10 * 9;

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Commands;
-using Netcd.Raft;
+using Netcd.Server.Cluster;
 using Netcd.Server.Counters;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
@@ -23,7 +23,7 @@ public sealed class StorageQuota
     /// <summary>The share of the quota, or of the store's memory, from which the store is nearly full.</summary>
     private const double NearlyFull = 0.9;
 
-    private readonly MemberId _self;
+    private readonly ClusterMembership _membership;
     private readonly MvccReader _store;
     private readonly V2Store _v2;
     private readonly MvccCounters _counts;
@@ -37,9 +37,10 @@ public sealed class StorageQuota
     private long _writesSeen;
 
     internal StorageQuota(
-        MemberId self, MemberOptions options, MvccStore store, V2Store v2, MvccCounters counts, Proposer proposals, ILogger logger)
+        ClusterMembership membership, MemberOptions options, MvccStore store, V2Store v2, MvccCounters counts, Proposer proposals,
+        ILogger logger)
     {
-        (_self, _store, _v2, _counts, _proposals, _logger) = (self, store, v2, counts, proposals, logger);
+        (_membership, _store, _v2, _counts, _proposals, _logger) = (membership, store, v2, counts, proposals, logger);
         (Bytes, _memory) = (options.QuotaBytes == 0 ? DefaultBytes : Math.Max(options.QuotaBytes, -1), options.Memory);
         _compaction = options.CompactsNearQuota ? new QuotaCompaction(store, proposals, logger) : null;
     }
@@ -48,7 +49,7 @@ public sealed class StorageQuota
     public long Bytes { get; }
 
     /// <summary>The limit for <see cref="MvccSize.MemoryBytes"/>. It falls as the v2 keys grow.</summary>
-    public long MemoryBytesMax => _memory.V3BytesMax(_v2.MemoryBytes);
+    public long MemoryBytesMax => (_memory with { IsAlone = _membership.IsAlone }).V3BytesMax(_v2.MemoryBytes);
 
     /// <summary>Whether any member has raised NOSPACE, as far as this one has applied the log.</summary>
     public bool IsAlarmActive => _store.Alarms.Has(AlarmKind.NoSpace);
@@ -136,7 +137,7 @@ public sealed class StorageQuota
             MemberLog.MemoryShareReached(_logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes));
         }
 
-        var request = V3CommandCodec.EncodeActivation(new Alarm(_self.Value, AlarmKind.NoSpace));
+        var request = V3CommandCodec.EncodeActivation(new Alarm(_membership.Id.Value, AlarmKind.NoSpace));
         await _proposals.ProposeRequestAsync(EntryKind.Alarm, request, int.MaxValue, CancellationToken.None);
     }
 }

@@ -78,7 +78,7 @@ internal sealed class GatewayDiscovery(
         }
         catch (Exception failure) when (failure is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
-            return validator.Refusal ?? (deadline.IsCancellationRequested ? "i/o timeout" : failure.Message);
+            return validator.Refusal ?? (deadline.IsCancellationRequested ? "i/o timeout" : failure.GetBaseException().Message);
         }
     }
 }

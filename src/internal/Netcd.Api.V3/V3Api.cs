@@ -30,6 +30,7 @@ public sealed class V3Api : IAsyncDisposable
         var grpc = new Lazy<GrpcEndpoint>(() => new GrpcEndpoint(calls.Value, options));
         var http2 = new Http2Options
         {
+            WindowBytes = member.Memory.ReceiveWindowBytes,
             MaxStreams = options.StreamsPerConnectionMax,
             MinClientPingInterval = options.ClientPingIntervalMin,
             PingInterval = options.PingInterval,

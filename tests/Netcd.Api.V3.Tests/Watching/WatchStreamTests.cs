@@ -168,6 +168,50 @@ public sealed class WatchStreamTests : IAsyncLifetime
             responses.Where(static response => response.Events.Count > 0).Select(static response => response.WatchId).Order());
     }
 
+    [Theory]
+    [InlineData(1, "3 3 2")]
+    [InlineData(2, "2 2 2 2")] // Each event has the previous value.
+    public async Task Past_events_come_in_responses_that_a_default_client_accepts(int valuesPerEvent, string eventCounts)
+    {
+        var calls = new InProcessV3Api(_running.Member, options: new V3Options());
+        var large = new PutRequest { Key = Text("a"), Value = ByteString.CopyFrom(new byte[valuesPerEvent == 1 ? 1 << 20 : 900_000]) };
+        for (var i = 0; i < 9; i++)
+        {
+            await calls.PutAsync(large, CancellationToken.None);
+        }
+
+        Create(new WatchCreateRequest { Key = Text("a"), WatchId = 1, StartRevision = 3, PrevKv = valuesPerEvent == 2 });
+        RequestProgress();
+        _calls = calls;
+
+        var responses = await ReadUntilAsync(IsProgress, static _ => Task.CompletedTask);
+
+        Assert.Equal([3, 4, 5, 6, 7, 8, 9, 10], RevisionsOf(responses, id: 1));
+        Assert.Equal(eventCounts, string.Join(' ', responses.Select(static response => response.Events.Count).Where(static n => n > 0)));
+        Assert.All(responses, static response => Assert.True(response.CalculateSize() < 4 << 20 && !response.Fragment));
+    }
+
+    [Fact]
+    public async Task The_events_of_one_revision_stay_together_however_large_they_are()
+    {
+        _calls = new InProcessV3Api(_running.Member, options: new V3Options());
+        for (var i = 0; i < 5; i++)
+        {
+            var large = new PutRequest { Key = Text($"a{i}"), Value = ByteString.CopyFrom(new byte[1 << 20]) };
+            await _calls.PutAsync(large, CancellationToken.None);
+        }
+
+        await _calls.CallAsync<DeleteRangeResponse>(
+            new DeleteRangeRequest { Key = Text("a"), RangeEnd = Text("b") }, CancellationToken.None);
+        await PutAsync("a", count: 1);
+        Create(new WatchCreateRequest { Key = Text("a"), RangeEnd = Text("b"), WatchId = 1, StartRevision = 6, PrevKv = true });
+        RequestProgress();
+
+        var responses = await ReadUntilAsync(IsProgress, static _ => Task.CompletedTask);
+
+        Assert.Equal([1, 5, 1], responses.Select(static response => response.Events.Count).Where(static count => count > 0));
+    }
+
     private static bool IsProgress(WatchResponse response) => response is { Created: false, Canceled: false, Events.Count: 0 };
 
     private static long[] RevisionsOf(List<WatchResponse> responses, long id) =>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Netcd.Http.Http2;
 using Netcd.Http.Tests.Bridging;
@@ -48,6 +49,21 @@ public sealed class Http2ServerTests
         }
 
         Assert.Null(await client.PingAsync());
+    }
+
+    [Fact]
+    public async Task A_client_may_send_megabytes_before_the_first_acknowledgement()
+    {
+        const int InitialWindowSetting = 4;
+        await using var host = await BridgeHost.StartAsync();
+        using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
+
+        var (settings, update) = (await client.ReadAsync(), await client.ReadAsync());
+
+        var streamWindow = Assert.Single(settings.Payload.Chunk(6), static setting => setting[1] == InitialWindowSetting)[2..];
+        Assert.Equal(4 << 20, BinaryPrimitives.ReadInt32BigEndian(streamWindow));
+        Assert.Equal(RawHttp2Client.WindowUpdate, update.Type);
+        Assert.Equal(16 << 20, ushort.MaxValue + BinaryPrimitives.ReadInt32BigEndian(update.Payload));
     }
 
     [Fact]

@@ -16,15 +16,17 @@ internal sealed class EventsResponse : V3Response
     /// <param name="revision">The header's revision.</param>
     /// <param name="watchId">The watch that gets the events.</param>
     /// <param name="changes">The events of the watch.</param>
-    /// <param name="part">The events of this response. Unless it reaches the end, the response is a fragment.</param>
+    /// <param name="part">The events of this response.</param>
     /// <param name="withPrevious">Whether events have <c>prev_kv</c>.</param>
-    public EventsResponse(ResponseHeaders headers, long revision, long watchId, List<MvccChange> changes, Range part, bool withPrevious)
+    /// <param name="isFragment">Whether the client must join it with the next response.</param>
+    public EventsResponse(
+        ResponseHeaders headers, long revision, long watchId, List<MvccChange> changes, Range part, bool withPrevious, bool isFragment)
     {
         (_changes, _withPrevious, _next) = (changes, withPrevious, part.Start.Value);
         var head = new FieldWriter(stackalloc byte[ResponseHeaders.BytesMax + (2 * FieldWriter.VarintFieldBytesMax)]);
         headers.Write(ref head, revision);
         head.Varint(field: 2, (ulong)watchId);
-        head.Varint(field: 7, part.End.Value < changes.Count ? 1u : 0u);
+        head.Varint(field: 7, isFragment ? 1u : 0u);
         _head = head.Written.ToArray();
         Length = _head.Length;
         for (var i = _next; i < part.End.Value; i++)

@@ -17,6 +17,9 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     private const long NoWatchId = -1;
     private const int BufferedBytesMax = 64 * 1024;
 
+    /// <summary>Most gRPC clients refuse a message over 4 MiB. The difference is for the fields besides the events.</summary>
+    private const int EventBytesMax = (4 << 20) - 1024;
+
     private long _bufferedBytes;
     private Task _pendingFlush = Task.CompletedTask;
 
@@ -75,22 +78,47 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
         }
     }
 
+    /// <summary>Returns where a response ends: after the last revision that fits, but not before the end of the first.</summary>
+    private static int EndOfResponse(List<MvccChange> changes, int first, bool withPrevious)
+    {
+        var (end, bytes) = (first, 0L);
+        for (var i = first; i < changes.Count; i++)
+        {
+            end = i > first && changes[i].Record.Revision.Main != changes[i - 1].Record.Revision.Main ? i : end;
+            bytes += FieldWriter.SizeOf(EventsResponse.SizeOf(changes[i], withPrevious));
+            if (bytes > EventBytesMax && end > first)
+            {
+                return end;
+            }
+        }
+
+        return changes.Count;
+    }
+
     private async ValueTask SendAsync(V3Watch watch, List<MvccChange> changes, long revision)
     {
         for (var (first, next) = (0, 0); next < changes.Count; first = next)
         {
-            next = watch.AllowsFragments ? EndOfFragment(changes, first, watch.WithPrevious) : changes.Count;
-            await SendAsync(new EventsResponse(headers, revision, watch.Id, changes, first..next, watch.WithPrevious));
+            next = watch.AllowsFragments
+                ? EndOfFragment(changes, first, watch.WithPrevious)
+                : EndOfResponse(changes, first, watch.WithPrevious);
+            await SendAsync(new EventsResponse(
+                headers, revision, watch.Id, changes, first..next, watch.WithPrevious, watch.AllowsFragments && next < changes.Count));
         }
     }
 
-    /// <summary>A fragment has at least one event, and otherwise stays below the message limit.</summary>
+    /// <summary>A fragment has at least one event, and otherwise stays below the limits of this member and of the client.</summary>
     private int EndOfFragment(List<MvccChange> changes, int first, bool withPrevious)
     {
-        var (end, bytes) = (first + 1, (long)EventsResponse.SizeOf(changes[first], withPrevious));
-        while (end < changes.Count && (bytes += EventsResponse.SizeOf(changes[end], withPrevious)) < bytesMax)
+        var (end, bytes, framedBytes) = (first, 0L, 0L);
+        for (; end < changes.Count; end++)
         {
-            end++;
+            var size = EventsResponse.SizeOf(changes[end], withPrevious);
+            (bytes, framedBytes) = (bytes + size, framedBytes + FieldWriter.SizeOf(size));
+            if (end > first && (bytes >= bytesMax || framedBytes > EventBytesMax))
+            {
+                break;
+            }
         }
 
         return end;

@@ -3,8 +3,22 @@ namespace Netcd.Http.Http2;
 /// <summary>The limits and counters of an <see cref="Http2Server"/>. The defaults are etcd's. Immutable.</summary>
 public sealed record Http2Options
 {
+    private const long WindowBytesMin = 1 << 20;
+
+    /// <summary>As far as grpc-go lets a window grow.</summary>
+    private const long WindowBytesMax = 16 << 20;
+
     /// <summary>The maximum number of concurrent streams on one connection.</summary>
     public int MaxStreams { get; init; } = int.MaxValue;
+
+    /// <summary>
+    /// What a client may send on one connection ahead of the handlers, from 1 to 16 MiB. Half of it is certain to fit into a round trip.
+    /// </summary>
+    public long WindowBytes
+    {
+        get;
+        init => field = Math.Clamp(value, WindowBytesMin, WindowBytesMax);
+    } = WindowBytesMax;
 
     /// <summary>The minimum interval between client pings. As in etcd, it applies only to connections without TLS.</summary>
     public TimeSpan MinClientPingInterval { get; init; } = TimeSpan.FromSeconds(5);

@@ -109,6 +109,10 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         limits.Http2.MaxRequestHeaderFieldSize = Http1Bridge.HeadBytesMax;
 
         limits.Http2.MaxStreamsPerConnection = _options.MaxStreams;
+
+        // Kestrel's windows never grow. A stream that is not read must leave the others more than half of the connection's.
+        limits.Http2.InitialConnectionWindowSize = (int)_options.WindowBytes;
+        limits.Http2.InitialStreamWindowSize = Math.Max(limits.Http2.InitialStreamWindowSize, (int)_options.WindowBytes / 4);
         limits.Http2.KeepAlivePingDelay = _options.PingInterval;
         limits.Http2.KeepAlivePingTimeout = _options.PingTimeout;
     }

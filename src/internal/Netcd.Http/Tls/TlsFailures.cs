@@ -7,6 +7,12 @@ public static class TlsFailures
 {
     public const string NotTls = "tls: first record does not look like a TLS handshake";
 
+    public const string NoRecord = "tls: received bytes that are no TLS record";
+
+    public const string BadRecord = "local error: tls: bad record MAC";
+
+    public const string BadRecordAtPeer = "remote error: tls: bad record MAC";
+
     /// <summary>Maps a substring of OpenSSL's message to Go's message.</summary>
     private static readonly (string OpenSsl, string Go)[] Texts =
     [
@@ -22,6 +28,8 @@ public static class TlsFailures
         ("alert no application protocol", "remote error: tls: no application protocol"),
         ("alert handshake failure", "remote error: tls: handshake failure"),
         ("alert internal error", "remote error: tls: internal error"),
+        ("alert bad record mac", BadRecordAtPeer),
+        ("bad record mac", BadRecord),
         ("unsupported protocol", "tls: client offered only unsupported versions"),
         ("no shared cipher", "tls: no cipher suite supported by both client and server"),
         ("no application protocol", "tls: client requested unsupported application protocols"),
@@ -39,6 +47,13 @@ public static class TlsFailures
 
     public static bool IsTlsFailure(Exception exception) =>
         exception is AuthenticationException or IOException or ObjectDisposedException or InvalidOperationException;
+
+    /// <summary>Like <see cref="Describe"/>, for a connection whose handshake has succeeded.</summary>
+    public static string DescribeBroken(Exception failure)
+    {
+        var reason = Describe(failure);
+        return reason == NotTls ? NoRecord : reason;
+    }
 
     public static string Describe(Exception failure)
     {

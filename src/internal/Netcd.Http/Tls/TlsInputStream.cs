@@ -52,7 +52,7 @@ internal sealed class TlsInputStream(SslStream tls, Action<Exception> onFailure)
         catch (Exception failure) when (TlsFailures.IsTlsFailure(failure))
         {
             onFailure(failure);
-            throw failure as ConnectionResetException ?? new ConnectionResetException(TlsFailures.Describe(failure), failure);
+            throw failure as ConnectionResetException ?? new ConnectionResetException(TlsFailures.DescribeBroken(failure), failure);
         }
     }
 }

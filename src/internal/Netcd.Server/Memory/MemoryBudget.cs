@@ -44,6 +44,9 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>The limit for large v3 requests while they are received, decoded and executed.</summary>
     public long RequestBytesMax => LimitBytes / 4;
 
+    /// <summary>The limit for what one HTTP/2 connection has received and no handler has read yet.</summary>
+    public long ReceiveWindowBytes => LimitBytes / 64;
+
     /// <summary>How far large HTTP/1.1 bodies may fill the heap. The rest is kept for the member's other work.</summary>
     public long BodyHeapBytesMax => LimitBytes - (LimitBytes / 8);
 

@@ -19,11 +19,11 @@ internal static class PeerFailures
         IOException { InnerException: SocketException socket } => FromSocketError(socket, url),
         EndOfStreamException or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } =>
             new PeerFailure("ended", exception is EndOfStreamException ? exception.Message : "EOF", Advice: null),
-        IOException broken when PeerTlsFailures.FromAlert(broken, HostAndPort(url)) is { } alert => alert,
+        IOException broken when PeerTlsFailures.OfStream(broken, HostAndPort(url)) is { } tls => tls,
         TimeoutException => new PeerFailure("silent", $"read tcp {HostAndPort(url)}: i/o timeout", Advice: null),
         WireFormatException or Framing.FrameException => new PeerFailure(
             "garbage", exception.Message, $"what listens at {HostAndPort(url)} does not speak etcd's peer protocol"),
-        _ => new PeerFailure("other", exception.Message, Advice: null),
+        _ => new PeerFailure("other", exception.GetBaseException().Message, Advice: null), // The outer one may only refer to it.
     };
 
     /// <summary>Adds advice for a TLS connection that was just closed: netcd sends no alert when it rejects a certificate.</summary>

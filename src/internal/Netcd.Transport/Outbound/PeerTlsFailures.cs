@@ -15,22 +15,25 @@ internal static class PeerTlsFailures
                 + "--peer-trusted-ca-file and --peer-cert-allowed-* here");
 
     /// <summary>
-    /// Describes a TLS alert received from the peer, or returns null for any other failure. In TLS 1.3 the client's handshake completes
-    /// before its certificate is checked, so a rejection arrives with the first read.
+    /// Describes a damaged record or an alert from the peer, or returns null for any other failure. In TLS 1.3 the client's handshake
+    /// completes before its certificate is checked, so a rejection arrives with the first read.
     /// </summary>
-    public static PeerFailure? FromAlert(IOException exception, string address)
+    public static PeerFailure? OfStream(IOException exception, string address)
     {
-        var reason = TlsFailures.Describe(exception);
-        return IsAlert(reason) ? Of(reason, address) : null;
+        var reason = TlsFailures.DescribeBroken(exception);
+        return IsAlert(reason) || IsDamage(reason) ? Of(reason, address) : null;
     }
 
     private static PeerFailure Of(string reason, string address) => new($"tls {reason}", reason, reason switch
     {
         TlsFailures.NotTls => $"the peer URL says https and what listens at {address} speaks something else",
         "EOF" => $"the member at {address} ended the handshake: its log says why",
+        _ when IsDamage(reason) => $"something on the way to {address}, such as a proxy or a network card, loses or changes bytes",
         _ when IsAlert(reason) => $"the member at {address} does not accept this one's --peer-cert-file: its log says why",
         _ => null,
     });
+
+    private static bool IsDamage(string reason) => reason is TlsFailures.BadRecord or TlsFailures.BadRecordAtPeer or TlsFailures.NoRecord;
 
     private static bool IsAlert(string reason) => reason.StartsWith("remote error", StringComparison.Ordinal);
 }

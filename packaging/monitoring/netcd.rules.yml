@@ -63,6 +63,13 @@ groups:
     annotations:
       summary: 'The v2 keys of {{ $labels.instance }} take {{ $value | humanizePercentage }} of their memory.'
       description: 'Delete keys, or give the members more memory, before writes are refused.'
+  - alert: NetcdLimitsFileInvalid
+    expr: netcd_client_limits_file_valid == 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: 'The limits file of {{ $labels.instance }} has an error, which would stop its next start.'
+      description: 'Correct --client-limits-file before any restart. The log and netcd check name the line.'
   - alert: NetcdSlowNetwork
     expr: histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m])) > 0.15
     for: 10m

@@ -40,8 +40,12 @@ internal static partial class HostLog
     [LoggerMessage(EventId = 5190, Level = LogLevel.Information, Message = "client limits from {Path}: {Count} rules, {Mode}")]
     public static partial void LimitsApplied(ILogger logger, string path, int count, string mode);
 
-    [LoggerMessage(EventId = 5191, Level = LogLevel.Error, Message = "{Problem}. The previous limits stay in force")]
+    [LoggerMessage(EventId = 5191, Level = LogLevel.Error,
+        Message = "{Problem}. The previous limits stay in force, but this member will not start again until the file is corrected")]
     public static partial void LimitsRefused(ILogger logger, string problem);
+
+    [LoggerMessage(EventId = 5192, Level = LogLevel.Warning, Message = "{Warning}")]
+    public static partial void IdleLimit(ILogger logger, string warning);
 
     [LoggerMessage(EventId = 5170, Level = LogLevel.Warning, Message = "{Remedy}")]
     public static partial void ConsoleLocked(ILogger logger, string remedy);

@@ -136,7 +136,11 @@ internal sealed class NetcdProcess : IDisposable
 
             _limits = _settings.ClientLimitsFile is { } limits
                 ? new LimitsFileReloader(_settings.NameOf(EtcdFlags.ClientLimitsFile), limits, TimeProvider.System, _serverLogger)
+                {
+                    HasCertificates = _settings.ClientTls.RequiresClientCertificate,
+                }
                 : null;
+            _limits?.AddMetrics(_meters.Meter);
             StartupLog.WriteSettings(_settings, isNew, _serverLogger);
 
             // Exiting during startup is as safe as a crash, and nothing has been acknowledged yet.

@@ -21,6 +21,12 @@ internal static class CheckCommand
     {
         var report = new CheckReport();
         report.Add("Flags", FlagCheck.Run(command));
+        if (command.Settings is { ClientLimitsFile: { } limits } settings)
+        {
+            report.Add("Client limits", LimitsCheck.Run(
+                settings.NameOf(EtcdFlags.ClientLimitsFile), limits, settings.ClientTls.RequiresClientCertificate));
+        }
+
         if (ReadDirectory(command.Settings, report) is { } directory)
         {
             await CheckClusterAsync(command.Settings, directory, report);

@@ -1,4 +1,4 @@
-using System.Text;
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Netcd.Flags;
 using Netcd.GoText;
@@ -12,7 +12,8 @@ internal sealed class LimitsFileReloader : IDisposable
 {
     internal static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private const int BytesMax = 1 << 20;
+    /// <summary>A bad file would stop the next start, so the log repeats its error after this many intervals.</summary>
+    internal const int ReminderPolls = 600;
 
     private readonly string _flag;
     private readonly string _path;
@@ -20,17 +21,23 @@ internal sealed class LimitsFileReloader : IDisposable
     private readonly ITimer _timer;
     private readonly LimitsFile _first;
     private Action<LimitsFile>? _apply;
-    private (string? Text, string? Problem) _handled;
-    private (string? Text, string? Problem) _lastRead;
+    private LimitsFileContent _handled;
+    private LimitsFileContent _lastRead;
+    private volatile string? _problem;
+    private volatile int _idleRules;
+    private int _pollsSinceError;
 
     /// <exception cref="IOException">The file cannot be read, or has a bad line.</exception>
     public LimitsFileReloader(string flag, string path, TimeProvider time, ILogger logger)
     {
         (_flag, _path, _logger) = (flag, path, logger);
-        _lastRead = _handled = Read();
-        _first = Parse(_handled, out var problem) ?? throw new IOException(problem);
+        _lastRead = _handled = LimitsFileContent.Read(path);
+        _first = _handled.Parse(out var problem) ?? throw new IOException(Locate(problem));
         _timer = time.CreateTimer(_ => Poll(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
+
+    /// <summary>Whether clients are asked for certificates.</summary>
+    public bool HasCertificates { get; init; }
 
     /// <summary>Passes the limits to <paramref name="apply"/>, now and after each change.</summary>
     public void Start(Action<LimitsFile> apply)
@@ -40,23 +47,36 @@ internal sealed class LimitsFileReloader : IDisposable
         _timer.Change(Interval, Timeout.InfiniteTimeSpan);
     }
 
+    public void AddMetrics(Meter meter)
+    {
+        meter.CreateObservableGauge(
+            "netcd_client_limits_file_valid", () => _problem is null ? 1L : 0,
+            unit: null, "0 while the limits file has an error, which would stop the next start.");
+        meter.CreateObservableGauge(
+            "netcd_client_limits_idle_rules", () => (long)_idleRules, unit: null, "The rules in force that probably limit nobody.");
+    }
+
     public void Dispose() => _timer.Dispose();
 
     private void Poll()
     {
         // Two equal reads in a row, so that a file that is being written is not taken.
-        var read = Read();
+        var read = LimitsFileContent.Read(_path);
         if (read == _lastRead && read != _handled)
         {
             _handled = read;
-            if (Parse(read, out var problem) is { } limits)
+            _pollsSinceError = 0;
+            var limits = read.Parse(out var problem);
+            _problem = problem;
+            if (limits is not null)
             {
                 Apply(limits);
             }
-            else
-            {
-                HostLog.LimitsRefused(_logger, problem);
-            }
+        }
+
+        if (_problem is not null && _pollsSinceError++ % ReminderPolls == 0)
+        {
+            HostLog.LimitsRefused(_logger, Locate(_problem));
         }
 
         _lastRead = read;
@@ -67,43 +87,13 @@ internal sealed class LimitsFileReloader : IDisposable
     {
         _apply?.Invoke(limits);
         HostLog.LimitsApplied(_logger, _path, limits.RuleCount, limits.OnlyLogs ? "only logged" : "enforced");
-    }
-
-    private LimitsFile? Parse((string? Text, string? Problem) read, out string problem)
-    {
-        problem = StrayText.Sanitize($"{_flag}: {_path}: {read.Problem}");
-        try
+        string[] warnings = [.. limits.FindIdleRules(HasCertificates).Select(Locate)];
+        _idleRules = warnings.Length;
+        foreach (var warning in warnings)
         {
-            return read.Text is null ? null : LimitsFile.Parse(read.Text);
-        }
-        catch (FormatException fault)
-        {
-            problem = StrayText.Sanitize($"{_flag}: {_path}: {fault.Message}");
-            return null;
+            HostLog.IdleLimit(_logger, warning);
         }
     }
 
-    private (string? Text, string? Problem) Read()
-    {
-        try
-        {
-            using var file = new FileStream(_path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
-            if (!file.CanSeek || file.Length > BytesMax)
-            {
-                return (null, "it must be a regular file of at most 1 MiB");
-            }
-
-            var bytes = new byte[file.Length];
-            file.ReadExactly(bytes);
-            return (Encoding.UTF8.GetString(TextEncoding.ToUtf8(bytes)), null);
-        }
-        catch (Exception failure) when (failure is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return (null, "no such file or directory");
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return (null, Directory.Exists(_path) ? "is a directory" : failure.Message.TrimEnd('.'));
-        }
-    }
+    private string Locate(string? text) => StrayText.Sanitize($"{_flag}: {_path}: {text}");
 }

@@ -169,20 +169,18 @@ public sealed class WatchStreamTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(1, "3 3 2")]
-    [InlineData(2, "2 2 2 2")] // Each event has the previous value.
-    public async Task Past_events_come_in_responses_that_a_default_client_accepts(int valuesPerEvent, string eventCounts)
+    [InlineData(false, "2 1 2 1 2")] // The history is read in threes.
+    [InlineData(true, "1 1 1 1 1 1 1 1")]
+    public async Task Past_events_come_in_responses_that_a_default_client_accepts(bool withPrevious, string eventCounts)
     {
-        var calls = new InProcessV3Api(_running.Member, options: new V3Options());
-        var large = new PutRequest { Key = Text("a"), Value = ByteString.CopyFrom(new byte[valuesPerEvent == 1 ? 1 << 20 : 900_000]) };
+        var large = new PutRequest { Key = Text("a"), Value = ByteString.CopyFrom(new byte[1_500_000]) };
         for (var i = 0; i < 9; i++)
         {
-            await calls.PutAsync(large, CancellationToken.None);
+            await _calls.PutAsync(large, CancellationToken.None);
         }
 
-        Create(new WatchCreateRequest { Key = Text("a"), WatchId = 1, StartRevision = 3, PrevKv = valuesPerEvent == 2 });
+        Create(new WatchCreateRequest { Key = Text("a"), WatchId = 1, StartRevision = 3, PrevKv = withPrevious });
         RequestProgress();
-        _calls = calls;
 
         var responses = await ReadUntilAsync(IsProgress, static _ => Task.CompletedTask);
 
@@ -194,15 +192,13 @@ public sealed class WatchStreamTests : IAsyncLifetime
     [Fact]
     public async Task The_events_of_one_revision_stay_together_however_large_they_are()
     {
-        _calls = new InProcessV3Api(_running.Member, options: new V3Options());
         for (var i = 0; i < 5; i++)
         {
             var large = new PutRequest { Key = Text($"a{i}"), Value = ByteString.CopyFrom(new byte[1 << 20]) };
             await _calls.PutAsync(large, CancellationToken.None);
         }
 
-        await _calls.CallAsync<DeleteRangeResponse>(
-            new DeleteRangeRequest { Key = Text("a"), RangeEnd = Text("b") }, CancellationToken.None);
+        await _calls.DeleteRangeAsync(new DeleteRangeRequest { Key = Text("a"), RangeEnd = Text("b") }, CancellationToken.None);
         await PutAsync("a", count: 1);
         Create(new WatchCreateRequest { Key = Text("a"), RangeEnd = Text("b"), WatchId = 1, StartRevision = 6, PrevKv = true });
         RequestProgress();

@@ -194,6 +194,32 @@ public sealed class BackDoorTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_header_of_a_proxy_does_not_lift_the_limit_of_a_certificate()
+    {
+        var limits = _directory.Child("limits");
+        await File.WriteAllTextAsync(limits, "certificate app bytes=1");
+        using var server = await ServerProcess.StartAsync(ServerProgram.Netcd, new ServerOptions
+        {
+            Name = "n",
+            DataDir = _directory.Child("data"),
+            ClientTls = _folder.Authority.ClientOptions(_folder.Good),
+            Extra =
+            [
+                "--cert-file", _folder.Good.CertFile, "--key-file", _folder.Good.KeyFile, "--trusted-ca-file", _folder.Authority.File,
+                "--client-limits-file", limits,
+            ],
+        });
+        using var client = await server.ConnectAsync(_folder.Authority.ClientOptions(_folder.Authority.Issue("app")));
+        (string, string)[] headers = [("X-Forwarded-For", "10.0.0.1")];
+
+        await client.ExchangeAsync(Request("GET", $"/v2/keys/{new string('k', 3600)}", credentials: "", body: null, [])); // An hour's debt.
+        var v2 = await client.ExchangeAsync(Request("GET", "/v2/keys/k", credentials: "", body: null, headers));
+        var v3 = await client.ExchangeAsync(Request("POST", "/v3/kv/range", credentials: "", """{"key":"aw=="}""", headers));
+
+        Assert.Equal((429, 429), (v2.Status, v3.Status));
+    }
+
     private static async Task AssertClosedAsync(ServerProcess server)
     {
         foreach (var (method, target, body) in V2Writes)

@@ -224,6 +224,8 @@ public sealed class DoctorTests
             + "2e+09",
         "The disk of member one has 1000 MB left, beside 9000 MB of its data")]
     [InlineData("netcd_server_slow_disk 1", "Member one has handed the leadership over")]
+    [InlineData("netcd_client_limits_file_valid 0", "has an error, so the member would not start again")]
+    [InlineData("netcd_client_limits_file_valid 1\nnetcd_client_limits_idle_rules 2", "has lines that probably limit nobody")]
     [InlineData("netcd_v2_memory_bytes 90\nnetcd_v2_memory_limit_bytes 100", "The v2 keys take 90 % of the memory")]
     public async Task A_slow_or_nearly_full_disk_is_a_warning(string metrics, string text)
     {

@@ -10,6 +10,7 @@ tests:
   - {series: 'netcd_server_refuses_writes', values: '0x30'}
   - {series: 'netcd_hash_mismatch', values: '0x30'}
   - {series: 'netcd_server_slow_disk', values: '0x30'}
+  - {series: 'netcd_client_limits_file_valid', values: '1x30'}
   - {series: 'netcd_v2_memory_bytes', values: '10x30'}
   - {series: 'netcd_v2_memory_limit_bytes', values: '100x30'}
   - {series: 'etcd_server_has_leader', values: '1x30'}
@@ -39,6 +40,7 @@ tests:
   - {series: 'netcd_server_refuses_writes', values: '1x30'}
   - {series: 'netcd_hash_mismatch', values: '1x30'}
   - {series: 'netcd_server_slow_disk', values: '1x30'}
+  - {series: 'netcd_client_limits_file_valid', values: '0x30'}
   - {series: 'netcd_v2_memory_bytes', values: '90x30'}
   - {series: 'netcd_v2_memory_limit_bytes', values: '100x30'}
   - {series: 'etcd_server_has_leader', values: '0x30'}
@@ -74,6 +76,7 @@ tests:
     - {labels: '{alertname="NetcdFailedV3Requests"}', value: 1}
     - {labels: '{alertname="NetcdKeysDiffer"}', value: 1}
     - {labels: '{alertname="NetcdLeaderChanges"}', value: 1}
+    - {labels: '{alertname="NetcdLimitsFileInvalid"}', value: 1}
     - {labels: '{alertname="NetcdManyLeases"}', value: 1}
     - {labels: '{alertname="NetcdMemberDown"}', value: 1}
     - {labels: '{alertname="NetcdNoLeader"}', value: 1}

@@ -20,7 +20,18 @@ public sealed class LimitsFileTests : IDisposable
     [InlineData("user requests=1", "'user' must be followed by its name")]
     [InlineData("user a rate=1", "'rate=1' is not requests=N")]
     [InlineData("user a requests=0", "requests must be a whole number from 1")]
-    [InlineData("user a bytes=1.5MB", "bytes must be a whole number")]
+    [InlineData("user a bytes=1,5MB", "bytes must be at least 1 per second")]
+    [InlineData("user a bytes=9999999999999999999999999GiB", "bytes must be")]
+    [InlineData("user a bytes=", "bytes must be")]
+    [InlineData("user a requests=1.5", "requests must be a whole number")]
+    [InlineData("user a requests=1.000", "requests must be a whole number")]
+    [InlineData("user a requests=30/min", "requests must be a whole number")]
+    [InlineData("user a requests=1 000", "'000' is not requests=N")]
+    [InlineData("user a requests=1MB", "requests must be a whole number")]
+    [InlineData("user a watches=3/s", "watches must be a whole number")]
+    [InlineData("user a requests=1 rate=1", "'rate=1' is not requests=N")]
+    [InlineData("certificate CN=a request=1", "'request=1' is not requests=N")]
+    [InlineData("certificate CN=a 200", "'200' is not requests=N")]
     [InlineData("user a leases=1 leases=2", "leases is set twice")]
     [InlineData("user root", "user root is listed twice")]
     [InlineData("network 10.1", "'10.1' is neither an address nor a network")]
@@ -30,6 +41,67 @@ public sealed class LimitsFileTests : IDisposable
         $"line 3: {problem}",
         Assert.Throws<FormatException>(() => LimitsFile.Parse($"\uFEFF# limits\r\nuser root\r\n{line}\r\n")).Message,
         StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("user a bytes=10Mi requests=3/s", "user a requests=3 bytes=10485760")]
+    [InlineData("user a bytes=1.5MB/s, watches=1_000", "user a bytes=1500000 watches=1000")]
+    [InlineData("user a bytes = 2 KiB / s requests= 600/min leases =1.5k", "user a requests=10 bytes=2048 leases=1500")]
+    [InlineData("user a bytes=2147483647gib", "user a bytes=2305843008139952128")]
+    [InlineData("user requests requests=1", "user requests requests=1")]
+    [InlineData("user o'brien # the users' limit", "user o'brien has no limits")]
+    [InlineData("user \u201cmy app\u201d", "user my app has no limits")]
+    [InlineData("network 010.000.008.09", "network 10.0.8.9/32 has no limits")]
+    [InlineData("network 10.2.3.4/16", "network 10.2.0.0/16 has no limits")]
+    public void A_line_is_understood_as_it_is_meant(string line, string understood)
+    {
+        var file = LimitsFile.Parse(line);
+
+        Assert.Equal([$"line 1: {understood}"], file.Describe());
+        Assert.Empty(file.FindIdleRules(hasCertificates: true));
+    }
+
+    [Theory]
+    [InlineData("certificate 'my app'", "my app")]
+    [InlineData("certificate CN=app", "app")]
+    [InlineData("certificate CN=app", "CN=app")] // A name may really be so.
+    [InlineData("certificate subject=O = my team, CN = my app", "my app")]
+    [InlineData("certificate \"CN=Acme\\, Inc.,O=team\"", "Acme, Inc.")]
+    [InlineData("certificate /O=team/CN=system:node:a", "system:node:a")]
+    [InlineData("certificate *.example.com", "*.example.com")]
+    [InlineData("certificate *", "app")]
+    [InlineData("user *", "app")]
+    [InlineData("network *", "app")]
+    [InlineData("network ::ffff:10.0.0.0/120", "app")]
+    [InlineData("network 010.000.000.010", "app")]
+    public void A_line_limits_the_client_that_is_meant(string line, string certificate)
+    {
+        Apply($"{line} requests=2");
+
+        Assert.Equal(2, Admitted(From("10.0.0.10", user: "u", certificate)));
+    }
+
+    [Theory]
+    [InlineData("user app-*", "only a lone * is a wildcard")]
+    [InlineData("user a,b", "a line of its own")]
+    [InlineData("user a:", "this punctuation")]
+    [InlineData("user 'a", "this punctuation")]
+    [InlineData("user a\u200b", "invisible character")]
+    [InlineData("user 10.0.0.1", "write 'network'")]
+    [InlineData("user CN=a", "write 'certificate'")]
+    [InlineData("certificate O=team", "has no CN")]
+    [InlineData("certificate client.pem", "is a file")]
+    [InlineData("network 0.0.0.0", "write 'network *'")]
+    [InlineData("network 10.0.0.0/8\nnetwork 10.1.0.0/16", "line 1 matches first")]
+    [InlineData("network 10.0.0.10\nnetwork 10.0.0.010", "line 1 matches first")]
+    [InlineData("certificate a\ncertificate 'a'", "line 1 matches first")]
+    [InlineData("user *\nuser a", "line 1 matches first")]
+    public void A_line_that_limits_nobody_gets_a_warning_and_does_not_stop_the_start(string text, string warning)
+    {
+        Apply(text);
+        Apply(text);
+
+        Assert.Contains(warning, Assert.Single(LimitsFile.Parse(text).FindIdleRules(hasCertificates: true)), StringComparison.Ordinal);
+    }
 
     [Fact]
     public void The_first_matching_rule_counts_and_a_network_shares_its_limit()

@@ -1,4 +1,6 @@
+using System.Diagnostics.Metrics;
 using System.Text;
+using Netcd.Check;
 using Netcd.Hosting;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Time;
@@ -42,6 +44,51 @@ public sealed class LimitsFileReloaderTests : IDisposable
         var failure = Assert.Throws<IOException>(() => new LimitsFileReloader("--client-limits-file", _file, _clock, _log));
 
         Assert.Equal($"--client-limits-file: {_file}: line 1: write 'mode log' or 'mode enforce'", failure.Message);
+    }
+
+    [Fact]
+    public void A_bad_file_is_reported_by_the_log_a_metric_and_the_check_until_it_is_corrected()
+    {
+        using var meter = new Meter("limits");
+        using var reloader = new LimitsFileReloader("--client-limits-file", _file, _clock, _log);
+        reloader.AddMetrics(meter);
+        reloader.Start(static _ => { });
+
+        Change(() => File.WriteAllText(_file, "user a request=1"));
+        for (var i = 0; i < LimitsFileReloader.ReminderPolls; i++)
+        {
+            _clock.Advance(LimitsFileReloader.Interval);
+        }
+
+        Assert.Equal(2, _log.Count("will not start again"));
+        Assert.Equal([0, 0], Read(meter));
+        var stop = Assert.Single(LimitsCheck.Run("--client-limits-file", _file, hasCertificates: false));
+        Assert.Equal(CheckLevel.Stop, stop.Level);
+        Assert.StartsWith($"--client-limits-file: {_file}: line 1: ", stop.Text, StringComparison.Ordinal);
+
+        Change(() => File.WriteAllText(_file, "certificate a requests=1"));
+
+        Assert.Equal([1, 1], Read(meter));
+        Assert.Equal(1, _log.Count("line 1: certificate a never applies, because without --trusted-ca-file"));
+        Assert.Equal(
+            [CheckLevel.Ok, CheckLevel.Warning], LimitsCheck.Run("", _file, hasCertificates: false).Select(static found => found.Level));
+    }
+
+    private static List<long> Read(Meter meter)
+    {
+        var values = new List<long>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == meter)
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, _, _) => values.Add(value));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return values;
     }
 
     private void Change(Action change)

@@ -95,6 +95,11 @@ internal static class MemberDiagnosis
                 "At 100 % it refuses v2 writes that add data. Delete keys (netcdctl du), or give the members more memory.");
         }
 
+        if (probe.Metrics.HasValidLimits is not null)
+        {
+            yield return LimitsFinding(NameOf(member), probe.Metrics);
+        }
+
         if (probe.Metrics is { IsDiskFull: false, UsedBytes: { } used, FreeBytes: { } free } && used / (used + free) > DiskUsageWarning)
         {
             yield return new(
@@ -108,6 +113,19 @@ internal static class MemberDiagnosis
         FindingLevel.Warning,
         $"Member {member} has the alarm NOSPACE: v3 puts are rejected, and the v2 API still works",
         "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, netcdctl defrag and netcdctl alarm disarm.");
+
+    private static Finding LimitsFinding(string name, MemberHealthMetrics metrics) => metrics switch
+    {
+        { HasValidLimits: false } => new(
+            FindingLevel.Fault,
+            $"The limits file of member {name} has an error, so the member would not start again",
+            "Correct its --client-limits-file before any restart. Its log and netcd check name the line."),
+        { IdleLimitRules: > 0 } => new(
+            FindingLevel.Warning,
+            $"The limits file of member {name} has lines that probably limit nobody",
+            "Its log and netcd check name them."),
+        _ => new(FindingLevel.Good, $"The limits file of member {name} is valid"),
+    };
 
     /// <summary>Explains why a member responds but accepts no writes.</summary>
     private static Finding ExplainUnhealthy(string name, MemberHealthMetrics metrics) => metrics switch

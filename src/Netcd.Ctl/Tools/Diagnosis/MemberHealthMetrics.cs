@@ -23,6 +23,12 @@ internal sealed record MemberHealthMetrics
     /// <summary>The share of their memory that the v2 keys take; netcd only.</summary>
     public double? V2MemoryShare { get; private init; }
 
+    /// <summary>Whether its limits file has no error; null without one.</summary>
+    public bool? HasValidLimits { get; private init; }
+
+    /// <summary>The rules of that file that probably limit nobody.</summary>
+    public double? IdleLimitRules { get; private init; }
+
     /// <summary>The free space on its disk; netcd only.</summary>
     public double? FreeBytes { get; private init; }
 
@@ -100,6 +106,8 @@ internal sealed record MemberHealthMetrics
             IsDiskFull = isDiskFull,
             HasSlowDisk = Flag("netcd_server_slow_disk"),
             V2MemoryShare = Number("netcd_v2_memory_bytes") / Number("netcd_v2_memory_limit_bytes"),
+            HasValidLimits = Flag("netcd_client_limits_file_valid"),
+            IdleLimitRules = Number("netcd_client_limits_idle_rules"),
             FreeBytes = Number("netcd_data_free_in_bytes") ?? (Number("etcd_server_quota_backend_bytes") - used),
             UsedBytes = used,
             V3Bytes = Number("netcd_mvcc_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes"),

@@ -42,7 +42,7 @@ internal static class CallAdmission
 
     /// <summary>Finds a call's client, and the limits that apply to it now.</summary>
     public static Requester Identify(Member member, V3Call call, bool isMetered) =>
-        member.Clients.Identify(call.User, call.Origin.IsRelayed ? null : call.Origin.CommonName, call.Origin.Remote, isMetered);
+        member.Clients.Identify(call.User, call.Origin.CommonName, call.Origin.Remote, isMetered);
 
     private static string? Attribute(Member member, V3Call call, bool isMetered)
     {

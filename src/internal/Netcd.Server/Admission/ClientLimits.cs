@@ -24,9 +24,9 @@ public sealed class ClientLimits
     public void Apply(LimitsFile file)
     {
         ArgumentNullException.ThrowIfNull(file);
-        var before = _accounts.ToDictionary(static account => account.Rule.Name);
+        var before = _accounts.DistinctBy(static account => account.Rule.Name).ToDictionary(static account => account.Rule.Name);
         _onlyLogs = file.OnlyLogs;
-        _accounts = [.. file.Rules.Select(rule => before.GetValueOrDefault(rule.Name)?.Update(rule) ?? new LimitAccount(rule, this))];
+        _accounts = [.. file.Rules.Select(rule => before.Remove(rule.Name, out var kept) ? kept.Update(rule) : new(rule, this))];
     }
 
     internal long ExcessesOf(LimitKind kind) => Volatile.Read(ref _excesses[(int)kind]);

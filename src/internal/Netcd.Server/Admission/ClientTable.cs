@@ -43,7 +43,7 @@ public sealed class ClientTable
 
     /// <summary>Finds the client of a request. Allocates only for a new client.</summary>
     /// <param name="user">The verified user, if any.</param>
-    /// <param name="certificate">The common name of the caller's own verified certificate, if any.</param>
+    /// <param name="certificate">The common name of the connection's verified certificate, if any. A proxy's counts too.</param>
     /// <param name="remote">The caller's end of the connection.</param>
     /// <param name="isMetered">Whether the request takes its turn and counts toward rate limits.</param>
     public Requester Identify(string? user, string? certificate, EndPoint? remote, bool isMetered)

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Net;
 using System.Text;
 
 namespace Netcd.Server.Admission;
@@ -10,8 +8,7 @@ public sealed class LimitsFile
     /// <summary>Each request searches the rules in order.</summary>
     private const int RulesMax = 1000;
 
-    private static readonly (string Suffix, long Factor)[] ByteUnits =
-        [("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30), ("KB", 1_000), ("MB", 1_000_000), ("GB", 1_000_000_000)];
+    private static readonly string[] Kinds = ["user", "certificate", "network"];
 
     private LimitsFile(IReadOnlyList<LimitRule> rules, bool onlyLogs) => (Rules, OnlyLogs) = (rules, onlyLogs);
 
@@ -42,8 +39,9 @@ public sealed class LimitsFile
                 }
                 else if (words.Count > 0)
                 {
-                    var rule = RuleOf(words);
-                    rules.Add(rules.Exists(earlier => earlier.Name == rule.Name) ? throw new FormatException($"{rule.Name} is listed twice")
+                    var rule = RuleOf(words) with { Line = number };
+                    rules.Add(rules.Exists(earlier => (earlier.Name, earlier.Written) == (rule.Name, rule.Written))
+                        ? throw new FormatException($"{rule.Name} is listed twice")
                         : rules.Count == RulesMax ? throw new FormatException($"a file may have {RulesMax} rules")
                         : rule);
                 }
@@ -55,6 +53,29 @@ public sealed class LimitsFile
         }
 
         return new LimitsFile(rules, onlyLogs ?? false);
+    }
+
+    /// <summary>Returns each rule as it is understood, with its line.</summary>
+    public IEnumerable<string> Describe() => Rules.Select(static rule => $"line {rule.Line}: {rule.Name}" + string.Concat(
+        Enum.GetValues<LimitKind>().Where(kind => rule.LimitOf(kind) is not null)
+            .Select(kind => $" {LimitRule.NameOf(kind)}={rule.LimitOf(kind)}").DefaultIfEmpty(" has no limits")));
+
+    /// <summary>Returns a warning for each line that probably limits nobody.</summary>
+    /// <param name="hasCertificates">Whether clients are asked for certificates.</param>
+    public IEnumerable<string> FindIdleRules(bool hasCertificates)
+    {
+        foreach (var (index, rule) in Rules.Index())
+        {
+            var doubt = Rules.Take(index).FirstOrDefault(earlier => earlier.Covers(rule)) is { } first
+                ? $"never applies, because line {first.Line} matches first"
+                : rule.Target == LimitTarget.Certificate && !hasCertificates
+                    ? "never applies, because without --trusted-ca-file no client is asked for a certificate"
+                    : LimitTargets.DoubtAbout(rule);
+            if (doubt is not null)
+            {
+                yield return $"line {rule.Line}: {rule.Name} {doubt}";
+            }
+        }
     }
 
     private static bool Is(string word, string keyword) => word.Equals(keyword, StringComparison.OrdinalIgnoreCase);
@@ -88,58 +109,16 @@ public sealed class LimitsFile
 
     private static LimitRule RuleOf(List<string> words)
     {
-        var kind = words[0];
-        if (!Is(kind, "user") && !Is(kind, "certificate") && !Is(kind, "network"))
+        var kind = Array.Find(Kinds, kind => Is(words[0], kind))
+            ?? throw new FormatException($"a line begins with user, certificate, network or mode, not '{words[0]}'");
+        var nameEnd = 1;
+        while (nameEnd < words.Count && !LimitAmounts.StartAt(words, nameEnd))
         {
-            throw new FormatException($"a line begins with user, certificate, network or mode, not '{kind}'");
+            nameEnd++;
         }
 
-        if (words is not [_, var name, ..] || LimitKindOf(name) is not null)
-        {
-            throw new FormatException($"'{kind}' must be followed by its name");
-        }
-
-        var limits = LimitsOf(words.Skip(2));
-        return Is(kind, "user") ? new($"user {name}", limits) { User = name }
-            : Is(kind, "certificate") ? new($"certificate {name}", limits) { Certificate = name }
-            : new($"network {NetworkOf(name)}", limits) { Network = NetworkOf(name) };
-    }
-
-    private static LimitKind? LimitKindOf(string word) => Enum.GetValues<LimitKind>().Cast<LimitKind?>().FirstOrDefault(
-        kind => word.StartsWith($"{LimitRule.NameOf(kind.GetValueOrDefault())}=", StringComparison.OrdinalIgnoreCase));
-
-    private static long?[] LimitsOf(IEnumerable<string> words)
-    {
-        var limits = new long?[Enum.GetValues<LimitKind>().Length];
-        foreach (var word in words)
-        {
-            var kind = LimitKindOf(word) ?? throw new FormatException($"'{word}' is not requests=N, bytes=N, watches=N or leases=N");
-            limits[(int)kind] = limits[(int)kind] is null
-                ? NumberOf(kind, word[(LimitRule.NameOf(kind).Length + 1)..])
-                : throw new FormatException($"{LimitRule.NameOf(kind)} is set twice");
-        }
-
-        return limits;
-    }
-
-    private static long NumberOf(LimitKind kind, string text)
-    {
-        var (suffix, factor) = ByteUnits.FirstOrDefault(
-            unit => kind == LimitKind.Bytes && text.EndsWith(unit.Suffix, StringComparison.OrdinalIgnoreCase), ("", 1));
-        var min = kind is LimitKind.Requests or LimitKind.Bytes ? 1 : 0;
-        return int.TryParse(text[..^suffix.Length], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min
-            ? number * factor
-            : throw new FormatException($"{LimitRule.NameOf(kind)} must be a whole number from {min} to {int.MaxValue}"
-                + $"{(kind == LimitKind.Bytes ? ", optionally with a unit such as KB or MiB" : "")}, not '{text}'");
-    }
-
-    private static IPNetwork NetworkOf(string text)
-    {
-        // .NET would also read "10.1" as an address.
-        var isIPv6 = text.Contains(':', StringComparison.Ordinal);
-        var whole = text.Contains('/', StringComparison.Ordinal) ? text : isIPv6 ? $"{text}/128" : $"{text}/32";
-        return (isIPv6 || text.AsSpan().Count('.') == 3) && IPNetwork.TryParse(whole, out var network)
-            ? network
-            : throw new FormatException($"'{text}' is neither an address nor a network such as 10.0.0.0/8");
+        return nameEnd == 1
+            ? throw new FormatException($"'{words[0]}' must be followed by its name")
+            : LimitTargets.Parse(kind, words[1..nameEnd]) with { Limits = LimitAmounts.Parse(words[nameEnd..]) };
     }
 }

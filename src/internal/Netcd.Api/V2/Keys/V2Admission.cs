@@ -43,6 +43,6 @@ internal static class V2Admission
     public static void CountDenied(Member member, HttpExchange exchange) =>
         Identify(member, exchange, isMetered: false).Admit(exchange.Path[V2KeysEndpoint.Prefix.Length..], exchange.Path.Length);
 
-    private static Requester Identify(Member member, HttpExchange exchange, bool isMetered) => member.Clients.Identify(
-        exchange.User, exchange.ClientCommonName is { } name && !exchange.IsRelayed ? name : null, exchange.RemoteEndPoint, isMetered);
+    private static Requester Identify(Member member, HttpExchange exchange, bool isMetered) =>
+        member.Clients.Identify(exchange.User, exchange.ClientCommonName, exchange.RemoteEndPoint, isMetered);
 }

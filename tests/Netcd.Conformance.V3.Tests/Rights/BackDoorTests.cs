@@ -197,12 +197,11 @@ public sealed class BackDoorTests : IDisposable
     [Fact]
     public async Task A_header_of_a_proxy_does_not_lift_the_limit_of_a_certificate()
     {
-        var limits = _directory.Child("limits");
+        var limits = _folder.Child("limits");
         await File.WriteAllTextAsync(limits, "certificate app bytes=1");
-        using var server = await ServerProcess.StartAsync(ServerProgram.Netcd, new ServerOptions
+        using var server = await ServerProcess.StartAsync(Program, new ServerOptions
         {
-            Name = "n",
-            DataDir = _directory.Child("data"),
+            DataDir = _folder.Child("data"),
             ClientTls = _folder.Authority.ClientOptions(_folder.Good),
             Extra =
             [

@@ -224,7 +224,6 @@ public sealed class DoctorTests
             + "2e+09",
         "The disk of member one has 1000 MB left, beside 9000 MB of its data")]
     [InlineData("netcd_server_slow_disk 1", "Member one has handed the leadership over")]
-    [InlineData("netcd_client_limits_file_valid 0", "has an error, so the member would not start again")]
     [InlineData("netcd_client_limits_file_valid 1\nnetcd_client_limits_idle_rules 2", "has lines that probably limit nobody")]
     [InlineData("netcd_v2_memory_bytes 90\nnetcd_v2_memory_limit_bytes 100", "The v2 keys take 90 % of the memory")]
     public async Task A_slow_or_nearly_full_disk_is_a_warning(string metrics, string text)
@@ -260,6 +259,14 @@ public sealed class DoctorTests
         var result = await Netcdctl.RunAtAsync($"{one.Url},{two.Url},{copy.Url}", "doctor");
 
         Expect(result, ExitUnhealthy, "fault", $"{two.Url} and {copy.Url} are two processes with the ID of member b2");
+    }
+
+    [Fact]
+    public async Task A_limits_file_that_would_stop_the_next_start_is_a_fault()
+    {
+        using var member = new MockMember { Metrics = "netcd_client_limits_file_valid 0" };
+
+        Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitUnhealthy, "fault", "so the member would not start again");
     }
 
     [Fact]

@@ -63,7 +63,7 @@ public sealed class V2QuotaTests
 
     [Theory]
     [InlineData(1, 1_500_000)]
-    [InlineData(2000, 0)]
+    [InlineData(2500, 0)]
     public async Task A_write_is_refused_if_it_outgrows_the_limit_in_a_snapshot(int depth, int invalidBytes)
     {
         await using var running = await RunningMember.StartAsync(new MemoryFileSystem(), Small);

@@ -43,6 +43,28 @@ groups:
     annotations:
       summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its v3 quota.'
       description: 'Compact old v3 revisions, or raise --quota-backend-bytes.'
+  - alert: NetcdV3MemoryAlmostUsed
+    # With small values, this limit comes long before the quota.
+    expr: netcd_mvcc_index_memory_in_bytes / netcd_mvcc_index_memory_limit_in_bytes > 0.8
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The v3 index of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of its memory.'
+      description: 'Compact old v3 revisions, or give the members more memory, before NOSPACE is raised.'
+  - alert: NetcdV3MemoryFillsSoon
+    expr: predict_linear(netcd_mvcc_index_memory_in_bytes[1h], 4 * 3600) > netcd_mvcc_index_memory_limit_in_bytes
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: 'At the last hour''s growth, the v3 index of {{ $labels.instance }} fills its memory within four hours.'
+      description: 'Compact old v3 revisions, or give the members more memory, before NOSPACE is raised.'
+  - alert: NetcdSlowCommits
+    expr: histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket[5m])) > 1
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: 'A commit to the db of {{ $labels.instance }} takes up to {{ $value | humanizeDuration }}.'
+      description: 'Check the disk of --data-dir. Puts wait when db falls behind.'
   - alert: NetcdSlowDisk
     expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
     for: 10m
@@ -91,7 +113,7 @@ groups:
       summary: '{{ $labels.instance }} has the alarm {{ $labels.alarm }}.'
       description: 'v3 writes fail until the cause is gone and you run netcdctl alarm disarm.'
   - alert: NetcdQuotaFillsSoon
-    expr: predict_linear(etcd_mvcc_db_total_size_in_bytes[1h], 4 * 3600) > etcd_server_quota_backend_bytes
+    expr: predict_linear(etcd_mvcc_db_total_size_in_bytes[1h], 4 * 3600) > (etcd_server_quota_backend_bytes > 0)
     for: 15m
     labels: {severity: warning}
     annotations:

@@ -104,6 +104,9 @@ public sealed class DataDirectory : IDisposable
     /// </summary>
     public BackendStore Backend => _store ??= OpenBackend([], static (_, _, _) => { });
 
+    /// <inheritdoc cref="DataDirectoryOptions.Timed"/>
+    public Action<DiskOperation, TimeSpan>? Timed => _options.Timed;
+
     /// <summary>The write-ahead log. Available only after <see cref="Create"/> or <see cref="Recover"/>.</summary>
     public Wal Wal => _wal ?? throw new InvalidOperationException("The directory was neither created nor recovered.");
 
@@ -243,7 +246,7 @@ public sealed class DataDirectory : IDisposable
     public IncomingBackend? ReceiveBackend()
     {
         var name = $"{SnapshotWriter.TemporaryPrefix}-incoming-{Interlocked.Increment(ref _incomingCount)}";
-        return KeepsV3Data ? new IncomingBackend(_fileSystem, Path.Combine(_layout.Snapshots, name)) : null;
+        return KeepsV3Data ? new IncomingBackend(_fileSystem, Path.Combine(_layout.Snapshots, name)) { Timed = Timed } : null;
     }
 
     /// <summary>Starts a queue for a slow upload. Thread-safe.</summary>
@@ -356,7 +359,7 @@ public sealed class DataDirectory : IDisposable
             _backend.PrepareForSnapshot(metadata.Id.Index, cluster);
         }
 
-        var bytes = SnapshotWriter.Write(_fileSystem, _layout.Snapshots, metadata, Dialect, writeData);
+        var bytes = SnapshotWriter.Write(_fileSystem, _layout.Snapshots, metadata, Dialect, writeData, Timed);
         _purger.KeepSnapshot(metadata.Id);
         DiskLog.SavedSnapshot(_logger, metadata.Id, bytes);
         return bytes;

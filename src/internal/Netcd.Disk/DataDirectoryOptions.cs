@@ -37,8 +37,8 @@ public sealed record DataDirectoryOptions
     /// <summary>Called with the duration of each WAL fsync.</summary>
     public Action<TimeSpan>? LogSynced { get; init; }
 
-    /// <summary>Called with the duration of each durable WAL batch, from encoding to the end of its fsync.</summary>
-    public Action<TimeSpan>? BatchSaved { get; init; }
+    /// <summary>Called with the duration of each operation that has succeeded. Any thread.</summary>
+    public Action<DiskOperation, TimeSpan>? Timed { get; init; }
 
     /// <summary>The size at which a new WAL segment is started. Default 64,000,000 bytes, as in etcd.</summary>
     public long SegmentBytes { get; init; } = 64_000_000;

@@ -70,7 +70,6 @@ public sealed class Wal : IDisposable
             return;
         }
 
-        var start = Stopwatch.GetTimestamp();
         CutIfFull();
         _records.Reset(_crc);
         for (var i = 0; i < entries.Count; i++)
@@ -91,7 +90,6 @@ public sealed class Wal : IDisposable
         if (entries.Count != 0 || state.Term != _state.Term || state.Vote != _state.Vote)
         {
             Sync();
-            _options.BatchSaved?.Invoke(Stopwatch.GetElapsedTime(start));
         }
 
         _state = writesState ? state : _state;
@@ -162,6 +160,7 @@ public sealed class Wal : IDisposable
     {
         var bytes = _records.Frames.Length;
         var zeros = ZerosAfter(_offset + bytes);
+        var start = Stopwatch.GetTimestamp();
         try
         {
             _records.AddZeros(zeros);
@@ -182,6 +181,7 @@ public sealed class Wal : IDisposable
             throw;
         }
 
+        _options.Timed?.Invoke(DiskOperation.WalWrite, Stopwatch.GetElapsedTime(start));
         _options.LogWritten?.Invoke(bytes);
         _offset += bytes;
         _preallocatedEnd = Math.Max(_preallocatedEnd, _offset + zeros);

@@ -16,7 +16,7 @@ internal static class MemberOptionsExtensions
     {
         LogWritten = instruments is null ? null : instruments.LogWritten,
         LogSynced = instruments is null ? null : instruments.LogSynced,
-        BatchSaved = instruments is null ? null : instruments.BatchSaved,
+        Timed = instruments is null ? null : instruments.Record,
         Path = options.DataDirectory,
         WalPath = options.WalDirectory,
         Dialect = options.Dialect,
@@ -40,6 +40,7 @@ internal static class MemberOptionsExtensions
             Version = version,
             ElectionTimeout = options.ElectionTimeout,
             ProbeSucceeded = instruments is null ? null : instruments.RecordRoundTrip,
+            Snapshots = instruments is null ? null : instruments.Snapshots.Record,
         };
 
     public static RaftConfig ForRaft(this MemberOptions options, Dialect dialect, MemberId id) => new()

@@ -1,4 +1,5 @@
 using Netcd.Raft;
+using Netcd.Transport.Statistics;
 
 namespace Netcd.Transport;
 
@@ -26,6 +27,9 @@ public sealed record TransportOptions
 
     /// <summary>Receives the round-trip time of each successful probe.</summary>
     public Action<MemberId, TimeSpan>? ProbeSucceeded { get; init; }
+
+    /// <summary>Is told of each snapshot that is sent or received.</summary>
+    public Action<SnapshotTransfer>? Snapshots { get; init; }
 
     /// <summary>The format of messages and snapshots.</summary>
     public Dialect Dialect => Version.Dialect;

@@ -86,8 +86,10 @@ public sealed class MetricsEndpointTests
         Assert.Equal(0, Value(after, "netcd_server_refuses_writes"));
         Assert.Equal(
             Value(before, "etcd_disk_wal_fsync_duration_seconds_count") + 1, Value(after, "etcd_disk_wal_fsync_duration_seconds_count"));
-        Assert.Equal(
-            Value(before, "etcd_disk_backend_commit_duration_seconds_count") + 1,
+        Assert.True(
+            Value(before, "etcd_disk_wal_write_duration_seconds_count") < Value(after, "etcd_disk_wal_write_duration_seconds_count"));
+        Assert.Equal( // A v2 write does not change db.
+            Value(before, "etcd_disk_backend_commit_duration_seconds_count"),
             Value(after, "etcd_disk_backend_commit_duration_seconds_count"));
         Assert.InRange(Value(after, "etcd_mvcc_db_total_size_in_bytes"), 1, Value(after, "etcd_server_quota_backend_bytes"));
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Google.Protobuf;
 using Netcd.Api.V3.Messages;
 using Netcd.TestKit.Processes;
@@ -8,15 +9,14 @@ namespace Netcd.Conformance.V3.Tests.SideBySide;
 [Trait("Takes", "Long")]
 public sealed class MetricsTests : IDisposable
 {
+    /// <summary>New in etcd 3.5.</summary>
+    private const string LastCompaction = "etcd_debugging_mvcc_db_compaction_last";
+
     private static readonly string[] Prefixes =
         ["etcd_mvcc_", "etcd_debugging_mvcc_", "etcd_debugging_lease_", "etcd_debugging_server_lease_", "grpc_server_", "etcd_server_"];
 
     /// <summary>Metrics about etcd's internals, or about faults that netcd does not have.</summary>
-    private static readonly string[] EtcdOnlyMetrics =
-    [
-        "etcd_server_client_requests_total", "etcd_server_go_version", "etcd_server_learner_promote_successes",
-        "etcd_server_snapshot_apply_in_progress_total",
-    ];
+    private static readonly string[] EtcdOnlyMetrics = ["etcd_server_client_requests_total", "etcd_server_go_version"];
 
     /// <summary>Metrics of later versions of etcd, with their values after the requests.</summary>
     private static readonly (string Series, string Value)[] LaterMetrics =
@@ -59,13 +59,42 @@ public sealed class MetricsTests : IDisposable
         Assert.Equal(LaterMetrics, LaterMetrics.Select(metric => (metric.Series, ValueOf(actual, metric.Series) ?? "")));
         Assert.EndsWith("} 1", Assert.Single(actual, line => line.StartsWith("etcd_network_known_peers{", StringComparison.Ordinal)));
         foreach (var (name, description) in FamiliesOf(actual).Where(
-            family => !LaterMetrics.Any(later => later.Series.StartsWith(family.Key, StringComparison.Ordinal))))
+            family => family.Key != LastCompaction
+                && !LaterMetrics.Any(later => later.Series.StartsWith(family.Key, StringComparison.Ordinal))))
         {
             Assert.Equal((name, FamiliesOf(expected).GetValueOrDefault(name)), (name, description));
         }
 
         Assert.Equal(DeterministicMetrics.Select(name => (name, ValueOf(expected, name))),
             DeterministicMetrics.Select(name => (name, ValueOf(actual, name))));
+    }
+
+    [Fact]
+    public async Task Each_series_of_etcd_35_exists_with_its_type_and_buckets_or_the_manual_says_why_not()
+    {
+        using var etcd = await V3Server.StartAsync(ServerProgram.Etcd35, new ServerOptions { DataDir = _directory.Child("etcd") });
+        using var netcd = await V3Server.StartNetcdAsync(_directory.Child("netcd"), snapshotCount: 100);
+        var (expected, actual) = (await RunAndScrapeAsync(etcd), await RunAndScrapeAsync(netcd));
+        var manual = await File.ReadAllLinesAsync(Path.Combine(AppContext.BaseDirectory, "compatibility.md"));
+        string[] missing =
+        [
+            .. manual.SkipWhile(static line => line != "| Missing | Why |").TakeWhile(static line => line.Length > 0)
+                .SelectMany(static row => row.Split('|')[1].Split(',')).Select(static name => name.Trim(' ', '`', '*')),
+        ];
+
+        Assert.DoesNotContain(
+            ShapesOf(expected).Except(ShapesOf(actual)),
+            shape => !missing.Any(name => shape.StartsWith(name, StringComparison.Ordinal)));
+        Assert.NotEqual("0", ValueOf(actual, LastCompaction));
+
+        // The type of each family, and the bounds of the histograms without labels.
+        static IEnumerable<string> ShapesOf(string[] lines) => lines.SelectMany(static line => line.Split(' ') switch
+        {
+            ["#", "TYPE", var name, var type] => [$"{name} {type}"],
+            [var series, _] when series.Split("_bucket{le=") is [var name, var bound and not "\"+Inf\"}"] =>
+                [$"{name} {double.Parse(bound.Trim('"', '}'), CultureInfo.InvariantCulture)}"],
+            _ => Array.Empty<string>(),
+        });
     }
 
     [Fact]

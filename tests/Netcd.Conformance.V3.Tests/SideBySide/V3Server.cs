@@ -265,7 +265,7 @@ internal sealed partial class V3Server : IDisposable
         _process.Dispose();
     }
 
-    private static async Task<V3Server> StartAsync(ServerProgram program, ServerOptions options) =>
+    public static async Task<V3Server> StartAsync(ServerProgram program, ServerOptions options) =>
         new(await ServerProcess.StartAsync(program, options));
 
     private async Task<IMessage> SendAsync(IMessage request, (string Name, string Value)[] headers)

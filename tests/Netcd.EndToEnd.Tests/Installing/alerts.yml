@@ -11,6 +11,12 @@ tests:
   - {series: 'netcd_hash_mismatch', values: '0x30'}
   - {series: 'netcd_server_slow_disk', values: '0x30'}
   - {series: 'netcd_client_limits_file_valid', values: '1x30'}
+  - {series: 'netcd_mvcc_index_memory_in_bytes', values: '10x30'}
+  - {series: 'netcd_mvcc_index_memory_limit_in_bytes', values: '100x30'}
+  - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{le="0.064"}', values: '0+100x30'}
+  - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{le="+Inf"}', values: '0+100x30'}
+  - {series: 'etcd_mvcc_db_total_size_in_bytes{instance="unlimited"}', values: '10x30'}
+  - {series: 'etcd_server_quota_backend_bytes{instance="unlimited"}', values: '-1x30'}
   - {series: 'netcd_v2_memory_bytes', values: '10x30'}
   - {series: 'netcd_v2_memory_limit_bytes', values: '100x30'}
   - {series: 'etcd_server_has_leader', values: '1x30'}
@@ -41,6 +47,10 @@ tests:
   - {series: 'netcd_hash_mismatch', values: '1x30'}
   - {series: 'netcd_server_slow_disk', values: '1x30'}
   - {series: 'netcd_client_limits_file_valid', values: '0x30'}
+  - {series: 'netcd_mvcc_index_memory_in_bytes', values: '85+0.2x30'}
+  - {series: 'netcd_mvcc_index_memory_limit_in_bytes', values: '100x30'}
+  - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{le="2.048"}', values: '0+100x30'}
+  - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{le="+Inf"}', values: '0+100x30'}
   - {series: 'netcd_v2_memory_bytes', values: '90x30'}
   - {series: 'netcd_v2_memory_limit_bytes', values: '100x30'}
   - {series: 'etcd_server_has_leader', values: '0x30'}
@@ -83,12 +93,15 @@ tests:
     - {labels: '{alertname="NetcdQuotaAlmostUsed"}', value: 1}
     - {labels: '{alertname="NetcdQuotaFillsSoon"}', value: 1}
     - {labels: '{alertname="NetcdRefusesWrites"}', value: 1}
+    - {labels: '{alertname="NetcdSlowCommits"}', value: 1}
     - {labels: '{alertname="NetcdSlowDisk"}', value: 1}
     - {labels: '{alertname="NetcdSlowDiskHandover"}', value: 1}
     - {labels: '{alertname="NetcdSlowNetwork"}', value: 1}
     - {labels: '{alertname="NetcdSlowV3Requests"}', value: 1}
     - {labels: '{alertname="NetcdSlowWatchers"}', value: 1}
     - {labels: '{alertname="NetcdV2MemoryAlmostUsed"}', value: 1}
+    - {labels: '{alertname="NetcdV3MemoryAlmostUsed"}', value: 1}
+    - {labels: '{alertname="NetcdV3MemoryFillsSoon"}', value: 1}
 - name: a member is down under any job name
   interval: 1m
   input_series:

@@ -16,6 +16,7 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
     public async Task SendAsync(V3Call call)
     {
         var cancellationToken = call.CancellationToken;
+        var startedAt = member.Clock.GetTimestamp();
         using var values = member.V3.Store.HoldValues();
         var image = await member.V3.FreezeBackendAsync();
         await authorizer.RecheckAsync(call); // The image may be newer than the users that admitted the call.
@@ -48,6 +49,7 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
         {
             await cancellation.CancelAsync();
             await writing;
+            member.V3.MvccCounters.Times.RecordSnapshot(member.Clock.GetElapsedTime(startedAt));
         }
     }
 

@@ -137,7 +137,16 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
     /// <summary>Starts nothing, since the file shrinks by itself. It waits briefly, so that the caller sees the result.</summary>
     public async ValueTask<IMessage> DefragmentAsync(DefragmentRequest request, V3Call call)
     {
-        await member.V3.WaitForShrinkAsync(call.CancellationToken);
-        return new DefragmentResponse();
+        var startedAt = member.Clock.GetTimestamp();
+        member.V3.MvccCounters.Times.BeginDefragmentation();
+        try
+        {
+            await member.V3.WaitForShrinkAsync(call.CancellationToken);
+            return new DefragmentResponse();
+        }
+        finally
+        {
+            member.V3.MvccCounters.Times.EndDefragmentation(member.Clock.GetElapsedTime(startedAt));
+        }
     }
 }

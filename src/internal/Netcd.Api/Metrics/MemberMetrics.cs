@@ -11,8 +11,11 @@ internal static class MemberMetrics
 
     public static void Add(MeterReader reader, Member member)
     {
-        reader.DeclareSeries(DiskInstruments.Batches, () => WithoutLabels);
-        reader.DeclareSeries(DiskInstruments.Syncs, () => WithoutLabels);
+        foreach (var name in DiskInstruments.Names)
+        {
+            reader.DeclareSeries(name, () => WithoutLabels);
+        }
+
         reader.DeclareSeries(
             PeerInstruments.RoundTrips, () => member.Statistics.Peers.Select(peer => new[] { PeerInstruments.To(peer.Member) }));
         if (member.V3.IsServed)

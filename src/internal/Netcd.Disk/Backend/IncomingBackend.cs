@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
 using Netcd.Disk.Snapshots;
@@ -15,6 +16,7 @@ public sealed class IncomingBackend : IDisposable
     private readonly string _path;
     private readonly IFile _file;
     private readonly FileBufferWriter _data;
+    private readonly long _start = Stopwatch.GetTimestamp();
     private bool _isAdopted;
     private bool _isHandedOver;
 
@@ -31,6 +33,9 @@ public sealed class IncomingBackend : IDisposable
     /// <summary>The file, after <see cref="Finish"/>. The directory that adopts it closes it.</summary>
     public BackendStore Store { get => field ?? throw new InvalidOperationException("The file is not finished."); private set; }
 
+    /// <inheritdoc cref="DataDirectoryOptions.Timed"/>
+    internal Action<DiskOperation, TimeSpan>? Timed { get; init; }
+
     /// <summary>Syncs the file once it is fully received, and reads its v3 data.</summary>
     /// <param name="buckets">The buckets to read, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
@@ -39,7 +44,10 @@ public sealed class IncomingBackend : IDisposable
     public ulong Finish(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
         _data.Flush();
+        var syncStart = Stopwatch.GetTimestamp();
         _file.Sync();
+        Timed?.Invoke(DiskOperation.ReceivedBackendSync, _data.DiskTime + Stopwatch.GetElapsedTime(syncStart));
+        Timed?.Invoke(DiskOperation.ReceivedBackendSave, Stopwatch.GetElapsedTime(_start));
         if (HasUsersOfEtcd(new BoltReader(_file)))
         {
             visit(BoltLayout.MetaBucket, UsersMarker.Key, []);

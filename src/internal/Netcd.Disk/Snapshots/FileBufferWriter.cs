@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 
@@ -23,6 +24,9 @@ internal sealed class FileBufferWriter(IFile file, long offset) : IBufferWriter<
     /// <summary>The number of bytes flushed so far.</summary>
     public long Bytes => _offset - _start;
 
+    /// <summary>The time spent on writes and fsyncs.</summary>
+    public TimeSpan DiskTime { get; private set; }
+
     public void Advance(int count) => _count += count;
 
     public Memory<byte> GetMemory(int sizeHint = 0)
@@ -41,6 +45,7 @@ internal sealed class FileBufferWriter(IFile file, long offset) : IBufferWriter<
     {
         var written = _buffer.AsSpan(0, _count);
         Crc = Crc32C.Update(Crc, written);
+        var start = Stopwatch.GetTimestamp();
         file.Write(_offset, written);
         _offset += _count;
         _unsyncedBytes += _count;
@@ -50,6 +55,8 @@ internal sealed class FileBufferWriter(IFile file, long offset) : IBufferWriter<
             file.Sync();
             _unsyncedBytes = 0;
         }
+
+        DiskTime += Stopwatch.GetElapsedTime(start);
     }
 
     private void Reserve(int sizeHint)

@@ -36,6 +36,9 @@ internal sealed class SnapshotEncoder(IFile file, Dialect dialect)
     /// <summary>The length of the data. Valid only after <see cref="Finish"/>.</summary>
     public long DataBytes => _data.Bytes;
 
+    /// <summary>The time spent on writes and fsyncs of the data.</summary>
+    public TimeSpan DiskTime => _data.DiskTime;
+
     /// <summary>Completes and syncs the file, and returns its length.</summary>
     public long Finish(SnapshotMetadata metadata)
     {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Raft.Log;
@@ -17,24 +18,33 @@ internal static class SnapshotWriter
         string directory,
         SnapshotMetadata metadata,
         Dialect dialect,
-        Action<IBufferWriter<byte>> writeData)
+        Action<IBufferWriter<byte>> writeData,
+        Action<DiskOperation, TimeSpan>? timed)
     {
+        var start = Stopwatch.GetTimestamp();
         var name = SnapshotName.Format(metadata.Id);
         var temporary = Path.Combine(directory, TemporaryPrefix + name);
         var finished = false;
         try
         {
             long bytes;
+            TimeSpan encoding;
             using (var file = fileSystem.Open(temporary, FileOpenMode.CreateShared))
             {
                 var encoder = new SnapshotEncoder(file, dialect);
+                var encodingStart = Stopwatch.GetTimestamp();
                 writeData(encoder.Data);
+                encoding = Stopwatch.GetElapsedTime(encodingStart) - encoder.DiskTime;
                 bytes = encoder.Finish(metadata);
             }
 
             fileSystem.Rename(temporary, Path.Combine(directory, name));
             finished = true;
             fileSystem.SyncDirectory(directory);
+            var total = Stopwatch.GetElapsedTime(start);
+            timed?.Invoke(DiskOperation.SnapshotEncode, encoding);
+            timed?.Invoke(DiskOperation.SnapshotSync, total - encoding);
+            timed?.Invoke(DiskOperation.SnapshotSave, total);
             return bytes;
         }
         finally

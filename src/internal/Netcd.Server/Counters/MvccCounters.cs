@@ -94,7 +94,7 @@ public sealed class MvccCounters
                 break;
             case V3Result.Txn txn:
                 CountOperations(txn);
-                if (txn.Results is [_, _, ..] or [V3Result.Txn])
+                if (HasSeveralOperations(txn))
                 {
                     Interlocked.Increment(ref _txns);
                 }
@@ -119,6 +119,18 @@ public sealed class MvccCounters
     public void AddSlowWatches(int delta) => Interlocked.Add(ref _slowWatches, delta);
 
     public void AddPendingEvents(int delta) => Interlocked.Add(ref _pendingEvents, delta);
+
+    /// <summary>As in etcd, the ranges that only another member reads do not count.</summary>
+    private static bool HasSeveralOperations(V3Result.Txn txn)
+    {
+        var count = 0;
+        foreach (var result in txn.Results)
+        {
+            count += result is V3Result.Txn ? 2 : ReferenceEquals(result, V3Result.Found.Skipped) ? 0 : 1;
+        }
+
+        return count > 1;
+    }
 
     private static long PutBytesOf(MvccRequest request, V3Result result) => (request, result) switch
     {

@@ -29,6 +29,8 @@ public sealed class LearnerPromotion
     private readonly MembershipChanges _changes;
     private readonly Lock _gate = new();
     private (MemberId Learner, Task<MembershipResult> Result)? _proposal;
+    private long _promotions;
+    private long _refusals;
 
     internal LearnerPromotion(
         MemberOptions options,
@@ -49,6 +51,12 @@ public sealed class LearnerPromotion
 
     internal LearnerProgress Progress { get; }
 
+    /// <summary>The requests that this member has granted as the leader.</summary>
+    internal long Promotions => Volatile.Read(ref _promotions);
+
+    /// <summary>Those that it has refused, because the learner had not caught up.</summary>
+    internal long Refusals => Volatile.Read(ref _refusals);
+
     private ClusterView Cluster => _membership.Current;
 
     private TimeSpan Timeout => _options.RequestTimeout;
@@ -64,10 +72,17 @@ public sealed class LearnerPromotion
             return new MembershipResult.Failed(learner is null ? MembershipFailure.IdNotFound : MembershipFailure.NotLearner);
         }
 
-        var result = _raft.Role == RaftRole.Leader ? await PromoteAsLeaderAsync(id, cancellationToken)
+        var isLeader = _raft.Role == RaftRole.Leader;
+        var result = isLeader ? await PromoteAsLeaderAsync(id, cancellationToken)
             : isForwarded ? NotReady
             : await PromoteAsFollowerAsync(learner, cancellationToken);
-        return Cluster.Members.GetValueOrDefault(id) is { IsLearner: false } voter ? new MembershipResult.Done(voter) : result;
+        result = Cluster.Members.GetValueOrDefault(id) is { IsLearner: false } voter ? new MembershipResult.Done(voter) : result;
+        if (isLeader && (result is MembershipResult.Done || result == NotReady))
+        {
+            Interlocked.Increment(ref result is MembershipResult.Done ? ref _promotions : ref _refusals);
+        }
+
+        return result;
     }
 
     /// <summary>Whether this member leads, and the learner is connected and has caught up.</summary>

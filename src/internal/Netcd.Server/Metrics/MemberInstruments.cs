@@ -26,6 +26,7 @@ internal sealed class MemberInstruments(Meter meter, string dataPath)
         if (member.V3.IsServed)
         {
             MvccInstruments.Add(meter, member.V3.Store, member.V3.MvccCounters, member.V3.LeaseClocks);
+            Peers.Snapshots.Backend = member.V3.MvccCounters.Times;
         }
     }
 }

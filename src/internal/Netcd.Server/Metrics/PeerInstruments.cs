@@ -12,8 +12,14 @@ public sealed class PeerInstruments
 
     private readonly Histogram<double> _roundTrips;
 
-    internal PeerInstruments(Meter meter) => _roundTrips = DurationHistogram.Create(
-        meter, RoundTrips, "Round-Trip-Time histogram between peers", TimeSpan.FromMicroseconds(100), bucketCount: 16);
+    internal PeerInstruments(Meter meter)
+    {
+        _roundTrips = DurationHistogram.Create(
+            meter, RoundTrips, "Round-Trip-Time histogram between peers", TimeSpan.FromMicroseconds(100), bucketCount: 16);
+        Snapshots = new SnapshotInstruments(meter);
+    }
+
+    internal SnapshotInstruments Snapshots { get; }
 
     /// <summary>Returns the label for traffic to a member.</summary>
     public static KeyValuePair<string, object?> To(MemberId member) => new("To", member.ToString());
@@ -40,6 +46,8 @@ public sealed class PeerInstruments
             () => member.Statistics.Peers.Select(peer => new Measurement<long>(
                 peer.HasDuplicate ? 1 : 0, new KeyValuePair<string, object?>("From", peer.Member.ToString()))),
             unit: null, "Whether a second process with the peer's ID is being refused.");
+        AddCounter("etcd_network_disconnected_peers_total", unit: null, "The total number of disconnected peers.",
+            peer => new(peer.Disconnects, new("Local", member.Id.ToString()), new("Remote", peer.Member.ToString())));
         meter.CreateObservableGauge(
             "netcd_hash_mismatch",
             () => member.V3.Corruption.Etcds.Results.Select(result => new Measurement<long>(result.Differs ? 1 : 0, To(result.Member))),

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Counters;
+using Netcd.Server.Membership;
 
 namespace Netcd.Server.Metrics;
 
@@ -13,6 +14,7 @@ internal static class ServerInstruments
         AddIdentity(meter, member);
         AddRaft(meter, member);
         AddDelays(meter, delays);
+        AddPromotions(meter, member.Learners);
         meter.CreateObservableCounter(
             "etcd_server_proposals_failed_total", () => member.Statistics.FailedProposals,
             unit: null, "The total number of failed proposals seen.");
@@ -79,6 +81,19 @@ internal static class ServerInstruments
             "The total number of failed read indexes seen.");
 
         void AddCounter(string name, Func<long> read, string help) => meter.CreateObservableCounter(name, read, unit: null, help);
+    }
+
+    private static void AddPromotions(Meter meter, LearnerPromotion learners)
+    {
+        var reason = new KeyValuePair<string, object?>(
+            "Reason", "etcdserver: can only promote a learner member which is in sync with leader");
+        meter.CreateObservableCounter(
+            "etcd_server_learner_promote_successes", () => learners.Promotions,
+            unit: null, "The total number of successful learner promotions while this member is leader.");
+        meter.CreateObservableCounter(
+            "etcd_server_learner_promote_failures",
+            () => learners.Refusals is > 0 and var count ? [new(count, reason)] : Array.Empty<Measurement<long>>(),
+            unit: null, "The total number of failed learner promotions (likely learner not ready) while this member is leader.");
     }
 
     private static long OneIf(bool condition) => condition ? 1 : 0;

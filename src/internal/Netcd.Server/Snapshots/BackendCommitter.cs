@@ -139,7 +139,9 @@ internal sealed class BackendCommitter
     {
         try
         {
+            var start = _time.GetTimestamp();
             file.Commit(commit.Compaction?.Revision <= file.CompactedRevision ? commit with { Compaction = null } : commit);
+            _directory.Timed?.Invoke(DiskOperation.BackendCommit, _time.GetElapsedTime(start));
             markSaved();
             _directory.MarkIfHasV3Data();
             return true;

@@ -111,7 +111,7 @@ internal sealed class V3Applier(
         if (!state.V3Store.IsCompacting)
         {
             _compactingSince = null;
-            counts.Times.RecordCompaction(time.GetElapsedTime(since));
+            counts.Times.RecordCompaction(time.GetElapsedTime(since), time.GetUtcNow());
             MemberLog.CompactionFinished(logger, state.V3Store.CompactedRevision);
         }
 

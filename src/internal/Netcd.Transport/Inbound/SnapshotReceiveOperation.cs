@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Http;
 using Netcd.Raft;
+using Netcd.Transport.Statistics;
 using Netcd.Wire;
 
 namespace Netcd.Transport.Inbound;
@@ -14,9 +15,16 @@ internal static class SnapshotReceiveOperation
     {
         var from = PeerAdmission.Sanitize(Encoding.ASCII.GetString(exchange.Header("X-Server-From"u8)));
         TransportLog.SnapshotReceiving(local.Logger, from);
+
+        // Only a known sender is reported, so that no request adds a series.
+        var reportEnd = local.Statistics.Traffic().FirstOrDefault(peer => peer.Member.ToString() == from) is { } sender
+            ? new SnapshotTransfer(sender.Member, IsSent: false).Start(local.Options.Snapshots, local.Time)
+            : null;
+        var isReceived = false;
         try
         {
             await snapshot.DeliverAsync(local.Receiver, exchange.Aborted);
+            isReceived = true;
             local.Statistics.RecordReceived(snapshot.Message?.From ?? MemberId.None, snapshot.DataBytes);
             TransportLog.SnapshotReceived(local.Logger, snapshot.Message?.Snapshot?.Id.Index ?? 0, from);
             return null;
@@ -25,6 +33,10 @@ internal static class SnapshotReceiveOperation
         {
             TransportLog.SnapshotNotReceived(local.Logger, from, failure.Message);
             return failure.Message;
+        }
+        finally
+        {
+            reportEnd?.Invoke(isReceived);
         }
     }
 }

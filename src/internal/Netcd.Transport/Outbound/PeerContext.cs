@@ -74,6 +74,7 @@ internal sealed class PeerContext(MemberId member, UrlPicker urls, LocalMember l
         LogThrottled($"{action} {failure.Cause}", suppressed => TransportLog.Failed(Logger, action, member, source, text, suppressed));
         if (wasActive)
         {
+            Traffic.CountDisconnect();
             LogStateChange("inactive", suppressed => TransportLog.BecameInactive(Logger, member, suppressed));
         }
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
+using Netcd.Transport.Statistics;
 
 namespace Netcd.Transport.Outbound;
 
@@ -44,9 +45,12 @@ internal sealed class SnapshotSender(PeerContext contact, CancellationToken stop
         var index = message.Snapshot?.Id.Index ?? 0;
         TransportLog.SnapshotSending(Local.Logger, index, contact.Member);
         var url = contact.Urls.Current;
+        var reportEnd = new SnapshotTransfer(contact.Member, IsSent: true).Start(Local.Options.Snapshots, Local.Time);
+        var isSent = false;
         try
         {
             var stateBytes = await PostAsync(message, content, url);
+            isSent = true;
             contact.MarkActive();
             contact.Traffic.AddSent(stateBytes);
             Local.Receiver.ReportSnapshot(contact.Member, isReceived: true);
@@ -67,6 +71,10 @@ internal sealed class SnapshotSender(PeerContext contact, CancellationToken stop
         {
             TransportLog.TaskFailed(Local.Logger, "sending a snapshot", contact.Member, failure);
             Fail(message, failure.Message);
+        }
+        finally
+        {
+            reportEnd(isSent);
         }
     }
 

@@ -13,6 +13,7 @@ public sealed class PeerTraffic(MemberId member, TimeProvider time)
     private long _sentBytes;
     private long _receivedBytes;
     private long _failures;
+    private long _disconnects;
 
     public MemberId Member => member;
 
@@ -29,6 +30,11 @@ public sealed class PeerTraffic(MemberId member, TimeProvider time)
     public bool HasDuplicate => _duplicateSeenAt is { } seenAt && time.GetElapsedTime(seenAt.Value) < DuplicateSilence;
 
     internal void RecordDuplicate() => _duplicateSeenAt = new(time.GetTimestamp());
+
+    /// <summary>How often the peer has become inactive.</summary>
+    public long Disconnects => Interlocked.Read(ref _disconnects);
+
+    internal void CountDisconnect() => Interlocked.Increment(ref _disconnects);
 
     internal void AddSent(long bytes) => Interlocked.Add(ref _sentBytes, bytes);
 

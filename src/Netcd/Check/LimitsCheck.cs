@@ -1,5 +1,4 @@
 using Netcd.Flags;
-using Netcd.GoText;
 using Netcd.Hosting;
 
 namespace Netcd.Check;

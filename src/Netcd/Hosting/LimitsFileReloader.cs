@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Netcd.Flags;
-using Netcd.GoText;
 using Netcd.Server.Admission;
 
 namespace Netcd.Hosting;

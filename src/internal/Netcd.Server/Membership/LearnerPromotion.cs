@@ -51,10 +51,10 @@ public sealed class LearnerPromotion
 
     internal LearnerProgress Progress { get; }
 
-    /// <summary>The requests that this member has granted as the leader.</summary>
+    /// <summary>The promotions that this member has proposed as the leader, and that were applied.</summary>
     internal long Promotions => Volatile.Read(ref _promotions);
 
-    /// <summary>Those that it has refused, because the learner had not caught up.</summary>
+    /// <summary>The requests that it has refused as the leader, because the learner had not caught up.</summary>
     internal long Refusals => Volatile.Read(ref _refusals);
 
     private ClusterView Cluster => _membership.Current;
@@ -72,17 +72,10 @@ public sealed class LearnerPromotion
             return new MembershipResult.Failed(learner is null ? MembershipFailure.IdNotFound : MembershipFailure.NotLearner);
         }
 
-        var isLeader = _raft.Role == RaftRole.Leader;
-        var result = isLeader ? await PromoteAsLeaderAsync(id, cancellationToken)
+        var result = _raft.Role == RaftRole.Leader ? await PromoteAsLeaderAsync(id, cancellationToken)
             : isForwarded ? NotReady
             : await PromoteAsFollowerAsync(learner, cancellationToken);
-        result = Cluster.Members.GetValueOrDefault(id) is { IsLearner: false } voter ? new MembershipResult.Done(voter) : result;
-        if (isLeader && (result is MembershipResult.Done || result == NotReady))
-        {
-            Interlocked.Increment(ref result is MembershipResult.Done ? ref _promotions : ref _refusals);
-        }
-
-        return result;
+        return Cluster.Members.GetValueOrDefault(id) is { IsLearner: false } voter ? new MembershipResult.Done(voter) : result;
     }
 
     /// <summary>Whether this member leads, and the learner is connected and has caught up.</summary>
@@ -101,10 +94,22 @@ public sealed class LearnerPromotion
     internal Task<MembershipResult> Propose(MemberId learner)
     {
         MemberLog.Promotes(_logger, learner);
-        var result = _changes.PromoteAsync(learner, CancellationToken.None).AsTask();
+        var result = ChangeAsync(learner);
         lock (_gate)
         {
             _proposal = (learner, result);
+        }
+
+        return result;
+    }
+
+    private async Task<MembershipResult> ChangeAsync(MemberId learner)
+    {
+        var isLeader = _raft.Role == RaftRole.Leader;
+        var result = await _changes.PromoteAsync(learner, CancellationToken.None);
+        if (isLeader && result is MembershipResult.Done)
+        {
+            Interlocked.Increment(ref _promotions);
         }
 
         return result;
@@ -114,8 +119,14 @@ public sealed class LearnerPromotion
     {
         for (var ticks = 0; !IsReady(learner); ticks++)
         {
-            if (ticks >= _options.ElectionTicks || Cluster.Members.GetValueOrDefault(learner) is not { IsLearner: true })
+            if (Cluster.Members.GetValueOrDefault(learner) is not { IsLearner: true })
             {
+                return NotReady;
+            }
+
+            if (ticks >= _options.ElectionTicks)
+            {
+                Interlocked.Increment(ref _refusals);
                 return NotReady;
             }
 

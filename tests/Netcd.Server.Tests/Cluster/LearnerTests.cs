@@ -78,6 +78,21 @@ public class LearnerTests
     }
 
     [Fact]
+    public async Task A_promotion_that_is_in_flight_or_applied_is_not_proposed_again()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(InitialMembers);
+        var leader = await cluster.LeaderAsync();
+        var added = AssertDone(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
+
+        Task<MembershipResult>[] proposals = [leader.Learners.ProposeAsync(added.Id), leader.Learners.ProposeAsync(added.Id)];
+        var results = await cluster.TickUntilDoneAsync(Task.WhenAll(proposals));
+        var late = await cluster.TickUntilDoneAsync(leader.Learners.ProposeAsync(added.Id));
+
+        // A second entry would fail, as the member is no learner then.
+        Assert.All([.. results, late], result => Assert.False(AssertDone(result).IsLearner));
+    }
+
+    [Fact]
     public async Task A_new_leader_promotes_a_learner_that_the_old_one_added()
     {
         await using var cluster = await RunningCluster.BootstrapAsync(InitialMembers);

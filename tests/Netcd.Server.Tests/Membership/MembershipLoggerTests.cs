@@ -28,6 +28,7 @@ public class MembershipLoggerTests
             [
                 "removed member 1 from cluster 9",
                 "ignored RemoveMember of member 1 (entry 7): it is not valid for the current membership",
+                "did not add learner 1 (entry 9): another learner came first",
                 "set the initial cluster version to 3.4",
                 "enabled capabilities for version 3.4",
                 "updated the cluster version from 3.3 to 3.4",
@@ -55,7 +56,9 @@ public class MembershipLoggerTests
     {
         var removal = new ConfChange { Type = ConfChangeType.RemoveMember, Member = One.Id };
         logger.LogChange(removal, One);
-        logger.LogRejectedChange(removal, index: 7);
+        logger.LogRejectedChange(removal, index: 7, MembershipFailure.IdNotFound);
+        logger.LogRejectedChange(removal with { Type = ConfChangeType.AddMember }, index: 8, MembershipFailure.NotLearner);
+        logger.LogRejectedChange(removal with { Type = ConfChangeType.AddLearner }, index: 9, MembershipFailure.TooManyLearners);
         logger.LogVersion(before: null, "3.4.0");
         logger.LogVersion("3.3.0", "3.4.0");
         logger.LogVersion("3.4.0", "3.4.0");

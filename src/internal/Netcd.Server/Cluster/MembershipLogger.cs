@@ -50,9 +50,19 @@ internal sealed class MembershipLogger(ClusterId cluster, ulong loggedIndex, ILo
         }
     }
 
-    public void LogRejectedChange(ConfChange change, ulong index)
+    public void LogRejectedChange(ConfChange change, ulong index, MembershipFailure failure)
     {
-        if (!_isReplay)
+        // Two members may propose one promotion, and members that join together compete for the learner's place.
+        if (_isReplay || failure == MembershipFailure.NotLearner)
+        {
+            return;
+        }
+
+        if (failure == MembershipFailure.TooManyLearners)
+        {
+            MemberLog.LearnerNotAdded(logger, change.Member, index);
+        }
+        else
         {
             MemberLog.ConfChangeRefused(logger, change.Type, change.Member, index);
         }

@@ -103,7 +103,7 @@ internal sealed class Applier(
             return change;
         }
 
-        membershipLog.LogRejectedChange(change, entry.Index);
+        membershipLog.LogRejectedChange(change, entry.Index, ((MembershipResult.Failed)result).Failure);
         return null;
     }
 

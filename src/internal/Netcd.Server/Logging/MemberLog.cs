@@ -73,6 +73,10 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3077, Level = LogLevel.Information, Message = "{Self} became leader at term {Term}")]
     public static partial void BecameLeader(ILogger logger, MemberId self, ulong term);
 
+    [LoggerMessage(EventId = 3971, Level = LogLevel.Information,
+        Message = "did not add learner {Member} (entry {Index}): another learner came first")]
+    public static partial void LearnerNotAdded(ILogger logger, MemberId member, ulong index);
+
     [LoggerMessage(EventId = 3011, Level = LogLevel.Warning,
         Message = "ignored {Change} of member {Member} (entry {Index}): it is not valid for the current membership")]
     public static partial void ConfChangeRefused(

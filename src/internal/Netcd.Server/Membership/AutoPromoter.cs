@@ -50,7 +50,7 @@ internal sealed class AutoPromoter(
         if (node.Role == RaftRole.Leader && learners.FirstOrDefault(promotion.IsReady) is var ready && ready != MemberId.None)
         {
             _ticksToWait = 2 * electionTicks; // Another change may be pending. The promotion is then proposed again.
-            _ = promotion.Propose(ready);
+            _ = promotion.ProposeAsync(ready);
         }
         else if (node.Role != RaftRole.Leader && _requests.IsCompleted
             && learners.Where(learner => learner == membership.Id || peers.ActiveSince(learner) is not null).ToArray() is [_, ..] reachable)

@@ -28,7 +28,7 @@ public sealed class LearnerPromotion
     private readonly ILogger _logger;
     private readonly MembershipChanges _changes;
     private readonly Lock _gate = new();
-    private (MemberId Learner, Task<MembershipResult> Result)? _proposal;
+    private (MemberId Learner, Task<MembershipResult> Result, long ProposedAt)? _proposal;
     private long _promotions;
     private long _refusals;
 
@@ -81,26 +81,28 @@ public sealed class LearnerPromotion
     /// <summary>Whether this member leads, and the learner is connected and has caught up.</summary>
     internal bool IsReady(MemberId learner) => Progress.HasCaughtUp(learner) && _peers.ActiveSince(learner) is not null;
 
-    /// <summary>Proposes the change, or joins the proposal in flight: Raft would drop a second one.</summary>
+    /// <summary>Proposes the change, unless it is applied or in flight: the leader's tick and a request often coincide.</summary>
     internal Task<MembershipResult> ProposeAsync(MemberId learner)
     {
         lock (_gate)
         {
-            return _proposal is { Result.IsCompleted: false } pending && pending.Learner == learner ? pending.Result : Propose(learner);
-        }
-    }
+            // In this order: a proposal gets its result after the membership has changed.
+            if (_proposal is { Result.IsCompleted: false } pending && pending.Learner == learner
+                && _time.GetElapsedTime(pending.ProposedAt) < _options.ElectionTimeout) // Raft drops it while another change is pending.
+            {
+                return pending.Result;
+            }
 
-    /// <summary>Proposes the change, even if an earlier proposal has no result.</summary>
-    internal Task<MembershipResult> Propose(MemberId learner)
-    {
-        MemberLog.Promotes(_logger, learner);
-        var result = ChangeAsync(learner);
-        lock (_gate)
-        {
-            _proposal = (learner, result);
-        }
+            if (Cluster.Members.GetValueOrDefault(learner) is { IsLearner: false } voter)
+            {
+                return Task.FromResult<MembershipResult>(new MembershipResult.Done(voter));
+            }
 
-        return result;
+            MemberLog.Promotes(_logger, learner);
+            var result = ChangeAsync(learner);
+            _proposal = (learner, result, _time.GetTimestamp());
+            return result;
+        }
     }
 
     private async Task<MembershipResult> ChangeAsync(MemberId learner)

@@ -10,14 +10,17 @@ import time
 from pathlib import Path
 
 from api import Api
-from containers import Runtime
+from containers import Runtime, run
+from dependency import check_as_dependency
 from kubelet import Kubelet
-from machine import EXTRA_FLAGS, REPOSITORY, Machine, ProofError, require, wait_until
+from machine import ETCD, EXTRA_FLAGS, REPOSITORY, Machine, ProofError, require, wait_until
 from proof import isolate, report
-from store import Store
+from store import Store, encode
 
 PASSWORD = "a secret"
 BACKUP_LAG_SECONDS = 10
+SCENARIOS = ("life", "adopt", "copy", "dependency")
+SLOW_ELECTIONS = "--set 'extraArgs={--election-timeout=3000}'"
 
 # There is no node, and these would take the pods of one that is missing.
 FLAGS = EXTRA_FLAGS | {"kube-controller-manager": [
@@ -51,6 +54,14 @@ class Namespace:
     def follow(self, heading: str, flags: str = "") -> None:
         """Runs the commands below a heading of the manual, with more flags for helm."""
         self._machine.follow(heading, lambda text: self._prelude + text.replace("packaging/chart", f"packaging/chart {flags}"), "helm.md")
+
+    def create_claim(self, name: str) -> Path:
+        """Returns the folder of its volume, which does not exist yet."""
+        spec = {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}
+        self.api.call("POST", f"/api/v1/namespaces/{self.name}/persistentvolumeclaims", {"metadata": {"name": name}, "spec": spec})
+        folder = self.kubelet.folder_of(name)
+        folder.parent.mkdir(exist_ok=True)
+        return folder
 
     def wait_for_log(self, pod: str, text: str) -> None:
         log = self.kubelet.log_of(pod)
@@ -92,8 +103,7 @@ def issue_certificate(space: Namespace, home: Path) -> ssl.SSLContext:
 
 def run_life_cycle(space: Namespace, home: Path) -> None:
     kubelet = space.kubelet
-    claim = {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}
-    space.api.call("POST", f"/api/v1/namespaces/{space.name}/persistentvolumeclaims", {"metadata": {"name": "backup"}, "spec": claim})
+    space.create_claim("backup")
     (home / "more.json").write_text(json.dumps(VALUES))
     store = Store(kubelet, issue_certificate(space, home), PASSWORD)
     store.start()
@@ -212,7 +222,7 @@ def adopt_volumes(space: Namespace) -> None:
     store.start()
     before = store.check(3)
     space.shell('kubectl create secret generic store-root --from-literal=password="$ROOT_PASSWORD"')
-    space.follow("From Bitnami's chart", "--set 'extraArgs={--election-timeout=3000}'")
+    space.follow("From Bitnami's chart", SLOW_ELECTIONS)
     store.password = PASSWORD
     space.wait_for_log("store-etcd-0", "netcd")
     require(store.check(3) == before, "the members have changed")
@@ -220,11 +230,71 @@ def adopt_volumes(space: Namespace) -> None:
     report(f"netcd has taken over etcd's volumes, with the same members and all {len(store.acknowledged)} writes")
 
 
+def start_from_snapshot_and_turn_tls_on(space: Namespace, home: Path) -> Store:
+    """Returns a client that goes on writing."""
+    folder = space.create_claim("snapshots")
+    folder.mkdir()
+    space.shell(f"""
+        {ETCD}/etcd --data-dir source --listen-client-urls http://127.0.0.1:12379 --advertise-client-urls http://127.0.0.1:12379 \
+            --listen-peer-urls http://127.0.0.1:12380 >source.log 2>&1 &
+        {ETCD}/etcdctl --endpoints 127.0.0.1:12379 put /w/saved x
+        {ETCD}/etcdctl --endpoints 127.0.0.1:12379 snapshot save {folder}/etcd.db
+        kill $! && chmod 644 {folder}/etcd.db""")
+    store = Store(space.kubelet, issue_certificate(space, home), password="")
+    space.follow("Start from a snapshot", SLOW_ELECTIONS)
+    store.acknowledged["/w/saved"] = time.monotonic()
+    store.start()
+    before = store.check(3)
+    report("started from a snapshot of etcd")
+
+    space.follow("Turn TLS on")
+
+    def peer_urls() -> list[str]:
+        status, response = store.call(space.kubelet.pods()["store-netcd-0"], "cluster/member/list", {})
+        return [url for member in response["members"] for url in member["peerURLs"]] if status == 200 else []
+
+    wait_until("https peer URLs", lambda: [url[:6] for url in peer_urls()] == ["https:"] * 3)
+    require(store.check(3) == before, "the members have changed")
+    report(f"TLS is on, with the same members and all {len(store.acknowledged)} writes; {store.failures} requests have failed")
+    return store
+
+
+def copy_volumes(original: Namespace, store: Store, copy: Namespace) -> None:
+    before = store.check(3)
+    copied = set(store.acknowledged.copy())
+    for name, pod in original.kubelet.pods().items():
+        pod.container.signal("STOP")
+        run("cp", "--archive", original.kubelet.folder_of(f"data-{name}"), copy.create_claim(f"data-{name}"))
+        pod.container.signal("CONT")
+    copy.shell(f"helm install store packaging/chart {SLOW_ELECTIONS}")
+    for name in before:
+        copy.wait_for_log(name, "its volume belongs to the member at")
+    copy.follow("Go on from a survivor")
+    client = Store(copy.kubelet, tls=None, password="")
+    pod = copy.kubelet.pods()["store-netcd-0"]
+    require(copied <= client.read_keys(pod), "the copy lacks keys")
+    wait_until("a write to the copy", lambda: client.call(pod, "kv/put", {"key": encode("/w/copy")})[0] == 200)
+    require(store.check(3) == before, "the copy has changed the original's members")
+    require("/w/copy" not in store.read_keys(original.kubelet.pods()["store-netcd-0"]), "the copy has written into the original")
+    store.stop()
+    report("copied volumes have waited, and become a cluster of their own")
+
+    copy.shell("""
+        kubectl scale statefulset store-netcd --replicas 0
+        kubectl wait --for=delete pod --selector app.kubernetes.io/instance=store --timeout=5m
+        kubectl scale statefulset store-netcd --replicas 1""")
+    copy.wait_for_log("store-netcd-0", "Scale up to 3")
+    report("one pod of three members asks to be scaled up")
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="eng/kubernetes.sh chart")
     parser.add_argument("--netcd", type=Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--work", type=Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("scenarios", nargs="*", help=f"of {', '.join(SCENARIOS)}; default: all")
     arguments = parser.parse_args()
+    if unknown := set(arguments.scenarios) - set(SCENARIOS):
+        parser.error(f"there is no scenario {min(unknown)}")
     isolate(arguments.work)
     machine = Machine(1, arguments.work, arguments.netcd, extra_flags=FLAGS)
     (machine.home / "packaging").symlink_to(REPOSITORY / "packaging")
@@ -234,11 +304,23 @@ def main() -> int:
         machine.follow("A new cluster with stacked members")
         api = Api(machine)
         define_custom_kinds(api)
-        spaces.append(Namespace("new", machine, api, runtime))
-        run_life_cycle(spaces[0], machine.home)
-        spaces[0].kubelet.stop()
-        spaces.append(Namespace("old", machine, api, runtime))
-        adopt_volumes(spaces[1])
+
+        def enter(name: str) -> Namespace:
+            spaces.append(Namespace(name, machine, api, runtime))
+            return spaces[-1]
+
+        for scenario in arguments.scenarios or SCENARIOS:
+            if scenario == "life":
+                run_life_cycle(enter("new"), machine.home)
+            elif scenario == "adopt":
+                adopt_volumes(enter("old"))
+            elif scenario == "copy":
+                original = enter("original")
+                copy_volumes(original, start_from_snapshot_and_turn_tls_on(original, machine.home), enter("copy"))
+            else:
+                check_as_dependency(enter("parent").shell)
+            while spaces:
+                spaces.pop().kubelet.stop()
     except (ProofError, OSError) as failure:
         print(f"kubernetes: the chart failed: {failure}\nThe logs are in {arguments.work}.", file=sys.stderr)
         return 1

@@ -26,6 +26,7 @@ class Pod:
         self.name: str = metadata["name"]
         self.host = f"{spec['hostname']}.{spec['subdomain']}.{metadata['namespace']}.svc.cluster.local"
         self.address = runtime.add_host(self.host)
+        self.has_tls = any(argument.startswith("--cert-file") for argument in process.arguments)
         self.is_ready = False
         self.restarts = 0
         self.kill_at: float | None = None
@@ -68,6 +69,10 @@ class Kubelet:
 
     def log_of(self, name: str) -> Path:
         return self._work / f"{name}.log"
+
+    def folder_of(self, claim: str) -> Path:
+        uid: str = self._api.call("GET", f"{self._base}/persistentvolumeclaims/{claim}")["metadata"]["uid"]
+        return self._work / "volumes" / uid
 
     def stop(self) -> None:
         self._stopping.set()
@@ -149,7 +154,7 @@ class Kubelet:
         files: dict[str, bytes] = {}
         folder = self._work / "volumes" / f"{manifest['metadata']['uid']}-{volume['name']}"
         if claim := volume.get("persistentVolumeClaim"):
-            folder = folder.with_name(self._api.call("GET", f"{self._base}/persistentvolumeclaims/{claim['claimName']}")["metadata"]["uid"])
+            folder = self.folder_of(claim["claimName"])
         elif secret := volume.get("secret"):
             data = self._api.call("GET", f"{self._base}/secrets/{secret['secretName']}")["data"]
             items = secret.get("items") or [{"key": key, "path": key} for key in data]

@@ -28,7 +28,7 @@ class Store:
 
     def call(self, pod: Pod, path: str, request: object, is_root: bool = True) -> tuple[int, Any]:
         """Returns the status 0 without a response."""
-        connection = (http.client.HTTPSConnection(pod.host, 2379, context=self._tls, timeout=10) if self._tls
+        connection = (http.client.HTTPSConnection(pod.host, 2379, context=self._tls, timeout=10) if pod.has_tls
                       else http.client.HTTPConnection(pod.host, 2379, timeout=10))
         try:
             login = {"Authorization": "Basic " + encode(f"root:{self.password}")} if is_root and self.password else {}

@@ -1,3 +1,6 @@
+# For the "condition" of a chart that depends on this one. This chart does not read it.
+enabled: true
+
 # The number of members: 1, 3 or 5. Lower it in an upgrade of its own. 0 stops the cluster and keeps it.
 replicas: 3
 
@@ -24,7 +27,7 @@ auth:
   secretName: ""
   secretKey: password
 
-# TLS for clients and members. Set it at the first install: it is part of the members' URLs.
+# TLS for clients and members. An upgrade of its own can turn it on, but not off.
 tls:
   # A secret with tls.crt, tls.key and ca.crt.
   secretName: ""
@@ -48,10 +51,27 @@ backup:
   # "latest" or a time such as 2026-03-01T12:00:00Z. It counts only when no volume has data.
   restoreAt: ""
 
+# A file of "etcdctl snapshot save" to start from. It counts only when no volume has data.
+snapshot:
+  # A claim that all pods can mount, and the file in it.
+  claimName: ""
+  # Without a claim, an absolute path in one of extraVolumeMounts.
+  path: ""
+
+# The Service for clients.
+service:
+  # ClusterIP, NodePort or LoadBalancer.
+  type: ClusterIP
+  # Default: Kubernetes picks one.
+  nodePort: 0
+  loadBalancerSourceRanges: []
+  annotations: {}
+
 # etcd's v2 API. It has users of its own: auth.secretName does not protect v2 keys.
 v2: false
 
-# After a lost quorum: the name of a pod with data, from which the cluster goes on. Unset it as soon as all pods are ready.
+# After a lost quorum, or on copied volumes: the name of a pod with data, from which the cluster goes on. It acts once.
+# Unset it when all pods are ready.
 survivor: ""
 
 # Keeps all but the members from the peer port, which asks for no password. Policies add up: this one opens 2379 and 2381.
@@ -73,17 +93,25 @@ monitoring:
 
 # More flags of netcd.
 extraArgs: []
+# As in a pod's "volumes", and in its container's "volumeMounts" and "env".
+extraVolumes: []
+extraVolumeMounts: []
+extraEnv: []
 
-# The name of the StatefulSet. Default: the release's name, followed by "-netcd" unless it contains that.
+# The application in labels and names. Default: "netcd", or the chart's alias.
+nameOverride: ""
+# The name of the StatefulSet. Default: the release's name, followed by the application's unless it contains that.
 fullnameOverride: ""
 clusterDomain: cluster.local
 serviceAccountAnnotations: {}
 podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 # Default: members prefer different nodes. They are also spread over zones.
 affinity: {}
-# Set the IDs to null where the platform assigns them, as OpenShift does.
+# Added to the restricted profile. Set the IDs to null where the platform assigns them, as OpenShift does.
 podSecurityContext:
   runAsUser: 1001
   runAsGroup: 1001

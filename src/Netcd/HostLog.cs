@@ -306,4 +306,24 @@ internal static partial class HostLog
 
     [LoggerMessage(EventId = 5309, Level = LogLevel.Information, Message = "--statefulset: member {Member} now has the peer URL {Url}")]
     public static partial void PeerUrlUpdated(ILogger logger, MemberId member, string url);
+
+    [LoggerMessage(EventId = 5330, Level = LogLevel.Warning,
+        Message = "--statefulset: the peer port also takes connections without TLS while this member's peer URL is {Url}. "
+            + "That changes once all pods have TLS")]
+    public static partial void AcceptsPlainPeers(ILogger logger, string url);
+
+    [LoggerMessage(EventId = 5311, Level = LogLevel.Warning, Message = "--statefulset: the members keep their http URLs, since {Reason}")]
+    public static partial void PeersStayPlain(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 5312, Level = LogLevel.Information,
+        Message = "--force-new-cluster-pod does nothing, since {Reason}. Unset the chart's value survivor; it counts again after one start "
+            + "without it")]
+    public static partial void SurvivorDoesNotForce(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 5313, Level = LogLevel.Warning,
+        Message = "--statefulset: restored the snapshot {File}. Restart the clients that have watched the cluster which it came from")]
+    public static partial void PodRestoredSnapshot(ILogger logger, string file);
+
+    [LoggerMessage(EventId = 5314, Level = LogLevel.Information, Message = "--statefulset: pods join one by one; waiting, since {Reason}")]
+    public static partial void PodQueues(ILogger logger, string reason);
 }

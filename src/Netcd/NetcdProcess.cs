@@ -83,6 +83,7 @@ internal sealed class NetcdProcess : IDisposable
 
     public void Dispose()
     {
+        _statefulSet?.Dispose();
         _audit?.Dispose();
         _limits?.Dispose();
         _telemetry?.Dispose();
@@ -228,7 +229,7 @@ internal sealed class NetcdProcess : IDisposable
 
         if (_statefulSet is not null)
         {
-            options = await _statefulSet.PlaceAsync(options, (dialing, rejoining), ReadRejoinLogin() ?? root, CreateServer(ports));
+            options = await _statefulSet.PlaceAsync(options, (dialing, rejoining), ReadRejoinLogin() ?? root, () => CreateServer(ports));
             ports.Close(PortKind.Peer);
             ports.Open(PortKind.Peer, _settings.ListenPeerUrls, _settings.NameOf(EtcdFlags.ListenPeerUrls), peerTls);
         }
@@ -265,7 +266,10 @@ internal sealed class NetcdProcess : IDisposable
         : null;
 
     private PortServer CreateServer(ListenPorts ports) =>
-        new(ports, PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax), _rejections, _loggers);
+        new(ports, PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax), _rejections, _loggers)
+        {
+            AcceptsPlainPeersUntil = _statefulSet?.AcceptsPlainPeersUntil ?? CancellationToken.None,
+        };
 
     private async Task<int> ServeAsync(MemberHost started, ListenPorts ports)
     {

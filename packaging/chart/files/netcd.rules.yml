@@ -1,1 +1,180 @@
-../../monitoring/netcd.rules.yml
+# Alert rules for Prometheus. etcd's rules work too.
+groups:
+- name: netcd
+  rules:
+  - alert: NetcdRefusesWrites
+    expr: netcd_server_refuses_writes == 1
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.instance }} refuses writes because its disk is full.'
+      description: 'Free space on the disk of --data-dir. Writes then resume.'
+  - alert: NetcdNoLeader
+    expr: etcd_server_has_leader == 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.instance }} has no leader.'
+      description: 'Check the network, and see "Half the cluster is gone" in operations.md.'
+  - alert: NetcdKeysDiffer
+    expr: netcd_hash_mismatch == 1
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.instance }} has other v3 keys than a peer.'
+      description: 'See "Members have different v3 keys" in operations.md.'
+  - alert: NetcdMemberDown
+    # A job may have any name. For a day, a target is also recognized by a series that it exported.
+    expr: up{job=~".*etcd.*"} == 0 or (up == 0 and on (job, instance) last_over_time(netcd_build_info[1d]))
+    for: 3m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} is down.'
+      description: 'Restart or replace it. The others continue while they have a quorum.'
+  - alert: NetcdDiskAlmostFull
+    expr: netcd_data_size_in_bytes / (netcd_data_size_in_bytes + netcd_data_free_in_bytes) > 0.8
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The disk of {{ $labels.instance }} is almost full.'
+      description: 'Free space on the disk of --data-dir. A full disk rejects all writes.'
+  - alert: NetcdQuotaAlmostUsed
+    expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.8
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its v3 quota.'
+      description: 'Compact old v3 revisions, or raise --quota-backend-bytes.'
+  - alert: NetcdV3MemoryAlmostUsed
+    # With small values, this limit comes long before the quota.
+    expr: netcd_mvcc_index_memory_in_bytes / netcd_mvcc_index_memory_limit_in_bytes > 0.8
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The v3 index of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of its memory.'
+      description: 'Compact old v3 revisions, or give the members more memory, before NOSPACE is raised.'
+  - alert: NetcdV3MemoryFillsSoon
+    expr: predict_linear(netcd_mvcc_index_memory_in_bytes[1h], 4 * 3600) > netcd_mvcc_index_memory_limit_in_bytes
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: 'At the last hour''s growth, the v3 index of {{ $labels.instance }} fills its memory within four hours.'
+      description: 'Compact old v3 revisions, or give the members more memory, before NOSPACE is raised.'
+  - alert: NetcdSlowCommits
+    expr: histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket[5m])) > 1
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: 'A commit to the db of {{ $labels.instance }} takes up to {{ $value | humanizeDuration }}.'
+      description: 'Check the disk of --data-dir. Puts wait when db falls behind.'
+  - alert: NetcdSlowDisk
+    expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: 'An fsync of {{ $labels.instance }} takes up to {{ $value | humanizeDuration }}.'
+      description: 'Give the WAL its own disk with --wal-dir.'
+  - alert: NetcdSlowDiskHandover
+    expr: netcd_server_slow_disk == 1
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} has handed the leadership over because its disk was slow.'
+      description: 'Check the disk of its WAL. Its own clients still wait for that disk.'
+  - alert: NetcdV2MemoryAlmostUsed
+    expr: netcd_v2_memory_bytes / netcd_v2_memory_limit_bytes > 0.8
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The v2 keys of {{ $labels.instance }} take {{ $value | humanizePercentage }} of their memory.'
+      description: 'Delete keys, or give the members more memory, before writes are refused.'
+  - alert: NetcdLimitsFileInvalid
+    expr: netcd_client_limits_file_valid == 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: 'The limits file of {{ $labels.instance }} has an error, which would stop its next start.'
+      description: 'Correct --client-limits-file before any restart. The log and netcd check name the line.'
+  - alert: NetcdSlowNetwork
+    expr: histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m])) > 0.15
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: 'A round trip from {{ $labels.instance }} to a peer takes up to {{ $value | humanizeDuration }}.'
+      description: 'Check the load and the network, or raise --election-timeout.'
+  - alert: NetcdLeaderChanges
+    expr: increase(etcd_server_leader_changes_seen_total[15m]) >= 4
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} sees frequent elections.'
+      description: 'Check the load and the network, or raise --election-timeout.'
+  - alert: NetcdAlarmRaised
+    expr: netcd_mvcc_alarm == 1
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.instance }} has the alarm {{ $labels.alarm }}.'
+      description: 'v3 writes fail until the cause is gone and you run netcdctl alarm disarm.'
+  - alert: NetcdQuotaFillsSoon
+    expr: predict_linear(etcd_mvcc_db_total_size_in_bytes[1h], 4 * 3600) > (etcd_server_quota_backend_bytes > 0)
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: 'At the last hour''s growth, {{ $labels.instance }} fills its v3 quota within four hours.'
+      description: 'See what fills it with netcdctl du. Compact old v3 revisions, or raise --quota-backend-bytes.'
+  - alert: NetcdFailedV3Requests
+    expr: |
+      sum without (grpc_code, grpc_method) (rate(grpc_server_handled_total{grpc_service="etcdserverpb.KV",
+        grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}[5m]))
+      / sum without (grpc_code, grpc_method) (rate(grpc_server_handled_total{grpc_service="etcdserverpb.KV"}[5m])) > 0.05
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $value | humanizePercentage }} of the v3 key requests fail at {{ $labels.instance }}.'
+      description: 'Errors that are a client''s fault are not counted. Check the quorum, the quota and the disk.'
+  - alert: NetcdSlowV3Requests
+    expr: histogram_quantile(0.99, rate(grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV"}[5m])) > 0.5
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: 'A v3 {{ $labels.grpc_method }} at {{ $labels.instance }} takes up to {{ $value | humanizeDuration }}.'
+      description: 'Check the disk, and look for large ranges.'
+  - alert: NetcdSlowWatchers
+    expr: etcd_debugging_mvcc_slow_watcher_total > 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} has watchers that lag.'
+      description: 'Find the client that reads its events more slowly than they are written.'
+  - alert: NetcdManyLeases
+    expr: netcd_mvcc_leases > 100000
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} has {{ $value | humanize }} leases.'
+      description: 'Usually a client grants a lease for each write. Make it reuse or revoke them.'
+  - alert: NetcdBackupBehind
+    expr: netcd_backup_lag_seconds > 60
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: 'The backup lacks the writes of the last {{ $value | humanizeDuration }}.'
+      description: 'Check what --backup-url names. The log of {{ $labels.instance }} has the cause.'
+  - alert: NetcdBackupWithoutWriter
+    expr: max by (job) (netcd_backup_is_writer) == 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: 'No member of {{ $labels.job }} writes the backup.'
+      description: 'Give every netcd the same --backup-url.'
+  - alert: NetcdCertificateExpiresSoon
+    expr: (netcd_certificate_expiry_timestamp_seconds - time() < 30 * 86400) >= 7 * 86400
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The certificate {{ $labels.file }} of {{ $labels.instance }} expires within 30 days.'
+      description: 'Renew it and replace the file.'
+  - alert: NetcdCertificateExpires
+    expr: netcd_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+    for: 15m
+    labels: {severity: critical}
+    annotations:
+      summary: 'The certificate {{ $labels.file }} of {{ $labels.instance }} expires within 7 days, or has expired.'
+      description: 'Renew it and replace the file. With an expired certificate, clients or peers cannot connect.'

@@ -1,8 +1,11 @@
 {{- if .Values.monitoring.prometheus }}
+{{- $labels := include "netcd.override" (list (include "netcd.labels" .) .Values.monitoring.labels) }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
-metadata: {{- include "netcd.metadata" . | nindent 2 }}
-  {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+metadata:
+  name: {{ include "netcd.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- $labels | nindent 4 }}
 spec:
   # Only the headless service has this port. It also lists the members that are not ready.
   endpoints: [{port: metrics}]
@@ -11,8 +14,10 @@ spec:
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-metadata: {{- include "netcd.metadata" . | nindent 2 }}
-  {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+metadata:
+  name: {{ include "netcd.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- $labels | nindent 4 }}
 spec: {{- .Files.Get "files/netcd.rules.yml" | nindent 2 }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}

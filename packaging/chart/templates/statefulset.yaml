@@ -3,6 +3,9 @@
 {{- $scheme := ternary "https" "http" (ne $tls "") }}
 {{- $host := printf "$(POD_NAME).%s" (include "netcd.domain" .) }}
 {{- $backup := .Values.backup }}
+{{- /* An upgrade with --reuse-values lacks the values that are newer than the release. */}}
+{{- $snapshot := .Values.snapshot | default dict }}
+{{- $restricted := "{runAsNonRoot: true, fsGroupChangePolicy: OnRootMismatch, seccompProfile: {type: RuntimeDefault}}" }}
 {{- if and .Values.tls.requireClientCertificate (not $tls) }}
 {{- fail "tls.requireClientCertificate needs tls.secretName or tls.issuerRef" }}
 {{- end }}
@@ -18,6 +21,20 @@
 {{- if and (or $backup.restoreAt $backup.keySecretName $backup.credentialsSecretName) (not (or $backup.url $backup.claimName)) }}
 {{- fail "the backup's settings need backup.url or backup.claimName" }}
 {{- end }}
+{{- if and $snapshot.claimName (not $snapshot.path) }}
+{{- fail "snapshot.claimName needs snapshot.path, the file in that claim" }}
+{{- end }}
+{{- if and $snapshot.path (not $snapshot.claimName) (not (isAbs $snapshot.path)) }}
+{{- fail "snapshot.path needs snapshot.claimName, or must be an absolute path in one of extraVolumeMounts" }}
+{{- end }}
+{{- if and $snapshot.path $backup.restoreAt }}
+{{- fail "set snapshot.path or backup.restoreAt, not both" }}
+{{- end }}
+{{- range $label, $_ := include "netcd.selector" . | fromYaml }}
+{{- if hasKey ($.Values.podLabels | default dict) $label }}
+{{- fail (printf "podLabels cannot set %s, which selects the pods" $label) }}
+{{- end }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- include "netcd.metadata" . | nindent 2 }}
@@ -31,6 +48,7 @@ spec:
   template:
     metadata:
       labels: {{- include "netcd.selector" . | nindent 8 }}
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -40,11 +58,10 @@ spec:
       enableServiceLinks: false
       # For leaving the cluster after a scale-down, and handing over the leadership.
       terminationGracePeriodSeconds: 120
-      securityContext:
-        runAsNonRoot: true
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
-        {{- with .Values.podSecurityContext }}{{ toYaml . | nindent 8 }}{{ end }}
+      securityContext: {{- include "netcd.override" (list $restricted .Values.podSecurityContext) | nindent 8 }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . | quote }}
+      {{- end }}
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
         {{- range . }}
@@ -123,6 +140,9 @@ spec:
             {{- with $backup.restoreAt }}
             - --restore-at={{ . }}
             {{- end }}
+            {{- with $snapshot.path }}
+            - {{ printf "--restore-snapshot=%s" (ternary . (clean (printf "/var/lib/snapshot/%s" .)) (not $snapshot.claimName)) | quote }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ . | quote }}
             {{- end }}
@@ -139,6 +159,7 @@ spec:
             - {name: ETCDCTL_CERT, value: /etc/netcd/tls/tls.crt}
             - {name: ETCDCTL_KEY, value: /etc/netcd/tls/tls.key}
             {{- end }}
+            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           {{- with $backup.credentialsSecretName }}
           envFrom:
             - secretRef: {name: {{ . | quote }}}
@@ -181,6 +202,10 @@ spec:
             {{- if $backup.keySecretName }}
             - {name: backup-key, mountPath: /etc/netcd/backup, readOnly: true}
             {{- end }}
+            {{- if $snapshot.claimName }}
+            - {name: snapshot, mountPath: /var/lib/snapshot, readOnly: true}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - {name: tmp, emptyDir: {}}
         {{- with .Values.auth.secretName }}
@@ -202,6 +227,11 @@ spec:
         - name: backup-key
           secret: {secretName: {{ . | quote }}, defaultMode: 0440}
         {{- end }}
+        {{- with $snapshot.claimName }}
+        - name: snapshot
+          persistentVolumeClaim: {claimName: {{ . | quote }}, readOnly: true}
+        {{- end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

@@ -99,9 +99,15 @@ internal abstract record CommandLine
                 .. ClusterFlagWarnings.All(flags, settings, memberExists), .. ProxyFlags.Notes(flags, settings),
                 .. TlsSettingsValidator.Notes(settings),
                 .. AccessFlags.Notes(flags, settings), .. LogFlags.Notes(flags), .. V3DiscoveryFlags.Notes(flags),
-                .. LoginFile.Notes(settings.NameOf(EtcdFlags.RejoinLoginFile), settings.RejoinLoginFile),
-                .. LoginFile.Notes(settings.NameOf(EtcdFlags.RootPasswordFile), settings.RootPasswordFile)]);
+                .. PasswordFileNotes(settings)]);
     }
+
+    /// <summary>A pod has no other users, and reads its secrets through a group, on a volume that it cannot change.</summary>
+    private static IEnumerable<StartupNote> PasswordFileNotes(NetcdSettings settings) => settings.Pod is not null ? [] :
+    [
+        .. LoginFile.Notes(settings.NameOf(EtcdFlags.RejoinLoginFile), settings.RejoinLoginFile),
+        .. LoginFile.Notes(settings.NameOf(EtcdFlags.RootPasswordFile), settings.RootPasswordFile),
+    ];
 
     /// <summary>
     /// Checks combinations of flags. Skipped after a positional argument, which stops parsing and leaves later flags unknown.

@@ -37,6 +37,7 @@ internal static class MemberOptionsFactory
         ListenPeerUrls = [.. flags.Get(EtcdFlags.ListenPeerUrls).Urls.Select(url => url.ToString())],
         JoinsExisting = flags.Get(EtcdFlags.InitialClusterState) != "new",
         ForceNewCluster = flags.Get(EtcdFlags.ForceNewCluster) || StatefulSetFlags.IsSurvivor(flags),
+        ForcesOnce = StatefulSetFlags.IsSurvivor(flags),
         ForceDespiteQuorum = flags.Get(EtcdFlags.ForceDespiteQuorum),
         StrictReconfigCheck = flags.Get(EtcdFlags.StrictReconfigCheck),
         LearnersMax = flags.Get(EtcdFlags.MaxLearners),

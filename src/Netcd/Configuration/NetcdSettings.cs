@@ -68,6 +68,9 @@ internal sealed record NetcdSettings
     /// <summary>The moment of the backup from which a StatefulSet without data is founded; null for none.</summary>
     public required ArchiveMoment? RestoreAt { get; init; }
 
+    /// <summary>The snapshot file from which a StatefulSet without data is founded; empty for none.</summary>
+    public required string RestoreSnapshot { get; init; }
+
     public required ProxySettings Proxy { get; init; }
 
     /// <summary>Whether this server runs as a proxy, which stores no data. See <see cref="AsProxy"/>.</summary>
@@ -152,6 +155,7 @@ internal sealed record NetcdSettings
             RootPasswordFile = flags.Get(EtcdFlags.RootPasswordFile),
             Pod = StatefulSetFlags.ReadPod(flags),
             RestoreAt = StatefulSetFlags.ReadMoment(flags),
+            RestoreSnapshot = flags.Get(StatefulSetFlags.RestoreSnapshot),
             Proxy = ProxySettings.From(flags),
             ClientTls = TlsSettings.From(flags, TlsFlags.Client, member.DataDirectory),
             PeerTls = TlsSettings.From(flags, TlsFlags.Peer, member.DataDirectory),

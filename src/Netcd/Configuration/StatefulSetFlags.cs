@@ -16,12 +16,16 @@ internal static class StatefulSetFlags
         "restore-at", "", FlagReaders.Text,
         "With --statefulset: if no member has data, restore --backup-url to this time, or to 'latest'.");
 
+    public static readonly Flag<string> RestoreSnapshot = new(
+        "restore-snapshot", "", FlagReaders.Text,
+        "With --statefulset: if no member has data, restore this file of 'etcdctl snapshot save'.");
+
     public static readonly Flag<string> Survivor = new(
         "force-new-cluster-pod", "", FlagReaders.Text, "With --statefulset: --force-new-cluster for the pod of this name alone.");
 
     private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
 
-    public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt, Survivor];
+    public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt, RestoreSnapshot, Survivor];
 
     /// <summary>Returns null if the member is not in a StatefulSet, or if its name and URL do not say which pod it is.</summary>
     public static StatefulSetPod? ReadPod(FlagValues flags) =>
@@ -56,8 +60,18 @@ internal static class StatefulSetFlags
             }
         }
 
+        if (flags.Get(RestoreSnapshot).Length > 0 && flags.Get(RestoreAt).Length > 0)
+        {
+            yield return $"{flags.NameOf(RestoreSnapshot)} and {restore} exclude each other (a cluster starts from one of them)";
+        }
+
         if (!flags.Get(Enabled))
         {
+            if (flags.Get(RestoreSnapshot).Length > 0)
+            {
+                yield return $"{flags.NameOf(RestoreSnapshot)} needs {Enabled} (elsewhere, use netcdctl snapshot restore)";
+            }
+
             if (flags.Get(Survivor).Length > 0)
             {
                 yield return $"{flags.NameOf(Survivor)} needs {Enabled} (elsewhere, use {EtcdFlags.ForceNewCluster})";

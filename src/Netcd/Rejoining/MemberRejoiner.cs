@@ -28,6 +28,9 @@ internal sealed class MemberRejoiner(
         WalPath = options.WalDirectory,
     });
 
+    /// <summary>Logs why a step has to be repeated.</summary>
+    public Action<ILogger, string> LogWait { get; init; } = HostLog.RejoinWaits;
+
     /// <summary>Returns the options with which a member joins a cluster that lists it.</summary>
     public static MemberOptions JoinOptionsOf(MemberOptions options, IEnumerable<ListedMember> members) => options with
     {
@@ -114,7 +117,7 @@ internal sealed class MemberRejoiner(
 
             if (isFirst)
             {
-                HostLog.RejoinWaits(logger, reason);
+                LogWait(logger, reason);
             }
 
             await Task.Delay(RetryInterval, time, cancellationToken);

@@ -22,7 +22,7 @@ internal static class BackupFounding
             case (0, _):
                 return "--restore-at finds no backup there. Correct the URL, or leave the flag out to start empty";
             case (_, null):
-                return "no pod has data, but the backup has. Set --restore-at, or another --backup-url to start empty";
+                return "no pod has data, but the backup has. Set --restore-at, or another --backup-url to start without it";
             default:
                 HostLog.PodRestored(logger, Restore(store, histories, moment, options));
                 return null;

@@ -1,5 +1,5 @@
+using Microsoft.Extensions.Logging;
 using Netcd.Rejoining;
-using Netcd.Server.Cluster;
 using Netcd.Server.Options;
 using Netcd.Server.Startup;
 
@@ -14,8 +14,12 @@ namespace Netcd.StatefulSets;
 /// <param name="options">The options that the flags give.</param>
 /// <param name="stored">What the volume holds; null if it cannot be read, which the start reports.</param>
 /// <param name="siblings">Reaches the others.</param>
-internal sealed class MemberRestart(StatefulSetPod self, MemberOptions options, StoredMembership? stored, ISiblings siblings)
+/// <param name="logger">Gets the reason why a survivor forces no new cluster.</param>
+internal sealed class MemberRestart(
+    StatefulSetPod self, MemberOptions options, StoredMembership? stored, ISiblings siblings, ILogger logger)
 {
+    private bool _hasLoggedObjection;
+
     /// <summary>Runs before a copy becomes a cluster. Returns null, or a reason why it must not use the backup.</summary>
     public required Func<Placement.Wait?> CheckBackup { get; init; }
 
@@ -24,26 +28,33 @@ internal sealed class MemberRestart(StatefulSetPod self, MemberOptions options, 
     {
         if (stored?.Self is not { } member)
         {
-            return new Placement.Start(await ResumeJoinAsync(cancellationToken));
-        }
-
-        if (member.PeerUrls.Any(self.IsNamedBy))
-        {
-            return new Placement.Start(options);
+            var resumed = await ResumeJoinAsync(cancellationToken);
+            return new Placement.Start(stored is { WasForced: true } ? resumed with { ForceNewCluster = false } : resumed);
         }
 
         // Another chart may have used another name for this pod.
-        var there = await ProbeAsync(member.PeerUrls, cancellationToken);
-        if (there.Any(static response => response.Volume is not null))
+        var isNamed = member.PeerUrls.Any(self.IsNamedBy);
+        var there = isNamed ? [] : await ProbeAsync(member.PeerUrls, cancellationToken);
+        if (isNamed || there.Any(static response => response.Volume is not null))
         {
-            return new Placement.Start(options);
+            var own = options with { ForceNewCluster = await ShouldForceAsync(stored, cancellationToken) };
+            return member.PeerUrls.Any(self.CanServe) || own.ForceNewCluster || stored.View.Members.Count == 1
+                ? new Placement.Start(own)
+                : await FollowOthersAsync(stored, round, cancellationToken) ?? new Placement.Wait(
+                    $"the other members dial it at {member.PeerUrls[0]}, and this pod has no certificate. An upgrade cannot turn TLS off: "
+                    + "set the chart's tls values again, and delete this pod");
         }
 
         // Neither a survivor nor a sole member has peers to dial. The quorum that would object to a survivor is the original's.
-        var isAlone = stored.View.Members.Count == 1 && there.All(response => response.Cluster?.Id != stored.Identity.Cluster);
-        return options.ForceNewCluster || isAlone
-            ? (Placement?)CheckBackup() ?? new Placement.Start(options with { ForceDespiteQuorum = true })
-            : await FollowOthersAsync(stored, member, round, cancellationToken);
+        if (options.ForceNewCluster || (stored.View.Members.Count == 1 && !there.Any(IsOfThisCluster)))
+        {
+            return (Placement?)CheckBackup() ?? new Placement.Start(options with { ForceDespiteQuorum = true });
+        }
+
+        return await FollowOthersAsync(stored, round, cancellationToken) ?? new Placement.Wait(
+            $"its volume belongs to the member at {string.Join(',', member.PeerUrls)}, and this pod is {self.PeerUrl}. To make a cluster "
+            + $"of copied volumes, set the chart's value survivor={self.Sibling(0).Name} (--force-new-cluster-pod) and delete that pod: "
+            + "see docs/helm.md");
     }
 
     /// <summary>Returns options with which a first join that was interrupted can go on.</summary>
@@ -57,31 +68,58 @@ internal sealed class MemberRestart(StatefulSetPod self, MemberOptions options, 
                 options, listing.Members.Select(member => new ListedMember(member.Id, member.Name, member.PeerUrls)));
     }
 
-    /// <summary>Starts if the member was moved here while it was down, and joins a sibling that has made a cluster of its copy.</summary>
-    private async Task<Placement> FollowOthersAsync(
-        StoredMembership volume, MemberRecord member, int round, CancellationToken cancellationToken)
+    /// <summary>A survivor has its flag at every start until the value is unset. It forces once, and never against a quorum.</summary>
+    private async Task<bool> ShouldForceAsync(StoredMembership volume, CancellationToken cancellationToken)
     {
-        var pods = Array.FindAll(await ProbeSiblingsAsync(cancellationToken), IsOfThisCluster);
-        var peers = await ProbeAsync(volume.View.Members.Remove(member.Id).Values.SelectMany(peer => peer.PeerUrls), cancellationToken);
-        if (pods.Concat(peers.Where(IsOfThisCluster)).SelectMany(static other => other.Cluster!.Members)
-            .Any(listed => listed.Id == member.Id && listed.PeerUrls.Any(self.IsNamedBy)))
+        if (!options.ForceNewCluster || options.ForceDespiteQuorum)
         {
-            return new Placement.Start(options);
+            return options.ForceNewCluster;
+        }
+
+        var objection = volume.WasForced ? "an earlier start has had it"
+            : await HasQuorumAsync(volume, cancellationToken) ? "the running members have a quorum with this one"
+            : null;
+        if (objection is not null && !_hasLoggedObjection)
+        {
+            _hasLoggedObjection = true;
+            HostLog.SurvivorDoesNotForce(logger, objection);
+        }
+
+        return objection is null;
+    }
+
+    private async Task<bool> HasQuorumAsync(StoredMembership volume, CancellationToken cancellationToken)
+    {
+        var id = volume.Identity.Member;
+        var members = (await ProbePeersAsync(volume, cancellationToken)).FirstOrDefault(IsOfThisCluster)?.Cluster!.Members ?? [];
+        var votes = await Task.WhenAll(members.Where(static member => !member.IsLearner).Select(
+            async voter => voter.Id == id || (await ProbeAsync(voter.PeerUrls, cancellationToken)).Any(IsOfThisCluster)));
+        return members.Any(member => member.Id == id) && votes.Count(static isRunning => isRunning) > votes.Length / 2;
+    }
+
+    /// <summary>
+    /// Starts if the member was moved here while it was down, and joins a sibling that has made a cluster of its own. Otherwise null.
+    /// </summary>
+    private async Task<Placement?> FollowOthersAsync(StoredMembership volume, int round, CancellationToken cancellationToken)
+    {
+        var id = volume.Identity.Member;
+        var pods = Array.FindAll(await ProbeSiblingsAsync(cancellationToken), IsOfThisCluster);
+        var peers = Array.FindAll(await ProbePeersAsync(volume, cancellationToken), IsOfThisCluster);
+        if (pods.Concat(peers).SelectMany(static other => other.Cluster!.Members)
+            .Any(listed => listed.Id == id && listed.PeerUrls.Any(url => self.IsNamedBy(url) && self.CanServe(url))))
+        {
+            return new Placement.Start(options with { ForceNewCluster = false });
         }
 
         string[] voters =
-        [
-            .. pods.Where(pod => pod.Cluster!.Members.All(listed => listed.Id != member.Id)).SelectMany(static pod => pod.VoterClientUrls),
-        ];
-        return voters.Length > 0
-            ? await siblings.RegisterAsync(voters[round % voters.Length], cancellationToken)
-            : new Placement.Wait(
-                $"its volume belongs to the member at {string.Join(',', member.PeerUrls)}, and this pod is {self.PeerUrl}. To make a "
-                + $"cluster of copied volumes, set the chart's value survivor={self.Sibling(0).Name} (--force-new-cluster-pod) and delete "
-                + "that pod: see docs/helm.md");
-
-        bool IsOfThisCluster(SiblingState other) => other.Cluster?.Id == volume.Identity.Cluster;
+            [.. pods.Where(pod => pod.Cluster!.Members.All(listed => listed.Id != id)).SelectMany(static pod => pod.VoterClientUrls)];
+        return voters.Length > 0 ? await siblings.RegisterAsync(voters[round % voters.Length], cancellationToken) : null;
     }
+
+    private bool IsOfThisCluster(SiblingState other) => other.Cluster is { } cluster && cluster.Id == stored?.Identity.Cluster;
+
+    private Task<SiblingState[]> ProbePeersAsync(StoredMembership volume, CancellationToken cancellationToken) => ProbeAsync(
+        volume.View.Members.Remove(volume.Identity.Member).Values.SelectMany(static peer => peer.PeerUrls), cancellationToken);
 
     private Task<SiblingState[]> ProbeSiblingsAsync(CancellationToken cancellationToken) => Task.WhenAll(
         self.SiblingsAmong(Enumerable.Range(0, Math.Max(3, stored?.View.Members.Count ?? 0)))

@@ -16,6 +16,9 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(1);
+
+    private long? _remindedAt;
 
     /// <summary>Runs when this pod is told to stop. It must still vote for the removals, so the others cannot do this for it.</summary>
     public async Task LeaveIfUnwantedAsync()
@@ -61,7 +64,10 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
         }
     }
 
-    /// <summary>While this member leads, removes those that were scaled away and could not leave. Runs until it is canceled.</summary>
+    /// <summary>
+    /// While this member leads, removes those that were scaled away and could not leave. Without a leader, it says that they are missing.
+    /// Runs until it is canceled.
+    /// </summary>
     public async Task SweepAsync(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(SweepInterval, member.Clock);
@@ -104,7 +110,8 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
             .. member.Cluster.Members.Values.Where(other => other.Id != member.Id && !member.IsActive(other.Id))
                 .Select(other => (other.Id, other.PeerUrls is [var url] ? self.SiblingAt(url) : null)),
         ];
-        if (member.Progress.Leader != member.Id || absent.All(static other => other.Pod is null))
+        var leader = member.Progress.Leader;
+        if ((leader != member.Id && leader != MemberId.None) || absent.All(static other => other.Pod is null))
         {
             return;
         }
@@ -116,13 +123,33 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
             return;
         }
 
-        foreach (var (id, pod) in absent.Where(other => other.Pod is not null && IsUnwanted(other.Pod, replicas)))
+        var unwanted = Array.FindAll(absent, other => other.Pod is not null && IsUnwanted(other.Pod, replicas));
+        if (leader == MemberId.None)
+        {
+            RemindOfMissingPods([.. unwanted.Select(static other => other.Pod!).OrderBy(static pod => pod.Ordinal)], replicas);
+            return;
+        }
+
+        foreach (var (id, pod) in unwanted)
         {
             HostLog.RemovesAbsentPod(logger, id, pod!.Name);
             if (await member.Changes.RemoveAsync(id, isForced: false, stop) is MembershipResult.Failed failed)
             {
                 HostLog.AbsentPodsStay(logger, ReasonOf(failed));
             }
+        }
+    }
+
+    private void RemindOfMissingPods(StatefulSetPod[] missing, int replicas)
+    {
+        if (missing.Length > 0 && (_remindedAt is not { } last || member.Clock.GetElapsedTime(last) >= ReminderInterval))
+        {
+            _remindedAt = member.Clock.GetTimestamp();
+            var names = string.Join(", ", missing.Select(static pod => pod.Name));
+            HostLog.PodWaits(
+                logger,
+                $"there is no quorum: {self.Set} has replicas={replicas}, which leaves out the members {names}. Scale up to "
+                + $"{missing[^1].Ordinal + 1}, and scale down only while a quorum runs. If their volumes are lost, see docs/helm.md");
         }
     }
 }

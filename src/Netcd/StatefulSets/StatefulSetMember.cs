@@ -15,7 +15,7 @@ using Netcd.Transport.Inquiry;
 namespace Netcd.StatefulSets;
 
 /// <summary>Implements <c>--statefulset</c>: what a pod does before its member starts, while it runs, and after it was removed.</summary>
-internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settings, ILoggerFactory loggers)
+internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settings, ILoggerFactory loggers) : IDisposable
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(1);
@@ -23,37 +23,55 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
     private readonly KubernetesApi _kubernetes = KubernetesApi.InPod(pod.Set);
     private readonly ILogger _logger = loggers.CreateLogger("etcdserver");
     private readonly PhysicalFileSystem _files = new();
+    private CancellationTokenSource? _plainPeers;
+    private ClusterInquiry? _inquiry;
+    private Siblings? _siblings;
+
+    /// <inheritdoc cref="PortServer.AcceptsPlainPeersUntil"/>
+    public CancellationToken AcceptsPlainPeersUntil => _plainPeers?.Token ?? CancellationToken.None;
 
     /// <summary>Waits until the pod has a place in a cluster, and returns the options to start with.</summary>
     /// <param name="options">The options that the flags give.</param>
     /// <param name="tls">How to dial peer ports and client ports.</param>
     /// <param name="login">The credentials of root; null for none.</param>
-    /// <param name="ports">Serves the peer port meanwhile. It is closed afterwards.</param>
+    /// <param name="createServer">Serves the peer port meanwhile. That is closed afterwards.</param>
     public async Task<MemberOptions> PlaceAsync(
-        MemberOptions options, (IPeerTls Peers, IPeerTls Clients) tls, LoginFile? login, PortServer ports)
+        MemberOptions options, (IPeerTls Peers, IPeerTls Clients) tls, LoginFile? login, Func<PortServer> createServer)
     {
-        using var inquiry = new ClusterInquiry(TimeProvider.System, loggers, tls.Peers);
-        var siblings = new Siblings(inquiry, tls.Clients, login, options, _files, _logger);
+        _inquiry = new ClusterInquiry(TimeProvider.System, loggers, tls.Peers);
+        _siblings = new Siblings(_inquiry, tls.Clients, login, options, _files, _logger);
         var volume = MemberOptionsFactory.MemberExists(settings) ? VolumeContent.Member
             : DirectoryOf(options).IsEmpty() ? VolumeContent.Empty
             : VolumeContent.OldData;
-        await using var waiting = await ports.ServePeersAsync(new WaitingPodApi(pod, volume));
+        var stored = volume == VolumeContent.Member ? ReadMembership(options) : null;
+        if (pod.HasTls && stored?.Self?.PeerUrls.FirstOrDefault(StatefulSetPod.IsPlain) is { } plainUrl)
+        {
+            _plainPeers = new CancellationTokenSource();
+            HostLog.AcceptsPlainPeers(_logger, plainUrl);
+        }
+
+        await using var waiting = await createServer().ServePeersAsync(new WaitingPodApi(pod, volume));
         var placed = await RetryAsync(volume == VolumeContent.Member
-            ? new MemberRestart(pod, options, ReadMembership(options), siblings)
+            ? new MemberRestart(pod, options, stored, _siblings, _logger)
             {
                 CheckBackup = () => BackupFounding.RequireEmpty(options),
             }.TryPlaceAsync
-            : new MemberPlacement(pod, options, _kubernetes, siblings, _logger)
+            : new MemberPlacement(pod, options, _kubernetes, _siblings, _logger)
             {
                 Volume = volume,
-                PrepareFounding = () => BackupFounding.Prepare(options, settings.RestoreAt, _logger),
+                PrepareFounding = () => BackupFounding.Prepare(options, settings.RestoreAt, _logger)
+                    ?? SnapshotFounding.Prepare(options, settings.RestoreSnapshot, _logger),
             }.TryPlaceAsync);
         return placed.JoinsExisting ? placed : placed with { InitialClusterToken = TakeToken(placed) };
     }
 
     /// <summary>Keeps the membership in line with the StatefulSet, until it is canceled.</summary>
-    public Task RunAsync(Member member, CancellationToken stop) => Task.WhenAll(
-        new ScaleDown(pod, member, _kubernetes, _logger).SweepAsync(stop), new PeerUrlUpdater(pod, member, _logger).RunAsync(stop));
+    public Task RunAsync(Member member, CancellationToken stop)
+    {
+        var siblings = _siblings ?? throw new InvalidOperationException("The pod has no place yet.");
+        var urls = new PeerUrlUpdater(pod, member, siblings, _logger) { RefusePlainPeers = () => _plainPeers?.Cancel() };
+        return Task.WhenAll(new ScaleDown(pod, member, _kubernetes, _logger).SweepAsync(stop), urls.RunAsync(stop));
+    }
 
     /// <inheritdoc cref="ScaleDown.LeaveIfUnwantedAsync"/>
     public Task LeaveIfUnwantedAsync(Member member) => new ScaleDown(pod, member, _kubernetes, _logger).LeaveIfUnwantedAsync();
@@ -73,6 +91,12 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
             Directory.Delete(path, recursive: true);
             HostLog.DeletedOlderAside(_logger, path);
         }
+    }
+
+    public void Dispose()
+    {
+        _inquiry?.Dispose();
+        _plainPeers?.Dispose();
     }
 
     private async Task<MemberOptions> RetryAsync(Func<int, CancellationToken, Task<Placement>> tryPlace)
@@ -113,7 +137,7 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
     /// </summary>
     private string TakeToken(MemberOptions options)
     {
-        var file = Path.Combine(options.DataDirectory, "initial-cluster-token");
+        var file = Path.Combine(options.DataDirectory, OfflineDataDirectory.TokenName);
         if (!MemberOptionsFactory.MemberExists(settings))
         {
             _files.CreateDirectory(options.DataDirectory);

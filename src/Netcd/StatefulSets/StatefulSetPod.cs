@@ -20,6 +20,10 @@ internal sealed record StatefulSetPod
 
     public string PeerUrl => $"{_scheme}://{Name}.{_domainAndPort}";
 
+    public bool HasTls => !IsPlain(PeerUrl);
+
+    public static bool IsPlain(string url) => url.StartsWith("http://", StringComparison.Ordinal);
+
     /// <summary>Returns null unless the name ends in an ordinal, and is the first label of the URL's host.</summary>
     public static StatefulSetPod? Parse(string name, string peerUrl) =>
         name.LastIndexOf('-') is > 0 and var dash && OrdinalAfter(name[..(dash + 1)], name) is { } ordinal
@@ -45,10 +49,13 @@ internal sealed record StatefulSetPod
     public bool IsNamedBy(string peerUrl) => Uri.TryCreate(peerUrl, UriKind.Absolute, out var url)
         && $"{new Uri(PeerUrl).Host}.".StartsWith($"{url.Host.TrimEnd('.')}.", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Returns the pod of this StatefulSet that has a peer URL; null for a member that runs elsewhere.</summary>
+    /// <summary>Whether this pod can serve a URL's scheme. One with TLS also serves http while its member needs that.</summary>
+    public bool CanServe(string peerUrl) => HasTls || IsPlain(peerUrl);
+
+    /// <summary>Returns the pod of this StatefulSet that a peer URL names; null for a member that runs elsewhere.</summary>
     public StatefulSetPod? SiblingAt(string peerUrl) =>
-        OrdinalAfter($"{_scheme}://{Set}-", peerUrl.Replace($".{_domainAndPort}", "", StringComparison.Ordinal)) is { } ordinal
-        && Sibling(ordinal) is var sibling && sibling.PeerUrl == peerUrl
-            ? sibling
+        Uri.TryCreate(peerUrl, UriKind.Absolute, out var url) && OrdinalAfter($"{Set}-", url.Host.Split('.')[0]) is { } ordinal
+        && Sibling(ordinal).IsNamedBy(peerUrl) && url.Port == new Uri(PeerUrl).Port
+            ? Sibling(ordinal)
             : null;
 }

@@ -18,6 +18,7 @@ namespace Netcd.Disk;
 /// </remarks>
 public sealed class DataDirectory : IDisposable
 {
+    internal const string ForcedMarker = "forced";
     internal const string TakenOverMarker = "taken-over";
     internal const string V3DataMarker = "v3";
 
@@ -58,7 +59,7 @@ public sealed class DataDirectory : IDisposable
         _backend = new BackendFile(fileSystem, layout.Snapshots, logger);
         _purger = new Purger(fileSystem, layout, options, logger);
         _inspection = new DirectoryInspector(fileSystem, options, layout, _segments, _backend);
-        _forced = new MarkerFile(fileSystem, layout.Member, "forced");
+        _forced = new MarkerFile(fileSystem, layout.Member, ForcedMarker);
         _hadV3Data = new MarkerFile(fileSystem, layout.Member, V3DataMarker);
         _takenOver = new MarkerFile(fileSystem, layout.Member, TakenOverMarker);
         EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);

@@ -129,7 +129,8 @@ internal sealed class DirectoryLayout
 
     /// <summary>Returns whether a name belongs neither to netcd nor to the file system or an administrator's tool.</summary>
     private bool IsUnknownName(string name) =>
-        name is not (MemberName or CertificatesName or LostAndFoundName) && !name.StartsWith('.')
+        name is not (MemberName or CertificatesName or LostAndFoundName or OfflineDataDirectory.TokenName)
+        && !name.StartsWith('.')
         && !name.Contains(OfflineDataDirectory.MovedAsideInfix, StringComparison.Ordinal)
         && !(_options.WalPath is { } wal && IsWithin(wal, Path.Combine(_options.Path, name)));
 

@@ -7,6 +7,9 @@ namespace Netcd.Disk;
 /// <summary>A data directory that no server has open. Reads which member it belongs to, and moves it aside without losing data.</summary>
 public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOptions options)
 {
+    /// <summary>The file in which a pod keeps the random token of its bootstrap.</summary>
+    public const string TokenName = "initial-cluster-token";
+
     /// <summary>The infix, followed by a timestamp, in the names of directories that were moved aside.</summary>
     internal const string MovedAsideInfix = ".before-rejoin-";
 

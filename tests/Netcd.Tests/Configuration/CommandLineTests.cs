@@ -65,6 +65,7 @@ public sealed class CommandLineTests
             "--statefulset --name s-1 --initial-advertise-peer-urls http://s-1.d:2380 --backup-url /b --restore-at 2026-03-01T12:00:00", 1,
             "--restore-at must be latest or a time with its zone, such as 2026-03-01T12:00:00Z"
         },
+        { "--restore-snapshot a.db", 1, "--restore-snapshot needs --statefulset (elsewhere, use netcdctl snapshot restore)" },
         { "--restore-at latest", 1, "--restore-at needs --statefulset and --backup-url (elsewhere, use netcdctl restore)" },
         {
             "--root-password-file p --enable-v3=false", 1,

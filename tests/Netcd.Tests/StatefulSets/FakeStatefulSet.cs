@@ -37,7 +37,10 @@ internal sealed class FakeStatefulSet(string pods, List<string> effects) : IStat
     public Task<SiblingState> ProbeAsync(StatefulSetPod pod, string peerUrl, CancellationToken cancellationToken)
     {
         ProbeCount++;
-        return Task.FromResult(peerUrl != pod.PeerUrl ? Elsewhere.GetValueOrDefault(peerUrl, new(pod)) : StateOf(pod));
+        return Task.FromResult(
+            First.SiblingAt(peerUrl) is { } there && there.PeerUrl == peerUrl
+                ? StateOf(there) with { Pod = pod, Volume = there == pod ? StateOf(there).Volume : null }
+                : Elsewhere.GetValueOrDefault(peerUrl, new(pod)));
     }
 
     public Task<Placement> RegisterAsync(string clientUrl, CancellationToken cancellationToken)

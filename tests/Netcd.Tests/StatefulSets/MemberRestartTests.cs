@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
@@ -104,6 +105,31 @@ public sealed class MemberRestartTests
         Assert.True(start.Options is { ForceNewCluster: true, ForceDespiteQuorum: true });
     }
 
+    [Theory]
+    [InlineData("e*e", false, true)]
+    [InlineData("l*?", false, true)] // A learner has no vote.
+    [InlineData("?*?", true, false)] // Others may have joined since.
+    [InlineData("v*?", false, false)]
+    public async Task A_survivor_forces_once_and_never_against_a_quorum(string pods, bool wasForced, bool forces)
+    {
+        var set = new FakeStatefulSet(pods, _effects);
+
+        var placement = await PlaceAsync(set, Stored(set, Own) with { WasForced = wasForced }, set.Options with { ForceNewCluster = true });
+
+        Assert.Equal(forces, Assert.IsType<Placement.Start>(placement).Options.ForceNewCluster);
+    }
+
+    [Fact]
+    public async Task A_pod_that_has_lost_its_certificate_waits_unless_it_is_alone()
+    {
+        var set = new FakeStatefulSet("*??", _effects);
+
+        var wait = Assert.IsType<Placement.Wait>(await PlaceAsync(set, Stored(set, "https://s-#.d:2380")));
+
+        Assert.Contains("cannot turn TLS off", wait.Reason, StringComparison.Ordinal);
+        Assert.IsType<Placement.Start>(await PlaceAsync(set, Stored(set, "https://s-#.d:2380", members: 1)));
+    }
+
     private static StoredMembership Stored(FakeStatefulSet set, string urls, int members = 3) => new(
         new WalMetadata(new MemberId((ulong)set.Self.Ordinal + 1), FakeStatefulSet.Cluster),
         new ClusterView
@@ -118,6 +144,6 @@ public sealed class MemberRestartTests
         });
 
     private Task<Placement> PlaceAsync(FakeStatefulSet set, StoredMembership stored, MemberOptions? options = null) =>
-        new MemberRestart(set.Self, options ?? set.Options, stored, set) { CheckBackup = () => _backupObjection }
+        new MemberRestart(set.Self, options ?? set.Options, stored, set, NullLogger.Instance) { CheckBackup = () => _backupObjection }
             .TryPlaceAsync(round: 0, CancellationToken.None);
 }

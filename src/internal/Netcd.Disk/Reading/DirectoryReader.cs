@@ -25,6 +25,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <inheritdoc cref="DataDirectory.EtcdReleases"/>
     public EtcdReleaseMarkers EtcdReleases => new(fileSystem, _layout.Member);
 
+    /// <inheritdoc cref="DataDirectory.WasForced"/>
+    public bool WasForced => new MarkerFile(fileSystem, _layout.Member, DataDirectory.ForcedMarker).IsSet;
+
     /// <summary>The snapshot files, oldest first.</summary>
     public IReadOnlyList<string> SnapshotFiles =>
     [

@@ -22,6 +22,9 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
     /// <summary>Resets all connections when it is canceled, as the exit of the process would.</summary>
     public CancellationToken Abort { get; init; }
 
+    /// <summary>If it can be canceled, peer ports with TLS also serve plain connections until then, and reset them afterwards.</summary>
+    public CancellationToken AcceptsPlainPeersUntil { get; init; }
+
     public Task<HttpListeners> ServePeersAsync(IHttpHandler api) => ServeAsync(limits.Peers, Bind(PortKind.Peer, api, http2: null));
 
     public Task<HttpListeners> ServeMetricsAsync(IHttpHandler api) => ServeAsync(limits.Metrics, Bind(PortKind.Metrics, api, http2: null));
@@ -74,7 +77,10 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
 
         var tls = port.Tls ?? throw new InvalidOperationException($"{port.Urls[0]} has no certificate.");
         var https = new TlsConnectionHandler(http, new TlsServer(tls, time, servesHttp2: http2 is not null), listener, time);
-        return port.ServesHttp ? new ProtocolMultiplexer([(TlsHandshake, https)], http, time) : https;
+        var plain = port.ServesHttp ? http
+            : port.Kind == PortKind.Peer && AcceptsPlainPeersUntil.CanBeCanceled ? new ExpiringHandler(http, https, AcceptsPlainPeersUntil)
+            : null;
+        return plain is null ? https : new ProtocolMultiplexer([(TlsHandshake, https)], plain, time);
     }
 
     private sealed class AbortableHandler(ConnectionHandler inner, CancellationToken abort) : ConnectionHandler
@@ -84,6 +90,12 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
             await using var registration = abort.Register(connection.Abort);
             await inner.OnConnectedAsync(connection);
         }
+    }
+
+    private sealed class ExpiringHandler(ConnectionHandler before, ConnectionHandler after, CancellationToken expiry) : ConnectionHandler
+    {
+        public override Task OnConnectedAsync(ConnectionContext connection) =>
+            (expiry.IsCancellationRequested ? after : new AbortableHandler(before, expiry)).OnConnectedAsync(connection);
     }
 
     private sealed class PeerPortRejections(IRejectedConnectionListener inner) : IRejectedConnectionListener

@@ -54,6 +54,12 @@ public sealed record MemberOptions
     public bool ForceNewCluster { get; init; }
 
     /// <summary>
+    /// Whether this is the pod of <c>--force-new-cluster-pod</c>. Any start then marks the directory as forced, so that the pod can
+    /// leave <see cref="ForceNewCluster"/> off at later ones.
+    /// </summary>
+    public bool ForcesOnce { get; init; }
+
+    /// <summary>
     /// Whether to force a new cluster even though the others could elect a leader with this member (<c>--force-despite-quorum</c>).
     /// </summary>
     public bool ForceDespiteQuorum { get; init; }

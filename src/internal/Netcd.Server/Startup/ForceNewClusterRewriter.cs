@@ -39,7 +39,11 @@ internal static class ForceNewClusterRewriter
         var forced = state.HardState with { Commit = commit + (ulong)entries.Length };
         directory.BackupHistories.StartAfter(forced.Commit); // The old cluster may live on, with the same ID and log.
         directory.Wal.Save(forced, entries);
-        MemberLog.TakeFlagAway(logger);
+        if (!options.ForcesOnce)
+        {
+            MemberLog.TakeFlagAway(logger);
+        }
+
         return state with { HardState = forced, Entries = [.. committed, .. entries] };
     }
 

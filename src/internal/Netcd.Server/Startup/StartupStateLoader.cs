@@ -56,6 +56,7 @@ internal sealed class StartupStateLoader(
             };
         }
 
+        directory.WasForced = options.ForcesOnce;
         MemberLog.Starting(logger, start.Identity.Member, start.Identity.Cluster);
         return start;
     }
@@ -118,7 +119,7 @@ internal sealed class StartupStateLoader(
             return start with { State = forced };
         }
 
-        directory.WasForced = false;
+        directory.WasForced = options.ForcesOnce;
         if (ClusterBootstrap.IsUnfinished(state, options))
         {
             start = await ResumeFirstStartAsync(start, cancellationToken);

@@ -14,10 +14,14 @@ public sealed record StoredMembership(WalMetadata Identity, ClusterView View)
     /// <summary>Null if the log does not reach this member's addition.</summary>
     public MemberRecord? Self => View.Members.GetValueOrDefault(Identity.Member);
 
+    /// <inheritdoc cref="DataDirectory.WasForced"/>
+    public bool WasForced { get; init; }
+
     /// <summary>Reads the directory without locking or changing it. Throws what a start would for a damaged one.</summary>
     public static StoredMembership Read(IFileSystem files, DataDirectoryOptions directory)
     {
-        var log = new DirectoryReader(files, directory).Read().Content;
+        var reader = new DirectoryReader(files, directory);
+        var log = reader.Read().Content;
         var cluster = AppliedState.Load(log.OpenSnapshotData?.Invoke(), readBackend: null).Cluster;
         cluster.LearnersMax = int.MaxValue;
         var recovered = new RecoveredMembership(cluster.View, Configuration.Empty);
@@ -26,6 +30,6 @@ public sealed record StoredMembership(WalMetadata Identity, ClusterView View)
             recovered = recovered.With(entry, cluster, etcdRelease: null);
         }
 
-        return new StoredMembership(log.Metadata, recovered.View);
+        return new StoredMembership(log.Metadata, recovered.View) { WasForced = reader.WasForced };
     }
 }

@@ -28,8 +28,9 @@ public sealed class ReferenceTests
         ["Netcd.Server"] =
             ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Transport", "Netcd.Platform"],
 
-        // The object store that only the executables have.
+        // The object stores that only the executables have.
         ["Netcd.S3"] = ["Netcd.Disk"],
+        ["Netcd.AzureBlobs"] = ["Netcd.Disk"],
 
         // The web console, which works with any API server.
         ["Netcd.Console"] = ["Netcd.Http"],
@@ -45,7 +46,7 @@ public sealed class ReferenceTests
         ["Netcd.Ctl"] =
         [
             "Netcd.Wire", "Netcd.GoText", "Netcd.Client", "Netcd.Client.V3", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Disk",
-            "Netcd.Server", "Netcd.Platform", "Netcd.Srv", "Netcd.S3",
+            "Netcd.Server", "Netcd.Platform", "Netcd.Srv", "Netcd.S3", "Netcd.AzureBlobs",
         ],
 
         // The v3 API.
@@ -71,7 +72,7 @@ public sealed class ReferenceTests
         [
             "Netcd.Client", "Netcd.Console", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk",
             "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Client.V3", "Netcd.Platform",
-            "Netcd.Srv", "Netcd.S3",
+            "Netcd.Srv", "Netcd.S3", "Netcd.AzureBlobs",
         ],
 
         // Its package carries the executable.

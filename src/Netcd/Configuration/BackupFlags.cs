@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.AzureBlobs;
 using Netcd.Disk.Objects;
 using Netcd.Flags;
 using Netcd.GoText;
@@ -11,7 +12,8 @@ namespace Netcd.Configuration;
 internal static class BackupFlags
 {
     public static readonly Flag<string> Url = new(
-        "backup-url", "", FlagReaders.Text, "Directory or s3://bucket/prefix for a continuous backup; the same on all members.");
+        "backup-url", "", FlagReaders.Text,
+        "Directory, s3://bucket/prefix or azblob://container/prefix for a continuous backup; the same on all members.");
 
     public static readonly Flag<TimeSpan> Retention = V3FlagReaders.Late<TimeSpan>(
         "backup-retention", "7d", ParseRetention, "a time such as 7d or 36h", "How far back the backup can restore, such as 7d or 36h.");
@@ -30,8 +32,13 @@ internal static class BackupFlags
         : flags.Get(KeyFile).Length > 0 ? [$"{flags.NameOf(KeyFile)} has no effect without {Url}: there would be no backup"]
         : [];
 
-    private static S3ObjectStore OpenBucket(string bucket, string prefix) =>
-        new(bucket, prefix, static name => Environment.GetEnvironmentVariable(name) ?? "");
+    public static IEnumerable<string> Warnings(FlagValues flags) =>
+        flags.Get(Url) is { Length: > 0 } url && ObjectStores.FindWarning(url) is { } warning ? [$"{flags.NameOf(Url)}: {warning}"] : [];
+
+    private static IObjectStore OpenBucket(BucketUrl url) =>
+        url.IsAzure ? new AzureObjectStore(url, ReadVariable) : new S3ObjectStore(url, ReadVariable);
+
+    private static string ReadVariable(string name) => Environment.GetEnvironmentVariable(name) ?? "";
 
     private static TimeSpan? ParseRetention(string text) =>
         text is [.. var number, 'd'] && ushort.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var days) && days > 0

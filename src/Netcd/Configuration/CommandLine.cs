@@ -143,7 +143,7 @@ internal abstract record CommandLine
         .. WithoutEffect(UnsupportedEtcdFlags.IgnoredWithWarning, LogLevel.Warning, flags),
         .. WithoutEffect(UnsupportedEtcdFlags.WithoutEffect, LogLevel.Information, flags),
         .. ShortHistory(flags),
-        .. V3Flags.Warnings(flags).Select(static warning => new StartupNote(LogLevel.Warning, warning)),
+        .. V3Flags.Warnings(flags).Concat(BackupFlags.Warnings(flags)).Select(static warning => new StartupNote(LogLevel.Warning, warning)),
         .. WithoutEffect(V3Flags.WithoutEffect(flags), LogLevel.Information, flags),
     ];
 

@@ -10,6 +10,9 @@ namespace Netcd.StatefulSets;
 /// <summary>Keeps a new cluster from hiding the data of a backup: it is founded from the backup, or not at all.</summary>
 internal static class BackupFounding
 {
+    /// <summary>After it, the pod logs the failure and begins anew.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
     /// <summary>Creates the data directory from the backup. Does nothing if there is none, and none was asked for.</summary>
     /// <returns>Null, or why the cluster must not be founded yet.</returns>
     public static Placement.Wait? Prepare(MemberOptions options, ArchiveMoment? moment, ILogger logger) => Examine(options, store =>
@@ -44,7 +47,7 @@ internal static class BackupFounding
         string? objection;
         try
         {
-            using var store = ArchiveStore.Open(archive);
+            using var store = ArchiveStore.Open(archive.ForReading(Patience, static (_, time) => Thread.Sleep(time)));
             objection = findObjection(store);
         }
         catch (Exception failure) when (DataCopy.IsDataError(failure))

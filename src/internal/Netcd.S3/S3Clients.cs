@@ -12,7 +12,7 @@ namespace Netcd.S3;
 /// <remarks>Thread-safe. An endpoint and keys come from the caller's variables. The SDK finds all else in the process's own.</remarks>
 internal sealed class S3Clients : IDisposable
 {
-    /// <summary>More than the SDK's default: a restore makes thousands of requests, and ends at the first that fails.</summary>
+    /// <summary>More than the SDK's default: a base makes hundreds of requests.</summary>
     private const int RetriesMin = 4;
 
     private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;

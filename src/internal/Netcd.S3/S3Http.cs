@@ -1,17 +1,12 @@
 using Amazon.Runtime;
+using Netcd.Disk.Objects;
 
 namespace Netcd.S3;
 
 /// <summary>Gives the SDK an HTTP client that ends stalled requests, and returns whole responses. Thread-safe.</summary>
 internal sealed class S3Http : HttpClientFactory, IDisposable
 {
-    private readonly HttpClient _http;
-
-    public S3Http()
-    {
-        var sockets = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
-        _http = new HttpClient(new StallTimeoutHandler(sockets, TimeProvider.System)) { Timeout = Timeout.InfiniteTimeSpan };
-    }
+    private readonly HttpClient _http = StallTimeoutHandler.CreateClient();
 
     public override HttpClient CreateHttpClient(IClientConfig clientConfig) => _http;
 

@@ -1,5 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Netcd.Disk.Objects;
@@ -13,12 +16,11 @@ public sealed class S3ObjectStore : IObjectStore
     private readonly string _prefix;
     private readonly S3Clients _clients;
 
-    /// <param name="bucket">The bucket.</param>
-    /// <param name="prefix">What precedes each name: empty, or up to a slash.</param>
+    /// <param name="url">The bucket and the prefix.</param>
     /// <param name="readVariable">Returns an environment variable; empty if it is not set.</param>
     /// <exception cref="IOException">The endpoint is no URL.</exception>
-    public S3ObjectStore(string bucket, string prefix, Func<string, string> readVariable) =>
-        (_bucket, _prefix, _clients) = (bucket, prefix, new S3Clients(readVariable));
+    public S3ObjectStore(BucketUrl url, Func<string, string> readVariable) =>
+        (_bucket, _prefix, _clients) = (url.Bucket, url.Prefix, new S3Clients(readVariable));
 
     public bool TryCreate(string name, ReadOnlyMemory<byte> content) => Call("PUT", name, async s3 =>
     {
@@ -31,6 +33,7 @@ public sealed class S3ObjectStore : IObjectStore
                 Key = _prefix + name,
                 InputStream = new MemoryStream(bytes.Array ?? [], bytes.Offset, bytes.Count, writable: false),
                 IfNoneMatch = "*",
+                MD5Digest = ChecksumOf(content.Span),
                 UseChunkEncoding = false, // Not every server decodes it. The signature covers the content's SHA-256.
             });
             return true;
@@ -56,9 +59,11 @@ public sealed class S3ObjectStore : IObjectStore
         }
     });
 
-    public IReadOnlyList<string> List(string folder, string after) => Call("LIST", folder, async s3 =>
+    public IReadOnlyList<string> List(string folder, string after) =>
+        [.. Scan(folder, after).Select(static found => found.Name).Order(StringComparer.Ordinal)];
+
+    public IEnumerable<ListedObject> Scan(string folder, string after)
     {
-        var names = new List<string>();
         var request = new ListObjectsV2Request
         {
             BucketName = _bucket,
@@ -67,24 +72,31 @@ public sealed class S3ObjectStore : IObjectStore
         };
         while (true)
         {
-            var page = await s3.ListObjectsV2Async(request);
-            names.AddRange((page.S3Objects ?? []).Select(static found => found.Key)
-                .Where(key => key.StartsWith(request.Prefix, StringComparison.Ordinal)).Select(key => key[_prefix.Length..]));
+            var page = Call("LIST", folder, s3 => s3.ListObjectsV2Async(request));
+            foreach (var found in (page.S3Objects ?? []).Where(found => found.Key.StartsWith(request.Prefix, StringComparison.Ordinal)))
+            {
+                yield return new ListedObject(found.Key[_prefix.Length..], found.Size ?? 0);
+            }
+
             if (page.IsTruncated == false)
             {
-                names.Sort(StringComparer.Ordinal);
-                return names;
+                yield break;
             }
 
             request.ContinuationToken = page.NextContinuationToken is { Length: > 0 } next && next != request.ContinuationToken
                 ? next
-                : throw new IOException("the server has sent no complete listing. Check AWS_ENDPOINT_URL.");
+                : throw new IOException(
+                    $"LIST s3://{_bucket}/{request.Prefix} failed: the server has sent no complete listing. Check AWS_ENDPOINT_URL.");
         }
-    });
+    }
 
     public void Delete(string name) => Call("DELETE", name, s3 => s3.DeleteObjectAsync(_bucket, _prefix + name));
 
     public void Dispose() => _clients.Dispose();
+
+    /// <summary>A bucket with Object Lock refuses an upload without a checksum. This is the one that all servers know.</summary>
+    [SuppressMessage("Security", "CA5351", Justification = "The protocol asks for it. Each object has its own SHA-256.")]
+    private static string ChecksumOf(ReadOnlySpan<byte> content) => Convert.ToBase64String(MD5.HashData(content));
 
     private T Call<T>(string action, string name, Func<AmazonS3Client, Task<T>> call)
     {
@@ -98,7 +110,11 @@ public sealed class S3ObjectStore : IObjectStore
                 ? $"{(int)refusal.StatusCode} {refusal.ErrorCode} {refusal.Message}"
                     + (refusal.StatusCode == HttpStatusCode.MovedPermanently ? " Set AWS_REGION to the region of the bucket." : "")
                 : failure.Message;
-            throw new IOException($"{action} s3://{_bucket}/{_prefix}{name} failed: {problem.ReplaceLineEndings(" ").Trim()}", failure);
+            var message = $"{action} s3://{_bucket}/{_prefix}{name} failed: {problem.ReplaceLineEndings(" ").Trim()}";
+            var status = failure is AmazonServiceException service ? (int)service.StatusCode : 0;
+            throw StoreUnavailableException.IsTemporary(status) || failure is IOException or { InnerException: IOException }
+                ? new StoreUnavailableException(message, hasResponded: status != 0, failure)
+                : new IOException(message, failure);
         }
     }
 }

@@ -45,6 +45,8 @@ public sealed class ArchiveCommandTests : IDisposable
         await member.PutAsync("ns/d", "new");
         await member.V2.Keys.DeleteAsync("/app", new DeleteOptions { Recursive = true });
         await member.V2.Keys.SetAsync("/app/later/key", "new");
+        await member.V2.Keys.SetAsync("/app/later/_hidden/_key", "new");
+        await member.V2.Keys.SetAsync("/app/_later", "new");
         await member.PutAsync("other", "stays"); // Revision 8.
         await member.V3.Keys.CompactAsync(new CompactionRequest { Revision = 8 });
         await WaitForAsync("(revision 8,");
@@ -68,6 +70,8 @@ public sealed class ArchiveCommandTests : IDisposable
         Assert.Equal(
             ("old", null),
             (await member.V2.Keys.FindValueAsync("/app/sub/_hidden"), await member.V2.Keys.FindValueAsync("/app/later/key")));
+        Assert.Null(await member.V2.Keys.FindValueAsync("/app/_later"));
+        Assert.Null(await member.V2.Keys.FindValueAsync("/app/later/_hidden/_key"));
         Assert.NotNull((await member.V2.Keys.GetAsync("/app/ttl")).Node.TimeToLive);
         Assert.StartsWith("0 keys", await SucceedAsync([.. undo, "/app", "--api", "v2"]), StringComparison.Ordinal);
         await member.Server.KillAsync();
@@ -222,6 +226,34 @@ public sealed class ArchiveCommandTests : IDisposable
                     && result.Errors.Contains("1 key did not fit", StringComparison.Ordinal),
                 result.ToString());
         }
+    }
+
+    [Fact]
+    public async Task An_undo_renews_the_leases_that_it_grants_and_replaces_one_that_ends()
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("data") });
+        await WaitForAsync("1 base");
+        var leases = member.V3.Leases;
+        var ended = (await leases.GrantAsync(new LeaseGrantRequest { TTL = 600 })).ID;
+        var ending = (await leases.GrantAsync(new LeaseGrantRequest { TTL = 900 })).ID;
+        await member.PutAsync("k/a", "1", ended);
+        await Task.WhenAll(Enumerable.Range(10, 60).Select(number => member.PutAsync($"k/m{number}", "1", ending))); // Revision 62.
+        await leases.RevokeAsync(new LeaseRevokeRequest { ID = ended });
+        await Task.WhenAll(Enumerable.Range(10, 60).Select(number => member.DeleteAsync($"k/m{number}")));
+        await WaitForAsync("(revision 123,");
+
+        // The first line of output comes between two transactions.
+        using var output = new InterruptedWriter(() => leases.RevokeAsync(new LeaseRevokeRequest { ID = ending }).Wait());
+        using var console = new Terminal(Stream.Null, output, output);
+        var exitCode = await Program.RunAsync(
+            "netcdctl", ["--endpoints", member.Url, .. Netcdctl.TimeoutFlags, "undo", "k/", "--revision", "62", .. _backup], console,
+            _s3.Variables);
+
+        Assert.True(exitCode == 0, output.ToString());
+        Assert.Equal(("=1*", "=1*"), (await member.ListAsync("k/a"), await member.ListAsync("k/m69")));
+        using var http = new HttpClient();
+        Assert.Matches("\netcd_debugging_lease_renewed_total [1-9]", await http.GetStringAsync(new Uri($"{member.Url}/metrics")));
     }
 
     [Theory]

@@ -139,10 +139,57 @@ public sealed class ObjectStoreTests : IDisposable
     [InlineData("s3://bucket/a?region=b")]
     [InlineData("s3://bucket/../other")]
     [InlineData("/var/backup\r")]
+    [InlineData("azblob://account.blob.core.windows.net/container")]
+    [InlineData("azblob://container/prefix?sig=secret")]
+    [InlineData("https://account.blob.core.windows.net/container")]
+    [InlineData("s3:/bucket/prod")]
+    [InlineData("S3:bucket")]
+    [InlineData("s3//bucket")]
+    [InlineData("s3;//bucket")]
+    [InlineData(@"s3:\bucket")]
+    [InlineData("/home/netcd/s3:/bucket")]
+    [InlineData("minio:/bucket")]
+    [InlineData("arn:aws:s3:::bucket")]
+    [InlineData("bucket.s3.amazonaws.com/prod")]
+    [InlineData("~/backup")]
+    [InlineData("$(BACKUP_URL)")]
+    [InlineData("\"/var/backup\"")]
     public void An_invalid_url_is_refused(string url) => Assert.NotNull(ObjectStores.FindProblem(url));
 
+    [Theory]
+    [InlineData("s3/backup")]
+    [InlineData("/mnt/s3//backup")]
+    [InlineData("/var/backup/2026-03-01T12:00")]
+    [InlineData(@"C:\backup")]
+    [InlineData("file:///var/backup")]
+    [InlineData("S3://bucket")]
+    [InlineData("azblob://container/a b")]
+    public void A_valid_url_is_accepted(string url) =>
+        Assert.Equal((null, null), (ObjectStores.FindProblem(url), ObjectStores.FindWarning(url)));
+
+    [Fact]
+    public void A_mistyped_url_that_has_a_backup_gets_only_a_warning()
+    {
+        var url = _directory.Child("s3:/bucket");
+        Directory.CreateDirectory(Path.Combine(url, "bases"));
+
+        Assert.Null(ObjectStores.FindProblem(url));
+        Assert.Contains($"goes to the local folder {url}", ObjectStores.FindWarning(url), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_store_that_is_busy_or_gone_is_told_from_one_that_refuses()
+    {
+        using var s3 = new S3Mock { IsBusy = true };
+        using var store = Open($"s3://{S3Mock.Bucket}", s3.Variables);
+        Assert.True(Assert.Throws<StoreUnavailableException>(() => store.Read("a")).HasResponded);
+
+        s3.Dispose();
+        Assert.False(Assert.Throws<StoreUnavailableException>(() => store.Read("a")).HasResponded);
+    }
+
     private static IObjectStore Open(string url, Dictionary<string, string> variables) =>
-        ObjectStores.Open(url, (bucket, prefix) => new S3ObjectStore(bucket, prefix, name => variables.GetValueOrDefault(name, "")));
+        ObjectStores.Open(url, bucket => new S3ObjectStore(bucket, name => variables.GetValueOrDefault(name, "")));
 
     private sealed class SlowServer(Action onPiece) : HttpMessageHandler
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using System.Text;
 using Netcd.TestKit.Processes;
 
@@ -28,6 +29,9 @@ public sealed class S3Mock : IDisposable
 
     /// <summary>The HTTP methods that are faulty.</summary>
     public string[] FaultyMethods { get; init; } = [];
+
+    /// <summary>Whether every request gets <c>SlowDown</c>.</summary>
+    public bool IsBusy { get; set; }
 
     /// <summary>Gets the key of each object before it is read.</summary>
     public Action<string>? BeforeRead { get; set; }
@@ -90,7 +94,7 @@ public sealed class S3Mock : IDisposable
         var response = !authorization.Contains($"Credential={KeyId}/", StringComparison.Ordinal) ? Error(403, "InvalidAccessKeyId")
             : !authorization.Contains($"/{Region}/s3/", StringComparison.Ordinal) ? Error(301, "PermanentRedirect")
             : path.Split('/')[1] != Bucket ? Error(404, "NoSuchBucket")
-            : turn == 1 ? Error(503, "SlowDown")
+            : turn == 1 || IsBusy ? Error(503, "SlowDown")
             : Execute(request, path[(Bucket.Length + 1)..].TrimStart('/'), content.ToArray());
         return turn == 3 ? Error(500, "InternalError") : response;
     }
@@ -99,6 +103,8 @@ public sealed class S3Mock : IDisposable
     {
         switch (request.HttpMethod)
         {
+            case "PUT" when request.Headers["Content-MD5"] != ChecksumOf(content):
+                return Error(400, "InvalidRequest"); // As with Object Lock.
             case "PUT" when request.Headers["If-None-Match"] == "*" && _objects.ContainsKey(key):
                 return Error(412, "PreconditionFailed");
             case "PUT":
@@ -124,6 +130,9 @@ public sealed class S3Mock : IDisposable
                     + "</ListBucketResult>"));
         }
     }
+
+    private static string ChecksumOf(byte[] content) =>
+        Convert.ToBase64String(CryptographicOperations.HashData(HashAlgorithmName.MD5, content));
 
     private static (int Status, byte[] Body) Error(int status, string code) =>
         (status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code></Error>"));

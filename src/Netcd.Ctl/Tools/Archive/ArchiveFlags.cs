@@ -18,7 +18,7 @@ internal static class ArchiveFlags
 
     public static IReadOnlyList<CommandFlag> Source { get; } =
     [
-        new(FlagKind.Text, "backup-url", "the directory or s3://bucket/prefix of a continuous backup"),
+        new(FlagKind.Text, "backup-url", "the directory, s3://bucket/prefix or azblob://container/prefix of a continuous backup"),
         new(FlagKind.Text, "backup-key-file", "the `file` with its key, if it is encrypted"),
         new(FlagKind.Text, "history", "the history to use, if several clusters have written there"),
     ];

@@ -1,3 +1,4 @@
+using Netcd.AzureBlobs;
 using Netcd.Ctl.CommandLine;
 using Netcd.S3;
 using Netcd.Server.Backup;
@@ -9,13 +10,18 @@ namespace Netcd.Ctl.Tools.Archive;
 /// <summary>The continuous backup that a command reads. It shows the progress on a terminal.</summary>
 internal sealed class ArchiveSession : IDisposable
 {
-    private const long ProgressStepBytes = 4 * 1024 * 1024;
+    /// <summary>How long a request waits for a store that is unavailable.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
     private readonly Invocation _call;
-    private long _readBytes;
-    private long _shownBytes;
+    private readonly ArchiveProgress _progress;
 
-    private ArchiveSession(Invocation call, ArchiveStore store) => (_call, Store) = (call, store);
+    private ArchiveSession(Invocation call, ArchiveStore store, ArchiveProgress progress)
+    {
+        _call = call;
+        Store = store;
+        _progress = progress;
+    }
 
     public ArchiveStore Store { get; }
 
@@ -45,9 +51,10 @@ internal sealed class ArchiveSession : IDisposable
             var options = new ArchiveOptions(url)
             {
                 KeyFile = call.Flags.Text("backup-key-file"),
-                OpenBucket = (bucket, prefix) => new S3ObjectStore(bucket, prefix, call.Variable),
+                OpenBucket = bucket => bucket.IsAzure ? new AzureObjectStore(bucket, call.Variable) : new S3ObjectStore(bucket, call.Variable),
             };
-            using var session = new ArchiveSession(call, ArchiveStore.Open(options));
+            var progress = new ArchiveProgress(call.Console, call.Clock);
+            using var session = new ArchiveSession(call, ArchiveStore.Open(options.ForReading(Patience, progress.Pause)), progress);
             return await run(session);
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
@@ -70,26 +77,10 @@ internal sealed class ArchiveSession : IDisposable
         return replay;
     }
 
-    public void ShowProgress(long bytes)
-    {
-        if ((_readBytes += bytes) - _shownBytes >= ProgressStepBytes && _call.Console.IsErrorTerminal)
-        {
-            _shownBytes = _readBytes;
-            _call.Console.Errors.Write($"\r{_readBytes / 1_000_000} MB of the backup read");
-            _call.Console.Errors.Flush();
-        }
-    }
+    public void ShowProgress(long bytes) => _progress.Add(bytes);
 
     /// <summary>Erases the progress line.</summary>
-    public void EndProgress()
-    {
-        if (_shownBytes > 0)
-        {
-            _shownBytes = 0;
-            _call.Console.Errors.Write("\r\u001b[K");
-            _call.Console.Errors.Flush();
-        }
-    }
+    public void EndProgress() => _progress.End();
 
     public void Dispose()
     {

@@ -3,6 +3,7 @@ using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Server.Backup.Archive;
+using Netcd.Store.V2.Tree;
 
 namespace Netcd.Ctl.Tools.Archive;
 
@@ -44,16 +45,36 @@ internal static class UndoCommand
         var undo = new V2Undo(cluster.Client, prefix, report);
         var index = await undo.ReadStartAsync();
         var span = FindSpan(session, moment, end => index > end.V2Index);
+        var (point, wanted) = ReadV2(session, span, moment, prefix);
+        await undo.RunAsync(wanted, ReadLatestV2(session, prefix, report), moment.Time ?? point.Time);
+        return report.Finish(point);
+    }
+
+    private static (ArchivePoint Point, StoreNode? Node) ReadV2(ArchiveSession session, ArchiveSpan span, ArchiveMoment moment, byte[] key)
+    {
         using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);
-        await undo.RunAsync(replay.V2Store, moment.Time ?? replay.Point.Time);
-        return report.Finish(replay.Point);
+        return (replay.Point, replay.V2Store.Peek(V2Undo.PathOf(key)));
+    }
+
+    /// <summary>The cluster lists no hidden keys, so their names come from the end of the backup.</summary>
+    private static StoreNode? ReadLatestV2(ArchiveSession session, byte[] key, UndoReport report)
+    {
+        try
+        {
+            return ReadV2(session, session.ReadHistory()[^1], new ArchiveMoment(), key).Node;
+        }
+        catch (ArchiveException damage)
+        {
+            report.Note($"Hidden keys that were created after the moment are left alone. {damage.Message}");
+            return null;
+        }
     }
 
     private static async Task<int> RunV3Async(Invocation call, ArchiveSession session, ArchiveMoment moment, byte[] prefix)
     {
         using var client = V3Clients.Open(call);
         var report = new UndoReport(call);
-        var undo = new V3Undo(client, prefix, report);
+        var undo = new V3Undo(client, prefix, report, call.Clock);
         var revision = await undo.ReadStartAsync();
         var span = FindSpan(session, moment, end => revision > end.Revision);
         using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);

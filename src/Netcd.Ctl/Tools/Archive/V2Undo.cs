@@ -19,6 +19,7 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
     private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(1);
 
     private readonly Dictionary<string, DateTimeOffset?> _startExpirations = new(StringComparer.Ordinal);
+    private ILookup<string, string>? _hiddenKeys;
     private ulong _startIndex;
     private DateTimeOffset _moment;
 
@@ -39,12 +40,27 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         return _startIndex;
     }
 
-    /// <param name="archived">The backup's state.</param>
+    /// <param name="wanted">The key or directory at the moment.</param>
+    /// <param name="latest">The same at the end of the backup.</param>
     /// <param name="moment">Its time. A key gets the TTL that it had left then.</param>
-    public async Task RunAsync(V2StoreReader archived, DateTimeOffset moment)
+    public async Task RunAsync(StoreNode? wanted, StoreNode? latest, DateTimeOffset moment)
     {
         _moment = moment;
-        await PutBackAsync(TopKey, (await ReadAsync(TopKey)).Node, archived.Peek(PathOf(top)));
+        _hiddenKeys = FindHidden(wanted).Union(FindHidden(latest)).Order(StringComparer.Ordinal)
+            .ToLookup(static key => key[..key.LastIndexOf('/')], StringComparer.Ordinal);
+        await PutBackAsync(TopKey, (await ReadAsync(TopKey)).Node, wanted);
+    }
+
+    private static IEnumerable<string> FindHidden(StoreNode? top)
+    {
+        for (var pending = new Stack<StoreNode>(top?.Children ?? []); pending.TryPop(out var node);)
+        {
+            node.Children.ToList().ForEach(pending.Push);
+            if (node.Path.Name is [(byte)'_', ..])
+            {
+                yield return Encoding.UTF8.GetString(node.Path.Span[KeySpaces.Client.Span.Length..]);
+            }
+        }
     }
 
     private static bool IsMissing(NetcdException error) => error.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory;
@@ -125,13 +141,12 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
             await SetDirectoryTtlAsync(key, options.TimeToLive);
         }
 
-        var listed = (present?.Nodes ?? []).ToDictionary(static child => child.Key, StringComparer.Ordinal);
+        var listed = (await ReadChildrenAsync(key, present)).ToDictionary(static child => child.Key, StringComparer.Ordinal);
         foreach (var child in node.Children)
         {
             var path = $"{key.TrimEnd('/')}/{Encoding.UTF8.GetString(child.Path.Name)}";
             listed.Remove(path, out var found);
-            var isHidden = child.Path.Name is [(byte)'_', ..]; // Listings omit those.
-            await PutBackAsync(path, isHidden ? (await ReadAsync(path)).Node : found, child);
+            await PutBackAsync(path, found, child);
         }
 
         foreach (var later in listed.Values)
@@ -161,7 +176,7 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
     /// <summary>Deletes key by key: a recursive deletion would take those that are written meanwhile.</summary>
     private async Task DeleteAsync(string key, KeyNode present)
     {
-        foreach (var child in present.Nodes)
+        foreach (var child in await ReadChildrenAsync(key, present))
         {
             await PutBackAsync(child.Key, child, wanted: null);
         }
@@ -188,6 +203,25 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         }
 
         report.Add(key, present is null ? null : Encoding.UTF8.GetBytes(present.Value ?? ""), wanted, isConflict);
+    }
+
+    /// <summary>Adds the hidden children that the backup knows of, which a listing omits.</summary>
+    private async Task<List<KeyNode>> ReadChildrenAsync(string key, KeyNode? directory)
+    {
+        List<KeyNode> children = [.. directory?.Nodes ?? []];
+        foreach (var hidden in _hiddenKeys?[key.TrimEnd('/')] ?? [])
+        {
+            if (hidden.Contains(Replacement, StringComparison.Ordinal))
+            {
+                await PutBackAsync(hidden, present: null, wanted: null); // It only says that the key is left alone.
+            }
+            else if ((await ReadAsync(hidden)).Node is { } found)
+            {
+                children.Add(found);
+            }
+        }
+
+        return children;
     }
 
     private async Task<(KeyNode? Node, ulong Index)> ReadAsync(string key, bool isRecursive = true)

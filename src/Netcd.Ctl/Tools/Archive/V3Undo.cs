@@ -10,15 +10,14 @@ using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>Compares the v3 keys of a cluster with those of a moment, page by page, and writes the difference.</summary>
-internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport report)
+internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport report, TimeProvider clock)
 {
     private const int PageKeys = 1000;
     private const int BatchKeys = 50; // Servers allow 128 operations in a transaction by default, nested ones included.
     private const int BatchBytes = 256 * 1024;
+    private const int AttemptsMax = 5;
 
     private readonly List<(KeyValue? Present, KeyValue? Wanted)> _batch = [];
-    private readonly Dictionary<long, long> _leases = [];
-    private readonly Dictionary<long, long> _grantedTtls = [];
     private readonly V3KeyRange _range = V3KeyRange.Prefix(prefix);
     private readonly Dictionary<ByteString, long> _startRevisions = [];
     private long _batchBytes;
@@ -41,6 +40,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
 
     public async Task RunAsync(MvccReader archived, ulong clusterId)
     {
+        await using var leases = new UndoLeases(client, archived, clock);
         using var wanted = ReadArchived(archived).GetEnumerator();
         var (hasWanted, isFirst) = (wanted.MoveNext(), true);
         await foreach (var page in client.Keys.RangePagesAsync(new() { Key = _range.Key, RangeEnd = _range.End }))
@@ -55,21 +55,22 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
             {
                 for (; hasWanted && wanted.Current.Key.Span.SequenceCompareTo(present.Key.Span) < 0; hasWanted = wanted.MoveNext())
                 {
-                    await AddAsync(archived, present: null, wanted.Current);
+                    await AddAsync(leases, present: null, wanted.Current);
                 }
 
                 var isKept = hasWanted && wanted.Current.Key == present.Key;
-                await AddAsync(archived, present, isKept ? wanted.Current : null);
+                await AddAsync(leases, present, isKept ? wanted.Current : null);
                 hasWanted = isKept ? wanted.MoveNext() : hasWanted;
             }
         }
 
         for (; hasWanted; hasWanted = wanted.MoveNext())
         {
-            await AddAsync(archived, present: null, wanted.Current);
+            await AddAsync(leases, present: null, wanted.Current);
         }
 
-        await FlushAsync(archived);
+        await FlushAsync(leases);
+        await leases.FinishAsync();
     }
 
     private IEnumerable<KeyValue> ReadArchived(MvccReader archived)
@@ -91,10 +92,10 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
         }
     }
 
-    private async Task AddAsync(MvccReader archived, KeyValue? present, KeyValue? wanted)
+    private async Task AddAsync(UndoLeases leases, KeyValue? present, KeyValue? wanted)
     {
         if (present is not null && wanted is not null && present.Value == wanted.Value
-            && await IsLeaseAsWantedAsync(archived, present.Lease, wanted.Lease))
+            && await leases.IsAsWantedAsync(present.Lease, wanted.Lease))
         {
             return;
         }
@@ -102,26 +103,26 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
         var bytes = (wanted ?? present)?.CalculateSize() ?? 0;
         if (_batch.Count == BatchKeys || _batchBytes + bytes > BatchBytes)
         {
-            await FlushAsync(archived);
+            await FlushAsync(leases);
         }
 
         _batch.Add((present, wanted));
         _batchBytes += bytes;
     }
 
-    private async Task FlushAsync(MvccReader archived)
+    private async Task FlushAsync(UndoLeases leases)
     {
-        await WriteWhatFitsAsync(archived, _batch);
+        await WriteWhatFitsAsync(leases, _batch);
         _batch.Clear();
         _batchBytes = 0;
     }
 
     /// <summary>The condition takes room, so a value that a plain put has stored may not fit.</summary>
-    private async Task WriteWhatFitsAsync(MvccReader archived, List<(KeyValue? Present, KeyValue? Wanted)> keys)
+    private async Task WriteWhatFitsAsync(UndoLeases leases, List<(KeyValue? Present, KeyValue? Wanted)> keys)
     {
         try
         {
-            await WriteAsync(archived, keys);
+            await WriteWithLiveLeasesAsync(leases, keys);
         }
         catch (NetcdV3Exception refused) when (IsTooLarge(refused))
         {
@@ -131,13 +132,33 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
                 return;
             }
 
-            await WriteWhatFitsAsync(archived, keys[..(keys.Count / 2)]);
-            await WriteWhatFitsAsync(archived, keys[(keys.Count / 2)..]);
+            await WriteWhatFitsAsync(leases, keys[..(keys.Count / 2)]);
+            await WriteWhatFitsAsync(leases, keys[(keys.Count / 2)..]);
+        }
+    }
+
+    /// <summary>The lease of a client that is gone may end during the command. The transaction has then changed nothing.</summary>
+    private async Task WriteWithLiveLeasesAsync(UndoLeases leases, List<(KeyValue? Present, KeyValue? Wanted)> keys)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await WriteAsync(leases, keys);
+                return;
+            }
+            catch (NetcdV3Exception refused) when (UndoLeases.HasEnded(refused) && attempt < AttemptsMax)
+            {
+                foreach (var lease in keys.Select(static key => key.Wanted?.Lease ?? 0).Distinct())
+                {
+                    await leases.RecheckAsync(lease);
+                }
+            }
         }
     }
 
     /// <summary>Each key has a nested transaction, so that one that has changed does not hold back the others.</summary>
-    private async Task WriteAsync(MvccReader archived, List<(KeyValue? Present, KeyValue? Wanted)> keys)
+    private async Task WriteAsync(UndoLeases leases, List<(KeyValue? Present, KeyValue? Wanted)> keys)
     {
         var txn = new TxnRequest();
         foreach (var (present, wanted) in report.IsDryRun ? [] : keys)
@@ -147,7 +168,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
             var unchanged = new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = revision };
             RequestOp write = wanted is null
                 ? new() { RequestDeleteRange = new() { Key = key } }
-                : new() { RequestPut = new() { Key = key, Value = wanted.Value, Lease = await FindLeaseAsync(archived, wanted.Lease) } };
+                : new() { RequestPut = new() { Key = key, Value = wanted.Value, Lease = await leases.FindAsync(wanted.Lease) } };
             txn.Success.Add(new RequestOp { RequestTxn = new() { Compare = { unchanged }, Success = { write } } });
         }
 
@@ -164,36 +185,4 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
         || (error.Status == StatusCode.ResourceExhausted && error.Message.Contains("message larger than max", StringComparison.Ordinal));
 
     private static ByteString KeyOf(KeyValue? present, KeyValue? wanted) => (wanted ?? present)!.Key; // One of them exists.
-
-    private static long TtlOf(MvccReader archived, long lease) => archived.Leases.TryFind(lease, out var old) ? old.TtlSeconds : 1;
-
-    /// <summary>A lease that has ended would be replaced, so another one with its TTL is as good.</summary>
-    private async Task<bool> IsLeaseAsWantedAsync(MvccReader archived, long present, long wanted) => present == wanted
-        || (present != 0 && wanted != 0 && await ReadGrantedTtlAsync(wanted) == 0
-            && await ReadGrantedTtlAsync(present) == TtlOf(archived, wanted));
-
-    /// <summary>Returns 0 for a lease that has ended.</summary>
-    private async Task<long> ReadGrantedTtlAsync(long lease)
-    {
-        if (!_grantedTtls.TryGetValue(lease, out var ttl))
-        {
-            var found = await client.Leases.TimeToLiveAsync(new() { ID = lease });
-            _grantedTtls[lease] = ttl = found.TTL > 0 ? found.GrantedTTL : 0;
-        }
-
-        return ttl;
-    }
-
-    /// <summary>Returns the lease itself if it lives. Otherwise a new one with its TTL, so that the key still expires.</summary>
-    private async Task<long> FindLeaseAsync(MvccReader archived, long lease)
-    {
-        if (lease != 0 && !_leases.ContainsKey(lease))
-        {
-            _leases[lease] = await ReadGrantedTtlAsync(lease) > 0
-                ? lease
-                : (await client.Leases.GrantAsync(new() { TTL = TtlOf(archived, lease) })).ID;
-        }
-
-        return _leases.GetValueOrDefault(lease);
-    }
 }

@@ -18,6 +18,9 @@ public interface IObjectStore : IDisposable
     /// <param name="after">Only later names are listed.</param>
     IReadOnlyList<string> List(string folder, string after);
 
+    /// <summary>Lists like <see cref="List"/>, with sizes. A bucket is asked for each page only when that is needed.</summary>
+    IEnumerable<ListedObject> Scan(string folder, string after) => List(folder, after).Select(static name => new ListedObject(name, Bytes: 0));
+
     /// <summary>Deletes an object, if it exists.</summary>
     void Delete(string name);
 }

@@ -12,8 +12,8 @@ public sealed record ArchiveOptions(string Url)
     /// <summary>How far back a restore can go (<c>--backup-retention</c>).</summary>
     public TimeSpan Retention { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>Opens a bucket with a prefix. Only the executables have S3, so that the packages do not depend on AWS's.</summary>
-    public Func<string, string, IObjectStore> OpenBucket { get; init; } = static (_, _) => throw new IOException("This program has no S3.");
+    /// <summary>Opens a bucket. Only the executables can, so that the packages do not depend on the SDKs of clouds.</summary>
+    public Func<BucketUrl, IObjectStore> OpenBucket { get; init; } = static _ => throw new IOException("This program has no buckets.");
 
     /// <summary>Lets a test put faults between the member and the store.</summary>
     internal Func<IObjectStore, IObjectStore> WrapStore { get; init; } = static store => store;

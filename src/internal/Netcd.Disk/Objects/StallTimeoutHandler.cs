@@ -1,11 +1,10 @@
 using System.Net;
-using Netcd.Disk.Objects;
 
-namespace Netcd.S3;
+namespace Netcd.Disk.Objects;
 
 /// <summary>Ends a request that makes no progress, and lets a slow one take any time. It reads the whole response.</summary>
-/// <remarks>The SDK's own timeout is for a whole request. It retries after the <see cref="IOException"/> of this one.</remarks>
-internal sealed class StallTimeoutHandler(HttpMessageHandler inner, TimeProvider time) : DelegatingHandler(inner)
+/// <remarks>An SDK's own timeout is for a whole request. It retries after the <see cref="IOException"/> of this one.</remarks>
+public sealed class StallTimeoutHandler(HttpMessageHandler inner, TimeProvider time) : DelegatingHandler(inner)
 {
     private const int PieceBytes = 64 * 1024;
 
@@ -14,6 +13,13 @@ internal sealed class StallTimeoutHandler(HttpMessageHandler inner, TimeProvider
 
     /// <summary>Short, so that a retry still meets the backup's ten seconds.</summary>
     private static readonly TimeSpan StallTimeMin = TimeSpan.FromSeconds(5);
+
+    /// <summary>Creates the client that a cloud's SDK sends its requests with.</summary>
+    public static HttpClient CreateClient()
+    {
+        var sockets = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
+        return new HttpClient(new StallTimeoutHandler(sockets, TimeProvider.System)) { Timeout = Timeout.InfiniteTimeSpan };
+    }
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -58,7 +64,8 @@ internal sealed class StallTimeoutHandler(HttpMessageHandler inner, TimeProvider
 
         protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)
         {
-            var (source, piece) = (await _content.ReadAsStreamAsync(_cancellationToken), new byte[PieceBytes]);
+            var source = await _content.ReadAsStreamAsync(_cancellationToken);
+            var piece = new byte[Math.Clamp(_content.Headers.ContentLength ?? PieceBytes, 1, PieceBytes)];
             while (await source.ReadAsync(piece, _cancellationToken) is > 0 and var count)
             {
                 await stream.WriteAsync(piece.AsMemory(0, count), _cancellationToken);

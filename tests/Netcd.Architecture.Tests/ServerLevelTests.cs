@@ -12,7 +12,7 @@ public sealed partial class ServerLevelTests
     private static readonly string[][] Levels =
     [
         ["Counters", "Lifecycle", "Logging", "Memory", "Scheduling", "Time"],
-        ["Options"],
+        ["Options", "Storage"],
         ["Admission", "Cluster"],
         ["Entries", "Leadership", "State"],
         ["Compatibility"],

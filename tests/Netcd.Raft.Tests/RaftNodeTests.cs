@@ -121,11 +121,13 @@ public class RaftNodeTests
         Assert.True(loop.Node.Propose(Command));
         var first = loop.Step();
         var second = loop.Step();
+        var third = loop.Step();
 
-        Assert.Single(first.Entries);
+        Assert.Single(first.Write!.Entries);
         Assert.Empty(first.Committed);
-        Assert.Empty(second.Entries);
-        Assert.Equal(first.Entries, second.Committed);
+        Assert.Empty(second.Write!.Entries); // It has the commit index.
+        Assert.Empty(second.Committed);
+        Assert.Equal(first.Write.Entries, third.Committed);
     }
 
     [Fact]
@@ -137,7 +139,8 @@ public class RaftNodeTests
             loop.Node.Propose(Command);
         }
 
-        Assert.Equal(64, loop.Step().Entries.Count);
+        Assert.Equal(64, loop.Step().Write!.Entries.Count);
+        Assert.False(loop.Step().Write!.MustSync); // The commit index.
         Assert.Equal(64, loop.Step().Committed.Count);
         Assert.False(loop.Node.HasReady);
     }

@@ -51,8 +51,6 @@ internal sealed class ReadyLoop
     public Ready Step()
     {
         var ready = Node.TakeReady();
-        Saved.AddRange(ready.Entries);
-        SavedState = ready.HardState;
         foreach (var entry in ready.Committed)
         {
             Applied.Add(entry);
@@ -63,6 +61,17 @@ internal sealed class ReadyLoop
         }
 
         Node.Advance(ready);
+        if (ready.Write is { } write)
+        {
+            Saved.AddRange(write.Entries);
+            SavedState = write.HardState;
+            Node.OnWritten(write);
+            if (write.MustSync)
+            {
+                Node.OnSynced(write);
+            }
+        }
+
         return ready;
     }
 

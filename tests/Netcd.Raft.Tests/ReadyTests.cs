@@ -6,49 +6,107 @@ using Netcd.Raft.Tests.Cluster;
 
 namespace Netcd.Raft.Tests;
 
-/// <summary>Which parts of a Ready must wait for the disk.</summary>
+/// <summary>What waits for a write, what for its sync, and what for neither.</summary>
 public sealed class ReadyTests
 {
     [Fact]
-    public void A_leaders_appends_and_heartbeats_do_not_wait_for_its_own_disk()
+    public void A_leader_replicates_commits_and_applies_without_its_own_sync()
     {
-        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34);
+        var node = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34).Node;
 
-        member.Propose("x");
-        var proposed = member.Member.Readies[^1];
-        Assert.Single(proposed.Entries);
-        Assert.Equal([MessageType.Append, MessageType.Append], Types(proposed.SendBeforeSync));
-        Assert.Empty(proposed.SendAfterSync);
+        node.Propose("x"u8.ToArray());
+        var proposed = Handle(node);
+        Assert.Equal([MessageType.Append, MessageType.Append], Types(proposed));
+        node.OnWritten(proposed.Write!);
 
-        member.Tick(1);
-        Assert.Equal([MessageType.Heartbeat, MessageType.Heartbeat], Types(member.Member.Readies[^1].SendBeforeSync));
+        node.Step(Acknowledgement(FakePeers.Two, node));
+        Assert.Equal(node.Last.Index - 1, node.CommitIndex); // Its own copy is not synced, and does not count.
+        node.Step(Acknowledgement(FakePeers.Three, node));
+        var committed = Handle(node);
+        Assert.Equal((node.Last.Index, false), (committed.Write!.HardState.Commit, committed.Write.MustSync));
+        Assert.Empty(committed.Committed); // A kill would lose the commit index.
+
+        node.OnWritten(committed.Write);
+        Assert.Equal(node.Last, Assert.Single(Handle(node).Committed).Id);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_single_member_or_one_of_two_commits_only_after_its_own_sync(int voterCount)
+    {
+        var node = MemberUnderTest.LeadingCaughtUp(voterCount, RaftClusterOptions.Etcd34).Node;
+        node.Propose("x"u8.ToArray());
+        var write = Handle(node).Write!;
+        node.OnWritten(write);
+        node.Step(Acknowledgement(FakePeers.Two, node));
+        Assert.Equal(node.Last.Index - 1, node.CommitIndex);
+
+        node.OnSynced(write);
+
+        Assert.Equal(node.Last.Index, node.CommitIndex);
     }
 
     [Fact]
-    public void A_followers_acknowledgement_waits_for_the_entries()
+    public void A_follower_applies_after_its_write_and_acknowledges_after_its_sync()
     {
-        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
+        var node = Follower();
+        node.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 2, terms: [1, 1]));
 
-        member.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 0, terms: [1, 1]));
+        var queued = Handle(node);
+        Assert.Equal((2, 0, 0), (queued.Write!.Entries.Count, queued.Messages.Count, queued.Committed.Count));
 
-        var ready = Assert.Single(member.Member.Readies);
-        Assert.Equal(2, ready.Entries.Count);
-        Assert.True(ready.MustSaveState);
-        Assert.Empty(ready.SendBeforeSync);
-        Assert.Equal([MessageType.AppendResponse], Types(ready.SendAfterSync));
+        node.OnWritten(queued.Write);
+        var written = Handle(node);
+        Assert.Equal((0, 2), (written.Messages.Count, written.Committed.Count));
+
+        node.OnSynced(queued.Write);
+        Assert.Equal([MessageType.AppendResponse], Types(Handle(node)));
     }
 
     [Fact]
-    public void A_candidates_requests_wait_until_its_term_and_vote_are_saved()
+    public void Heartbeat_responses_proposals_and_reads_do_not_wait_for_a_sync()
     {
-        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
+        var node = Follower();
+        node.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 0, terms: [1]));
+        Handle(node);
 
-        member.Do(node => node.Campaign());
+        node.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
+        node.ReadIndex("read"u8.ToArray());
+        node.Propose("x"u8.ToArray());
 
-        var ready = Assert.Single(member.Member.Readies);
-        Assert.Equal(new HardState(Term: 1, FakePeers.Self, Commit: 0), ready.HardState);
-        Assert.Empty(ready.SendBeforeSync);
-        Assert.Equal([MessageType.Vote, MessageType.Vote], Types(ready.SendAfterSync));
+        Assert.Equal([MessageType.HeartbeatResponse, MessageType.ReadIndex, MessageType.Propose], Types(Handle(node)));
+    }
+
+    [Fact]
+    public void An_acknowledgement_without_new_entries_waits_for_the_earlier_ones()
+    {
+        var node = Follower();
+        node.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 0, terms: [1]));
+        Handle(node);
+
+        node.Step(FakePeers.Append(FakePeers.Two, term: 1, new EntryId(1, 1), commit: 0, terms: []));
+
+        Assert.Empty(Handle(node).Messages);
+    }
+
+    [Fact]
+    public void A_candidate_neither_asks_nor_times_out_until_its_vote_is_synced()
+    {
+        var node = Follower();
+        node.Campaign();
+        var write = Handle(node).Write!;
+        node.OnWritten(write);
+
+        for (var tick = 0; tick < 100; tick++)
+        {
+            node.Tick();
+        }
+
+        Assert.False(node.HasReady);
+        Assert.Equal(new HardState(Term: 1, FakePeers.Self, Commit: 0), node.HardState);
+        node.OnSynced(write);
+        Assert.Equal([MessageType.Vote, MessageType.Vote], Types(Handle(node)));
     }
 
     [Fact]
@@ -56,55 +114,17 @@ public sealed class ReadyTests
     {
         // Otherwise a crash here would let it lead the same term twice and send the learner different entries.
         var configuration = new Configuration { Voters = [FakePeers.Self], Learners = [FakePeers.Two] };
-        var member = MemberUnderTest.Of(configuration, RaftClusterOptions.Etcd34, new HardState(), []);
+        var node = MemberUnderTest.Of(configuration, RaftClusterOptions.Etcd34, new HardState(), []).Node;
 
-        member.Do(node => node.Campaign());
+        node.Campaign();
+        var first = Handle(node);
+        node.Tick();
 
-        Assert.Equal(RaftRole.Leader, member.Node.Role);
-        var first = member.Member.Readies[0];
-        Assert.True(first.MustSaveState);
-        Assert.Empty(first.SendBeforeSync);
-    }
-
-    [Fact]
-    public void A_change_of_the_commit_index_alone_needs_no_sync()
-    {
-        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
-        member.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 0, terms: [1]));
-
-        member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 1));
-
-        var ready = member.Member.Readies[^1];
-        Assert.False(ready.MustSaveState);
-        Assert.Empty(ready.Entries);
-        Assert.Equal(1UL, ready.HardState.Commit);
-        Assert.Single(ready.Committed);
-    }
-
-    [Fact]
-    public void Entries_are_returned_as_committed_only_after_they_were_returned_for_saving()
-    {
-        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
-
-        member.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 2, terms: [1, 1]));
-
-        Assert.Empty(member.Member.Readies[0].Committed);
-        Assert.Equal([1UL, 2], member.Member.Readies[1].Committed.Select(entry => entry.Index));
-    }
-
-    [Fact]
-    public void A_Ready_that_was_not_advanced_is_returned_again()
-    {
-        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
-        var node = member.Node;
-        node.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 0, terms: [1]));
-
-        var first = node.TakeReady();
-        var again = node.TakeReady();
-
-        Assert.Equal(first.Entries, again.Entries);
-        Assert.Equal(first.HardState, again.HardState);
-        Assert.Equal(Types(first.SendAfterSync), Types(again.SendAfterSync));
+        Assert.Equal(RaftRole.Leader, node.Role);
+        Assert.Empty(first.Messages);
+        Assert.Empty(Handle(node).Messages);
+        node.OnSynced(first.Write!);
+        Assert.Contains(MessageType.Heartbeat, Types(Handle(node)));
     }
 
     [Fact]
@@ -115,70 +135,69 @@ public sealed class ReadyTests
 
         member.Step(FakePeers.Append(FakePeers.Two, term: 2, new EntryId(1, 1), commit: 0, terms: [2]));
 
-        Assert.Equal(new EntryId(2, 2), Assert.Single(Assert.Single(member.Member.Readies).Entries).Id);
+        Assert.Equal(new EntryId(2, 2), Assert.Single(Assert.Single(member.Member.Writes).Entries).Id);
         Assert.Equal([1UL, 2], member.LogTerms);
     }
 
-    /// <summary>The terms of the entries from index 2 on that a new leader sends while 1/1 to 1/3 are being saved.</summary>
+    /// <summary>The terms of the entries from index 2 on that a new leader sends while 1/1 to 1/3 are being synced.</summary>
     [Theory]
     [InlineData(new ulong[] { 2 })] // The log becomes shorter than the batch being saved.
     [InlineData(new ulong[] { 2, 2 })] // It becomes equally long.
     [InlineData(new ulong[] { 2, 2, 2 })] // It becomes longer.
-    public void Entries_that_are_replaced_while_they_are_being_saved_do_not_count_as_saved(ulong[] terms)
+    public void Entries_that_are_replaced_while_they_are_being_synced_are_not_acknowledged(ulong[] terms)
     {
-        var node = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34).Node;
+        var node = Follower();
         node.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 0, terms: [1, 1, 1]));
-        var saving = node.TakeReady();
-
+        var replaced = Handle(node).Write!;
         node.Step(FakePeers.Append(FakePeers.Three, term: 2, new EntryId(1, 1), commit: 1 + (ulong)terms.Length, terms));
-        node.Advance(saving);
-        var next = node.TakeReady();
+        var replacing = Handle(node).Write!;
 
-        Assert.Equal(terms, next.Entries.Where(entry => entry.Index > 1).Select(entry => entry.Term));
-        Assert.Empty(next.Committed); // Committed, but not on this disk.
-        Assert.True(next.MustSaveState);
-        Assert.Equal(
-            [(FakePeers.Three, 1 + (ulong)terms.Length)],
-            next.SendAfterSync.Select(message => (message.To, message.Previous.Index)));
-        node.Advance(next);
-        Assert.Equal(1 + terms.Length, node.TakeReady().Committed.Count);
+        node.OnWritten(replaced);
+        node.OnSynced(replaced);
+
+        Assert.Equal(terms, replacing.Entries.Select(entry => entry.Term));
+        Assert.False(node.HasReady); // Neither leader hears of it, and nothing is applied.
+        node.OnWritten(replacing);
+        node.OnSynced(replacing);
+        var last = Handle(node);
+        Assert.Equal([(FakePeers.Three, 1 + (ulong)terms.Length)], last.Messages.Select(message => (message.To, message.Previous.Index)));
+        Assert.Equal(1 + terms.Length, last.Committed.Count);
     }
 
     [Fact]
-    public void A_snapshot_supersedes_entries_that_are_being_saved_and_applied()
+    public void A_snapshot_supersedes_entries_that_are_being_saved()
     {
-        var node = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34).Node;
-        node.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 2, terms: [1, 1]));
-        node.Advance(node.TakeReady());
-        node.Step(FakePeers.Append(FakePeers.Two, term: 1, new EntryId(1, 2), commit: 2, terms: [1]));
-        var busy = node.TakeReady();
-        Assert.Equal((2, 1), (busy.Committed.Count, busy.Entries.Count));
-
+        var node = Follower();
+        node.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 2, terms: [1, 1, 1]));
+        var superseded = Handle(node).Write!;
         node.Step(FakePeers.Snapshot(FakePeers.Two, term: 1, new EntryId(1, 9), voters: [1, 2, 3]));
         node.Step(FakePeers.Append(FakePeers.Two, term: 1, new EntryId(1, 9), commit: 10, terms: [1]));
-        node.Advance(busy);
-        var next = node.TakeReady();
+        var write = Handle(node).Write!;
+        Assert.Equal((new EntryId(1, 9), new EntryId(1, 10)), (write.Snapshot!.Id, Assert.Single(write.Entries).Id));
 
-        Assert.Equal(new EntryId(1, 9), next.Snapshot?.Id);
-        Assert.Equal(new EntryId(1, 10), Assert.Single(next.Entries).Id);
-        Assert.Empty(next.Committed);
-        node.Advance(next);
-        Assert.Equal(10UL, Assert.Single(node.TakeReady().Committed).Index);
+        node.OnWritten(superseded);
+        Assert.False(node.HasReady);
+        node.OnWritten(write);
+
+        var restored = Handle(node);
+        Assert.Equal(new EntryId(1, 9), restored.Snapshot?.Id);
+        Assert.Empty(restored.Committed);
+        Assert.Equal(10UL, Assert.Single(Handle(node).Committed).Index);
     }
 
     [Fact]
     public void A_snapshot_counts_as_applied_only_after_Advance_and_blocks_campaigns_until_then()
     {
-        var node = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34).Node;
-        node.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 1, terms: [1]));
-        node.Advance(node.TakeReady());
-        node.Advance(node.TakeReady());
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
+        member.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 1, terms: [1]));
+        var node = member.Node;
 
         node.Step(FakePeers.Snapshot(FakePeers.Two, term: 1, new EntryId(1, 9), voters: [1, 2, 3]));
+        node.OnWritten(Handle(node).Write!);
         var ready = node.TakeReady();
         node.Campaign();
 
-        Assert.Equal((9UL, 1UL), (node.CommitIndex, node.AppliedIndex));
+        Assert.Equal((9UL, new EntryId(1, 1), true), (node.CommitIndex, node.LastApplied, node.IsRestoring));
         Assert.Equal(RaftRole.Follower, node.Role);
         node.Advance(ready);
         Assert.Equal((9UL, 9UL), (node.CommitIndex, node.AppliedIndex));
@@ -186,6 +205,24 @@ public sealed class ReadyTests
         Assert.Equal(RaftRole.Candidate, node.Role);
     }
 
-    private static IEnumerable<MessageType> Types(IEnumerable<Message> messages) =>
-        messages.Select(message => message.Type);
+    private static RaftNode Follower() => MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34).Node;
+
+    /// <summary>Handles a Ready, but leaves its write to the test.</summary>
+    private static Ready Handle(RaftNode node)
+    {
+        var ready = node.TakeReady();
+        node.Advance(ready);
+        return ready;
+    }
+
+    private static Message Acknowledgement(MemberId from, RaftNode leader) => new()
+    {
+        Type = MessageType.AppendResponse,
+        From = from,
+        To = leader.Id,
+        Term = leader.Term,
+        Previous = new EntryId(Term: 0, leader.Last.Index),
+    };
+
+    private static IEnumerable<MessageType> Types(Ready ready) => ready.Messages.Select(message => message.Type);
 }

@@ -59,6 +59,7 @@ internal sealed class RunningMember : IAsyncDisposable
         while (!await condition())
         {
             Clock.Advance(Options.HeartbeatInterval);
+            await Member.DrainInboxAsync(); // Or the clock would outrun the disk, which then seems to hang.
         }
     }
 

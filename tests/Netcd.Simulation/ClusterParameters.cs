@@ -44,6 +44,9 @@ internal sealed record ClusterParameters
     /// <summary>The auto-compaction rule for v3 revisions.</summary>
     public CompactionRule CompactionRule { get; private init; } = CompactionRule.KeepAll;
 
+    /// <summary>The number of the host whose member avoids the leadership. There may be no such host.</summary>
+    public int AvoidingHost { get; private init; }
+
     /// <summary>When the faults end.</summary>
     public required TimeSpan FaultsUntil { get; init; }
 
@@ -57,6 +60,7 @@ internal sealed record ClusterParameters
                 ? new CompactionRule(random.Between(CompactionPeriodMin, CompactionPeriodMax), Revisions: 0)
                 : CompactionRule.KeepAll,
             HasV3Users = random.Percent(40),
+            AvoidingHost = random.Below(16),
         };
     }
 

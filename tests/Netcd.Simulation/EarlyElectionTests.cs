@@ -70,7 +70,7 @@ public sealed class EarlyElectionTests(ITestOutputHelper output)
     private void Run(Func<int, bool> hasSize, Action<Simulation, Host> fault, TimeSpan after, bool expectsNewLeader)
     {
         var simulations = Enumerable.Range(1, int.MaxValue)
-            .Select(seed => new SimulationOptions { Seed = (ulong)seed, Only = [], Until = Until })
+            .Select(seed => new SimulationOptions { Seed = (ulong)seed, Only = [], MayAvoidLeadership = false, Until = Until })
             .Select(options => (options.Seed, Simulation: new Simulation(options)))
             .Where(run => hasSize(run.Simulation.Hosts.Count) && run.Simulation.Hosts[0].Options.Dialect == Dialect.Etcd34);
         foreach (var (seed, simulation) in simulations.Take(Clusters))

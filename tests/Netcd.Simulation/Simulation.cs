@@ -159,6 +159,7 @@ internal sealed class Simulation
             RequestedVersion = Versions?.Requested,
             ElectionTimeout = ElectionTimeout,
             PreVote = _parameters.PreVote,
+            AvoidsLeadership = _options.MayAvoidLeadership && number == _parameters.AvoidingHost,
             ServesV3 = _parameters.ServesV3,
             CompactionRule = _parameters.CompactionRule,
             SnapshotCount = _parameters.SnapshotCount,

@@ -7,6 +7,9 @@ internal sealed record SimulationOptions
 {
     public required ulong Seed { get; init; }
 
+    /// <summary>Whether the seed may give a member <c>--avoid-leadership</c>. Tests that count elections turn it off.</summary>
+    public bool MayAvoidLeadership { get; init; } = true;
+
     /// <summary>The numbers of the planned faults to inject, or null for all.</summary>
     public ImmutableSortedSet<int>? Only { get; init; }
 

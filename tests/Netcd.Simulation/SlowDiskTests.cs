@@ -1,5 +1,9 @@
 using Netcd.Raft;
+using Netcd.Server;
+using Netcd.Server.Entries;
+using Netcd.Server.Proposals;
 using Netcd.Simulation.Running;
+using Netcd.Store.V2;
 using Netcd.TestKit;
 using Xunit.Abstractions;
 
@@ -14,17 +18,88 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
     private static readonly TimeSpan FaultAt = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Until = TimeSpan.FromSeconds(7.9);
     private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan VerySlowSync = TimeSpan.FromMilliseconds(2400);
 
     [Fact]
     public void A_slow_leader_hands_over_once_within_three_seconds() => Run(
-        (_, leader) => leader.DiskSettings.SlowDown(SlowSync), after: TimeSpan.FromSeconds(3), expectedElections: 1);
+        (_, leader) => leader.DiskSettings.SlowDown(VerySlowSync), after: TimeSpan.FromSeconds(3), expectedElections: 1);
 
     [Fact]
     public void A_leader_whose_disk_stalls_has_a_successor_before_the_election_timeout() => Run(
         (_, leader) => leader.DiskSettings.SlowDown(TimeSpan.FromSeconds(8)),
         after: 0.9 * Simulation.ElectionTimeout,
-        expectedElections: 1,
-        takesSnapshots: false); // The sync of a snapshot's mark has no followers to compare with.
+        expectedElections: 1);
+
+    [Fact]
+    public void A_leader_whose_write_hangs_has_a_successor_before_the_election_timeout() => Run(
+        (_, leader) => leader.DiskSettings.StallWrite(TimeSpan.FromSeconds(3)),
+        after: 0.9 * Simulation.ElectionTimeout,
+        expectedElections: 1);
+
+    [Fact]
+    public void A_leader_whose_disk_costs_nothing_stays() => Run(
+        (_, leader) => leader.DiskSettings.SlowDown(SlowSync / 6), after: TimeSpan.FromSeconds(3.8), expectedElections: 0);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_writes_and_reads_without_waiting_for_its_own_disk(bool isLeader)
+    {
+        foreach (var (seed, simulation) in Simulations(Until).Take(Clusters))
+        {
+            output.WriteLine($"seed {seed}");
+            simulation.Hosts.ForEach(static host => host.Options = host.Options with
+            {
+                SnapshotCount = 1_000_000, // A snapshot's mark and a new segment do hold up this member's writes.
+                LogBytesMax = 1_000_000_000,
+                SegmentBytes = 1_000_000_000,
+            });
+            var doneCount = 0;
+            simulation.Timeline.At(FaultAt, () =>
+            {
+                var slow = simulation.Hosts.Find(host => (host == simulation.FindLeader()) == isLeader)!;
+                slow.DiskSettings.Stall(TimeSpan.FromSeconds(3));
+                slow.Process!.Spawn(async () =>
+                {
+                    for (; doneCount < 3; doneCount++)
+                    {
+                        var command = new V2Command { Method = V2Method.QuorumGet, Path = KeyPath.Root };
+                        Assert.IsNotType<ProposalResult.Failed>(await slow.Member!.Proposals.ProposeAsync(command, CancellationToken.None));
+                        Assert.Null(await slow.Member.Proposals.ConfirmLeadershipAsync(CancellationToken.None));
+                    }
+                });
+            });
+            simulation.Timeline.At(FaultAt + TimeSpan.FromMilliseconds(300), () => Assert.Equal((seed, 3), (seed, doneCount)));
+            simulation.Run();
+        }
+    }
+
+    [Fact]
+    public void A_follower_whose_disk_hangs_says_so_refuses_writes_and_recovers()
+    {
+        var until = TimeSpan.FromSeconds(16);
+        foreach (var (seed, simulation) in Simulations(until).Where(run => run.Simulation.FaultsUntil == until).Take(3))
+        {
+            output.WriteLine($"seed {seed}");
+            simulation.Timeline.At(FaultAt, () =>
+            {
+                var host = simulation.Hosts.Find(host => host != simulation.FindLeader())!;
+                var member = host.Member!;
+                host.DiskSettings.Stall(TimeSpan.FromSeconds(9));
+                simulation.Timeline.After(TimeSpan.FromSeconds(6), () => Assert.Equal((false, false), State(member)));
+                simulation.Timeline.After(TimeSpan.FromSeconds(8), () => host.Process!.Spawn(async () =>
+                {
+                    Assert.Equal((true, true), State(member));
+                    var command = new V2Command { Method = V2Method.QuorumGet, Path = KeyPath.Root };
+                    Assert.Same(ProposalResult.DiskStalled, await member.Proposals.ProposeAsync(command, CancellationToken.None));
+                }));
+                simulation.Timeline.After(TimeSpan.FromSeconds(11), () => Assert.Equal((false, false), State(member)));
+            });
+            simulation.Run();
+        }
+
+        static (bool, bool) State(Member member) => (member.IsDiskStalled, member.FallingBehind.IsCancellationRequested);
+    }
 
     [Fact]
     public void Nobody_changes_places_if_all_disks_are_slow() => Run(
@@ -61,7 +136,7 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
                 simulation.Timeline.At(at, () =>
                 {
                     simulation.Hosts.ForEach(static host => host.DiskSettings.Recover());
-                    simulation.FindLeader()?.DiskSettings.SlowDown(SlowSync);
+                    simulation.FindLeader()?.DiskSettings.SlowDown(VerySlowSync);
                 });
             }
 
@@ -77,20 +152,15 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
     private static ulong TermOf(Simulation simulation) => simulation.Hosts.Max(static host => host.Member!.Progress.Term);
 
     private static IEnumerable<(ulong Seed, Simulation Simulation)> Simulations(TimeSpan until) => Enumerable.Range(1, int.MaxValue)
-        .Select(seed => new SimulationOptions { Seed = (ulong)seed, Only = [], Until = until })
+        .Select(seed => new SimulationOptions { Seed = (ulong)seed, Only = [], MayAvoidLeadership = false, Until = until })
         .Select(options => (options.Seed, Simulation: new Simulation(options)))
         .Where(run => run.Simulation.Hosts.Count >= 3 && run.Simulation.Hosts[0].Options.Dialect == Dialect.Etcd34);
 
-    private void Run(Action<Simulation, Host> fault, TimeSpan after, ulong expectedElections, bool takesSnapshots = true)
+    private void Run(Action<Simulation, Host> fault, TimeSpan after, ulong expectedElections)
     {
         foreach (var (seed, simulation) in Simulations(Until).Take(Clusters))
         {
             output.WriteLine($"seed {seed}");
-            foreach (var host in simulation.Hosts.Where(_ => !takesSnapshots))
-            {
-                host.Options = host.Options with { SnapshotCount = 1_000_000, LogBytesMax = 1_000_000_000 };
-            }
-
             simulation.Timeline.At(FaultAt, () =>
             {
                 var (leader, term) = (simulation.FindLeader()!, TermOf(simulation));

@@ -77,7 +77,13 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: '{{ $labels.instance }} has handed the leadership over because its disk was slow.'
-      description: 'Check the disk of its WAL. Its own clients still wait for that disk.'
+      description: 'Check the disk of its WAL. The cluster now depends on the disks of the others.'
+  - alert: NetcdDiskStalled
+    expr: netcd_server_disk_stalled == 1
+    labels: {severity: critical}
+    annotations:
+      summary: 'The disk of {{ $labels.instance }} does not respond, and the member refuses writes.'
+      description: 'Check the disk of its WAL and the kernel''s log.'
   - alert: NetcdV2MemoryAlmostUsed
     expr: netcd_v2_memory_bytes / netcd_v2_memory_limit_bytes > 0.8
     for: 5m

@@ -96,6 +96,9 @@ internal static class EtcdFlags
         "standby-learners", "false", FlagReaders.Boolean,
         "Keep the members of 'member add --learner' without a vote until 'member promote', as etcd does.");
 
+    public static readonly Flag<bool> AvoidLeadership = new(
+        "avoid-leadership", "false", FlagReaders.Boolean, "Lead only while no other member can, and then hand the leadership back.");
+
     public static readonly Flag<bool> StrictReconfigCheck = new(
         "strict-reconfig-check", "true", FlagReaders.Boolean,
         "Reject membership changes that could cause quorum loss.");
@@ -192,7 +195,7 @@ internal static class EtcdFlags
         new("v3 API", V3Flags.All),
         new("Clustering", [
             AdvertiseClientUrls, InitialAdvertisePeerUrls, InitialCluster, InitialClusterState, InitialClusterToken,
-            StrictReconfigCheck, MaxLearners, StandbyLearners, PreVote]),
+            StrictReconfigCheck, MaxLearners, StandbyLearners, AvoidLeadership, PreVote]),
         new("Consistency", ConsistencyFlags.All),
         new("Discovery", [.. DiscoveryFlags.All, DiscoveryFlags.Service, .. V3DiscoveryFlags.All]),
         new("Kubernetes", StatefulSetFlags.All),

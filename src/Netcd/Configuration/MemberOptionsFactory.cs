@@ -41,6 +41,7 @@ internal static class MemberOptionsFactory
         ForceDespiteQuorum = flags.Get(EtcdFlags.ForceDespiteQuorum),
         StrictReconfigCheck = flags.Get(EtcdFlags.StrictReconfigCheck),
         LearnersMax = flags.Get(EtcdFlags.MaxLearners),
+        AvoidsLeadership = flags.Get(EtcdFlags.AvoidLeadership),
         AddsStandbyLearners = flags.Get(EtcdFlags.StandbyLearners),
         PreVote = flags.Get(EtcdFlags.PreVote),
         AdvancesElectionTicks = flags.Get(EtcdFlags.InitialElectionTickAdvance),

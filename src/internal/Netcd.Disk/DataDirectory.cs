@@ -234,7 +234,14 @@ public sealed class DataDirectory : IDisposable
     /// </summary>
     /// <param name="id">The snapshot's term and index.</param>
     /// <param name="members">Its members in a cluster of version 3.5 or later, otherwise null.</param>
-    public void MarkSnapshot(EntryId id, SnapshotMetadata? members = null) => Wal.MarkSnapshot(id, isApplied: true, members);
+    /// <remarks>It does nothing once a leader's snapshot has replaced this one: etcd 3.7 starts from the last marker.</remarks>
+    public void MarkSnapshot(EntryId id, SnapshotMetadata? members = null)
+    {
+        if (!Wal.HasSnapshotAfter(id.Index))
+        {
+            Wal.MarkSnapshot(id, isApplied: true, members);
+        }
+    }
 
     /// <summary>Starts receiving a snapshot from a leader. Thread-safe; several may be received concurrently.</summary>
     public IncomingSnapshot ReceiveSnapshot()
@@ -387,7 +394,7 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Persists whether a peer enforces v3 users and roles. Durable on return.</summary>
     public void SetV3AuthPeer(MemberId peer, bool keepsUsers) => V3AuthPeerMark(peer).Set(keepsUsers);
 
-    /// <summary>Releases the WAL segments that a saved snapshot makes obsolete. Call it on the WAL's thread.</summary>
+    /// <summary>Releases the WAL segments that a saved snapshot makes obsolete. Thread-safe.</summary>
     public void ReleaseWal(ulong snapshotIndex) => _segments.Release(snapshotIndex);
 
     /// <summary>Deletes the oldest snapshots and released segments beyond the retention limits. Thread-safe.</summary>

@@ -48,7 +48,7 @@ internal sealed class DirectoryInspector(
             return true; // Let recovery report the problem.
         }
 
-        return reader.Offset == 0 || TailExaminer.Examine(file, reader).Verdict == TailVerdict.Damaged;
+        return reader.Offset == 0 || TailExaminer.Examine(file, reader, hasMarks: false).Verdict == TailVerdict.Damaged;
     }
 
     /// <summary>

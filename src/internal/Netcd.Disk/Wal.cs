@@ -9,9 +9,9 @@ namespace Netcd.Disk;
 
 /// <summary>The write-ahead log. Makes a member's entries and hard state durable before any peer or client is told of them.</summary>
 /// <remarks>
-/// Single-threaded. After a failed write or fsync, the content of the disk is unknown, so every later call throws the same
-/// <see cref="DiskFailedException"/>. The exception is a write to a full disk (<see cref="DiskFailedException.IsRetryable"/>): it leaves
-/// the log unchanged, and the call may be retried.
+/// One thread at a time may write, and another may call <see cref="Sync"/> meanwhile. After a failed write or fsync, the content of
+/// the disk is unknown, so every later call throws the same <see cref="DiskFailedException"/>. The exception is a write to a full disk
+/// (<see cref="DiskFailedException.IsRetryable"/>): it leaves the log unchanged, and the call may be retried.
 /// </remarks>
 public sealed class Wal : IDisposable
 {
@@ -26,6 +26,7 @@ public sealed class Wal : IDisposable
     private readonly ILogger _logger;
     private readonly RecordWriter _records = new();
     private readonly int _zeroFillBytes;
+    private readonly Lock _syncGate = new(); // The kernel reports an error to only one of two concurrent syncs.
 
     private IFile _tail;
     private long _offset;
@@ -34,7 +35,11 @@ public sealed class Wal : IDisposable
     private uint _crc;
     private HardState _state;
     private ulong _lastIndex;
-    private DiskFailedException? _failure;
+    private ulong _lastSnapshotIndex;
+    private long _writeCount;
+    private long _syncedCount;
+    private long? _markedWrite; // The write that ended with the last sync mark; null before this process has written one.
+    private volatile DiskFailedException? _failure;
 
     /// <summary>Opens a WAL for appending at the end that recovery found.</summary>
     internal Wal(SegmentSet segments, Dialect dialect, DataDirectoryOptions options, WalContents contents, ILogger logger)
@@ -63,38 +68,62 @@ public sealed class Wal : IDisposable
     /// </remarks>
     public void Save(HardState state, IReadOnlyList<Entry> entries)
     {
-        ThrowIfFailed();
-        var writesState = !state.IsEmpty && state != _state;
-        if (entries.Count == 0 && !writesState)
-        {
-            return;
-        }
-
-        CutIfFull();
-        _records.Reset(_crc);
-        for (var i = 0; i < entries.Count; i++)
-        {
-            // Never write what recovery would reject.
-            Invariant.Holds(i == 0 ? entries[i].Index <= _lastIndex + 1 : entries[i].Index == entries[i - 1].Index + 1);
-            Invariant.Holds(entries[i].Type == EntryType.Normal || !entries[i].Data.IsEmpty);
-            _records.AddEntry(entries[i]);
-        }
-
-        if (writesState)
-        {
-            Invariant.Holds(state.Term != 0);
-            _records.AddState(state);
-        }
-
-        Append();
-        if (entries.Count != 0 || state.Term != _state.Term || state.Vote != _state.Vote)
+        var mustSync = MustSync(state, entries);
+        AppendRecords(state, entries, endsWithMark: false);
+        if (mustSync)
         {
             Sync();
         }
-
-        _state = writesState ? state : _state;
-        _lastIndex = entries.Count == 0 ? _lastIndex : entries[^1].Index;
     }
+
+    /// <summary>Appends as <see cref="Save"/> does, but leaves the sync to the caller, who may write again before it has ended.</summary>
+    /// <returns>The number of the write, for <see cref="ConfirmSynced"/>.</returns>
+    /// <remarks>
+    /// After a power cut, several writes may be torn. Sync marks let recovery distinguish that from corruption: a mark is written only
+    /// once the one before it is synced (docs/formats/wal.md).
+    /// </remarks>
+    public long Write(HardState state, IReadOnlyList<Entry> entries)
+    {
+        Invariant.Holds(!state.IsEmpty);
+        var isFirstMark = _markedWrite is null;
+        var endsWithMark = MustSync(state, entries) && (isFirstMark || _markedWrite <= Volatile.Read(ref _syncedCount));
+        AppendRecords(state, entries, endsWithMark);
+        _writeCount++;
+        if (endsWithMark)
+        {
+            _markedWrite = _writeCount;
+            if (isFirstMark)
+            {
+                Sync(); // Without a mark before them, recovery would assume that the next writes did not overlap.
+            }
+        }
+
+        return _writeCount;
+    }
+
+    /// <summary>Makes all that was written before the call durable.</summary>
+    public void Sync()
+    {
+        lock (_syncGate)
+        {
+            ThrowIfFailed();
+            var start = Stopwatch.GetTimestamp();
+            RunOrFail(static wal => wal._tail.Sync());
+            var elapsed = Stopwatch.GetElapsedTime(start);
+            _options.LogSynced?.Invoke(elapsed);
+            var elapsedMs = (long)elapsed.TotalMilliseconds;
+            if (elapsedMs > SlowSyncLimitMs)
+            {
+                DiskLog.SlowSync(_logger, _tail.Path, elapsedMs, SlowSyncLimitMs);
+            }
+        }
+    }
+
+    /// <summary>Records that a <see cref="Sync"/> which began after this <see cref="Write"/> has ended. Any thread.</summary>
+    public void ConfirmSynced(long write) => Volatile.Write(ref _syncedCount, write);
+
+    /// <summary>Whether a snapshot after this index was marked since the log was opened.</summary>
+    internal bool HasSnapshotAfter(ulong index) => _lastSnapshotIndex > index;
 
     /// <summary>Appends a state and syncs it, even if only its commit index has changed.</summary>
     internal void SaveSynced(HardState state)
@@ -128,6 +157,7 @@ public sealed class Wal : IDisposable
         Sync();
         _state = state;
         _lastIndex = Math.Max(_lastIndex, id.Index);
+        _lastSnapshotIndex = id.Index;
     }
 
     /// <summary>Truncates the preallocated zeros and syncs the file.</summary>
@@ -153,6 +183,49 @@ public sealed class Wal : IDisposable
         if (_failure is { } failure)
         {
             throw new DiskFailedException(failure.File, failure.Operation, failure.Offset, failure.Error, failure.Cause);
+        }
+    }
+
+    private bool MustSync(HardState state, IReadOnlyList<Entry> entries) =>
+        entries.Count != 0 || (!state.IsEmpty && (state.Term != _state.Term || state.Vote != _state.Vote));
+
+    private void AppendRecords(HardState state, IReadOnlyList<Entry> entries, bool endsWithMark)
+    {
+        ThrowIfFailed();
+        var writesState = endsWithMark || (!state.IsEmpty && state != _state);
+        if (entries.Count == 0 && !writesState)
+        {
+            return;
+        }
+
+        CutIfFull();
+        _records.Reset(_crc);
+        for (var i = 0; i < entries.Count; i++)
+        {
+            // Never write what recovery would reject.
+            Invariant.Holds(i == 0 ? entries[i].Index <= _lastIndex + 1 : entries[i].Index == entries[i - 1].Index + 1);
+            Invariant.Holds(entries[i].Type == EntryType.Normal || !entries[i].Data.IsEmpty);
+            _records.AddEntry(entries[i]);
+        }
+
+        if (writesState)
+        {
+            Invariant.Holds(state.Term != 0);
+            AddState(state, endsWithMark);
+        }
+
+        Append();
+        _state = writesState ? state : _state;
+        _lastIndex = entries.Count == 0 ? _lastIndex : entries[^1].Index;
+    }
+
+    /// <summary>A sync mark is a state that is written twice, which every etcd and netcd reads.</summary>
+    private void AddState(HardState state, bool isMark)
+    {
+        _records.AddState(state);
+        if (isMark)
+        {
+            _records.AddState(state);
         }
     }
 
@@ -219,19 +292,6 @@ public sealed class Wal : IDisposable
         }
     }
 
-    private void Sync()
-    {
-        var start = Stopwatch.GetTimestamp();
-        RunOrFail(_tail.Sync);
-        var elapsed = Stopwatch.GetElapsedTime(start);
-        _options.LogSynced?.Invoke(elapsed);
-        var elapsedMs = (long)elapsed.TotalMilliseconds;
-        if (elapsedMs > SlowSyncLimitMs)
-        {
-            DiskLog.SlowSync(_logger, _tail.Path, elapsedMs, SlowSyncLimitMs);
-        }
-    }
-
     private void CutIfFull()
     {
         if (_offset < _cutOffset)
@@ -245,7 +305,7 @@ public sealed class Wal : IDisposable
         _records.AddMetadata(_metadata);
         if (!_state.IsEmpty)
         {
-            _records.AddState(_state);
+            AddState(_state, isMark: _markedWrite is not null);
         }
 
         try
@@ -264,7 +324,11 @@ public sealed class Wal : IDisposable
             throw;
         }
 
-        _tail = _segments.Newest.File;
+        lock (_syncGate)
+        {
+            _tail = _segments.Newest.File;
+        }
+
         _offset = _records.Frames.Length;
         _preallocatedEnd = _offset;
         _cutOffset = _options.SegmentBytes;
@@ -274,23 +338,28 @@ public sealed class Wal : IDisposable
 
     private void TruncateAndSyncTail()
     {
-        RunOrFail(() =>
+        lock (_syncGate)
         {
-            if (_tail.Length > _offset)
+            ThrowIfFailed();
+            RunOrFail(static wal =>
             {
-                _tail.SetLength(_offset);
-            }
+                if (wal._tail.Length > wal._offset)
+                {
+                    wal._tail.SetLength(wal._offset);
+                }
 
-            _tail.Sync();
-        });
+                wal._tail.Sync();
+            });
+        }
+
         _preallocatedEnd = _offset;
     }
 
-    private void RunOrFail(Action action)
+    private void RunOrFail(Action<Wal> action)
     {
         try
         {
-            action();
+            action(this);
         }
         catch (DiskFailedException failure)
         {

@@ -19,6 +19,9 @@ public sealed record RaftConfig
     /// </summary>
     public bool PreVote { get; init; }
 
+    /// <summary>Whether this member lets the others campaign first, and tells its leader so. Default false.</summary>
+    public bool AvoidsLeadership { get; init; }
+
     /// <summary>The maximum bytes of entries in one append. A larger entry is sent alone. Default 1 MiB.</summary>
     public int AppendBytesMax { get; init; } = 1024 * 1024;
 
@@ -30,4 +33,7 @@ public sealed record RaftConfig
     /// from a leader (thesis §6.2, §4.2.3).
     /// </summary>
     public bool CheckQuorum => Dialect == Dialect.Etcd34;
+
+    /// <summary>How much later this member campaigns: after the longest timeout of any other.</summary>
+    internal int AvoidanceTicks => AvoidsLeadership ? 2 * ElectionTicks : 0;
 }

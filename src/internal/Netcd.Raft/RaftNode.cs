@@ -12,7 +12,8 @@ namespace Netcd.Raft;
 /// </summary>
 /// <remarks>
 /// The caller must call from one thread; process each <see cref="Ready"/> in the documented order and <see cref="Advance"/> it before
-/// taking the next; and call <see cref="ApplyConfChange"/> for each committed configuration change.
+/// taking the next; report the progress of each <see cref="LogWrite"/>, in order; and call
+/// <see cref="ApplyConfChange"/> for each committed configuration change.
 /// </remarks>
 public sealed class RaftNode
 {
@@ -21,7 +22,6 @@ public sealed class RaftNode
     private readonly VoteHandler _voting;
     private readonly FollowerHandler _follower;
     private readonly LeaderForwarder _forwarder;
-    private HardState _savedState;
 
     public RaftNode(RaftConfig config, PersistedRaftState state)
     {
@@ -30,8 +30,9 @@ public sealed class RaftNode
         _voting = new VoteHandler(_member, _roles);
         _follower = new FollowerHandler(_member);
         _forwarder = new LeaderForwarder(_member);
-        _savedState = state.HardState;
     }
+
+    public MemberId Id => _member.Id;
 
     public RaftRole Role => _member.Role;
 
@@ -58,6 +59,15 @@ public sealed class RaftNode
     /// </summary>
     public ulong AppliedIndex => _member.Log.Applied;
 
+    /// <summary>The entry at <see cref="AppliedIndex"/>.</summary>
+    public EntryId LastApplied => _member.Log.LastApplied;
+
+    /// <summary>Whether a received snapshot has replaced the log, but not yet the state machine.</summary>
+    public bool IsRestoring => _member.Log.IsRestoring;
+
+    /// <summary>The highest index that a majority has synced without this member. 0 unless it is the leader.</summary>
+    public ulong SyncedByFollowers => _roles.Leadership?.SyncedByFollowers ?? 0;
+
     public EntryId Last => _member.Log.Last;
 
     /// <summary>The entry just before the first one in memory.</summary>
@@ -65,18 +75,15 @@ public sealed class RaftNode
 
     public HardState HardState => _member.HardState;
 
-    /// <summary>Whether a Ready has work to do. A changed commit index alone does not count, since it can be saved later.</summary>
+    /// <summary>Whether a Ready has work to do.</summary>
     public bool HasReady =>
-        _member.Log.HasUnstable
+        _member.Writes.HasChanges(HardState)
+        || _member.Writes.HasSnapshotToRestore
         || _member.Log.HasApplicable
-        || MustSaveState
         || !_member.Outbox.IsEmpty
         || !_member.ReadStates.IsEmpty
         || _forwarder.HasProposals
         || _roles.Leadership is { HasMessagesDue: true };
-
-    private bool MustSaveState =>
-        _member.Term != _savedState.Term || _member.Vote != _savedState.Vote || _member.Snapshot is not null;
 
     /// <summary>The term of an entry in memory or of the last compacted one.</summary>
     public ulong TermAt(ulong index) => _member.Log.TermAt(index);
@@ -178,6 +185,15 @@ public sealed class RaftNode
     /// </summary>
     public bool CanTransferTo(MemberId member) => _roles.Leadership is { } leadership && leadership.CanTransferTo(member);
 
+    /// <summary>Gives up the leadership without a successor. The others elect one after their timeout.</summary>
+    public void StepDown()
+    {
+        if (Role == RaftRole.Leader)
+        {
+            _roles.BecomeFollower(Term, MemberId.None);
+        }
+    }
+
     /// <summary>Reports that a message to <paramref name="member"/> was lost.</summary>
     public void ReportUnreachable(MemberId member) => _roles.Leadership?.ReportUnreachable(member);
 
@@ -190,7 +206,7 @@ public sealed class RaftNode
         if (Role == RaftRole.Follower && Leader != MemberId.None)
         {
             // The others may have heard from the leader one tick later, and do not vote before their own timeout.
-            _member.Timer.OverrideTimeout(_member.Config.ElectionTicks + 2 + _member.CampaignDelayTicks());
+            _member.Timer.OverrideTimeout(_member.Config.ElectionTicks + 2 + CampaignDelayTicks);
         }
     }
 
@@ -202,7 +218,7 @@ public sealed class RaftNode
     {
         if (Role == RaftRole.Follower && Leader != MemberId.None && _member.Config.CheckQuorum)
         {
-            _member.Timer.SuspectLeader(2 + _member.CampaignDelayTicks()); // Two ticks span at least one heartbeat interval.
+            _member.Timer.SuspectLeader(2 + CampaignDelayTicks); // Two ticks span at least one heartbeat interval.
         }
     }
 
@@ -219,7 +235,11 @@ public sealed class RaftNode
             follower.Next,
             follower.State,
             follower.IsLearner,
-            follower.IsRecentlyActive)),
+            follower.IsRecentlyActive)
+        {
+            AvoidsLeadership = follower.AvoidsLeadership,
+            SilentTicks = follower.SilentTicks,
+        }),
     ];
 
     /// <summary>
@@ -239,42 +259,43 @@ public sealed class RaftNode
     {
         _roles.Leadership?.Send();
         _forwarder.SendProposals();
-        var (beforeSync, afterSync) = _member.Outbox.Take(isStateUnsaved: MustSaveState);
+        var writes = _member.Writes;
+        var write = writes.Take(HardState);
+        long? unsyncedWrite = writes.LastSynced < writes.LastToSync ? writes.LastToSync : null;
         return new Ready
         {
-            SendBeforeSync = beforeSync,
-            Snapshot = _member.Snapshot,
-            Entries = _member.Log.Unstable(),
-            HardState = HardState,
-            MustSaveState = MustSaveState,
-            SendAfterSync = afterSync,
+            Messages = _member.Outbox.Take(unsyncedWrite, writes.IsTermSynced(HardState)),
+            Write = write,
+            Snapshot = writes.TakeSnapshotToRestore(),
             Committed = _member.Log.Applicable(),
-            ReadStates = _member.ReadStates.All,
+            ReadStates = _member.ReadStates.Take(),
         };
     }
 
-    /// <summary>Reports that <paramref name="ready"/> was processed: persisted, sent and applied.</summary>
+    /// <summary>Reports that the snapshot and the entries of <paramref name="ready"/> were applied.</summary>
     public void Advance(Ready ready)
     {
-        _savedState = ready.HardState;
-        _member.Snapshot = ReferenceEquals(_member.Snapshot, ready.Snapshot) ? null : _member.Snapshot;
-        _member.Outbox.MarkSent(ready.SendAfterSync.Count);
-        _member.ReadStates.RemoveFirst(ready.ReadStates.Count);
-        if (ready.Entries.Count > 0)
-        {
-            _member.Log.StableTo(ready.Entries[^1].Id);
-        }
-
         if (ready.Snapshot is { } restored)
         {
-            _member.Log.AppliedTo(restored.Id.Index);
+            _member.Log.AppliedTo(restored.Id);
         }
 
         if (ready.Committed.Count > 0)
         {
-            _member.Log.AppliedTo(ready.Committed[^1].Index);
+            _member.Log.AppliedTo(ready.Committed[^1].Id);
         }
+    }
 
+    /// <summary>Reports that a write is in the file, where it survives a kill. What it commits may now be applied.</summary>
+    public void OnWritten(LogWrite write) => _member.Writes.OnWritten(write);
+
+    /// <summary>
+    /// Reports that a write and all before it survive a power cut. What promises them may now be sent, and a leader counts its copy.
+    /// </summary>
+    public void OnSynced(LogWrite write)
+    {
+        _member.Writes.OnSynced(write);
+        _member.Outbox.OnSynced(write.Number, Term);
         _roles.Leadership?.TryCommit();
     }
 
@@ -286,6 +307,8 @@ public sealed class RaftNode
 
     /// <summary>Discards the entries up to <paramref name="index"/>, which must be applied.</summary>
     public void CompactTo(ulong index) => _member.Log.CompactTo(index);
+
+    private int CampaignDelayTicks => _member.CampaignDelayTicks() + _member.Config.AvoidanceTicks;
 
     private void Process(Message message)
     {

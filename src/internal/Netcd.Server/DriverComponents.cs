@@ -3,7 +3,6 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Proposing;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Driver;
-using Netcd.Server.Membership;
 using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
@@ -20,74 +19,90 @@ internal sealed class DriverComponents
     private readonly MembershipLogger _membershipLog;
     private readonly PeerRoster _roster;
 
-    public DriverComponents(
-        SharedComponents shared, StartupState start, MembershipChanges changes, LearnerPromotion promotion, V3Components v3)
+    public DriverComponents(SharedComponents shared, StartupState start, MembershipComponents members, V3Components v3)
     {
         (_shared, _start) = (shared, start);
         var (options, directory, state, logger) = (shared.Options, shared.Directory, shared.State, shared.Logger);
         var (node, membership, peers, pending) = (shared.Node, shared.Membership, shared.Peers, shared.Pending);
         _membershipLog = new MembershipLogger(membership.ClusterId, start.LastLoggedIndex, logger);
         _roster = new PeerRoster(shared.Id, peers);
-        var versions = new VersionGate(membership, shared.Version, _membershipLog);
 
         var transfers = new SnapshotTransfers(node, state, peers, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
-        var backend = directory.KeepsV3Data ? new BackendCommitter(directory, state, options, shared.Time, logger) : null;
-        Snapshots = new Snapshotter(directory, state, node, log, backend, shared.Inbox, options, logger)
+        var backend = directory.KeepsV3Data ? new BackendCommitter(directory, shared.Wal, state, options, shared.Time, logger) : null;
+        Snapshots = new Snapshotter(directory, state, node, log, backend, shared.Wal, shared.Inbox, options, shared.Time, logger)
         {
             RequiredIndex = start.LastAmbiguousIndex,
         };
         Snapshots.StartFrom(start.State.Snapshot);
+        Housekeeping = new Housekeeping(node, state, Snapshots, backend, log);
+        var installer = new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger);
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
         var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));
-        Driver = new MemberDriver(
-            shared.Id,
-            node,
-            shared.Log,
-            new Applier(
-                new V2Applier(state.V2Store, state.Cluster),
-                directory.KeepsV3Data ? v3.Applier : null,
-                membership, versions, shared.Mixed.Releases.ReleaseOfChangeAt, _roster, pending, shared.WriteSteps, options.AllowV3Keys,
-                _membershipLog, logger),
-            new ReadIndexBatcher(
-                node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.Features.HasReadIndex,
-                mayUseLog: () => !membership.Current.Features.AdmitsEtcd36 && !shared.Mixed.V2Gate.IsActive, shared.Delays),
-            CreateLeaderDuties(shared, changes, promotion, v3),
-            Snapshots,
-            new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger),
-            new MessageSender(peers, shared.ClockSync, transfers, filter),
-            shared.Inbox,
-            pending,
-            inFlight,
-            shared.Leaders,
-            new TickMonitor(options, directory.Dialect, peers, shared.Delays, shared.Time, logger),
-            new LeaderFailureDetector(node, peers, shared.Mixed.Prober, inFlight, logger),
-            shared.SlowDisk,
-            shared.Writes,
-            shared.Delays,
-            shared.Clock)
+        var sender = new MessageSender(peers, shared.ClockSync, transfers, filter);
+        var reads = new ReadIndexBatcher(
+            node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.Features.HasReadIndex,
+            mayUseLog: () => !membership.Current.Features.AdmitsEtcd36 && !shared.Mixed.V2Gate.IsActive, shared.Delays);
+        Tail = options.Archive is null
+            ? null
+            : new AppliedTail(
+                state, shared.Mixed.Rules.DefaultAt, start.State.Snapshot,
+                directory.BackupHistories.ReadForcedIndex(), options.Memory.UnsavedBytesMax);
+        var applied = new ApplyLoop(
+            node, CreateApplier(v3), installer, Snapshots, backend, reads, inFlight, pending, shared.ClockSync, shared.Delays, shared.Clock)
         {
             Collector = options.StartsCollections ? YoungCollectionTrigger.ForThisProcess() : null,
-            Tail = options.Archive is null
-                ? null
-                : new AppliedTail(
-                    state, shared.Mixed.Rules.DefaultAt, start.State.Snapshot,
-                    directory.BackupHistories.ReadForcedIndex(), options.Memory.UnsavedBytesMax),
+            Tail = Tail,
+        };
+
+        var failures = new LeaderFailureDetector(node, peers, shared.Mixed.Prober, inFlight, logger);
+        var ticks = new TickMonitor(options, directory.Dialect, peers, shared.Delays, shared.Time, logger);
+        Driver = new MemberDriver(
+            node,
+            shared.Inbox,
+            new MessageStepper(node, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping),
+            new RaftLogWriter(node, shared.Wal, installer, shared.Disk, shared.SlowDisk, pending, shared.WriteSteps, logger),
+            sender,
+            applied,
+            reads,
+            inFlight,
+            CreateLeaderDuties(v3),
+            shared.Disk,
+            shared.SlowDisk,
+            Housekeeping,
+            installer,
+            shared.Leaders)
+        {
+            TickJobs =
+            [
+                failures.Tick,
+                () => ticks.Observe(node),
+                node.Tick,
+                .. CreateBackgroundJobs(members, v3),
+                reads.Tick,
+                inFlight.Tick,
+            ],
+            TicksAfterRemoval = ticks.PerSecond,
         };
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
             directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime.Completion, options.Threads, options.Memory, logger),
-            shared.SlowDisk);
+            failures);
     }
 
     public MemberDriver Driver { get; }
 
     public Snapshotter Snapshots { get; }
 
+    public Housekeeping Housekeeping { get; }
+
+    /// <summary>Gets every applied entry, if the member has an archive.</summary>
+    public AppliedTail? Tail { get; }
+
     /// <summary>Restores the member's state from its disk. Call it once, before the driver's first iteration.</summary>
     public void Recover()
     {
-        Driver.ApplyRecovered(_start.State.HardState);
+        Driver.ApplyRecovered();
         if (_start.LastLoggedIndex > 0) // Otherwise the members were just logged during replay.
         {
             _membershipLog.LogCurrent(_shared.Membership.Current);
@@ -100,23 +115,51 @@ internal sealed class DriverComponents
         }
     }
 
-    private LeaderDuties CreateLeaderDuties(
-        SharedComponents shared, MembershipChanges changes, LearnerPromotion promotion, V3Components v3) => new(
-        shared.Node,
+    private Applier CreateApplier(V3Components v3) => new(
+        new V2Applier(_shared.State.V2Store, _shared.State.Cluster),
+        _shared.Directory.KeepsV3Data ? v3.Applier : null,
+        _shared.Membership,
+        new VersionGate(_shared.Membership, _shared.Version, _membershipLog),
+        _shared.Mixed.Releases.ReleaseOfChangeAt,
+        _roster,
+        _shared.Pending,
+        _shared.WriteSteps,
+        _shared.Options.AllowV3Keys,
+        _membershipLog,
+        _shared.Logger);
+
+    private LeaderDuties CreateLeaderDuties(V3Components v3) => new(
+        _shared.Node,
         new V2ExpirySweep(
-            shared.State.V2Store,
-            shared.Options.ElectionTimeout,
-            alwaysSyncs: () => shared.Version.Features.NeedsSyncEntries && !shared.Membership.IsAlone),
-        shared.Mixed.V2Gate,
-        new WayBackKeeper(
-            shared.Node, shared.State.V2Store, shared.Mixed.V2Gate, () => Snapshots.Barrier.IsSaved, shared.Clock, shared.Logger),
+            _shared.State.V2Store,
+            _shared.Options.ElectionTimeout,
+            alwaysSyncs: () => _shared.Version.Features.NeedsSyncEntries && !_shared.Membership.IsAlone),
+        _shared.Mixed.V2Gate,
         v3.LeaseExpiry,
         v3.AutoCompaction,
-        v3.Quota,
-        shared.Mixed.Prober,
-        v3.Corruption,
-        new AutoPromoter(
-            shared.Options.ElectionTicks, shared.Membership, changes, promotion, shared.Proposals, shared.Peers, shared.Lifetime.Stopping),
-        shared.ClockSync,
-        shared.Clock);
+        _shared.Clock);
+
+    /// <summary>What runs at each tick, on the leader and on followers.</summary>
+    private List<Action> CreateBackgroundJobs(MembershipComponents members, V3Components v3)
+    {
+        var wayBack = new WayBackKeeper(
+            _shared.Node, _shared.State.V2Store, _shared.Mixed.V2Gate, () => Snapshots.Barrier.IsSaved, _shared.Clock, _shared.Logger);
+        List<Action> jobs =
+        [
+            _shared.ClockSync.Tick,
+            v3.Quota.Tick,
+            _shared.Mixed.Prober.ProbeInBackground,
+            v3.Corruption.Tick,
+            () => members.Promoter.Observe(_shared.Node),
+            wayBack.Tick,
+            _shared.Writes.Tick,
+            _shared.Disk.Tick,
+        ];
+        if (_shared.Options.AvoidsLeadership)
+        {
+            jobs.Add(new LeadershipReturn(_shared.Node, _shared.Options.ElectionTicks, _shared.Logger).Tick);
+        }
+
+        return jobs;
+    }
 }

@@ -7,7 +7,6 @@ using Netcd.Server.Admission;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
-using Netcd.Server.Compatibility.Proposing;
 using Netcd.Server.Driver;
 using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
@@ -35,6 +34,7 @@ public sealed class Member : IAsyncDisposable
     private readonly SharedComponents _parts;
     private readonly MemberDriver _driver;
     private readonly Snapshotter _snapshots;
+    private readonly Housekeeping _housekeeping;
     private readonly ClusterStatusReader _status;
     private readonly DriverLoop _loop;
     private readonly Lazy<PasswordAuthenticator> _passwords;
@@ -54,24 +54,17 @@ public sealed class Member : IAsyncDisposable
         Statistics = new MemberStatistics(
             Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
             parts.Clock);
-        _status = new ClusterStatusReader(
-            Id, parts.StartTime, parts.Node, Progress, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3.Store : null,
-            V3.MvccCounters, parts.Mixed.Releases, parts.Mixed.V2Gate, parts.Inbox, parts.Inquiry, parts.Time, Completion);
-        var etcds = new EtcdLearnerCheck(parts.Options.LearnersMax, parts.Membership, parts.Inquiry, parts.Mixed.Prober.IsEtcd);
-        var changes = new MembershipChanges(
-            Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry),
-            new LearnerLimit(parts.Options.LearnersMax, parts.Membership, new PeerHashes(parts.Membership, parts.Inquiry), etcds), etcds,
-            parts.Inbox, parts.Pending, parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Options.AddsStandbyLearners, parts.Time,
-            parts.Logger);
-        Changes = changes;
-        Learners = new LearnerPromotion(
-            parts.Options, parts.Membership, changes, parts.Progress, V3.Store, parts.Peers, parts.Inquiry, parts.Proposals,
-            parts.Time, parts.Logger);
+        var members = new MembershipComponents(parts, V3);
+        _status = members.Status;
+        Changes = members.Changes;
+        Learners = members.Learners;
 
-        var driver = new DriverComponents(parts, start, changes, Learners, V3);
-        (_driver, _snapshots) = (driver.Driver, driver.Snapshots);
-        _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnStopped, OnFailed);
-        _archiver = archive is null ? null : ArchiveComponents.Create(parts, archive, _driver.Tail!, files); // The options made a tail.
+        var driver = new DriverComponents(parts, start, members, V3);
+        _driver = driver.Driver;
+        _snapshots = driver.Snapshots;
+        _housekeeping = driver.Housekeeping;
+        _loop = new DriverLoop(_driver, parts.Inbox, parts.Wal, _housekeeping, OnStopped, OnFailed);
+        _archiver = archive is null ? null : ArchiveComponents.Create(parts, archive, driver.Tail!, files); // The options made a tail.
         driver.Recover();
         V3.Hashes.RecordsCompactions = true;
         V3.Quota.Start();
@@ -171,7 +164,22 @@ public sealed class Member : IAsyncDisposable
     public Task<MemberStopReason> Completion => _parts.Lifetime.Completion;
 
     /// <summary>Whether writes are rejected because the disk is full.</summary>
-    public bool RejectsWrites => _parts.Log.IsDiskFull;
+    public bool RejectsWrites => _parts.Disk.IsFull;
+
+    /// <summary>Whether a write or a sync of the WAL has not returned for a request timeout. Writes are rejected until it does.</summary>
+    public bool IsDiskStalled => _parts.Disk.IsStalled;
+
+    /// <summary>Whether the member takes no more entries until its disk has caught up.</summary>
+    public bool IsDiskBackedUp => _parts.Disk.IsStalled || _parts.Disk.IsAtByteLimit;
+
+    /// <summary>For how long the oldest unsynced write has waited.</summary>
+    public TimeSpan DiskWait => _parts.Disk.Waited;
+
+    /// <summary>The size of the writes that are not synced.</summary>
+    public long UnsyncedBytes => _parts.Wal.Bytes;
+
+    /// <summary>Canceled while the disk keeps this member from following the cluster. Read it anew for each watch.</summary>
+    public CancellationToken FallingBehind => _parts.Disk.FallingBehind;
 
     /// <summary>Whether this member is still a learner.</summary>
     public bool IsLearner => _parts.Membership.Self is { IsLearner: true };
@@ -267,7 +275,7 @@ public sealed class Member : IAsyncDisposable
     public bool IsActive(MemberId other) => _parts.Peers.ActiveSince(other) is not null;
 
     /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
-    /// <remarks>A member that waits for its disk responds after a second, without the members' progress.</remarks>
+    /// <remarks>A member whose driver is busy responds after a second, without the members' progress.</remarks>
     public Task<ClusterStatus> ReadStatusAsync() => _status.ReadAsync();
 
     /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
@@ -280,7 +288,7 @@ public sealed class Member : IAsyncDisposable
     /// </summary>
     public async Task<bool> IsHealthyAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || RejectsWrites)
+        if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || RejectsWrites || IsDiskStalled)
         {
             return false;
         }
@@ -293,7 +301,8 @@ public sealed class Member : IAsyncDisposable
                     .WaitAsync(timeout, _parts.Clock, cancellationToken) is null;
             }
 
-            await _parts.Lifetime.DrainInboxAsync().WaitAsync(timeout, _parts.Clock, cancellationToken);
+            await Task.WhenAll(_parts.Lifetime.DrainInboxAsync(), _parts.Wal.WhenSyncedAsync())
+                .WaitAsync(timeout, _parts.Clock, cancellationToken);
             return true;
         }
         catch (TimeoutException)
@@ -326,7 +335,7 @@ public sealed class Member : IAsyncDisposable
     {
         _parts.Lifetime.Fail(new InvalidOperationException("a test killed the member"));
         await Task.WhenAny(Completion);
-        await Task.WhenAny(_snapshots.Saving); // A restart must not meet a thread that still writes.
+        await Task.WhenAny(_housekeeping.Saving); // A restart must not meet a thread that still writes.
         ObserveException(Completion);
     }
 
@@ -353,10 +362,18 @@ public sealed class Member : IAsyncDisposable
     }
 
     /// <summary>Whether a snapshot is being written now.</summary>
-    internal bool IsSavingSnapshot => _snapshots.IsSaving;
+    internal bool IsSavingSnapshot => _housekeeping.IsSaving;
 
-    /// <summary>Completes when the driver has reached everything now in its inbox, or has stopped.</summary>
-    internal Task DrainInboxAsync() => _parts.Lifetime.DrainInboxAsync();
+    /// <summary>Completes when the driver has reached everything now in its inbox and the WAL is synced, or has stopped.</summary>
+    internal async Task DrainInboxAsync()
+    {
+        for (var isSynced = false; !isSynced && !Completion.IsCompleted;)
+        {
+            await _parts.Wal.WhenSyncedAsync();
+            _parts.Inbox.Post(() => isSynced = _parts.Wal.IsIdle && !_parts.Node.HasReady);
+            await _parts.Lifetime.DrainInboxAsync();
+        }
+    }
 
     private Task RunHandoverAsync() => Completion.IsFaulted
         ? Task.CompletedTask // The reason for the failure should stay the last log line.
@@ -428,7 +445,6 @@ public sealed class Member : IAsyncDisposable
     private void Release()
     {
         _parts.Ticker.Dispose();
-        _parts.SlowDisk.Dispose();
         _parts.Pending.Stop();
         _parts.Lifetime.BeginStop();
         _parts.Directory.Dispose();

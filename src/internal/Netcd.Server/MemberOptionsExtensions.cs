@@ -50,5 +50,6 @@ internal static class MemberOptionsExtensions
         Seed = options.Seed,
         Dialect = dialect,
         PreVote = options.PreVote,
+        AvoidsLeadership = options.AvoidsLeadership,
     };
 }

@@ -13,6 +13,7 @@ using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Startup;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 using Netcd.Server.Time;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
@@ -64,16 +65,17 @@ internal sealed class SharedComponents
         Pending = new PendingProposals(time, options.RequestTimeout, cause.Find, options.Threads.CompletionOptions);
         RequestIds = new RequestIdSequence(Id, StartTime);
         WriteSteps = new WriteTracer(Pending);
-        Log = new RaftLogWriter(directory, Pending, WriteSteps, logger);
+        Wal = new WalQueue(directory.Wal, options.Threads.CompletionOptions, Inbox.Wake);
+        Disk = new DiskWatchdog(Node, Wal, State.V2Store, options, logger);
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
         Mixed = new MixedCluster(
             Membership, State, Played, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
-        SlowDisk = new SlowDiskHandover(Id, options, directory.Dialect, Peers, time, logger);
+        SlowDisk = new SlowDiskHandover(Node, Disk, options, time, logger);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, Membership, logger);
         Clients = new ClientTable(options.ElectionTicks, time, logger);
         Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, time);
         Proposals = new Proposer(
-            Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Log.IsDiskFull, Mixed,
+            Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Disk.Refusal, Mixed,
             V2Quota, Writes);
     }
 
@@ -133,7 +135,9 @@ internal sealed class SharedComponents
 
     public LeaderClockSync ClockSync { get; }
 
-    public RaftLogWriter Log { get; }
+    public WalQueue Wal { get; }
+
+    public DiskWatchdog Disk { get; }
 
     public WriteTracer WriteSteps { get; }
 

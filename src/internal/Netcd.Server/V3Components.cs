@@ -180,7 +180,7 @@ public sealed class V3Components
     public async Task<BackendImage> FreezeBackendAsync()
     {
         BackendImage? image = null;
-        _inbox.Post(() => image = BackendImage.Capture(new(_node.TermAt(_node.AppliedIndex), _node.AppliedIndex), _state));
+        _inbox.Post(() => image = BackendImage.Capture(_node.LastApplied, _state));
         await _life.DrainInboxAsync();
         return image ?? throw new IOException("the member stops");
     }

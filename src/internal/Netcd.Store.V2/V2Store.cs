@@ -299,6 +299,9 @@ public sealed class V2Store : V2ExpiryReader
         Hub.Restore(newer.Hub.CopyHistory(), before.Index, after.Index);
     }
 
+    /// <summary>Closes all watches, so that their clients retry.</summary>
+    public void CloseWatches() => Hub.CloseAll();
+
     /// <summary>Replaces the content with that of a store whose index is unrelated. Watches stay open, and get no event.</summary>
     /// <param name="other">Must not be used afterwards.</param>
     public void Rebase(V2Store other)

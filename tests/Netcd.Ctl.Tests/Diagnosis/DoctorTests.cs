@@ -204,6 +204,7 @@ public sealed class DoctorTests
     [InlineData("netcd_server_refuses_writes 0\netcd_server_has_leader 0", "fault", "Member one takes no writes: it has no leader")]
     [InlineData("etcd_server_has_leader 1\netcd_server_is_learner 1", "warning", "Member one still catches up")]
     [InlineData("etcd_server_has_leader 1\nnetcd_server_slow_disk 1", "fault", "Member one takes no writes: it waits for its disk")]
+    [InlineData("etcd_server_has_leader 0\nnetcd_server_disk_stalled 1", "fault", "Member one takes no writes: its disk hangs")]
     [InlineData("", "fault", "Member one responds, but accepts no writes")]
     public async Task A_member_that_rejects_writes_is_reported_with_the_reason(string metrics, string level, string text)
     {

@@ -10,6 +10,7 @@ tests:
   - {series: 'netcd_server_refuses_writes', values: '0x30'}
   - {series: 'netcd_hash_mismatch', values: '0x30'}
   - {series: 'netcd_server_slow_disk', values: '0x30'}
+  - {series: 'netcd_server_disk_stalled', values: '0x30'}
   - {series: 'netcd_client_limits_file_valid', values: '1x30'}
   - {series: 'netcd_mvcc_index_memory_in_bytes', values: '10x30'}
   - {series: 'netcd_mvcc_index_memory_limit_in_bytes', values: '100x30'}
@@ -46,6 +47,7 @@ tests:
   - {series: 'netcd_server_refuses_writes', values: '1x30'}
   - {series: 'netcd_hash_mismatch', values: '1x30'}
   - {series: 'netcd_server_slow_disk', values: '1x30'}
+  - {series: 'netcd_server_disk_stalled', values: '1x30'}
   - {series: 'netcd_client_limits_file_valid', values: '0x30'}
   - {series: 'netcd_mvcc_index_memory_in_bytes', values: '85+0.2x30'}
   - {series: 'netcd_mvcc_index_memory_limit_in_bytes', values: '100x30'}
@@ -83,6 +85,7 @@ tests:
     - {labels: '{alertname="NetcdCertificateExpires"}', value: 1}
     - {labels: '{alertname="NetcdCertificateExpiresSoon"}', value: 1}
     - {labels: '{alertname="NetcdDiskAlmostFull"}', value: 1}
+    - {labels: '{alertname="NetcdDiskStalled"}', value: 1}
     - {labels: '{alertname="NetcdFailedV3Requests"}', value: 1}
     - {labels: '{alertname="NetcdKeysDiffer"}', value: 1}
     - {labels: '{alertname="NetcdLeaderChanges"}', value: 1}

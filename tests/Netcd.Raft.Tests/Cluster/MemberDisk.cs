@@ -28,11 +28,8 @@ internal sealed class MemberDisk(MemberSnapshot initial, HardState state, IEnume
         Entries = [.. _entries],
     };
 
-    public static bool NeedsSync(Ready ready) =>
-        ready.Entries.Count > 0 || ready.MustSaveState || ready.Snapshot is not null;
-
-    /// <summary>Saves what <paramref name="ready"/> requires. <paramref name="received"/> is the snapshot that it refers to.</summary>
-    public void Save(Ready ready, MemberSnapshot? received)
+    /// <summary>Saves a write. <paramref name="received"/> is the snapshot that it refers to.</summary>
+    public void Save(LogWrite write, MemberSnapshot? received)
     {
         if (received is not null)
         {
@@ -40,16 +37,16 @@ internal sealed class MemberDisk(MemberSnapshot initial, HardState state, IEnume
             _entries.Clear();
         }
 
-        if (ready.Entries.Count > 0)
+        if (write.Entries.Count > 0)
         {
-            var kept = ready.Entries[0].Index - FirstIndex;
+            var kept = write.Entries[0].Index - FirstIndex;
             Assert.InRange(kept, 0UL, (ulong)_entries.Count); // Neither a gap nor an overwritten snapshot.
             _entries.RemoveRange((int)kept, _entries.Count - (int)kept);
-            _entries.AddRange(ready.Entries);
+            _entries.AddRange(write.Entries);
         }
 
-        _written = ready.HardState;
-        if (NeedsSync(ready))
+        _written = write.HardState;
+        if (write.MustSync)
         {
             _synced = _written;
         }

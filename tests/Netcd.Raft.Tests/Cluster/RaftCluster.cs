@@ -123,7 +123,7 @@ internal sealed class RaftCluster
     {
         for (var tick = 0; tick < count; tick++)
         {
-            foreach (var member in Running.Where(member => !member.IsBlocked).ToList())
+            foreach (var member in Running.ToList())
             {
                 member.Do(node => node.Tick());
             }
@@ -132,19 +132,15 @@ internal sealed class RaftCluster
         }
     }
 
-    /// <summary>Delivers messages until only those for members blocked on their disk remain.</summary>
+    /// <summary>Delivers messages until none remain.</summary>
     public void Settle()
     {
-        for (var count = 0; NextDeliverable() is { } envelope; count++)
+        for (var count = 0; Network.InFlight is [var envelope, ..]; count++)
         {
             Assert.InRange(count, 0, MaxDeliveries);
             Deliver(envelope);
         }
     }
-
-    /// <summary>Whether the recipient accepts input now. If not, the message waits.</summary>
-    public bool CanDeliver(Envelope envelope) =>
-        !_members.TryGetValue(envelope.To, out var member) || !member.IsBlocked;
 
     /// <summary>Removes the message from the network and delivers it. Returns false if it was lost.</summary>
     public bool Deliver(Envelope envelope)
@@ -171,8 +167,6 @@ internal sealed class RaftCluster
         }
     }
 
-    private Envelope? NextDeliverable() => Network.InFlight.FirstOrDefault(CanDeliver);
-
     private bool TryDeliver(Envelope envelope)
     {
         var arrives = _members.TryGetValue(envelope.To, out var to) && to.IsUp && !Network.IsCut(envelope);
@@ -189,7 +183,7 @@ internal sealed class RaftCluster
     {
         if (envelope.Snapshot is not null && this[envelope.From] is { IsUp: true } sender)
         {
-            sender.DoOrEnqueue(node => node.ReportSnapshot(envelope.To, isReceived));
+            sender.Do(node => node.ReportSnapshot(envelope.To, isReceived));
         }
     }
 }

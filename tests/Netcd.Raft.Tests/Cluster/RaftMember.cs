@@ -12,9 +12,9 @@ internal sealed class RaftMember(
     MemberId id, RaftClusterOptions options, MemberDisk disk, Action<Envelope> send, IClusterObserver observer)
 {
     private readonly Dictionary<EntryId, MemberSnapshot> _received = [];
-    private readonly Queue<Action<RaftNode>> _pendingCalls = [];
+    private readonly Queue<LogWrite> _unwritten = [];
+    private readonly Queue<LogWrite> _unsynced = [];
     private RaftNode? _node;
-    private Ready? _held;
     private int _startCount;
 
     public MemberId Id => id;
@@ -45,11 +45,14 @@ internal sealed class RaftMember(
     /// <summary>Whether this member rejects configuration changes at apply time, as a server may.</summary>
     public bool RefusesConfChanges { get; set; }
 
-    /// <summary>While true, a save does not complete, and everything that depends on it waits.</summary>
+    /// <summary>While true, no sync completes. A snapshot, and what follows it, is not even written.</summary>
     public bool IsDiskHeld { get; private set; }
 
-    /// <summary>Whether the driver is waiting for the disk and accepts no input.</summary>
-    public bool IsBlocked => _held is not null;
+    /// <summary>Whether a write waits for its sync.</summary>
+    public bool WaitsForDisk => _unwritten.Count + _unsynced.Count > 0;
+
+    /// <summary>Every write since the test began.</summary>
+    public IEnumerable<LogWrite> Writes => Readies.Select(static ready => ready.Write).OfType<LogWrite>();
 
     public void Start()
     {
@@ -60,13 +63,13 @@ internal sealed class RaftMember(
         HandleAllReady();
     }
 
-    /// <summary>Stops immediately. Unsynced data and any held save are lost.</summary>
+    /// <summary>Stops immediately. Unsynced data is lost.</summary>
     public void Crash()
     {
         _node = null;
-        _held = null;
         IsDiskHeld = false;
-        _pendingCalls.Clear();
+        _unwritten.Clear();
+        _unsynced.Clear();
         _received.Clear();
         disk.LosePower();
     }
@@ -74,19 +77,8 @@ internal sealed class RaftMember(
     /// <summary>Calls the node, then handles all resulting Readys.</summary>
     public void Do(Action<RaftNode> call)
     {
-        Assert.False(IsBlocked);
         Call(call);
         HandleAllReady();
-    }
-
-    /// <summary>Runs a call that must not be lost: now, or queued until the driver stops waiting for the disk.</summary>
-    public void DoOrEnqueue(Action<RaftNode> call)
-    {
-        _pendingCalls.Enqueue(call);
-        while (!IsBlocked && _pendingCalls.TryDequeue(out var next))
-        {
-            Do(next);
-        }
     }
 
     public void Receive(Envelope envelope)
@@ -104,23 +96,14 @@ internal sealed class RaftMember(
     public void ReleaseDisk()
     {
         IsDiskHeld = false;
-        if (_held is { } ready)
-        {
-            _held = null;
-            AfterSync(ready);
-            HandleAllReady();
-            while (!IsBlocked && _pendingCalls.TryDequeue(out var call))
-            {
-                Do(call);
-            }
-        }
+        HandleAllReady();
     }
 
     /// <summary>Takes a snapshot of the applied state. The node retains the last <paramref name="keptCount"/> entries.</summary>
     public void TakeSnapshot(ulong keptCount)
     {
         var index = State.Index;
-        if (index <= disk.Snapshot.Id.Index)
+        if (index <= disk.Snapshot.Id.Index || WaitsForDisk) // No snapshot may be ahead of the synced log.
         {
             return;
         }
@@ -137,31 +120,45 @@ internal sealed class RaftMember(
 
     private void HandleAllReady()
     {
-        while (IsUp && !IsBlocked && Node.HasReady)
+        RunDisk();
+        while (IsUp && Node.HasReady)
         {
-            var ready = Node.TakeReady();
-            Readies.Add(ready);
-            SendAll(ready.SendBeforeSync);
-            if (IsDiskHeld && MemberDisk.NeedsSync(ready))
-            {
-                _held = ready;
-                return;
-            }
-
-            AfterSync(ready);
+            HandleReady(Node.TakeReady());
+            RunDisk();
         }
     }
 
-    private void AfterSync(Ready ready)
+    private void RunDisk()
     {
-        var received = ready.Snapshot is { } metadata ? _received[metadata.Id] : null;
-        disk.Save(ready, received);
-        observer.Saved(this, ready.Entries);
-        SendAll(ready.SendAfterSync);
-        if (received is not null)
+        while (_unwritten.TryPeek(out var write) && (write.Snapshot is null || !IsDiskHeld))
         {
-            State = received.State;
-            _received.Clear();
+            _unsynced.Enqueue(_unwritten.Dequeue());
+            Call(node => node.OnWritten(write));
+        }
+
+        while (_unsynced.TryPeek(out var write) && (!write.MustSync || !IsDiskHeld))
+        {
+            disk.Save(_unsynced.Dequeue(), write.Snapshot is { } metadata ? _received[metadata.Id] : null);
+            observer.Saved(this, write.Entries);
+            if (write.MustSync)
+            {
+                Call(node => node.OnSynced(write));
+            }
+        }
+    }
+
+    private void HandleReady(Ready ready)
+    {
+        Readies.Add(ready);
+        SendAll(ready.Messages);
+        if (ready.Write is { } write)
+        {
+            _unwritten.Enqueue(write);
+        }
+
+        if (ready.Snapshot is { } snapshot)
+        {
+            State = _received[snapshot.Id].State;
             observer.Applied(this);
         }
 
@@ -209,5 +206,5 @@ internal sealed class RaftMember(
     }
 
     private MemberSnapshot NewSnapshot() =>
-        new(new EntryId(Node.TermAt(State.Index), State.Index), Node.Configuration, State);
+        new(Node.LastApplied, Node.Configuration, State);
 }

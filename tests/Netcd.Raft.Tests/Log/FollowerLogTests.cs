@@ -117,7 +117,7 @@ public sealed class FollowerLogTests
         Assert.Equal((9UL, 9UL), (member.Node.CommitIndex, member.Node.AppliedIndex));
         Assert.Equal(new HardState(Term: 3, MemberId.None, Commit: 9), member.Member.Disk.Synced);
         Assert.Empty(member.LogTerms);
-        var response = Assert.Single(member.Member.Readies.SelectMany(ready => ready.SendAfterSync));
+        var response = Assert.Single(member.Member.Readies.SelectMany(ready => ready.Messages));
         Assert.Equal((MessageType.AppendResponse, 9UL), (response.Type, response.Previous.Index));
     }
 

@@ -15,7 +15,7 @@ public class RaftLogTests
     }
 
     [Fact]
-    public void Only_committed_and_stable_entries_can_be_applied()
+    public void Entries_can_be_applied_only_up_to_the_written_commit_index()
     {
         var log = new RaftLog(EntryId.Zero, []);
         log.Append(At(1, 1));
@@ -23,10 +23,10 @@ public class RaftLogTests
 
         log.CommitTo(2);
         Assert.Empty(log.Applicable());
-        log.StableTo(new EntryId(1, 1));
+        log.CommitWrittenTo(1);
         Assert.Equal([1UL], log.Applicable().Select(entry => entry.Index));
-        log.AppliedTo(1);
-        log.StableTo(new EntryId(1, 2));
+        log.AppliedTo(new EntryId(1, 1));
+        log.CommitWrittenTo(2);
         Assert.Equal([2UL], log.Applicable().Select(entry => entry.Index));
     }
 
@@ -119,10 +119,11 @@ public class RaftLogTests
         Assert.True(log.IsRestoring);
         Assert.True(log.HasUnappliedConfChange()); // The snapshot may contain one.
         Assert.False(log.HasApplicable);
-        log.AppliedTo(9);
+        log.CommitWrittenTo(9);
+        log.AppliedTo(new EntryId(3, 9));
         Assert.False(log.IsRestoring);
         Assert.False(log.HasUnappliedConfChange());
-        Assert.False(log.HasUnstable);
+        Assert.False(log.HasUnqueued);
         Assert.True(log.Contains(new EntryId(3, 9)));
         Assert.False(log.Contains(new EntryId(1, 2)));
         Assert.Throws<InvariantViolatedException>(() => log.Restore(new EntryId(3, 9)));
@@ -136,7 +137,8 @@ public class RaftLogTests
         Assert.False(log.HasUnappliedConfChange());
         log.CommitTo(2);
         Assert.True(log.HasUnappliedConfChange());
-        log.AppliedTo(1);
+        log.CommitWrittenTo(2);
+        log.AppliedTo(new EntryId(1, 1));
         Assert.False(log.HasUnappliedConfChange());
     }
 

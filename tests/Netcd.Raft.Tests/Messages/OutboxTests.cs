@@ -6,32 +6,28 @@ namespace Netcd.Raft.Tests.Messages;
 public class OutboxTests
 {
     [Fact]
-    public void Before_sync_messages_are_returned_once_and_after_sync_messages_until_they_are_sent()
+    public void A_promise_waits_for_its_write_and_other_messages_do_not()
     {
         var outbox = new Outbox();
-        outbox.Send(Of(MessageType.Append));
         outbox.SendAfterSync(Of(MessageType.VoteResponse));
+        outbox.Send(Of(MessageType.Append));
 
-        var first = outbox.Take(isStateUnsaved: false);
-        var second = outbox.Take(isStateUnsaved: false); // A retry, as after a full disk.
-
-        Assert.Equal([MessageType.Append], first.BeforeSync.Select(message => message.Type));
-        Assert.Empty(second.BeforeSync);
-        Assert.Equal(first.AfterSync, second.AfterSync);
-        outbox.MarkSent(second.AfterSync.Count);
+        Assert.Equal(MessageType.Append, Assert.Single(outbox.Take(unsyncedWrite: 2, isTermSynced: true)).Type);
+        outbox.OnSynced(write: 1, term: 0);
         Assert.True(outbox.IsEmpty);
+        outbox.OnSynced(write: 2, term: 0);
+        Assert.Equal(MessageType.VoteResponse, Assert.Single(outbox.Take(unsyncedWrite: 3, isTermSynced: true)).Type);
     }
 
     [Fact]
-    public void Nothing_is_sent_in_a_term_that_is_not_persisted()
+    public void A_leader_sends_nothing_in_a_term_that_is_not_persisted()
     {
         var outbox = new Outbox();
         outbox.Send(Of(MessageType.Append));
 
-        var (beforeSync, afterSync) = outbox.Take(isStateUnsaved: true);
-
-        Assert.Empty(beforeSync);
-        Assert.Single(afterSync);
+        Assert.Empty(outbox.Take(unsyncedWrite: 1, isTermSynced: false));
+        outbox.OnSynced(write: 1, term: 0);
+        Assert.Single(outbox.Take(unsyncedWrite: null, isTermSynced: true));
     }
 
     [Fact]
@@ -45,21 +41,23 @@ public class OutboxTests
         outbox.SendAfterSync(Acknowledgement(4, to: 9) with { Reject = true });
         outbox.SendAfterSync(Acknowledgement(4, to: 9));
 
-        var sent = outbox.Take(isStateUnsaved: false).AfterSync;
+        var sent = outbox.Take(unsyncedWrite: null, isTermSynced: true);
 
         Assert.Equal([7, 2, 4, 4], sent.Select(message => message.Previous.Index));
     }
 
     [Fact]
-    public void The_queue_stays_bounded_while_the_disk_is_full()
+    public void The_queue_stays_bounded_while_the_disk_hangs()
     {
         var outbox = new Outbox();
         for (var count = 0; count < 10_000; count++)
         {
-            outbox.SendAfterSync(Of(MessageType.HeartbeatResponse));
+            outbox.SendAfterSync(Of(MessageType.PreVote));
         }
 
-        Assert.Equal(4096, outbox.Take(isStateUnsaved: false).AfterSync.Count);
+        outbox.Take(unsyncedWrite: 1, isTermSynced: true);
+        outbox.OnSynced(write: 1, term: 0);
+        Assert.Equal(4096, outbox.Take(unsyncedWrite: null, isTermSynced: true).Count);
     }
 
     private static Message Of(MessageType type) => new() { Type = type };

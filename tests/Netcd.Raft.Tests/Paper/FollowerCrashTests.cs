@@ -47,7 +47,7 @@ public sealed class FollowerCrashTests
         Assert.Equal(2UL, first.Previous.Index);
         Assert.Equal(first.Previous, second.Previous);
         Assert.Equal([1UL, 1], member.LogTerms);
-        Assert.Single(member.Member.Readies, ready => ready.Entries.Count > 0);
+        Assert.Single(member.Member.Writes, write => write.Entries.Count > 0);
     }
 
     [Fact]

@@ -198,11 +198,11 @@ public sealed class LeaderElectionTests
 
         member.Step(FakePeers.Vote(FakePeers.Two, term: 1, EntryId.Zero));
 
-        var ready = Assert.Single(member.Member.Readies);
-        Assert.True(ready.MustSaveState);
-        Assert.Equal(new HardState(Term: 1, FakePeers.Two, Commit: 0), ready.HardState);
-        Assert.Empty(ready.SendBeforeSync);
-        Assert.Equal(MessageType.VoteResponse, Assert.Single(ready.SendAfterSync).Type);
+        var write = Assert.Single(member.Member.Writes);
+        Assert.True(write.MustSync);
+        Assert.Equal(new HardState(Term: 1, FakePeers.Two, Commit: 0), write.HardState);
+        Assert.Empty(member.Member.Readies[0].Messages);
+        Assert.Equal(MessageType.VoteResponse, Assert.Single(member.Member.Readies[1].Messages).Type);
     }
 
     [Theory]

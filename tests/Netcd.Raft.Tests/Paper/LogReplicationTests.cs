@@ -152,7 +152,7 @@ public sealed class LogReplicationTests
         Assert.False(response.Reject);
         Assert.Equal(previous + (ulong)entries.Length, response.Previous.Index);
         Assert.Equal(expected, member.LogTerms);
-        Assert.Equal(writtenCount, member.Member.Readies.Sum(ready => ready.Entries.Count));
+        Assert.Equal(writtenCount, member.Member.Writes.Sum(write => write.Entries.Count));
     }
 
     /// <summary>The followers (a) to (f) of the paper's figure 7; the leader of term 8 has 1 1 1 4 4 5 5 6 6 6.</summary>

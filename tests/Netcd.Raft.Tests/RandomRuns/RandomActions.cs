@@ -67,7 +67,7 @@ internal sealed class RandomActions(RaftCluster cluster, RandomChoices random, R
     /// <summary>Usually delivers the oldest message, sometimes a random one: order is not guaranteed.</summary>
     private void DeliverOne()
     {
-        var deliverable = cluster.Network.InFlight.Where(cluster.CanDeliver).ToList();
+        var deliverable = cluster.Network.InFlight.ToList();
         if (deliverable.Count > 0)
         {
             cluster.Deliver(random.OneIn(3) ? random.Pick(deliverable) : deliverable[0]);
@@ -81,7 +81,7 @@ internal sealed class RandomActions(RaftCluster cluster, RandomChoices random, R
             cluster.Drop(cluster.Network.InFlight[0]);
         }
 
-        var deliverable = cluster.Network.InFlight.Where(cluster.CanDeliver).ToList();
+        var deliverable = cluster.Network.InFlight.ToList();
         if (deliverable.Count == 0)
         {
             return;
@@ -150,7 +150,7 @@ internal sealed class RandomActions(RaftCluster cluster, RandomChoices random, R
 
     private void ChangeMembership()
     {
-        if (cluster.Running.FirstOrDefault(member => member is { IsLeader: true, IsBlocked: false }) is not { } leader)
+        if (cluster.Running.FirstOrDefault(member => member.IsLeader) is not { } leader)
         {
             return;
         }
@@ -174,7 +174,7 @@ internal sealed class RandomActions(RaftCluster cluster, RandomChoices random, R
 
     private RaftMember? PickMember()
     {
-        var candidates = cluster.Running.Where(member => !member.IsBlocked).ToList();
+        var candidates = cluster.Running.ToList();
         return candidates.Count == 0 ? null : random.Pick(candidates);
     }
 

@@ -9,7 +9,7 @@ public class ElectionTimerTests
     [InlineData(Dialect.Etcd23, 11)] // From just over one to two election timeouts.
     public void Timeouts_cover_the_range_of_their_dialect(Dialect dialect, int shortest)
     {
-        var timer = new ElectionTimer(electionTicks: 10, seed: 1, dialect);
+        var timer = new ElectionTimer(electionTicks: 10, avoidanceTicks: 0, seed: 1, dialect);
         var lengths = Enumerable.Range(0, 10_000).Select(_ => LengthOf(timer)).Distinct().Order().ToArray();
 
         Assert.Equal(shortest, lengths[0]);
@@ -22,8 +22,8 @@ public class ElectionTimerTests
     [InlineData(Dialect.Etcd23)]
     public void The_same_seed_gives_the_same_timeouts(Dialect dialect)
     {
-        var one = new ElectionTimer(electionTicks: 10, seed: 42, dialect);
-        var other = new ElectionTimer(electionTicks: 10, seed: 42, dialect);
+        var one = new ElectionTimer(electionTicks: 10, avoidanceTicks: 0, seed: 42, dialect);
+        var other = new ElectionTimer(electionTicks: 10, avoidanceTicks: 0, seed: 42, dialect);
 
         for (var i = 0; i < 100; i++)
         {

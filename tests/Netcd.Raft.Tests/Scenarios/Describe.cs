@@ -26,7 +26,7 @@ internal static class Describe
         AppendUnless(line, node.HardState.Vote == MemberId.None, $" vote={node.HardState.Vote}");
         line.Append(CultureInfo.InvariantCulture, $" last={node.Last} commit={node.CommitIndex}");
         AppendUnless(line, node.AppliedIndex == node.CommitIndex, $" applied={node.AppliedIndex}");
-        AppendUnless(line, !member.IsBlocked, $" waits for its disk");
+        AppendUnless(line, !member.WaitsForDisk, $" waits for its disk");
         return line.ToString();
     }
 

@@ -242,11 +242,8 @@ internal sealed class ScenarioRunner
     {
         foreach (var envelope in Cluster.Network.InFlight.Where(envelope => pattern.Matches(envelope.Message)).ToList())
         {
-            if (Cluster.CanDeliver(envelope))
-            {
-                var isHandled = handle(envelope);
-                _output.Add(Describe.Message(envelope.Message) + (isHandled ? note : " lost"));
-            }
+            var isHandled = handle(envelope);
+            _output.Add(Describe.Message(envelope.Message) + (isHandled ? note : " lost"));
         }
     }
 

@@ -1,6 +1,7 @@
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Proposals;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -29,7 +30,7 @@ public class QuorumReadTests
     }
 
     [Fact]
-    public async Task Waiting_readers_share_one_ReadIndex_request_and_later_ones_share_the_next()
+    public async Task A_reader_does_not_wait_for_an_earlier_request_and_its_response_serves_that_too()
     {
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         var leader = await cluster.LeaderAsync();
@@ -40,18 +41,61 @@ public class QuorumReadTests
             requests += message.Type == MessageType.ReadIndex ? 1 : 0;
             return message.Type == MessageType.ReadIndexResponse && requests <= 1;
         };
-
         var first = follower.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask();
         await cluster.SettleAsync();
-        var others = Enumerable.Range(0, 500)
-            .Select(_ => follower.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask()).ToList();
-        await cluster.SettleAsync();
-        Assert.Equal(1, requests);
         Assert.False(first.IsCompleted);
 
-        Assert.Null(await cluster.TickUntilDoneAsync(first));
-        Assert.All(await cluster.TickUntilDoneAsync(Task.WhenAll(others)), Assert.Null);
-        Assert.Equal(3, requests); // The first request, its retry, and one for the 500 readers.
+        Assert.Null(await follower.Proposals.ConfirmLeadershipAsync(CancellationToken.None)); // Without a tick.
+
+        Assert.Null(await first);
+        Assert.Equal(2, requests);
+    }
+
+    [Fact]
+    public async Task A_late_response_serves_no_later_reader_and_requests_in_flight_are_bounded()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
+        var leader = await cluster.LeaderAsync();
+        var follower = cluster.Members.First(member => member != leader);
+        var requests = 0;
+        cluster.Network.ShouldDrop = message => message.Type == MessageType.ReadIndex && ++requests > 1;
+        var first = follower.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask();
+        await Poll.UntilAsync("the first request", () => Volatile.Read(ref requests) == 1);
+        List<Task<ProposalResult.Failed?>> later = [];
+        for (var i = 0; i < 40; i++)
+        {
+            later.Add(follower.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask());
+            await cluster.SettleAsync();
+        }
+
+        Assert.Null(await first);
+        Assert.DoesNotContain(later, static read => read.IsCompleted);
+        Assert.Equal(1 + 32, requests);
+        cluster.Network.ShouldDrop = static _ => false;
+        Assert.All(await cluster.TickUntilDoneAsync(Task.WhenAll(later)), Assert.Null);
+    }
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(5, false)]
+    public async Task Among_three_voters_a_followers_read_needs_no_heartbeat(int voterCount, bool isServed)
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync([.. "abcde".Take(voterCount).Select(static name => $"{name}")]);
+        var leader = await cluster.LeaderAsync();
+        var follower = cluster.Members.First(member => member != leader);
+        var responses = 0;
+        cluster.Network.ShouldDrop = message =>
+        {
+            responses += message.Type == MessageType.ReadIndexResponse ? 1 : 0;
+            return message.Type == MessageType.Heartbeat;
+        };
+
+        var read = follower.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask();
+        await cluster.SettleAsync();
+
+        Assert.Equal(isServed ? 1 : 0, responses);
+        cluster.Network.ShouldDrop = static _ => false;
+        Assert.Null(await cluster.TickUntilDoneAsync(read));
     }
 
     [Fact]
@@ -206,7 +250,7 @@ public class QuorumReadTests
 
         Assert.Null(await cluster.TickUntilDoneAsync(first));
         Assert.All(await cluster.TickUntilDoneAsync(Task.WhenAll(others)), Assert.Null);
-        Assert.Equal(2, entries); // One for the first reader, one for all others.
+        Assert.Equal(1, entries); // The retry for the first reader serves all.
     }
 
     [Fact]

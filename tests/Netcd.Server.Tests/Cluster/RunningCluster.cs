@@ -72,6 +72,8 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     public MemoryFileSystem DiskOf(string name) => _nodes[name].Disk;
 
+    public MemberOptions OptionsOf(string name) => _nodes[name].Options ?? throw new InvalidOperationException($"{name} never ran.");
+
     /// <summary>Starts a member on its disk, which is empty the first time.</summary>
     public async Task<Member> StartAsync(string name, Func<MemberOptions, MemberOptions> adapt)
     {

@@ -66,14 +66,14 @@ public class DriverInboxTests
     }
 
     [Fact]
-    public void A_waiting_reader_is_woken_by_periodic_ticks()
+    public void Polling_generates_periodic_ticks()
     {
         _inbox.TickEvery(TimeSpan.FromMilliseconds(2));
         for (var i = 0; i < 5; i++)
         {
             while (!_inbox.HasAny(withProposals: true))
             {
-                _inbox.Wait();
+                Assert.InRange(_inbox.PollTick(), 0, 2);
             }
 
             Assert.True(_inbox.TakeAll(withProposals: true).Tick);

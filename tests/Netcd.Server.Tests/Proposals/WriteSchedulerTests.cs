@@ -10,7 +10,7 @@ namespace Netcd.Server.Tests.Proposals;
 public sealed class WriteSchedulerTests : IDisposable
 {
     private const int PeriodTicks = 10;
-    private const int Window = (int)(WriteScheduler.FullWindow / Requester.RequestCost);
+    private const int Window = (int)(WriteWindow.FullCost / Requester.RequestCost);
 
     private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
     private readonly DriverInbox _inbox = new();
@@ -209,7 +209,7 @@ public sealed class WriteSchedulerTests : IDisposable
     /// <summary>Finishes the writes in the inbox, and returns their writers in order.</summary>
     private List<string> Commit(TimeSpan? took = null)
     {
-        _clock.Advance(took ?? WriteScheduler.FullWindowCommitTime);
+        _clock.Advance(took ?? WriteWindow.FullCommitTime);
         var batch = _inbox.TakeAll(withProposals: true).Proposals.Commands.ConvertAll(proposal => _submitted[(int)proposal.RequestId]);
         batch.ForEach(static write => write.Turn.Dispose());
         return batch.ConvertAll(static write => write.Writer);

@@ -8,7 +8,16 @@ public sealed class WriteTracerTests : IDisposable
 {
     private const int WriteCount = 10_000;
 
-    private readonly Entry[] _entries = [new Entry { Type = EntryType.Normal, Id = new EntryId(Term: 1, Index: 1) }];
+    private readonly LogWrite _write = new()
+    {
+        Number = 1,
+        Snapshot = null,
+        Entries = [new Entry { Type = EntryType.Normal, Id = new EntryId(Term: 1, Index: 1) }],
+        HardState = default,
+        MustSync = true,
+        Last = new EntryId(Term: 1, Index: 1),
+    };
+
     private readonly PendingProposals _pending = new(TimeProvider.System, TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut);
     private readonly WriteTracer _tracer;
 
@@ -35,8 +44,8 @@ public sealed class WriteTracerTests : IDisposable
     private void Write()
     {
         using var proposal = ServerActivitySource.Source.StartActivity("propose");
-        var beganAt = WriteTracer.BeginSave();
-        _tracer.EndSave(_entries, beganAt);
+        _tracer.OnQueued(_write);
+        _tracer.OnSynced(_write);
         using var step = _tracer.StartApply(index: 1, requestId: 1);
     }
 }

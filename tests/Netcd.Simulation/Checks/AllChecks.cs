@@ -34,13 +34,6 @@ internal sealed class AllChecks
         PollWatchers(host);
     }
 
-    /// <summary>Checks a member's state while its driver waits for the disk, before its other tasks resume.</summary>
-    public void MidIteration(Host host, Member member)
-    {
-        Members.CheckStore(host, member);
-        V3.Observe(host, member, _simulation.Timeline.Now);
-    }
-
     public void AfterIteration(Host host, Member member)
     {
         Members.AfterIteration(host, member);

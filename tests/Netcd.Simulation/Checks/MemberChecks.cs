@@ -90,8 +90,8 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
         CheckStore(host, member);
     }
 
-    /// <summary>Checks a member's store. Also called in the middle of an iteration, before any reader sees the store.</summary>
-    public void CheckStore(Host host, Member member)
+    /// <summary>Checks a member's store, before any reader sees it.</summary>
+    private void CheckStore(Host host, Member member)
     {
         var node = host.Process!.Driver!.Node;
         var seen = SeenOf(host);
@@ -111,7 +111,8 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
     public void OnSend(SimulatedTransport from, Message message)
     {
         var seen = SeenOf(simulation.Hosts[from.Host]);
-        if (message.Type is not (MessageType.PreVote or MessageType.PreVoteResponse or MessageType.Propose or MessageType.ReadIndex))
+        if (message.Type is not (MessageType.PreVote or MessageType.PreVoteResponse or MessageType.Propose or MessageType.ReadIndex
+            or MessageType.HeartbeatResponse or MessageType.TransferLeader)) // These promise nothing.
         {
             seen.Term = Math.Max(seen.Term, message.Term);
         }

@@ -10,6 +10,7 @@ internal sealed class DiskSettings(PlantedBug bug)
 
     private (TimeSpan Min, TimeSpan Max) _sync = (Fast, Usual);
     private TimeSpan? _stall;
+    private TimeSpan? _writeStall;
 
     public PlantedBug Bug => bug;
 
@@ -32,12 +33,27 @@ internal sealed class DiskSettings(PlantedBug bug)
         return random.Between(_sync.Min, _sync.Max);
     }
 
+    /// <summary>Draws how long the next write takes to reach the page cache.</summary>
+    public TimeSpan WriteTime(SimulationRandom random)
+    {
+        if (_writeStall is { } stall)
+        {
+            (_writeStall, SlowSyncs) = (null, SlowSyncs + 1);
+            return stall;
+        }
+
+        return random.Between(TimeSpan.Zero, Fast);
+    }
+
     public void CountFailedWrite() => FailedWrites++;
 
     public void SlowDown(TimeSpan syncMax) => _sync = (syncMax / 4, syncMax);
 
     /// <summary>Makes the next sync take this long; null cancels that.</summary>
     public void Stall(TimeSpan? time) => _stall = time;
+
+    /// <summary>Makes the next write take this long; null cancels that.</summary>
+    public void StallWrite(TimeSpan? time) => _writeStall = time;
 
     public void Recover() => _sync = (Fast, Usual);
 }

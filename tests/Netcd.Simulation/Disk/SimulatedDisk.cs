@@ -120,7 +120,9 @@ internal sealed class SimulatedDisk(MemoryFileSystem files, SimulatedProcess pro
         public void Sync()
         {
             disk.BeginOperation(Path);
+            disk.Files.DeferredSyncs = disk.Process.DeferredSyncs;
             disk.Settings.Bug.OnSync(disk, file, _writtenBytes);
+            disk.Files.DeferredSyncs = null;
             _writtenBytes = 0;
             disk.WaitForSync();
         }

@@ -118,6 +118,17 @@ internal sealed class FaultInjector(Simulation simulation)
                 host.DiskSettings.SlowDown(random.Between(TimeSpan.FromMilliseconds(5), SlowSyncMax));
                 HealAfter(fault, host.DiskSettings.Recover, () => host.DiskSettings.SlowSyncs);
                 break;
+            case FaultKind.DiskHangs:
+                Action<TimeSpan?> hang = random.Percent(50) ? host.DiskSettings.Stall : host.DiskSettings.StallWrite;
+                hang(2 * fault.Duration); // Sometimes beyond the request timeout.
+                HealAfter(fault, () => hang(null), () => host.DiskSettings.SlowSyncs);
+                break;
+            case FaultKind.PowerCutAmidSync:
+                CutPowerAmidSync(fault, random.Percent(30) ? [.. simulation.Hosts] : [host], random);
+                break;
+            case FaultKind.SlowDisksAmidElections:
+                SlowDownAmidElections(fault, random);
+                break;
             case FaultKind.AllDisksStall:
                 var disks = simulation.Hosts.ConvertAll(static host => host.DiskSettings);
                 disks.ForEach(disk => disk.Stall(fault.Duration));
@@ -147,6 +158,57 @@ internal sealed class FaultInjector(Simulation simulation)
                 break;
             default:
                 throw new InvalidOperationException($"nothing is known of {fault.Kind}");
+        }
+    }
+
+    /// <summary>Lets writes pile up behind a sync that never ends, while the other members go on, and then cuts the power.</summary>
+    private void CutPowerAmidSync(PlannedFault fault, List<Host> hosts, SimulationRandom random)
+    {
+        var stalled = random.Pick(hosts);
+        stalled.DiskSettings.Stall(2 * fault.Duration);
+        HealAfter(fault with { Duration = fault.Duration / 2 }, () =>
+        {
+            stalled.DiskSettings.Stall(null);
+            foreach (var host in hosts.Where(host => !simulation.IsQuiet && host.CutPower(DrawCrashKind(random))))
+            {
+                StartAfter(fault with { Duration = random.Between(TimeSpan.Zero, fault.Duration) }, host);
+            }
+        }, static () => 0);
+    }
+
+    /// <summary>Keeps terms, votes and overwritten entries unsynced for long, while leaders are cut off and members lose power.</summary>
+    private void SlowDownAmidElections(PlannedFault fault, SimulationRandom random)
+    {
+        var hosts = simulation.Hosts.ToList();
+        var until = simulation.Timeline.Now + (2 * fault.Duration);
+        hosts.ForEach(host => host.DiskSettings.SlowDown(random.Between(TimeSpan.FromMilliseconds(5), 4 * SlowSyncMax)));
+        HealAfter(
+            fault with { Duration = 2 * fault.Duration }, () => hosts.ForEach(static host => host.DiskSettings.Recover()),
+            () => hosts.Sum(static host => host.DiskSettings.SlowSyncs));
+        Disturb();
+
+        void Disturb()
+        {
+            if (simulation.IsQuiet || simulation.Timeline.Now > until)
+            {
+                return;
+            }
+
+            var host = random.Pick(hosts);
+            if (random.Percent(50) && simulation.FindLeader() is { } leader)
+            {
+                var links = Pairs(simulation.Hosts.Count).Where(pair => pair.From == leader.Number && random.Percent(70))
+                    .Select(pair => simulation.Network[pair.From, pair.To]).ToList();
+                InjectOnLinks(
+                    fault with { Duration = random.Between(Simulation.ElectionTimeout, 3 * Simulation.ElectionTimeout) }, links,
+                    link => link.Cut(), link => link.Heal(simulation.Timeline.Now));
+            }
+            else if (host.CutPower(DrawCrashKind(random)))
+            {
+                simulation.Timeline.After(random.Between(TimeSpan.Zero, SlowSyncMax), host.Start);
+            }
+
+            simulation.Timeline.After(random.Between(TimeSpan.FromMilliseconds(50), Simulation.ElectionTimeout), Disturb);
         }
     }
 

@@ -130,7 +130,7 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
 
         for (var i = 0; i < copies; i++)
         {
-            var arrival = timeline.Now + from.Process.DiskTime + Delay(link);
+            var arrival = timeline.Now + Delay(link);
             if (!link.Reorders)
             {
                 arrival = arrival > link.LastArrival ? arrival : link.LastArrival;

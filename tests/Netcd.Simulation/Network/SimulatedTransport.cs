@@ -82,7 +82,7 @@ internal sealed class SimulatedTransport(
         var written = new ArrayBufferWriter<byte>();
         content.Write(written);
         var data = bug.OnSnapshot(written.WrittenSpan.ToArray());
-        var arrival = process.DiskTime + network.Delay(network[host, to]) + network.SnapshotTime();
+        var arrival = network.Delay(network[host, to]) + network.SnapshotTime();
         network.Timeline.After(arrival, () => ArriveAt(to, message, new InFlightSnapshot(network, data, content.WriteBackend)));
     }
 

@@ -70,7 +70,7 @@ internal sealed class ForceNewClusterCopy(Simulation simulation, Host original, 
     {
         var network = new HostNetwork(simulation.Timeline, random.Fork(), new PlantedBug(), new RunTrace());
         var number = network.AddHost(Host.UrlOf(original.Name));
-        var process = new SimulatedProcess(simulation.Timeline, random.Fork(), static () => { }, static () => { });
+        var process = new SimulatedProcess(simulation.Timeline, random.Fork(), static () => { });
         simulation.Timeline.After(TimeSpan.Zero, () => process.Spawn(RunAsync));
 
         async Task RunAsync()

@@ -78,8 +78,8 @@ internal sealed class Host
         IsOn = true;
         _starts++;
         Clock.ResetSteps(); // A member that gets no time from a leader would mistake a step for elapsed time.
-        var process = new SimulatedProcess(_simulation.Timeline, _random.Fork(), AfterIteration, MidIteration);
-        process.BeforeSync = () => _simulation.Checks.V3.BeforeSync(Name, process.Driver?.Node);
+        var process = new SimulatedProcess(_simulation.Timeline, _random.Fork(), AfterIteration);
+        process.WriteTime = () => DiskSettings.WriteTime(_random);
         Process = process;
         _disk = new SimulatedDisk(_files, process, _random.Fork(), DiskSettings);
         process.Spawn(() => StartAsync(process, _disk));
@@ -222,14 +222,6 @@ internal sealed class Host
     /// <summary>Only a member with an empty disk asks its peers for the membership: at its first start, or after a power failure.</summary>
     private static bool IsJoinError(Exception failure) => failure is MemberStartException
         && JoinErrors.Any(prefix => failure.Message.StartsWith(prefix, StringComparison.Ordinal));
-
-    private void MidIteration()
-    {
-        if (Member is { } member)
-        {
-            _simulation.Checks.MidIteration(this, member);
-        }
-    }
 
     private void AfterIteration()
     {

@@ -4,12 +4,17 @@ using Netcd.Simulation.Checks;
 namespace Netcd.Simulation.Running;
 
 /// <summary>
-/// One member process, from start to exit. All its work runs sequentially on the simulation thread, and only disk operations take time.
-/// While the driver waits for the disk, the tasks that it has woken may run, as they would if the driver had its own thread.
+/// One member process, from start to exit. All its work runs sequentially on the simulation thread. The WAL's writes and syncs each
+/// complete at a time of their own, and the driver goes on meanwhile.
 /// </summary>
 internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
 {
     private const int ConsecutiveIterationsMax = 10_000;
+
+    /// <summary>The share of iterations that take time, so that input piles up.</summary>
+    private const int SlowIterationsPercent = 10;
+
+    private static readonly TimeSpan SlowIterationMax = TimeSpan.FromMilliseconds(2);
 
     private readonly Timeline _timeline;
     private readonly SimulationRandom _random;
@@ -17,9 +22,10 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     private readonly SynchronizationContext _driverContext;
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private readonly Action _afterIteration;
-    private readonly Action _midIteration;
     private IDriverLoop? _driver;
-    private bool _isInIteration;
+    private bool _isWriting;
+    private bool _isSyncing;
+    private TimeSpan _diskTime; // Of the job that runs now.
     private TimeSpan _busyUntil;
     private TimeSpan _frozenUntil;
     private bool _isWakeUpScheduled;
@@ -28,10 +34,8 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     /// <param name="timeline">The simulation's timeline.</param>
     /// <param name="random">Draws the duration of background work.</param>
     /// <param name="afterIteration">Called after each driver iteration.</param>
-    /// <param name="midIteration">Called before other tasks run while the driver waits for the disk.</param>
-    public SimulatedProcess(Timeline timeline, SimulationRandom random, Action afterIteration, Action midIteration)
+    public SimulatedProcess(Timeline timeline, SimulationRandom random, Action afterIteration)
     {
-        _midIteration = midIteration;
         _timeline = timeline;
         _random = random;
         _afterIteration = afterIteration;
@@ -41,8 +45,11 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     /// <summary>Whether the process was killed, has exited or has lost power. None of its work runs after that.</summary>
     public bool IsDead { get; private set; }
 
-    /// <summary>The disk time spent so far in the current iteration. A message sent now is delayed by this much.</summary>
-    public TimeSpan DiskTime { get; private set; }
+    /// <summary>Draws how long the next write of the WAL takes to reach the file.</summary>
+    public Func<TimeSpan> WriteTime { get; set; } = static () => TimeSpan.Zero;
+
+    /// <summary>Takes the effects of the sync that the WAL's sync job begins now, to hold them until its end. Otherwise null.</summary>
+    public List<Action>? DeferredSyncs { get; private set; }
 
     public IDriverLoop? Driver => _driver;
 
@@ -66,29 +73,14 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
                 done.SetException(failure);
                 return;
             }
-            finally
-            {
-                DiskTime = TimeSpan.Zero; // It is another thread's wait, so it delays no message of a timer.
-            }
 
             done.SetResult();
         }));
         return done.Task;
     }
 
-    /// <summary>Simulates waiting for the disk.</summary>
-    public void WaitForDisk(TimeSpan time)
-    {
-        DiskTime += time;
-        BeforeSync?.Invoke();
-        if (_isInIteration && _posted.Count > 0 && _random.Percent(50))
-        {
-            RunPostedCallbacks();
-        }
-    }
-
-    /// <summary>Called whenever the process waits for the disk.</summary>
-    public Action? BeforeSync { get; set; }
+    /// <summary>Adds to the duration of the disk job that runs now.</summary>
+    public void WaitForDisk(TimeSpan time) => _diskTime += time;
 
     /// <summary>Suspends the process until the given time (SIGSTOP).</summary>
     public void FreezeUntil(TimeSpan time) => _frozenUntil = time > _frozenUntil ? time : _frozenUntil;
@@ -159,7 +151,11 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
             {
                 next.Callback(next.State);
             }
-            else if (_driver is not { HasWork: true } driver)
+            else if (TryStartDiskJob())
+            {
+                continue;
+            }
+            else if (_driver is not { IsDue: true } driver)
             {
                 return;
             }
@@ -181,32 +177,72 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
 
     private void RunIteration(IDriverLoop driver)
     {
-        DiskTime = TimeSpan.Zero;
-        _isInIteration = true;
-        SetSynchronizationContext(_driverContext);
-        driver.RunIteration();
-        SetSynchronizationContext(this);
-        _isInIteration = false;
-        _busyUntil = _timeline.Now + DiskTime;
-        DiskTime = TimeSpan.Zero;
+        RunDeferring(driver.Run);
+        if (_random.Percent(SlowIterationsPercent))
+        {
+            _busyUntil = _timeline.Now + _random.Between(TimeSpan.Zero, SlowIterationMax);
+        }
+
         if (!IsDead)
         {
             _afterIteration();
         }
     }
 
-    private void RunPostedCallbacks()
+    private bool TryStartDiskJob()
     {
-        _isInIteration = false;
-        SetSynchronizationContext(this);
-        _midIteration();
-        while (!IsDead && _posted.TryDequeue(out var next))
+        if (!_isSyncing && _driver is { WalSync: { IsDue: true } sync })
         {
-            next.Callback(next.State);
+            _isSyncing = true;
+            RunDiskJob(sync, deferredSyncs: [], () => _isSyncing = false);
+            return true;
         }
 
+        if (!_isWriting && _driver is { WalWrite: { IsDue: true } write })
+        {
+            _isWriting = true;
+            After(WriteTime(), () =>
+            {
+                _isWriting = write.IsDue;
+                if (_isWriting)
+                {
+                    RunDiskJob(write, deferredSyncs: null, () => _isWriting = false);
+                }
+            });
+            return true;
+        }
+
+        return false;
+    }
+
+    private void RunDiskJob(IJob job, List<Action>? deferredSyncs, Action onCompleted)
+    {
+        _diskTime = TimeSpan.Zero;
+        DeferredSyncs = deferredSyncs;
+        RunDeferring(job.Run);
+        DeferredSyncs = null;
+        if (_diskTime == TimeSpan.Zero)
+        {
+            Complete();
+        }
+        else
+        {
+            After(_diskTime, Complete);
+        }
+
+        void Complete()
+        {
+            deferredSyncs?.ForEach(static sync => sync());
+            RunDeferring(job.Complete);
+            onCompleted();
+        }
+    }
+
+    private void RunDeferring(Action work)
+    {
         SetSynchronizationContext(_driverContext);
-        _isInIteration = true;
+        work();
+        SetSynchronizationContext(this);
     }
 
     private void ScheduleWakeUp()
@@ -219,7 +255,7 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     }
 
     /// <summary>
-    /// Keeps continuations woken by the driver from running inline. They run while it waits for the disk or after its iteration.
+    /// Keeps continuations woken by the driver from running inline. They run after its iteration.
     /// </summary>
     private sealed class DeferringContext(SimulatedProcess process) : SynchronizationContext
     {

@@ -46,7 +46,8 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
     public void Sync()
     {
         fileSystem.CountSync();
-        fileSystem.Mutate("sync", Path, offset: null, node.Sync, onFailure: node.FailSync);
+        Action sync = fileSystem.DeferredSyncs is { } deferred ? () => deferred.Add(node.BeginSync()) : node.Sync;
+        fileSystem.Mutate("sync", Path, offset: null, sync, onFailure: node.FailSync);
     }
 
     public bool TryLock() => fileSystem.Query("lock", Path, offset: null, () => (node.LockedBy ??= this) == this);

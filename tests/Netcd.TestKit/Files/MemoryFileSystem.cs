@@ -29,6 +29,9 @@ public sealed class MemoryFileSystem : IFileSystem
     /// <summary>Called at each file sync, on the syncing thread.</summary>
     public Action? Syncing { get; set; }
 
+    /// <summary>While set, a file sync has no effect until the action that it adds here is called. For a single thread.</summary>
+    public List<Action>? DeferredSyncs { get; set; }
+
     /// <summary>Called before each file read, on the reading thread.</summary>
     public Action? Reading { get; set; }
 

@@ -9,6 +9,7 @@ internal sealed class MemoryNode(bool isDirectory)
     private readonly List<Change> _dropped = []; // Changes dropped by a failed sync.
     private readonly GrowableBuffer _content = new();
     private readonly GrowableBuffer _durable = new();
+    private long _settledCount; // The changes that were synced or dropped.
 
     public MemoryNode(bool isDirectory, ReadOnlySpan<byte> content)
         : this(isDirectory)
@@ -36,21 +37,31 @@ internal sealed class MemoryNode(bool isDirectory)
         _unsynced.Add(new Change(Offset: 0, Data: null, (int)length));
     }
 
-    public void Sync()
-    {
-        foreach (var change in _unsynced)
-        {
-            change.ApplyTo(_durable);
-        }
+    public void Sync() => BeginSync()();
 
-        _unsynced.Clear();
-        _dropped.Clear();
+    /// <summary>Returns the end of a sync, which makes the changes until now durable.</summary>
+    public Action BeginSync()
+    {
+        var end = _settledCount + _unsynced.Count;
+        return () =>
+        {
+            var count = (int)Math.Max(0, end - _settledCount); // A later sync may have ended first.
+            foreach (var change in _unsynced.Take(count))
+            {
+                change.ApplyTo(_durable);
+            }
+
+            _unsynced.RemoveRange(index: 0, count);
+            _settledCount += count;
+            _dropped.Clear();
+        };
     }
 
     /// <summary>Simulates a failed fsync. Linux marks the unwritten pages clean, so no later sync retries them.</summary>
     public void FailSync()
     {
         _dropped.AddRange(_unsynced);
+        _settledCount += _unsynced.Count;
         _unsynced.Clear();
     }
 

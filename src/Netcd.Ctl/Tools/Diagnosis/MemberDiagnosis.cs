@@ -76,7 +76,7 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"The disk of member {NameOf(member)} needs {seconds * 1000:0} ms per fsync on average",
-                "Each write waits for it. Move the WAL to a faster or dedicated disk with --wal-dir.");
+                "Writes wait for it unless a quorum is faster. Move the WAL to a faster or dedicated disk with --wal-dir.");
         }
 
         if (probe.Metrics.HasSlowDisk == true)
@@ -84,7 +84,7 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"Member {NameOf(member)} has handed the leadership over, because its disk was much slower than the others'",
-                "Check the disk of its WAL. Its own clients still wait for that disk.");
+                "Check the disk of its WAL. The cluster now depends on the disks of the others.");
         }
 
         if (probe.Metrics.V2MemoryShare is > V2MemoryWarning and var share)
@@ -134,6 +134,10 @@ internal static class MemberDiagnosis
             FindingLevel.Fault,
             $"Member {name} takes no writes: its disk is full",
             "Free space on the disk of its --data-dir. Writes then resume automatically."),
+        { IsDiskStalled: true } => new(
+            FindingLevel.Fault,
+            $"Member {name} takes no writes: its disk hangs",
+            "Check the disk of its WAL and the kernel's log. The member resumes by itself when the disk responds."),
         { HasLeader: false } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: it has no leader",

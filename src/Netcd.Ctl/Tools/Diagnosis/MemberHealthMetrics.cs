@@ -20,6 +20,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it has recently handed the leadership over because its disk was slow; netcd only.</summary>
     public bool? HasSlowDisk { get; private init; }
 
+    /// <summary>Whether a write or sync of its WAL hangs; netcd only.</summary>
+    public bool? IsDiskStalled { get; private init; }
+
     /// <summary>The share of their memory that the v2 keys take; netcd only.</summary>
     public double? V2MemoryShare { get; private init; }
 
@@ -104,6 +107,7 @@ internal sealed record MemberHealthMetrics
             HasLeader = Flag("etcd_server_has_leader"),
             IsLearner = Flag("etcd_server_is_learner"),
             IsDiskFull = isDiskFull,
+            IsDiskStalled = Flag("netcd_server_disk_stalled"),
             HasSlowDisk = Flag("netcd_server_slow_disk"),
             V2MemoryShare = Number("netcd_v2_memory_bytes") / Number("netcd_v2_memory_limit_bytes"),
             HasValidLimits = Flag("netcd_client_limits_file_valid"),

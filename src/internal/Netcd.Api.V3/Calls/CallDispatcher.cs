@@ -93,5 +93,6 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
             call.CancellationToken = cancellationToken;
             return call.Method.HandleAsync(call.Request, call).AsTask();
         },
+        call.Method.StreamsChanges ? member.FallingBehind : CancellationToken.None,
         call.CancellationToken);
 }

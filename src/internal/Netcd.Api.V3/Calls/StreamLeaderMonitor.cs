@@ -1,12 +1,13 @@
 using Grpc.Core;
 using Netcd.Raft;
 using Netcd.Server;
+using Netcd.Server.Proposals;
 
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>
-/// Closes streams that require a leader once the member has had none for a while, so that their clients try another member.
-/// Thread-safe.
+/// Closes streams that require a leader once the member has had none for a while, and watches once its disk hangs, so that their
+/// clients try another member. Thread-safe.
 /// </summary>
 internal sealed class StreamLeaderMonitor(Member member)
 {
@@ -24,14 +25,16 @@ internal sealed class StreamLeaderMonitor(Member member)
         return hasLeader;
     }
 
-    /// <summary>Runs a stream until it completes or the leader is lost.</summary>
+    /// <summary>Runs a stream until it completes or the member loses touch with the cluster.</summary>
     /// <param name="origin">Specifies whether the client requires a leader.</param>
     /// <param name="runAsync">Serves the stream.</param>
+    /// <param name="fallingBehind">Canceled when the stream would miss changes.</param>
     /// <param name="cancellationToken">Canceled when the client disconnects.</param>
-    /// <exception cref="RpcException">The member has had no leader for three election timeouts.</exception>
-    public async Task RunAsync(CallMetadata origin, Func<CancellationToken, Task> runAsync, CancellationToken cancellationToken)
+    /// <exception cref="RpcException">The member has had no leader for three election timeouts, or falls behind.</exception>
+    public async Task RunAsync(
+        CallMetadata origin, Func<CancellationToken, Task> runAsync, CancellationToken fallingBehind, CancellationToken cancellationToken)
     {
-        if (!origin.RequiresLeader)
+        if (!origin.RequiresLeader && !fallingBehind.CanBeCanceled)
         {
             await runAsync(cancellationToken);
             return;
@@ -39,22 +42,27 @@ internal sealed class StreamLeaderMonitor(Member member)
 
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var running = runAsync(cancellation.Token);
-        var leaderLoss = WaitForLeaderLossAsync(cancellation.Token);
-        await Task.WhenAny(running, leaderLoss);
-        var isLost = leaderLoss.IsCompletedSuccessfully;
+        var leaderLoss = WaitForLeaderLossAsync(origin, cancellation.Token);
+        await Task.WhenAny(running, leaderLoss.WaitAsync(fallingBehind));
+        var isLost = leaderLoss.IsCompletedSuccessfully || (fallingBehind.IsCancellationRequested && !running.IsCompleted);
         await cancellation.CancelAsync();
         await leaderLoss.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (isLost)
         {
             await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw RpcErrors.NoLeader();
+            throw origin.RequiresLeader ? RpcErrors.NoLeader() : RpcErrors.Of(ProposalResult.DiskStalled);
         }
 
         await running;
     }
 
-    private async Task WaitForLeaderLossAsync(CancellationToken cancellationToken)
+    private async Task WaitForLeaderLossAsync(CallMetadata origin, CancellationToken cancellationToken)
     {
+        if (!origin.RequiresLeader)
+        {
+            await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+        }
+
         for (var timeouts = 0; timeouts < ElectionTimeoutsMax; timeouts = member.Progress.Leader == MemberId.None ? timeouts + 1 : 0)
         {
             await Task.Delay(member.ElectionTimeout, member.Clock, cancellationToken);

@@ -38,6 +38,9 @@ internal sealed record V3Method(
     /// <summary>Whether it keeps or frees what others wait for, so that it must not wait behind a flood.</summary>
     public bool IsUrgent { get; } = Descriptor.Name is "LeaseKeepAlive" or "LeaseRevoke" or "Compact" or "Unlock" or "Resign";
 
+    /// <summary>Whether it streams changes, so that it must end on a member that cannot follow the cluster.</summary>
+    public bool StreamsChanges { get; } = Descriptor.Service.Name == "Watch" || Descriptor.Name == "Observe";
+
     /// <summary>Whether it takes its turn and counts toward rate limits, unless it is urgent. An operator's calls do not.</summary>
     public bool IsMetered { get; } = Descriptor.Service.Name is "KV" or "Lease" or "Lock" or "Election";
 

@@ -89,6 +89,7 @@ internal sealed class HealthEndpoint
             : _member.Progress.Leader == MemberId.None ? "RAFT NO LEADER"
             : _member.IsLearner ? "LEARNER"
             : _member.RejectsWrites ? "DISK FULL"
+            : _member.IsDiskStalled ? "DISK STALLED"
             : "RANGE ERROR:context deadline exceeded";
     }
 }

@@ -32,7 +32,7 @@ internal sealed class ProbeEndpoint
         new Check("serializable_read", () => CheckSerializableReadAsync(member)),
         new Check("linearizable_read", () => CheckLinearizableReadAsync(member)),
         new Check("non_learner", () => ValueTask.FromResult(member.IsLearner ? "this member has not caught up with the others yet" : null)),
-        new Check("disk_space", () => ValueTask.FromResult(member.RejectsWrites ? "writes are refused until there is space" : null)));
+        new Check("disk_space", () => ValueTask.FromResult(FindDiskProblem(member))));
 
     /// <summary>Handles the request if its path is that of this probe or of one of its checks.</summary>
     public async ValueTask<bool> TryHandleAsync(HttpExchange exchange)
@@ -82,6 +82,11 @@ internal sealed class ProbeEndpoint
         exchange.AddHeader("X-Content-Type-Options"u8, "nosniff"u8);
         exchange.Write(Encoding.UTF8.GetBytes(isVerbose ? $"{report}ok\n" : "ok\n"));
     }
+
+    private static string? FindDiskProblem(Member member) => member.RejectsWrites ? "writes are refused until there is space"
+        : member.IsDiskStalled ? "the disk of the WAL does not respond"
+        : member.IsDiskBackedUp ? "too much waits for the disk of the WAL"
+        : null;
 
     private static string? FindCorruption(Member member) => member.V3.AlarmNames.Contains("CORRUPT") ? "alarm activated: CORRUPT" : null;
 

@@ -141,12 +141,14 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         {
             using var file = new FrozenSegmentView(fileSystem.Open(path, FileOpenMode.Observe));
             var reader = new SegmentReader(file, crc: null);
+            var lastSave = new LastSaveTracker();
             while (reader.Next())
             {
+                lastSave.Add(reader);
                 yield return StoredRecord.Of(path, reader);
             }
 
-            var (verdict, problem) = TailExaminer.Examine(file, reader);
+            var (verdict, problem) = TailExaminer.Examine(file, reader, lastSave.HasMarks);
             if (verdict != TailVerdict.Clean)
             {
                 yield return new StoredRecord(path, reader.Offset) { Problem = problem };

@@ -12,32 +12,50 @@ internal static class LaterWriteScanner
     }
 
     /// <summary>Returns the offset in <paramref name="tail"/> of the first record of a later write, or null if there is none.</summary>
-    public static int? Find(ReadOnlySpan<byte> tail)
+    /// <param name="tail">The bytes after the start of the bad record.</param>
+    /// <param name="hasMarks">Whether writes may have overlapped their syncs. Then only a second sync mark is proof.</param>
+    public static int? Find(ReadOnlySpan<byte> tail, bool hasMarks)
     {
         var phase = WritePhase.Commits;
+        var markCount = 0;
+        ReadOnlySpan<byte> previousState = [];
         for (var offset = 0; offset < tail.Length - FrameHeader.Bytes;)
         {
-            if (!TryParseFrame(tail[offset..], out var type, out var frameBytes))
+            if (!TryParseFrame(tail[offset..], out var type, out var data, out var frameBytes))
             {
+                previousState = [];
                 offset++;
+                continue;
             }
-            else if (Next(phase, type) is { } next)
+
+            if (type == RecordType.State && !data.IsEmpty && data.SequenceEqual(previousState))
             {
+                if (++markCount == 2)
+                {
+                    return offset;
+                }
+            }
+            else if (!hasMarks)
+            {
+                if (Next(phase, type) is not { } next)
+                {
+                    return offset;
+                }
+
                 phase = next;
-                offset += frameBytes;
             }
-            else
-            {
-                return offset;
-            }
+
+            previousState = type == RecordType.State ? data : [];
+            offset += frameBytes;
         }
 
         return null;
     }
 
-    private static bool TryParseFrame(ReadOnlySpan<byte> input, out RecordType type, out int frameBytes)
+    private static bool TryParseFrame(ReadOnlySpan<byte> input, out RecordType type, out ReadOnlySpan<byte> data, out int frameBytes)
     {
         type = default;
+        data = [];
         frameBytes = 0;
         if (!FrameHeader.TryParse(input, out var header) || header.RecordBytes == 0 ||
             header.FrameBytes > input.Length ||
@@ -48,6 +66,7 @@ internal static class LaterWriteScanner
         }
 
         type = layout.Type;
+        data = input.Slice(FrameHeader.Bytes, header.RecordBytes)[layout.DataStart..];
         frameBytes = (int)header.FrameBytes;
         return true;
     }

@@ -15,10 +15,18 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
     private const string TemporarySuffix = ".tmp";
 
     private readonly List<LockedSegment> _locked = [];
+    private readonly Lock _gate = new(); // Segments are released while the WAL adds one.
 
     public IReadOnlyList<LockedSegment> Locked => _locked;
 
-    public LockedSegment Newest => _locked[^1];
+    public LockedSegment Newest
+    {
+        get
+        {
+            using var scope = _gate.EnterScope();
+            return _locked[^1];
+        }
+    }
 
     /// <summary>Whether <see cref="Add"/> failed so late that the new segment may or may not be durable.</summary>
     public bool IsUncertain { get; private set; }
@@ -77,7 +85,11 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
             throw;
         }
 
-        _locked.Add(new LockedSegment(name, file));
+        lock (_gate)
+        {
+            _locked.Add(new LockedSegment(name, file));
+        }
+
         IsUncertain = true;
         fileSystem.SyncDirectory(path);
         IsUncertain = false;
@@ -90,9 +102,10 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
         Dispose();
     }
 
-    /// <summary>Unlocks the segments before the one that may contain this index.</summary>
+    /// <summary>Unlocks the segments before the one that may contain this index. Thread-safe.</summary>
     public void Release(ulong index)
     {
+        using var scope = _gate.EnterScope();
         while (_locked.Count > 1 && _locked[1].Name.Index < index)
         {
             _locked[0].Dispose();
@@ -102,6 +115,7 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
 
     public void Dispose()
     {
+        using var scope = _gate.EnterScope();
         foreach (var segment in _locked)
         {
             segment.Dispose();

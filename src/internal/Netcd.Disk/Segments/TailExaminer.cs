@@ -5,8 +5,8 @@ namespace Netcd.Disk.Segments;
 /// <summary>Distinguishes a torn write from corruption of acknowledged records.</summary>
 /// <remarks>
 /// A disk writes whole sectors, and an unwritten sector reads as zeros or lies past the end of the file. So a torn write lacks whole
-/// sectors, and anything else is corruption. Also, each write is synced before the next one starts, so records of a later write prove
-/// that the bad record was once intact.
+/// sectors, and anything else is corruption. Also, records that were written after the bad one was synced prove that it was once
+/// intact.
 /// </remarks>
 internal sealed class TailExaminer
 {
@@ -19,8 +19,8 @@ internal sealed class TailExaminer
     private TailExaminer(byte[] tail, long offset) => (_tail, _offset) = (tail, offset);
 
     /// <summary>Classifies what follows the offset at which <paramref name="reader"/> stopped.</summary>
-    public static (TailVerdict Verdict, string Problem) Examine(IFile file, SegmentReader reader) =>
-        Of(file, reader)?.Classify(reader) ?? (TailVerdict.Clean, "");
+    public static (TailVerdict Verdict, string Problem) Examine(IFile file, SegmentReader reader, bool hasMarks) =>
+        Of(file, reader)?.Classify(reader, hasMarks) ?? (TailVerdict.Clean, "");
 
     /// <summary>
     /// Reconstructs the header of an intact record whose part of a sector reads as zeros, as after an unwritten sector or corruption.
@@ -67,7 +67,7 @@ internal sealed class TailExaminer
         }
     }
 
-    private (TailVerdict Verdict, string Problem) Classify(SegmentReader reader)
+    private (TailVerdict Verdict, string Problem) Classify(SegmentReader reader, bool hasMarks)
     {
         if (FindIntactRecord(reader.Crc) is { } recordBytes)
         {
@@ -76,7 +76,7 @@ internal sealed class TailExaminer
         }
 
         var problem = reader.Problem ?? "the length field is zero, but other bytes follow";
-        if (LaterWriteScanner.Find(_tail.AsSpan(1)) is { } later)
+        if (LaterWriteScanner.Find(_tail.AsSpan(1), hasMarks) is { } later)
         {
             return (TailVerdict.Damaged, $"{problem}, and records that were written later follow at byte {_offset + 1 + later}");
         }

@@ -66,13 +66,13 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
         for (var position = 0; reader.Next() || (isNewest && TryRecoverHeader(segment, reader)); position++)
         {
             Accept(segment, reader, position);
-            lastSave.Add(reader.Type, reader.FrameOffset);
+            lastSave.Add(reader);
         }
 
         _contents.LastSaveOffset = lastSave.Offset;
         _contents.IsFromEtcd = reader.EndsPadded ?? _contents.IsFromEtcd;
 
-        Finish(segment, reader, isNewest);
+        Finish(segment, reader, isNewest, lastSave.HasMarks);
         return _contents.TailCrc;
     }
 
@@ -87,9 +87,9 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
         return true;
     }
 
-    private void Finish(LockedSegment segment, SegmentReader reader, bool isNewest)
+    private void Finish(LockedSegment segment, SegmentReader reader, bool isNewest, bool hasMarks)
     {
-        var (verdict, problem) = TailExaminer.Examine(segment.File, reader);
+        var (verdict, problem) = TailExaminer.Examine(segment.File, reader, hasMarks);
         if (verdict == TailVerdict.Damaged || (verdict == TailVerdict.Torn && !isNewest))
         {
             throw Corrupt(segment, reader.Offset, problem);

@@ -2,25 +2,28 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Raft.Log;
 
-/// <summary>The in-memory part of the log, with its stable (on local disk), committed and applied indexes.</summary>
+/// <summary>The in-memory part of the log, with its stable (synced on the local disk), committed and applied indexes.</summary>
 /// <remarks>
-/// Invariants: applied ≤ committed ≤ last; applied ≤ stable ≤ last; and compacted ≤ applied unless <see cref="IsRestoring"/>. Not
-/// thread-safe.
+/// Invariants: applied ≤ written commit index ≤ committed ≤ last; stable ≤ queued ≤ last; and compacted ≤ applied unless
+/// <see cref="IsRestoring"/>. Not thread-safe.
 /// </remarks>
 internal sealed class RaftLog
 {
     private readonly List<Entry> _entries = [];
+    private ulong _queued; // The highest index that was handed to the disk.
+    private ulong _writtenCommit; // The commit index in the file, where it survives a kill.
 
     public RaftLog(EntryId snapshot, IReadOnlyList<Entry> entries)
     {
         Compacted = snapshot;
-        Committed = Applied = Stable = snapshot.Index;
+        LastApplied = snapshot;
+        Committed = _writtenCommit = snapshot.Index;
         foreach (var entry in entries)
         {
             Append(entry);
         }
 
-        Stable = LastIndex;
+        Stable = _queued = LastIndex;
     }
 
     /// <summary>The entry just before the first one in memory.</summary>
@@ -29,10 +32,12 @@ internal sealed class RaftLog
     /// <summary>The highest index known to be replicated on a majority (Raft §5.3).</summary>
     public ulong Committed { get; private set; }
 
-    /// <summary>The highest index applied to the state machine.</summary>
-    public ulong Applied { get; private set; }
+    /// <summary>The last entry applied to the state machine.</summary>
+    public EntryId LastApplied { get; private set; }
 
-    /// <summary>The highest index persisted on this member's disk.</summary>
+    public ulong Applied => LastApplied.Index;
+
+    /// <summary>The highest index synced on this member's disk.</summary>
     public ulong Stable { get; private set; }
 
     /// <summary>The total data size of the entries in memory.</summary>
@@ -44,15 +49,14 @@ internal sealed class RaftLog
 
     public ulong LastIndex => Last.Index;
 
-    public bool HasUnstable => Stable < LastIndex;
+    /// <summary>Whether there are entries that were not handed to the disk yet.</summary>
+    public bool HasUnqueued => _queued < LastIndex;
 
     /// <summary>Whether a snapshot has replaced the log but is not yet applied to the state machine.</summary>
     public bool IsRestoring => Applied < Compacted.Index;
 
-    /// <summary>Whether there are committed, stable entries that are not yet applied.</summary>
-    public bool HasApplicable => !IsRestoring && Applied < ApplicableIndex;
-
-    private ulong ApplicableIndex => Math.Min(Committed, Stable);
+    /// <summary>Whether there are committed, written entries that are not yet applied.</summary>
+    public bool HasApplicable => !IsRestoring && Applied < _writtenCommit;
 
     /// <summary>The term of the entry at <paramref name="index"/>, which must be in memory or be the last compacted one.</summary>
     public ulong TermAt(ulong index) => index == Compacted.Index ? Compacted.Term : At(index).Term;
@@ -110,9 +114,15 @@ internal sealed class RaftLog
         return count == 0 ? [] : _entries.GetRange(position, count);
     }
 
-    public IReadOnlyList<Entry> Unstable() => HasUnstable ? Slice(Stable + 1, LastIndex) : [];
+    /// <summary>Returns the entries to hand to the disk, each of them once.</summary>
+    public IReadOnlyList<Entry> TakeUnqueued()
+    {
+        IReadOnlyList<Entry> entries = HasUnqueued ? Slice(_queued + 1, LastIndex) : [];
+        _queued = LastIndex;
+        return entries;
+    }
 
-    public IReadOnlyList<Entry> Applicable() => HasApplicable ? Slice(Applied + 1, ApplicableIndex) : [];
+    public IReadOnlyList<Entry> Applicable() => HasApplicable ? Slice(Applied + 1, _writtenCommit) : [];
 
     /// <summary>Whether a configuration change may be committed but not yet applied.</summary>
     public bool HasUnappliedConfChange()
@@ -140,7 +150,14 @@ internal sealed class RaftLog
         Committed = Math.Max(Committed, index);
     }
 
-    /// <summary>Marks the log as persisted up to <paramref name="last"/>, unless that entry was overwritten meanwhile.</summary>
+    /// <summary>Records that the file has this commit index, and with it the entries up to there. They may be applied now.</summary>
+    public void CommitWrittenTo(ulong index)
+    {
+        Invariant.Holds(index <= Committed);
+        _writtenCommit = Math.Max(_writtenCommit, index);
+    }
+
+    /// <summary>Marks the log as synced up to <paramref name="last"/>, unless that entry was overwritten meanwhile.</summary>
     public void StableTo(EntryId last)
     {
         if (Contains(last))
@@ -149,10 +166,11 @@ internal sealed class RaftLog
         }
     }
 
-    public void AppliedTo(ulong index)
+    public void AppliedTo(EntryId last)
     {
-        Invariant.Holds(index <= ApplicableIndex);
-        Applied = Math.Max(Applied, index); // A snapshot may have arrived meanwhile.
+        Invariant.Holds(last.Index <= _writtenCommit);
+        Invariant.Holds(last.Index >= Applied);
+        LastApplied = last;
     }
 
     /// <summary>Returns the lowest compaction index that leaves at most the given bytes in memory. Never past the applied index.</summary>
@@ -190,7 +208,7 @@ internal sealed class RaftLog
         Invariant.Holds(snapshot.Index > Committed);
         Remove(position: 0, _entries.Count);
         Compacted = snapshot;
-        Committed = Stable = snapshot.Index;
+        Committed = Stable = _queued = snapshot.Index;
     }
 
     private void Truncate(ulong first)
@@ -204,6 +222,7 @@ internal sealed class RaftLog
         var position = PositionOf(first);
         Remove(position, _entries.Count - position);
         Stable = Math.Min(Stable, LastIndex);
+        _queued = Math.Min(_queued, LastIndex);
     }
 
     private void Remove(int position, int count)

@@ -5,6 +5,9 @@ namespace Netcd.Raft.Messages;
 /// <summary>A Raft message between members. Immutable. Do not compare with <c>==</c>.</summary>
 public sealed record Message
 {
+    /// <summary>In a heartbeat response, the <see cref="RejectHint"/> of a member that avoids the leadership. etcd ignores it.</summary>
+    internal const ulong AvoidsLeadershipHint = 1;
+
     public required MessageType Type { get; init; }
 
     /// <summary>Zero in a message that must not be sent.</summary>

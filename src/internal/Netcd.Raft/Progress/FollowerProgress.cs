@@ -33,6 +33,12 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
     /// </summary>
     public bool EchoesContext { get; private set; }
 
+    /// <summary>Whether its last heartbeat response said that it avoids the leadership.</summary>
+    public bool AvoidsLeadership { get; set; }
+
+    /// <summary>The ticks since its last heartbeat response; null before the first.</summary>
+    public int? SilentTicks { get; private set; }
+
     public bool IsPaused => State switch
     {
         ProgressState.Probe => _isProbeSent,
@@ -126,11 +132,14 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
     public void OnHeartbeatResponse(ReadOnlySpan<byte> context)
     {
         EchoesContext = context.Length > 0;
+        SilentTicks = 0;
         if (State == ProgressState.Replicate && _inflights.IsFull)
         {
             _inflights.FreeFirst();
         }
     }
+
+    public void Tick() => SilentTicks++;
 
     /// <summary>Allows the next probe without a response to the last one.</summary>
     public void Resume() => _isProbeSent = false;

@@ -8,4 +8,11 @@ namespace Netcd.Raft.Progress;
 /// <param name="IsLearner">Whether it is a learner.</param>
 /// <param name="IsRecentlyActive">Whether it has responded since the leader's last quorum check, at most two election timeouts ago.</param>
 public sealed record MemberProgress(
-    MemberId Id, ulong Match, ulong Next, ProgressState State, bool IsLearner, bool IsRecentlyActive);
+    MemberId Id, ulong Match, ulong Next, ProgressState State, bool IsLearner, bool IsRecentlyActive)
+{
+    /// <summary>Whether it has said that it leads only when no other member can.</summary>
+    public bool AvoidsLeadership { get; init; }
+
+    /// <summary>The ticks since its last heartbeat response; null before the first.</summary>
+    public int? SilentTicks { get; init; }
+}

@@ -79,6 +79,14 @@ internal sealed class ProgressTracker(MemberId self, int inflightMax)
         return reached[count - _quorum];
     }
 
+    public void Tick()
+    {
+        foreach (var follower in All)
+        {
+            follower.Tick();
+        }
+    }
+
     /// <summary>Returns whether a majority of the voters was active since the last call, and resets the activity flags.</summary>
     public bool CheckQuorumActive()
     {

@@ -10,7 +10,10 @@ namespace Netcd.Raft.ReadIndex;
 /// Read index requests that wait for the leader to confirm its leadership: a majority must acknowledge heartbeats sent after the
 /// request arrived (thesis §6.4).
 /// </summary>
-/// <remarks>Heartbeats carry a round number as their context. One round confirms all earlier reads.</remarks>
+/// <remarks>
+/// Heartbeats carry a round number as their context. One round confirms all earlier reads. A voter's request is its acknowledgement
+/// for its own read, so among three voters it needs no round.
+/// </remarks>
 internal sealed class PendingReads(RaftNodeState member, ProgressTracker followers)
 {
     /// <summary>The limit on pending reads. Further ones are dropped, and their clients time out.</summary>
@@ -42,7 +45,14 @@ internal sealed class PendingReads(RaftNodeState member, ProgressTracker followe
             return false;
         }
 
-        _reads.Enqueue(new Read(from, context, member.Log.Committed, _round + 1));
+        var read = new Read(from, context, member.Log.Committed, _round + 1);
+        if (IsQuorumWith(from))
+        {
+            Respond(read);
+            return false;
+        }
+
+        _reads.Enqueue(read);
         Release();
         return _reads.Count > 0;
     }
@@ -102,6 +112,13 @@ internal sealed class PendingReads(RaftNodeState member, ProgressTracker followe
             Respond(read);
         }
     }
+
+    /// <summary>
+    /// Whether this leader and the sender of a request are a majority. The sender took this member for the leader after its read had
+    /// begun, so neither of them had voted in a later term by then.
+    /// </summary>
+    private bool IsQuorumWith(MemberId sender) => sender != member.Id && member.Configuration.Quorum <= 2
+        && member.Configuration.IsVoter(sender) && member.Configuration.IsVoter(member.Id);
 
     private void Respond(Read read)
     {

@@ -1,25 +1,23 @@
 namespace Netcd.Raft.ReadIndex;
 
-/// <summary>This member's completed read index requests, kept until the Ready that carries them is advanced.</summary>
+/// <summary>This member's completed read index requests, kept until the next Ready.</summary>
 internal sealed class ReadStateQueue
 {
-    /// <summary>The limit on results that wait while the disk is full. Further ones are dropped, and their reads time out.</summary>
-    private const int WaitingMax = 4096;
-
-    private readonly List<ReadState> _states = [];
+    private List<ReadState> _states = [];
 
     public bool IsEmpty => _states.Count == 0;
 
-    public IReadOnlyList<ReadState> All => IsEmpty ? [] : [.. _states];
+    public void Add(ReadState state) => _states.Add(state);
 
-    public void Add(ReadState state)
+    public IReadOnlyList<ReadState> Take()
     {
-        if (_states.Count < WaitingMax)
+        if (IsEmpty)
         {
-            _states.Add(state);
+            return [];
         }
-    }
 
-    /// <summary>Removes the first <paramref name="count"/> results.</summary>
-    public void RemoveFirst(int count) => _states.RemoveRange(index: 0, count);
+        var taken = _states;
+        _states = [];
+        return taken;
+    }
 }

@@ -1,7 +1,7 @@
 namespace Netcd.Raft.Roles;
 
 /// <summary>Counts ticks without a leader, up to the randomized election timeout (Raft §5.2).</summary>
-internal sealed class ElectionTimer(int electionTicks, ulong seed, Dialect dialect)
+internal sealed class ElectionTimer(int electionTicks, int avoidanceTicks, ulong seed, Dialect dialect)
 {
     private RaftRandom _random = new(seed);
     private int _timeoutTicks = int.MaxValue; // Idle until the first Restart.
@@ -20,13 +20,14 @@ internal sealed class ElectionTimer(int electionTicks, ulong seed, Dialect diale
     public bool Tick()
     {
         ElapsedTicks++;
+        var waitedTicks = ElapsedTicks - avoidanceTicks;
         return dialect switch
         {
             _ when _overrideTicks is { } ticks => ElapsedTicks >= ticks,
             // Uniformly distributed from one to just under two election timeouts.
-            Dialect.Etcd34 => ElapsedTicks >= _timeoutTicks,
+            Dialect.Etcd34 => waitedTicks >= _timeoutTicks,
             // Draws again on each tick after the first election timeout, which favors short timeouts.
-            Dialect.Etcd23 => ElapsedTicks > electionTicks && ElapsedTicks - electionTicks > NextRandomTicks(),
+            Dialect.Etcd23 => waitedTicks > electionTicks && waitedTicks - electionTicks > NextRandomTicks(),
             _ => throw new InvariantViolatedException($"peer dialect {dialect}"),
         };
     }

@@ -47,8 +47,13 @@ internal sealed class FollowerHandler(RaftNodeState member)
         }
 
         member.Log.CommitTo(heartbeat.Commit);
-        member.Outbox.SendAfterSync(
-            member.NewMessage(MessageType.HeartbeatResponse, heartbeat.From) with { Context = heartbeat.Context });
+
+        // It only says that this member has not moved on to a later term, which no crash can make untrue.
+        member.Outbox.Send(member.NewMessage(MessageType.HeartbeatResponse, heartbeat.From) with
+        {
+            Context = heartbeat.Context,
+            RejectHint = member.Config.AvoidsLeadership ? Message.AvoidsLeadershipHint : 0,
+        });
     }
 
     public void InstallSnapshot(Message message)
@@ -79,7 +84,7 @@ internal sealed class FollowerHandler(RaftNodeState member)
         }
 
         member.Log.Restore(snapshot.Id);
-        member.Snapshot = snapshot;
+        member.Writes.Add(snapshot);
         member.Configuration = new Configuration { Voters = [.. snapshot.Voters], Learners = [.. snapshot.Learners] };
     }
 

@@ -55,6 +55,9 @@ internal sealed class LeaderState
 
     public bool IsTransferring => _transfer.IsInProgress;
 
+    /// <summary>The highest index that a majority has synced without this member.</summary>
+    public ulong SyncedByFollowers => _followers.ReachedByQuorum(static follower => follower.Match, own: 0);
+
     /// <summary>
     /// Appends to the log. Returns false during a leadership transfer, after this member's removal, or when too much is uncommitted.
     /// </summary>
@@ -80,6 +83,7 @@ internal sealed class LeaderState
             ResumeProbes();
         }
 
+        _followers.Tick();
         _transfer.Tick();
         if (++_elapsedTicks < _member.Config.ElectionTicks)
         {
@@ -124,14 +128,17 @@ internal sealed class LeaderState
             return;
         }
 
+        // Each read brings a round of heartbeats. One check for lost appends in a tick is enough.
+        var isChecked = follower is { SilentTicks: 0, State: ProgressState.Replicate } && follower.Next > _log.LastIndex;
         follower.IsRecentlyActive = true;
+        follower.AvoidsLeadership = response.RejectHint == Message.AvoidsLeadershipHint;
         follower.OnHeartbeatResponse(response.Context.Span);
         if (_member.Config.Dialect == Dialect.Etcd34)
         {
             follower.Resume(); // In the 2.3 dialect, each tick resumes it.
         }
 
-        if (follower.Match < _log.LastIndex)
+        if (follower.Match < _log.LastIndex && !isChecked)
         {
             follower.MarkDue(AppendDue.EvenIfEmpty); // If earlier appends were lost, the rejection of this one reveals it.
         }

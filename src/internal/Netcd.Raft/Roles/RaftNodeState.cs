@@ -12,7 +12,7 @@ internal sealed class RaftNodeState
     {
         Config = config;
         Log = new RaftLog(state.Snapshot, state.Entries);
-        Timer = new ElectionTimer(config.ElectionTicks, config.Seed, config.Dialect);
+        Timer = new ElectionTimer(config.ElectionTicks, config.AvoidanceTicks, config.Seed, config.Dialect);
         Configuration = state.Configuration;
         if (!state.HardState.IsEmpty)
         {
@@ -20,11 +20,16 @@ internal sealed class RaftNodeState
             Log.CommitTo(state.HardState.Commit);
             (Term, Vote) = (state.HardState.Term, state.HardState.Vote);
         }
+
+        Log.CommitWrittenTo(Log.Committed);
+        Writes = new WriteTracker(Log, HardState);
     }
 
     public RaftConfig Config { get; }
 
     public RaftLog Log { get; }
+
+    public WriteTracker Writes { get; }
 
     public ElectionTimer Timer { get; }
 
@@ -33,9 +38,6 @@ internal sealed class RaftNodeState
     public ReadStateQueue ReadStates { get; } = new();
 
     public Configuration Configuration { get; set; }
-
-    /// <summary>A snapshot that has replaced the log but is not yet restored, or null.</summary>
-    public SnapshotMetadata? Snapshot { get; set; }
 
     public MemberId Id => Config.Id;
 

@@ -22,6 +22,7 @@ internal sealed class RoleTransitions
     /// <summary>
     /// Counts one tick. A leader without a quorum steps down, and other members campaign when their election timeout elapses.
     /// </summary>
+    /// <remarks>The timeout does not run while a vote waits for the disk. Otherwise slow disks would never finish an election.</remarks>
     public void Tick()
     {
         if (Leadership is { } leadership)
@@ -31,7 +32,7 @@ internal sealed class RoleTransitions
                 BecomeFollower(_member.Term, MemberId.None);
             }
         }
-        else if (_member.Timer.Tick())
+        else if (!HasUnsyncedVote && _member.Timer.Tick())
         {
             Campaign(); // An ineligible member keeps counting: a reset would look as if it had just heard from a leader.
         }
@@ -111,6 +112,8 @@ internal sealed class RoleTransitions
             RecordVote(response.From, !response.Reject);
         }
     }
+
+    private bool HasUnsyncedVote => _member.Vote != MemberId.None && !_member.Writes.IsTermSynced(_member.HardState);
 
     /// <summary>A member with an unapplied configuration change does not know which votes it needs.</summary>
     private bool CanCampaign =>

@@ -3,68 +3,120 @@ using Netcd.Server.Lifecycle;
 using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Snapshots;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>Runs the driver's iterations until the member stops.</summary>
+/// <summary>Runs the driver's iterations, and then the steps of a stop.</summary>
 /// <param name="driver">Does the work of an iteration.</param>
-/// <param name="inbox">Where the driver thread waits between iterations.</param>
-/// <param name="snapshots">May still be saving a snapshot at shutdown.</param>
+/// <param name="inbox">Signals new work and ticks.</param>
+/// <param name="wal">The disk jobs.</param>
+/// <param name="housekeeping">May still be saving a snapshot at shutdown.</param>
 /// <param name="onStopped">Called with the reason when the member stops.</param>
 /// <param name="onFailed">Called with the exception when the member fails.</param>
 internal sealed class DriverLoop(
-    MemberDriver driver, DriverInbox inbox, Snapshotter snapshots, Action<MemberStopReason> onStopped, Action<Exception> onFailed)
-    : IDriverLoop
+    MemberDriver driver,
+    DriverInbox inbox,
+    WalQueue wal,
+    Housekeeping housekeeping,
+    Action<MemberStopReason> onStopped,
+    Action<Exception> onFailed) : IDriverLoop
 {
-    private MemberStopReason? _stopReason;
-    private bool _isFinished;
+    private volatile Phase _phase;
+    private MemberStopReason _stopReason;
+    private Exception? _failure;
+
+    private enum Phase
+    {
+        Running,
+
+        /// <summary>It takes no more input, and applies what its last writes commit.</summary>
+        Flushing,
+
+        /// <summary>It waits for the last commit to <c>db</c>, and for a snapshot.</summary>
+        Saving,
+
+        /// <summary>It waits for the disk jobs to return, so that a restart meets no thread that still writes.</summary>
+        Failing,
+
+        Finished,
+    }
 
     public RaftNode Node => driver.Node;
 
-    public bool HasWork => !_isFinished && (_stopReason is null ? driver.HasWork : !snapshots.IsSaving);
+    public IJob WalWrite => wal.WriteJob;
 
-    private bool IsRunning => !_isFinished && _stopReason is null;
+    public IJob WalSync => wal.SyncJob;
+
+    public bool IsFinished => _phase == Phase.Finished;
+
+    public bool IsDue => _phase switch
+    {
+        Phase.Running => driver.HasWork,
+        Phase.Flushing => wal.HasProgress || wal.IsIdle,
+        Phase.Saving => !housekeeping.IsSaving,
+        Phase.Failing => !wal.IsBusy,
+        _ => false,
+    };
+
+    public void OnWork(Action wake) => inbox.OnWork = wake;
+
+    public int PollTick() => inbox.PollTick();
 
     public void Run()
     {
-        while (IsRunning)
+        if (_failure is { } reason)
         {
-            if (driver.HasWork)
-            {
-                RunIteration();
-            }
-            else
-            {
-                inbox.Wait();
-            }
+            _phase = Phase.Finished;
+            onFailed(reason);
+            return;
         }
 
-        if (!_isFinished)
-        {
-            Task.WaitAny(snapshots.Saving); // This thread has nothing else to do.
-            RunIteration();
-        }
-    }
-
-    public void RunIteration()
-    {
         try
         {
-            _stopReason ??= driver.RunIteration();
-            if (_stopReason is { } reason && !snapshots.IsSaving)
-            {
-                snapshots.Saving.GetAwaiter().GetResult(); // The task is complete. This rethrows any unhandled failure.
-                driver.FinishStop();
-                _isFinished = true;
-                onStopped(reason);
-            }
+            RunPhase();
         }
-#pragma warning disable CA1031 // Top-level handler of the thread: any exception must stop the member and be reported.
+#pragma warning disable CA1031 // Top-level handler of the job: any exception must stop the member and be reported.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            _isFinished = true;
-            onFailed(failure);
+            _failure = failure;
+            _phase = Phase.Failing;
+            wal.Close();
+        }
+    }
+
+    public void Complete()
+    {
+    }
+
+    private void RunPhase()
+    {
+        if (_phase == Phase.Running)
+        {
+            if (driver.RunIteration() is { } reason)
+            {
+                _stopReason = reason;
+                _phase = Phase.Flushing;
+                wal.BeginStop();
+            }
+
+            return;
+        }
+
+        driver.HandleDiskProgress(); // This rethrows a failure of the disk.
+        if (_phase == Phase.Saving)
+        {
+            housekeeping.Saving.GetAwaiter().GetResult(); // The task is complete. This rethrows any unhandled failure.
+            onStopped(_stopReason);
+            _phase = Phase.Finished;
+        }
+        else if (wal.IsIdle)
+        {
+            _phase = Phase.Saving;
+            housekeeping.CommitAtStop();
+            housekeeping.Saving.ContinueWith(
+                _ => inbox.Wake(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         }
     }
 }

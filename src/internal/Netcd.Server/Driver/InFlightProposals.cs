@@ -40,6 +40,9 @@ internal sealed class InFlightProposals(RaftNode node, PendingProposals pending,
         _inFlight.Enqueue(requestId);
     }
 
+    /// <summary>Whether a proposal's client still waits.</summary>
+    public bool IsAwaited(ulong requestId) => pending.IsWaiting(requestId);
+
     /// <summary>Records that a message arrived from a member.</summary>
     public void OnMessageFrom(MemberId member)
     {

@@ -1,104 +1,60 @@
 using Netcd.Raft;
-using Netcd.Raft.Log;
-using Netcd.Raft.Membership;
-using Netcd.Raft.Messages;
-using Netcd.Server.Backup.Archiving;
-using Netcd.Server.Counters;
-using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
-using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
-using Netcd.Server.Time;
 
 namespace Netcd.Server.Driver;
 
 /// <summary>
-/// Drives the Raft node, and is the only writer of the log on disk and the store. Single-threaded and synchronous: it blocks only on
-/// its inbox and the disk.
+/// Drives the Raft node, and orders its effects on the peers, the log and the stores. One thread at a time runs it, and it never waits.
 /// </summary>
 internal sealed class MemberDriver(
-    MemberId self,
     RaftNode node,
-    RaftLogWriter log,
-    Applier applier,
-    ReadIndexBatcher reads,
-    LeaderDuties duties,
-    Snapshotter snapshots,
-    SnapshotInstaller installer,
-    MessageSender sender,
     DriverInbox inbox,
-    PendingProposals pending,
+    MessageStepper messages,
+    RaftLogWriter log,
+    MessageSender sender,
+    ApplyLoop applied,
+    ReadIndexBatcher reads,
     InFlightProposals inFlight,
-    LeaderObserver leaders,
-    TickMonitor ticks,
-    LeaderFailureDetector failures,
+    LeaderDuties duties,
+    DiskWatchdog disk,
     SlowDiskHandover slowDisk,
-    WriteScheduler writes,
-    DelayCounters delays,
-    TimeProvider time)
+    Housekeeping housekeeping,
+    SnapshotInstaller installer,
+    LeaderObserver leaders)
 {
     private MemberStopReason? _end;
     private bool _isFreeing; // Whether compacted memory remains to be freed.
-    private int _ticksUntilStop = -1;
+    private int _ticksSinceRemoval;
 
-    /// <summary>Applies the committed entries recovered from disk, before the thread starts.</summary>
-    public void ApplyRecovered(HardState saved)
-    {
-        log.StartFrom(saved);
-        DrainReady();
-    }
+    /// <summary>What runs at each tick, in order. Raft's own tick is among them.</summary>
+    public required IReadOnlyList<Action> TickJobs { get; init; }
 
-    /// <summary>Gets every applied entry, if the member has an archive.</summary>
-    public AppliedTail? Tail { get; init; }
-
-    /// <summary>Null unless the member owns its process.</summary>
-    public YoungCollectionTrigger? Collector { get; init; }
+    /// <summary>As in etcd, a removed member keeps running for so many ticks: it may still need to tell others of the commit.</summary>
+    public required int TicksAfterRemoval { get; init; }
 
     /// <summary>The Raft node. Driver thread only.</summary>
     public RaftNode Node => node;
 
     /// <summary>Whether an iteration would find work. Driver thread only.</summary>
-    public bool HasWork => HasWorkLeft || inbox.HasAny(withProposals: AcceptsProposals);
+    public bool HasWork => HasWorkLeft || log.HasProgress || inbox.HasAny(withProposals: TakesProposals);
+
+    /// <summary>Applies the committed entries recovered from disk, before the thread starts.</summary>
+    public void ApplyRecovered() => DrainReady();
 
     /// <summary>
-    /// Runs one iteration. Returns why the member stopped (on request, or removed), or null while it runs. Exceptions from the disk or
-    /// the state machine propagate.
+    /// Handles all that has arrived since the last iteration. Returns why the member stops (on request, or removed), or null while it
+    /// runs. Exceptions from the disk or the state machine propagate.
     /// </summary>
     public MemberStopReason? RunIteration()
     {
-        var batch = inbox.TakeAll(withProposals: AcceptsProposals);
-        ProcessBatch(batch);
-        if (batch.Stop)
-        {
-            _end ??= MemberStopReason.Stopped;
-        }
-
-        if (_end is not null)
-        {
-            snapshots.CommitAtStop();
-        }
-
-        return _end;
-    }
-
-    /// <summary>Handles a whole batch, so that one fsync covers all of it (group commit).</summary>
-    public void ProcessBatch(InboxBatch batch)
-    {
+        var batch = inbox.TakeAll(withProposals: TakesProposals);
+        log.ReportProgress();
         foreach (var message in batch.Messages)
         {
-            inFlight.OnMessageFrom(message.From);
-            if (message.Type == MessageType.ReadIndex)
-            {
-                writes.OnForeignRead();
-            }
-
-            // Backpressure: the leader sends the entries again.
-            if (message is not { Type: MessageType.Append, Entries.Count: > 0 } || !snapshots.IsBackendFarBehind)
-            {
-                duties.Step(message);
-            }
+            messages.Step(message);
         }
 
         if (batch.Tick)
@@ -106,51 +62,35 @@ internal sealed class MemberDriver(
             Tick(); // Tick before proposing, since the tick may end the leader's term.
         }
 
-        slowDisk.Observe(node);
+        slowDisk.Observe(batch.Tick);
         inFlight.Observe();
         Propose(batch.Proposals);
-        duties.Propose(AcceptsProposals);
-        batch.Readers.ForEach(reads.Add);
+        duties.Propose(HasLeader);
+        foreach (var reader in batch.Readers)
+        {
+            reads.Add(reader);
+        }
+
         foreach (var call in batch.Calls)
         {
             call();
         }
 
         DrainReady();
-        if (snapshots.HasUnmarked && !installer.IsPending && log.TryWrite(snapshots.Mark))
-        {
-            snapshots.Purge();
-        }
-
-        if (snapshots.IsDue && !installer.IsPending)
-        {
-            log.TryWrite(snapshots.Take);
-        }
-
-        if (batch.Tick && !log.IsDiskFull)
-        {
-            snapshots.RetryBarrier(time);
-        }
-
-        snapshots.CommitIfDue(batch.Tick);
-        snapshots.LimitLog(batch.Tick);
-        _isFreeing = applier.FreeCompacted();
+        housekeeping.Run(batch.Tick);
+        _isFreeing = applied.FreeCompacted();
+        return _end ?? (batch.Stop ? MemberStopReason.Stopped : null);
     }
 
-    /// <summary>Completes a snapshot that was still being saved in the last iteration. Driver thread only.</summary>
-    public void FinishStop()
+    /// <summary>Handles what the disk has done, and no other input. For a member that stops.</summary>
+    public void HandleDiskProgress()
     {
-        if (snapshots.HasUnmarked && !installer.IsPending)
-        {
-            log.TryWrite(snapshots.Mark);
-        }
+        log.ReportProgress();
+        DrainReady();
     }
 
     /// <summary>Reports a lost message to Raft. Driver thread only.</summary>
     public void ReportUnreachable(MemberId member) => node.ReportUnreachable(member);
-
-    /// <summary>Reports that a member's process seems to have exited. Driver thread only.</summary>
-    public void ReportConnectionRefused(MemberId member) => failures.OnConnectionRefused(member);
 
     /// <summary>Reports the result of sending a snapshot to Raft. Driver thread only.</summary>
     public void ReportSnapshot(MemberId member, bool isReceived)
@@ -160,11 +100,13 @@ internal sealed class MemberDriver(
     }
 
     /// <summary>
-    /// Transfers leadership to the first eligible candidate and returns it, or null if there is none. Driver thread only.
+    /// Transfers leadership to the first eligible candidate and returns it, or null if there is none. Those that avoid the leadership
+    /// come last. Driver thread only.
     /// </summary>
     public MemberId? TransferLeadershipToFirst(IEnumerable<MemberId> candidates)
     {
-        foreach (var candidate in candidates)
+        var avoiding = node.Progress().Where(static follower => follower.AvoidsLeadership).Select(static follower => follower.Id).ToList();
+        foreach (var candidate in candidates.OrderBy(avoiding.Contains))
         {
             if (node.CanTransferTo(candidate))
             {
@@ -180,8 +122,8 @@ internal sealed class MemberDriver(
     public void StopAsRemoved() => _end ??= MemberStopReason.Removed;
 
     /// <summary>
-    /// Offers Raft a received snapshot that is staged next to the log. On return, it has been installed or discarded as stale. Returns
-    /// false if the previous snapshot is still being installed. Driver thread only.
+    /// Offers Raft a received snapshot that is staged next to the log. On return, it is queued for the disk or discarded as
+    /// stale. Returns false if the previous snapshot is still being installed. Driver thread only.
     /// </summary>
     public bool TryInstallSnapshot(ReceivedSnapshot received)
     {
@@ -199,15 +141,18 @@ internal sealed class MemberDriver(
         return true;
     }
 
-    /// <summary>Whether there is a leader that accepts proposals. Otherwise they stay queued.</summary>
-    private bool AcceptsProposals => node.Leader != MemberId.None && !node.IsTransferringLeadership && !node.SuspectsLeader;
+    /// <summary>Whether there is a leader that accepts proposals.</summary>
+    private bool HasLeader => node.Leader != MemberId.None && !node.IsTransferringLeadership && !node.SuspectsLeader;
+
+    /// <summary>Whether proposals may leave the inbox. Otherwise they stay queued (backpressure).</summary>
+    private bool TakesProposals => HasLeader && !disk.IsAtByteLimit;
 
     /// <summary>Whether the last iteration left work that needs no new input.</summary>
-    private bool HasWorkLeft => _isFreeing || (AcceptsProposals && duties.IsBehind);
+    private bool HasWorkLeft => _isFreeing || (HasLeader && duties.IsBehind);
 
     private void Propose(ProposalBatch proposals)
     {
-        if (!AcceptsProposals)
+        if (!HasLeader)
         {
             inbox.Requeue(proposals); // The leader was just lost or is transferring leadership. Wait for the next one.
             return;
@@ -233,19 +178,17 @@ internal sealed class MemberDriver(
 
     private void Tick()
     {
-        failures.Tick();
-        ticks.Observe(node);
-        node.Tick();
-        duties.Tick();
-        reads.Tick();
-        inFlight.Tick();
-        writes.Tick();
-        if (!AcceptsProposals)
+        foreach (var job in TickJobs)
         {
-            inbox.DropAbandoned(proposal => pending.IsWaiting(proposal.RequestId));
+            job();
         }
 
-        if (_ticksUntilStop >= 0 && _ticksUntilStop-- == 0)
+        if (!TakesProposals)
+        {
+            inbox.DropAbandoned(proposal => inFlight.IsAwaited(proposal.RequestId));
+        }
+
+        if (applied.IsRemoved && _ticksSinceRemoval++ == TicksAfterRemoval)
         {
             StopAsRemoved();
         }
@@ -254,118 +197,24 @@ internal sealed class MemberDriver(
     private void DrainReady()
     {
         reads.Advance();
-        var madeProgress = true;
-        while (madeProgress && node.HasReady)
+        while (node.HasReady)
         {
             leaders.Publish(node); // Publish before any response reveals the new commit index.
-            madeProgress = HandleReady(node.TakeReady());
+            HandleReady(node.TakeReady());
             reads.Advance();
         }
 
         leaders.Publish(node);
     }
 
-    /// <summary>
-    /// Processes one <see cref="Ready"/>. The order of these steps is the durability contract. Returns false if the disk is full: then
-    /// only the before-sync messages were sent, and the same work comes again.
-    /// </summary>
-    private bool HandleReady(Ready ready)
+    /// <summary>Processes one <see cref="Ready"/>. It has only what the disk's progress so far allows (decision 1).</summary>
+    private void HandleReady(Ready ready)
     {
         reads.OnReadStates(ready.ReadStates);
-        if (ready.Entries.Count > 0)
-        {
-            slowDisk.BeginSave(node);
-        }
-
-        sender.Send(ready.SendBeforeSync); // A leader replicates while it writes (thesis §10.2.1).
-        if (ready.Snapshot is { } snapshot && !log.TryWrite(() => installer.Save(snapshot, ready.HardState)))
-        {
-            return false;
-        }
-
-        var isSaved = log.TrySave(ready.HardState, ready.Entries);
-        slowDisk.EndSave();
-        if (!isSaved)
-        {
-            return false;
-        }
-
-        sender.Send(ready.SendAfterSync); // Votes and acknowledgements promise what is now on disk.
-        if (ready.Snapshot is not null)
-        {
-            installer.Restore();
-            snapshots.OnInstalled(ready.Snapshot.Id);
-            Tail?.StartAfter(ready.Snapshot.Id);
-        }
-
-        Apply(ready.Committed); // Only entries that are already on this disk.
+        sender.Send(ready.Messages); // Votes and acknowledgements among them promise what is synced.
+        log.Queue(ready.Write); // A leader replicates while it writes (thesis §10.2.1).
+        applied.Restore(ready.Snapshot);
+        applied.Apply(ready.Committed); // Synced by a quorum, and written here.
         node.Advance(ready);
-        return true;
-    }
-
-    private void Apply(IReadOnlyList<Entry> committed)
-    {
-        if (committed.Count == 0)
-        {
-            return;
-        }
-
-        var (nowNs, startedAt) = (time.NowNs(), time.GetTimestamp());
-        var (waiting, hasV2) = (pending.Count, false);
-        foreach (var entry in committed)
-        {
-            inFlight.OnApplying(entry.Term);
-            snapshots.RecordApplied(entry);
-            if (entry.Type == EntryType.Normal)
-            {
-                hasV2 |= ApplyCommand(entry, nowNs) is not null;
-            }
-            else
-            {
-                ApplyConfChange(entry, nowNs);
-            }
-
-            Tail?.Add(entry, nowNs);
-            var endedAt = time.GetTimestamp();
-            delays.RecordApply(time.GetElapsedTime(startedAt, endedAt));
-            startedAt = endedAt;
-        }
-
-        if (hasV2)
-        {
-            Collector?.OnBatch(waiting);
-        }
-    }
-
-    /// <returns>The command if it is one of v2.</returns>
-    private V2Command? ApplyCommand(Entry entry, long nowNs)
-    {
-        var command = applier.ApplyCommand(entry, nowNs);
-        snapshots.Barrier.OnApplied(entry.Index, command);
-        if (command is { Method: V2Method.QuorumGet })
-        {
-            reads.OnEntryApplied(command.RequestId);
-        }
-        else if (command is { Method: V2Method.Sync })
-        {
-            duties.Apply(command);
-        }
-        else if (command is null && !entry.Data.IsEmpty)
-        {
-            snapshots.OnV3Entry(entry.Index);
-        }
-
-        return command;
-    }
-
-    private void ApplyConfChange(Entry entry, long nowNs)
-    {
-        var change = applier.ApplyConfChange(entry, nowNs);
-        node.ApplyConfChange(change);
-        snapshots.Barrier.OnApplied(entry.Index, v2: null);
-        if (change is { Type: ConfChangeType.RemoveMember } && change.Member == self)
-        {
-            _ticksUntilStop = ticks.PerSecond; // As in etcd, keep running briefly: it may still need to tell other members of the commit.
-        }
     }
 }

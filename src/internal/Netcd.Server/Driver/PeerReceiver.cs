@@ -13,14 +13,14 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
 {
     private MemberDriver? _driver;
     private SnapshotReceiver? _snapshots;
-    private SlowDiskHandover? _slowDisk;
+    private LeaderFailureDetector? _failures;
 
     /// <summary>Call it before any message can arrive.</summary>
-    public void Connect(MemberDriver driver, SnapshotReceiver snapshots, SlowDiskHandover slowDisk)
+    public void Connect(MemberDriver driver, SnapshotReceiver snapshots, LeaderFailureDetector failures)
     {
         _driver = driver;
         _snapshots = snapshots;
-        _slowDisk = slowDisk;
+        _failures = failures;
     }
 
     /// <summary>
@@ -34,7 +34,6 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
             return true;
         }
 
-        _slowDisk?.OnReceived(message);
         return inbox.TryReceive(Canonical(message));
     }
 
@@ -49,7 +48,7 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
 
     public void ReportUnreachable(MemberId member) => inbox.Post(() => _driver?.ReportUnreachable(member));
 
-    public void ReportConnectionRefused(MemberId member) => inbox.Post(() => _driver?.ReportConnectionRefused(member));
+    public void ReportConnectionRefused(MemberId member) => inbox.Post(() => _failures?.OnConnectionRefused(member));
 
     public void ReportSnapshot(MemberId member, bool isReceived) =>
         inbox.Post(() => _driver?.ReportSnapshot(member, isReceived));

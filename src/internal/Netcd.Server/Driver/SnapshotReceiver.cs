@@ -141,7 +141,7 @@ internal sealed class SnapshotReceiver(
             }
             else
             {
-                done.SetException(new IOException("no space is left for an earlier snapshot"));
+                done.SetException(new IOException("an earlier snapshot is not saved yet: the disk is slow or full"));
             }
         });
         if (await Task.WhenAny(done.Task, driverStopped) != done.Task)

@@ -397,6 +397,18 @@ internal static partial class MemberLog
             + "Handing the leadership to {Successor}. Check the disk of the WAL")]
     public static partial void SlowDisk(ILogger logger, long ownMs, long quorumMs, MemberId successor);
 
+    [LoggerMessage(EventId = 3910, Level = LogLevel.Error,
+        Message = "this member's disk hangs: a write or sync of the WAL in {Directory} has waited for {Seconds} s. Until the disk "
+            + "responds, the member refuses writes, is not ready, and in a cluster ends its watches. Check that disk and the kernel's log")]
+    public static partial void DiskStalled(ILogger logger, string directory, long seconds);
+
+    [LoggerMessage(EventId = 3911, Level = LogLevel.Information, Message = "this member's disk responds again")]
+    public static partial void DiskResponds(ILogger logger);
+
+    [LoggerMessage(EventId = 3912, Level = LogLevel.Information,
+        Message = "handing the leadership to {Successor}, because this member has --avoid-leadership")]
+    public static partial void LeadershipReturns(ILogger logger, MemberId successor);
+
     [LoggerMessage(EventId = 3600, Level = LogLevel.Warning,
         Message = "the way back to etcd is closed, because v2 is in use: etcd 3.6 does not start on this data directory, and etcd 3.7 "
             + "crashes or drops the v2 data. To open it again, {Advice}")]

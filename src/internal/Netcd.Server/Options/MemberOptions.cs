@@ -76,6 +76,9 @@ public sealed record MemberOptions
     /// <summary>Whether a member runs a pre-vote before it campaigns (<c>--pre-vote</c>; 3.4 dialect only).</summary>
     public bool PreVote { get; init; } = true;
 
+    /// <summary>Whether the member leads only while no other can (<c>--avoid-leadership</c>).</summary>
+    public bool AvoidsLeadership { get; init; }
+
     /// <summary>Whether a starting member shortens its first election timeout (<c>--initial-election-tick-advance</c>).</summary>
     public bool AdvancesElectionTicks { get; init; } = true;
 

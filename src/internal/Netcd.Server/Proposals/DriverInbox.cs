@@ -18,12 +18,15 @@ internal sealed class DriverInbox
     /// <summary>The same limit for forwarded proposals. They have their own queue, so they cannot delay heartbeats.</summary>
     private const int ForwardedMax = 4096;
 
-    private readonly object _gate = new();
+    private readonly Lock _gate = new();
     private InboxBatch _arriving = new();
     private InboxBatch _taken = new();
     private long _tickIntervalMs; // 0 while the inbox generates no ticks.
     private long _nextTickMs;
-    private bool _isSignaled; // Reset when the driver takes a batch or wakes up.
+    private int _isSignaled; // 1 from a signal until the driver next looks at the inbox.
+
+    /// <summary>Called, outside any lock, when work may have arrived.</summary>
+    public Action? OnWork { get; set; }
 
     /// <summary>Returns false if the queue is full.</summary>
     public bool TryPropose(Proposal command)
@@ -36,9 +39,10 @@ internal sealed class DriverInbox
             }
 
             _arriving.Proposals.Commands.Add(command);
-            Signal();
-            return true;
         }
+
+        Signal();
+        return true;
     }
 
     /// <summary>Queues a linearizable read. Returns false if the queue is full.</summary>
@@ -52,9 +56,10 @@ internal sealed class DriverInbox
             }
 
             _arriving.Readers.Add(requestId);
-            Signal();
-            return true;
         }
+
+        Signal();
+        return true;
     }
 
     /// <summary>Queues a configuration change. These are rare, so there is no limit.</summary>
@@ -63,8 +68,9 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             _arriving.Proposals.ConfChanges.Add(change);
-            Signal();
         }
+
+        Signal();
     }
 
     /// <summary>Queues a message from another member. Returns false if it is dropped because the queue is full.</summary>
@@ -80,9 +86,10 @@ internal sealed class DriverInbox
             }
 
             queue.Add(message);
-            Signal();
-            return true;
         }
+
+        Signal();
+        return true;
     }
 
     /// <summary>Signals a clock tick. Ticks that a busy driver misses are coalesced into one.</summary>
@@ -91,8 +98,9 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             _arriving.Tick = true;
-            Signal();
         }
+
+        Signal();
     }
 
     /// <summary>
@@ -105,8 +113,9 @@ internal sealed class DriverInbox
         {
             _tickIntervalMs = (long)interval.TotalMilliseconds;
             _nextTickMs = NowMs() + _tickIntervalMs;
-            Signal();
         }
+
+        Signal();
     }
 
     /// <summary>Runs <paramref name="call"/> on the driver thread. For rare events, such as a finished snapshot.</summary>
@@ -115,8 +124,9 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             _arriving.Calls.Add(call);
-            Signal();
         }
+
+        Signal();
     }
 
     /// <summary>Stops the driver after it has handled what is already queued.</summary>
@@ -125,8 +135,9 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             _arriving.Stop = true;
-            Signal();
         }
+
+        Signal();
     }
 
     /// <summary>Whether any work is queued.</summary>
@@ -135,23 +146,22 @@ internal sealed class DriverInbox
     {
         lock (_gate)
         {
+            _isSignaled = 0;
             return _arriving.HasWork(withProposals);
         }
     }
 
-    /// <summary>Blocks until work arrives or a tick is due.</summary>
-    public void Wait()
+    /// <summary>Generates a tick if one is due. Returns the milliseconds until the next, or <see cref="Timeout.Infinite"/>.</summary>
+    public int PollTick()
     {
         lock (_gate)
         {
-            for (var leftMs = TickIfDue(); !_isSignaled && !_arriving.Tick; leftMs = TickIfDue())
-            {
-                Monitor.Wait(_gate, leftMs);
-            }
-
-            _isSignaled = false;
+            return TickIfDue();
         }
     }
+
+    /// <summary>Makes an idle driver look for work that is not in the inbox.</summary>
+    public void Wake() => OnWork?.Invoke();
 
     /// <summary>Takes all queued work.</summary>
     /// <param name="withProposals">False while there is no leader. Proposals then stay queued until there is one.</param>
@@ -162,7 +172,6 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             TickIfDue();
-            _isSignaled = false;
             (_arriving, _taken) = (_taken, _arriving);
             if (!withProposals)
             {
@@ -194,10 +203,9 @@ internal sealed class DriverInbox
 
     private void Signal()
     {
-        if (!_isSignaled)
+        if (Interlocked.Exchange(ref _isSignaled, 1) == 0)
         {
-            _isSignaled = true;
-            Monitor.Pulse(_gate);
+            Wake();
         }
     }
 

@@ -2,7 +2,7 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Server.Proposals;
 
-/// <summary>The work that arrived while the driver was busy. One fsync covers all of it (group commit).</summary>
+/// <summary>The work that arrived while the driver was busy.</summary>
 internal sealed class InboxBatch
 {
     public ProposalBatch Proposals { get; set; } = new();

@@ -53,5 +53,8 @@ public abstract record ProposalResult
     public static readonly Failed NoSpace =
         new("etcdserver: no space left on the device of the data directory; free some, and writes resume automatically");
 
+    public static readonly Failed DiskStalled =
+        new("etcdserver: the disk of this member does not respond; use another member") { IsRefusal = true };
+
     public static readonly Failed UnknownMethod = new("etcdserver: unknown method");
 }

@@ -22,7 +22,7 @@ public sealed class Proposer
     private readonly RaftProgress _progress;
     private readonly SteadyClock _clock;
     private readonly Task _clockSynchronized;
-    private readonly Func<bool> _isDiskFull;
+    private readonly Func<ProposalResult.Failed?> _findDiskRefusal;
     private readonly MixedCluster _mixed;
     private readonly V2Quota _v2Quota;
     private readonly WriteScheduler _writes;
@@ -34,7 +34,7 @@ public sealed class Proposer
     /// <param name="progress">Reports whether this member is the leader.</param>
     /// <param name="clock">The clock for key expiry.</param>
     /// <param name="clockSynchronized">Completes when that clock is synchronized with the cluster.</param>
-    /// <param name="isDiskFull">Reports whether the disk is full.</param>
+    /// <param name="findDiskRefusal">Returns why the disk takes no writes, or null.</param>
     /// <param name="mixed">Checks that no member would stop at a request.</param>
     /// <param name="v2Quota">Checks that a v2 write fits into memory.</param>
     /// <param name="writes">Decides when a proposal enters the inbox.</param>
@@ -46,13 +46,13 @@ public sealed class Proposer
         RaftProgress progress,
         SteadyClock clock,
         Task clockSynchronized,
-        Func<bool> isDiskFull,
+        Func<ProposalResult.Failed?> findDiskRefusal,
         MixedCluster mixed,
         V2Quota v2Quota,
         WriteScheduler writes)
     {
         (_inbox, _pending, _requestIds, _membership) = (inbox, pending, requestIds, membership);
-        (_progress, _clock, _clockSynchronized, _isDiskFull) = (progress, clock, clockSynchronized, isDiskFull);
+        (_progress, _clock, _clockSynchronized, _findDiskRefusal) = (progress, clock, clockSynchronized, findDiskRefusal);
         (_mixed, _v2Quota, _writes) = (mixed, v2Quota, writes);
     }
 
@@ -97,15 +97,14 @@ public sealed class Proposer
             return await SubmitAsync(ClusterCommandCodec.ToV2Put(command), from: default, completeInline: false, cancellationToken);
         }
 
-        if (_isDiskFull())
+        if (_findDiskRefusal() is { } diskRefusal)
         {
-            return _pending.Reject(ProposalResult.NoSpace);
+            return _pending.Reject(diskRefusal);
         }
 
         var requestId = _requestIds.Next();
-        var result = _pending.Add(requestId); // Register before posting, or the result could be missed.
-        using var turn = _writes.Submit(new Proposal(requestId, ClusterCommandCodec.Encode(command, requestId)), from: default);
-        return await result.WaitAsync(cancellationToken);
+        var proposal = new Proposal(requestId, ClusterCommandCodec.Encode(command, requestId));
+        return await PostAsync(proposal, from: default, completeInline: false, cancellationToken);
     }
 
     /// <inheritdoc cref="ProposeRequestAsync(EntryKind, ReadOnlyMemory{byte}, V3Identity, int, bool, CancellationToken)"/>
@@ -135,9 +134,9 @@ public sealed class Proposer
             return new ProposalResult.Malformed(defect);
         }
 
-        if (_isDiskFull())
+        if (_findDiskRefusal() is { } diskRefusal)
         {
-            return _pending.Reject(ProposalResult.NoSpace);
+            return _pending.Reject(diskRefusal);
         }
 
         var field = body.Kind;
@@ -153,10 +152,7 @@ public sealed class Proposer
             return _pending.Reject(ProposalResult.TooLarge);
         }
 
-        using var span = ServerActivitySource.Source.StartActivity("propose");
-        var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
-        using var turn = _writes.Submit(new Proposal(requestId, data), from);
-        return await result.WaitAsync(cancellationToken);
+        return await PostAsync(new Proposal(requestId, data), from, completeInline, cancellationToken);
     }
 
     /// <summary>
@@ -203,9 +199,9 @@ public sealed class Proposer
     private async ValueTask<ProposalResult> SubmitAsync(
         V2Command command, Requester from, bool completeInline, CancellationToken cancellationToken)
     {
-        if (_isDiskFull())
+        if (_findDiskRefusal() is { } diskRefusal)
         {
-            return _pending.Reject(ProposalResult.NoSpace);
+            return _pending.Reject(diskRefusal);
         }
 
         if (_v2Quota.Reserve(command, out var reservedBytes) is { } refusal)
@@ -215,23 +211,44 @@ public sealed class Proposer
 
         try
         {
-            using var span = ServerActivitySource.Source.StartActivity("propose");
-            var requestId = _requestIds.Next();
-            var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
             if (command.ExpirationNs != 0 && !_clockSynchronized.IsCompleted)
             {
                 // The system clock may be hours off the cluster's. Wait for the synchronization, then correct the expiration time.
                 var stepped = _clock.SteppedNs;
-                await Task.WhenAny(_clockSynchronized, result);
+                if (await WaitForClockAsync() is { } failed)
+                {
+                    return failed;
+                }
+
                 command = command with { ExpirationNs = command.ExpirationNs + (_clock.SteppedNs - stepped) };
             }
 
-            using var turn = _writes.Submit(new Proposal(requestId, V2CommandCodec.Encode(command with { RequestId = requestId })), from);
-            return await result.WaitAsync(cancellationToken);
+            var requestId = _requestIds.Next();
+            var proposal = new Proposal(requestId, V2CommandCodec.Encode(command with { RequestId = requestId }));
+            return await PostAsync(proposal, from, completeInline, cancellationToken);
         }
         finally
         {
             _v2Quota.Release(reservedBytes);
         }
+    }
+
+    /// <summary>Waits as a request does, so that it times out and ends with the member.</summary>
+    private async Task<ProposalResult.Failed?> WaitForClockAsync()
+    {
+        var requestId = _requestIds.Next();
+        var result = _pending.Add(requestId);
+        await Task.WhenAny(_clockSynchronized, result);
+        _pending.Complete(requestId, ProposalResult.Done);
+        return await result as ProposalResult.Failed;
+    }
+
+    private async ValueTask<ProposalResult> PostAsync(
+        Proposal proposal, Requester from, bool completeInline, CancellationToken cancellationToken)
+    {
+        using var span = ServerActivitySource.Source.StartActivity("propose");
+        var result = _pending.Add(proposal.RequestId, completeInline); // Register before posting, or the result could be missed.
+        using var turn = _writes.Submit(proposal, from);
+        return await result.WaitAsync(cancellationToken);
     }
 }

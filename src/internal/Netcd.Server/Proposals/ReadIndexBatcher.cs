@@ -11,9 +11,9 @@ namespace Netcd.Server.Proposals;
 /// leadership, and the reads are served when that index is applied locally. Driver thread only.
 /// </summary>
 /// <remarks>
-/// One request serves all waiting readers. Readers that arrive while it is in flight wait for the next one, since its index could
-/// predate them. A leader that does not respond may not support read index (etcd 2.3). Then one entry goes through the log for all
-/// readers.
+/// The readers of one iteration share a request, which is sent at once. Its response also serves all earlier readers, but no later one,
+/// since its index could predate them. A leader that does not respond may not support read index (etcd 2.3). Then one entry goes through
+/// the log for all readers.
 /// <para>Each request has a unique ID, even on a retry. An etcd leader that gets the same ID twice may count late acknowledgements for
 /// a newer request, and give all waiting readers a stale index (etcd#20418).</para>
 /// </remarks>
@@ -28,16 +28,18 @@ internal sealed class ReadIndexBatcher(
     RaftNode node, PendingProposals pending, RequestIdSequence requestIds, int fallbackTicks, bool startsWithLogFallback,
     Func<bool> mayUseLog, DelayCounters delays)
 {
+    /// <summary>With so many requests in flight, further readers share the next. One of them is about to return.</summary>
+    private const int RequestsInFlightMax = 32;
+
+    private readonly List<Request> _requests = []; // Oldest first. Those that have their index precede those that do not.
     private List<ulong> _waiting = [];
-    private List<ulong> _batch = []; // The readers of the round in flight.
-    private readonly HashSet<ulong> _roundRequestIds = []; // The requests sent for the round in flight.
-    private ulong? _readIndex;
     private (ulong Term, MemberId Leader) _requestedFrom;
-    private int _ticksWaited;
+    private int _inFlightCount;
+    private int _ticksWaited; // Since the last response.
     private bool _usesLogFallback;
     private bool _mayProbe = true; // During the fallback, read index is tried at most once per tick.
 
-    /// <summary>Queues a reader for the next round.</summary>
+    /// <summary>Queues a reader for the next request.</summary>
     public void Add(ulong reader) => _waiting.Add(reader);
 
     /// <summary>Handles read index results. Duplicates are harmless.</summary>
@@ -46,28 +48,26 @@ internal sealed class ReadIndexBatcher(
         foreach (var state in states)
         {
             _usesLogFallback = false;
-            if (BinaryPrimitives.TryReadUInt64BigEndian(state.Context.Span, out var requestId) && _roundRequestIds.Contains(requestId))
+            if (BinaryPrimitives.TryReadUInt64BigEndian(state.Context.Span, out var requestId))
             {
-                _readIndex ??= state.Index; // Each request of the round was sent after its readers arrived.
+                Resolve(requestId, state.Index);
             }
         }
     }
 
     /// <summary>Handles a fallback entry that is being applied, which implies that all earlier entries are applied.</summary>
-    public void OnEntryApplied(ulong requestId)
-    {
-        if (_roundRequestIds.Contains(requestId))
-        {
-            CompleteRound();
-        }
-    }
+    public void OnEntryApplied(ulong requestId) => Resolve(requestId, index: 0);
 
-    /// <summary>Completes or starts a round after the last iteration's progress. Raft may have new work afterwards.</summary>
+    /// <summary>Completes readers and sends a request after the last iteration's progress. Raft may have new work afterwards.</summary>
     public void Advance()
     {
-        if (_readIndex <= node.AppliedIndex)
+        while (_requests is [var oldest, ..] && oldest.Index <= node.AppliedIndex)
         {
-            CompleteRound();
+            _requests.RemoveAt(0);
+            foreach (var reader in oldest.Readers)
+            {
+                pending.Complete(reader, ProposalResult.Done);
+            }
         }
 
         if (node.Leader == MemberId.None)
@@ -75,66 +75,84 @@ internal sealed class ReadIndexBatcher(
             return;
         }
 
-        if (!IsInFlight && _waiting.Count > 0)
-        {
-            StartRound();
-        }
-        else if (IsAwaitingIndex && _requestedFrom != (node.Term, node.Leader))
+        if (_inFlightCount > 0 && _requestedFrom != (node.Term, node.Leader))
         {
             delays.CountFailedReadIndex();
             SendRequest();
         }
+        else if (_waiting.Count > 0 && _inFlightCount < (_usesLogFallback ? 1 : RequestsInFlightMax))
+        {
+            SendRequest();
+        }
     }
 
-    /// <summary>Counts one tick, and retries a request that has no response.</summary>
+    /// <summary>Counts one tick, and retries if no request has a response.</summary>
     public void Tick()
     {
         _mayProbe = true;
         _waiting.RemoveAll(IsAbandoned);
-        if (!IsAwaitingIndex)
+        while (_requests is [var oldest, ..] && oldest.Readers.TrueForAll(IsAbandoned))
+        {
+            _requests.RemoveAt(0);
+            _inFlightCount -= oldest.Index is null ? 1 : 0;
+        }
+
+        if (_inFlightCount == 0 || node.Leader == MemberId.None)
         {
             return;
         }
 
-        if (_batch.TrueForAll(IsAbandoned))
-        {
-            CompleteRound();
-        }
-        else if (node.Leader != MemberId.None && ++_ticksWaited >= fallbackTicks)
+        if (++_ticksWaited >= fallbackTicks)
         {
             delays.CountSlowReadIndex();
-            (_usesLogFallback, _ticksWaited) = (mayUseLog(), 0);
+            _usesLogFallback = mayUseLog();
+            _ticksWaited = 0;
             SendRequest();
         }
-        else if (node.Leader != MemberId.None && !_usesLogFallback && _ticksWaited > 1)
+        else if (!_usesLogFallback && _ticksWaited > 1)
         {
             SendRequest();
         }
     }
-
-    private bool IsInFlight => _roundRequestIds.Count > 0;
-
-    private bool IsAwaitingIndex => IsInFlight && _readIndex is null;
 
     private bool IsAbandoned(ulong reader) => !pending.IsWaiting(reader);
 
-    private void StartRound()
+    /// <summary>Gives an index to a request in flight and to all before it: it was sent after their readers had arrived.</summary>
+    private void Resolve(ulong requestId, ulong index)
     {
-        (_batch, _waiting) = (_waiting, _batch);
-        SendRequest();
+        var first = _requests.Count - _inFlightCount;
+        var last = first;
+        while (last < _requests.Count && _requests[last].Id != requestId)
+        {
+            last++;
+        }
+
+        for (var i = first; i <= last && last < _requests.Count; i++)
+        {
+            _requests[i].Index = index;
+            _inFlightCount--;
+            _ticksWaited = 0;
+        }
     }
 
-    /// <summary>Sends a request for the current round, possibly as a retry.</summary>
+    /// <summary>Sends a request for the waiting readers. It is also a retry for all that are in flight.</summary>
     private void SendRequest()
     {
         if (_requestedFrom != (node.Term, node.Leader))
         {
             _requestedFrom = (node.Term, node.Leader);
-            (_usesLogFallback, _ticksWaited) = (startsWithLogFallback, 0);
+            _usesLogFallback = startsWithLogFallback;
+            _ticksWaited = 0;
+        }
+
+        if (_inFlightCount++ == 0)
+        {
+            _ticksWaited = 0;
         }
 
         var requestId = requestIds.Next();
-        _roundRequestIds.Add(requestId);
+        _requests.Add(new Request(requestId, _waiting));
+        _waiting = [];
         if (!_usesLogFallback || _mayProbe)
         {
             _mayProbe = false;
@@ -149,15 +167,9 @@ internal sealed class ReadIndexBatcher(
         }
     }
 
-    private void CompleteRound()
+    private sealed record Request(ulong Id, List<ulong> Readers)
     {
-        foreach (var reader in _batch)
-        {
-            pending.Complete(reader, ProposalResult.Done);
-        }
-
-        _batch.Clear();
-        _roundRequestIds.Clear();
-        (_readIndex, _ticksWaited) = (null, 0);
+        /// <summary>The readers may go on once this index is applied. Null while the request is in flight.</summary>
+        public ulong? Index { get; set; }
     }
 }

@@ -15,26 +15,16 @@ namespace Netcd.Server.Proposals;
 /// <param name="time">Times the writes in flight.</param>
 internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending, ClientTable clients, int periodTicks, TimeProvider time)
 {
-    /// <summary>A few milliseconds of work, and enough for an efficient group commit.</summary>
-    internal const long FullWindow = 128 * Requester.RequestCost;
-
     /// <summary>Further urgent writes of a client in flight are a flood themselves, and take turns.</summary>
     internal const int UrgentWritesMax = 64;
-
-    private const double WindowShareMin = 0.25;
-
-    /// <summary>The full window grows to this fraction of all unfinished writes, which bounds the round trips that a flood waits.</summary>
-    private const int RoundsMax = 16;
 
     /// <summary>Other members' clients count as quiet if they send this many times less than those of this member write.</summary>
     private const int QuietFactor = 8;
 
-    /// <summary>Where a commit takes less, a smaller window keeps the member as busy. It shrinks in proportion, to a quarter.</summary>
-    internal static readonly TimeSpan FullWindowCommitTime = TimeSpan.FromMilliseconds(4);
-
     private readonly Lock _gate = new();
     private readonly ClientQueue<HeldWrite> _held = new();
     private readonly Queue<HeldWrite> _byAge = new(); // The held writes again, oldest first.
+    private readonly WriteWindow _window = new();
     private long _inFlightCost;
     private long _unfinishedCost; // In flight or held.
     private long _tick;
@@ -42,13 +32,11 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
     private long _foreignWritesSeen;
     private long _foreignReadsInTick;
     private long _heldCount;
-    private TimeSpan? _fastestInTick; // The shortest time in flight: that of a commit without the queue before it.
-    private double _windowShare = 1;
+    private bool _heldInTick;
 
     public long HeldCount => Volatile.Read(ref _heldCount);
 
-    private bool HasRoom =>
-        !clients.Contention.IsActive || _inFlightCost < _windowShare * Math.Max(FullWindow, _unfinishedCost / RoundsMax);
+    private bool HasRoom => !clients.Contention.IsActive || _window.HasRoom(_inFlightCost, _unfinishedCost);
 
     /// <summary>Posts a proposal now or later. Dispose of the result when its waiter has completed or given up.</summary>
     public Turn Submit(Proposal proposal, in Requester from)
@@ -65,7 +53,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
         lock (_gate)
         {
             writes = client.Writes ??= new ClientWrites();
-            if (writes.Add(from.Connection, cost, FullWindow, _tick, _tick + periodTicks))
+            if (writes.Add(from.Connection, cost, WriteWindow.FullCost, _tick, _tick + periodTicks))
             {
                 clients.ReportContention();
             }
@@ -80,6 +68,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
                 _held.Enqueue(client, from.Connection, held, cost);
                 _byAge.Enqueue(held);
                 _heldCount++;
+                _heldInTick = true;
                 client.CountHeld();
                 return new Turn(this, writes, from.Connection, cost, PostedAt: 0, held, IsUrgent: false);
             }
@@ -109,8 +98,10 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
                 clients.ReportContention();
             }
 
-            _windowShare = _fastestInTick is { } fastest ? Math.Clamp(fastest / FullWindowCommitTime, WindowShareMin, 1) : _windowShare;
-            (_tick, _writesInTick, _foreignReadsInTick, _fastestInTick) = (_tick + 1, 0, 0, null);
+            _window.Tick(clients.Contention.IsActive, isHolding: _heldInTick || _held.Count > 0, _inFlightCost);
+            _tick++;
+            _heldInTick = false;
+            (_writesInTick, _foreignReadsInTick) = (0, 0);
             PostHeld();
             if (_held.Count > 0)
             {
@@ -133,8 +124,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
                 return;
             }
 
-            var took = time.GetElapsedTime(turn.Held?.PostedAt ?? turn.PostedAt, now);
-            _fastestInTick = _fastestInTick < took ? _fastestInTick : took;
+            _window.OnCompleted(time.GetElapsedTime(turn.Held?.PostedAt ?? turn.PostedAt, now));
             _inFlightCost -= turn.Cost;
             PostHeld();
         }

@@ -12,15 +12,24 @@ internal sealed class WriteTracer(PendingProposals pending)
 {
     private readonly Queue<SavedBatch> _saves = [];
 
-    /// <summary>Call before a WAL save. Returns the start time, or null if tracing is off.</summary>
-    public static DateTimeOffset? BeginSave() => ServerActivitySource.Source.HasListeners() ? DateTimeOffset.UtcNow : null;
-
-    /// <summary>Call after the entries are on disk.</summary>
-    public void EndSave(IReadOnlyList<Entry> entries, DateTimeOffset? beganAt)
+    /// <summary>Call it when a write is queued for the WAL.</summary>
+    public void OnQueued(LogWrite write)
     {
-        if (beganAt is { } began && entries.Count > 0)
+        if (write.Entries.Count > 0 && ServerActivitySource.Source.HasListeners())
         {
-            _saves.Enqueue(new SavedBatch(entries[0].Index, entries[^1].Index, began, DateTimeOffset.UtcNow));
+            _saves.Enqueue(new SavedBatch(write.Number, write.Entries[0].Index, write.Entries[^1].Index, DateTimeOffset.UtcNow));
+        }
+    }
+
+    /// <summary>Call it when a write and all before it are synced.</summary>
+    public void OnSynced(LogWrite write)
+    {
+        foreach (var save in _saves)
+        {
+            if (save.Number <= write.Number)
+            {
+                save.EndedAt ??= DateTimeOffset.UtcNow;
+            }
         }
     }
 
@@ -46,12 +55,15 @@ internal sealed class WriteTracer(PendingProposals pending)
             using var span = ServerActivitySource.Source.StartActivity(
                 "save in the log", ActivityKind.Internal, write.Context, startTime: saved.BeganAt);
             span?.SetTag("netcd.log.entries", saved.LastIndex - saved.FirstIndex + 1);
-            span?.SetEndTime(saved.EndedAt.UtcDateTime);
+            span?.SetEndTime((saved.EndedAt ?? DateTimeOffset.UtcNow).UtcDateTime); // A quorum may have synced it before this member.
         }
 
         return ServerActivitySource.Source.StartActivity("apply", ActivityKind.Internal, write.Context);
     }
 
-    /// <summary>One WAL write with one fsync.</summary>
-    private sealed record SavedBatch(ulong FirstIndex, ulong LastIndex, DateTimeOffset BeganAt, DateTimeOffset EndedAt);
+    /// <summary>One write of Raft, from the queue to the end of its sync.</summary>
+    private sealed record SavedBatch(long Number, ulong FirstIndex, ulong LastIndex, DateTimeOffset BeganAt)
+    {
+        public DateTimeOffset? EndedAt { get; set; }
+    }
 }

@@ -1,6 +1,6 @@
 namespace Netcd.Server.Scheduling;
 
-/// <summary>Uses a dedicated thread for the driver, one for each job that writes files, and the thread pool for everything else.</summary>
+/// <summary>Uses dedicated threads for the driver and for each job that writes files, and the thread pool for everything else.</summary>
 internal sealed class DedicatedThreads : IMemberThreads
 {
     public static readonly DedicatedThreads Instance = new();
@@ -12,10 +12,7 @@ internal sealed class DedicatedThreads : IMemberThreads
     /// <summary>The driver must not run a waiter's continuation, which would put HTTP work on its thread.</summary>
     public TaskCreationOptions CompletionOptions => TaskCreationOptions.RunContinuationsAsynchronously;
 
-    public TimeSpan DiskTime => TimeSpan.Zero;
-
-    public void Start(IDriverLoop driver) =>
-        new Thread(driver.Run) { Name = "netcd driver", IsBackground = true }.Start();
+    public void Start(IDriverLoop driver) => DriverThreads.Start(driver);
 
     /// <summary>Avoids the thread pool, which has one thread per processor: requests would lose one of them for seconds.</summary>
     public Task Run(Action work) =>

@@ -2,17 +2,22 @@ using Netcd.Raft;
 
 namespace Netcd.Server.Scheduling;
 
-/// <summary>The driver, as <see cref="IMemberThreads"/> runs it.</summary>
-internal interface IDriverLoop
+/// <summary>The driver and its two disk jobs, as <see cref="IMemberThreads"/> runs them. The job itself is one iteration.</summary>
+internal interface IDriverLoop : IJob
 {
     /// <summary>For the simulator, which inspects it between iterations.</summary>
     RaftNode Node { get; }
 
-    /// <summary>Whether there is work to do now.</summary>
-    bool HasWork { get; }
+    IJob WalWrite { get; }
 
-    /// <summary>Runs iterations until the member stops, and waits for work in between.</summary>
-    void Run();
+    IJob WalSync { get; }
 
-    void RunIteration();
+    /// <summary>Whether the member has stopped, so that no job will be due again.</summary>
+    bool IsFinished { get; }
+
+    /// <summary>Sets what to call when another thread may have made a job due.</summary>
+    void OnWork(Action wake);
+
+    /// <summary>Queues a tick of the system clock if one is due. Returns the milliseconds until the next.</summary>
+    int PollTick();
 }

@@ -9,10 +9,7 @@ internal interface IMemberThreads
     /// </summary>
     TaskCreationOptions CompletionOptions { get; }
 
-    /// <summary>The time that this iteration has waited for the disk without the clock advancing. Zero outside a simulator.</summary>
-    TimeSpan DiskTime { get; }
-
-    /// <summary>Starts running the driver's iterations.</summary>
+    /// <summary>Starts running the driver and its disk jobs.</summary>
     void Start(IDriverLoop driver);
 
     /// <summary>Runs background work alongside the driver.</summary>

@@ -7,6 +7,7 @@ using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Snapshots;
 
@@ -24,6 +25,7 @@ internal sealed class BackendCommitter
     private static readonly TimeSpan UpkeepPause = TimeSpan.FromSeconds(10);
 
     private readonly DataDirectory _directory;
+    private readonly WalQueue _wal;
     private readonly AppliedState _state;
     private readonly MemberOptions _options;
     private readonly TimeProvider _time;
@@ -39,10 +41,12 @@ internal sealed class BackendCommitter
     private long _startedAt;
     private bool _isRetrying;
 
-    public BackendCommitter(DataDirectory directory, AppliedState state, MemberOptions options, TimeProvider time, ILogger logger)
+    public BackendCommitter(
+        DataDirectory directory, WalQueue wal, AppliedState state, MemberOptions options, TimeProvider time, ILogger logger)
     {
         (_directory, _state, _options, _time, _logger) = (directory, state, options, time, logger);
         (_file, _compactions) = (directory.Backend, new CompactionRelease(state.V3Store, directory.Backend, time, logger));
+        _wal = wal;
         _collector = options.StartsCollections ? CollectionTrigger.ForThisProcess() : null;
         state.Attach(_file, options.Memory, logger);
     }
@@ -124,9 +128,10 @@ internal sealed class BackendCommitter
 
         async Task<bool> RunAfterAsync(Task previous)
         {
+            var synced = _wal.WhenSyncedAsync(); // db must never be ahead of the synced WAL.
             await previous;
-            var isDone = true;
-            if (file.Index < neededIndex)
+            var isDone = await synced;
+            if (isDone && file.Index < neededIndex)
             {
                 await _options.Threads.Run(() => isDone = TryCommit(file, commit, markSaved, isQuiet));
             }

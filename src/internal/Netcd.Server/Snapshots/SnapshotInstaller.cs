@@ -20,7 +20,7 @@ internal sealed class SnapshotInstaller(
     private ReceivedSnapshot? _offered;
     private bool _isAccepted;
 
-    /// <summary>Whether Raft has accepted a snapshot that could not be saved yet.</summary>
+    /// <summary>Whether Raft has accepted a snapshot that is not restored yet.</summary>
     public bool IsPending => _isAccepted;
 
     /// <summary>Stages a snapshot while Raft decides on it.</summary>
@@ -30,25 +30,26 @@ internal sealed class SnapshotInstaller(
         _offered = received;
     }
 
-    /// <summary>Persists the snapshot as the state that the next start recovers from.</summary>
-    public void Save(SnapshotMetadata metadata, HardState state)
+    /// <summary>Returns the operation that persists the snapshot as the state that the next start recovers from.</summary>
+    public Action Accept(SnapshotMetadata metadata, HardState state)
     {
         Invariant.Holds(_offered is not null);
         var file = _offered!.File; // Checked just above.
         Invariant.Holds(file.Metadata!.Id == metadata.Id); // Only finished files are offered.
         _isAccepted = true;
-        directory.InstallSnapshot(
-            file, _offered.Backend, _offered.State.Cluster.ToBackend(metadata.Id.Term), state);
+        var backend = _offered.Backend;
+        var cluster = _offered.State.Cluster.ToBackend(metadata.Id.Term);
+        return () => directory.InstallSnapshot(file, backend, cluster, state);
     }
 
     /// <summary>Switches to the saved snapshot: the store, the membership and the peers.</summary>
     public void Restore()
     {
-        var restored = _offered!; // Saved just before.
+        var restored = _offered!; // Accepted before.
         state.Restore(restored.State);
         membership.Publish();
         roster.Reset(membership.Current);
-        MemberLog.RestoredSnapshot(logger, restored.File.Metadata!.Id.Index); // Not null, as in Save.
+        MemberLog.RestoredSnapshot(logger, restored.File.Metadata!.Id.Index); // Not null, as in Accept.
         membershipLog.LogCurrent(membership.Current);
         Clear();
     }

@@ -102,7 +102,7 @@ internal sealed class AttributePublisher(
                 _startedWithoutQuorum.TrySetResult();
             }
 
-            if (failed == ProposalResult.TooManyRequests || failed == ProposalResult.NoSpace)
+            if (failed == ProposalResult.TooManyRequests || failed == ProposalResult.NoSpace || failed == ProposalResult.DiskStalled)
             {
                 // These errors are returned immediately, so wait before retrying.
                 await Task.WhenAny(Task.Delay(RetryInterval, time, CancellationToken.None), life.Completion);

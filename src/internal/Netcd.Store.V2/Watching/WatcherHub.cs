@@ -127,6 +127,14 @@ internal sealed class WatcherHub(EventHistory initialHistory)
         }
     }
 
+    public void CloseAll()
+    {
+        lock (_lock)
+        {
+            CloseWatchersBefore(ulong.MaxValue);
+        }
+    }
+
     public void Remove(V2Watcher watcher)
     {
         lock (_lock)

@@ -42,8 +42,8 @@ internal sealed class AuthChecks
         OnState(name, node.AppliedIndex, state);
     }
 
-    /// <summary>A leader may commit, apply and compact an entry in one iteration. A sole voter may also have proposed it then.</summary>
-    public void RecordProposed(string name, RaftNode node)
+    /// <summary>A leader may commit, apply and compact an entry in one iteration.</summary>
+    private void RecordProposed(string name, RaftNode node)
     {
         for (var index = Math.Max(_committed, node.Compacted.Index) + 1; node.Role == RaftRole.Leader && index <= node.Last.Index; index++)
         {
@@ -70,7 +70,7 @@ internal sealed class AuthChecks
         }
     }
 
-    /// <summary>Checks a member's users and roles. In the middle of an iteration, they may be ahead of its applied index.</summary>
+    /// <summary>Checks a member's users and roles. After a restart, they may be ahead of its applied index.</summary>
     public void OnState(string name, ulong applied, V3AuthState state)
     {
         Applied = Math.Max(Applied, applied);

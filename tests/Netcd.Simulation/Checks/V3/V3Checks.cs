@@ -1,4 +1,3 @@
-using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Simulation.Running;
 
@@ -32,15 +31,6 @@ internal sealed class V3Checks
         _applied.Remove(host.Number);
         _members.OnStart(host.Number);
         Leases.OnStart(host.Number);
-    }
-
-    /// <summary>Sees each entry before it can be committed. The node is null while the member starts.</summary>
-    public void BeforeSync(string name, RaftNode? node)
-    {
-        if (ChecksAuth && node is not null)
-        {
-            Auth.RecordProposed(name, node);
-        }
     }
 
     /// <summary>Checks a member's state before any reader sees it.</summary>

@@ -69,7 +69,7 @@ internal sealed class BaseWriter(
     private Image? Capture() => node.AppliedIndex >= state.ConsistentIndex && tail.Last is { } last
         ? new Image(
             node.AppliedIndex, last with { Revision = state.V3Store.CurrentRevision }, state.Freeze(),
-            state.Cluster.ToBackend(node.TermAt(node.AppliedIndex)), StateHashes.V2RootsOf(state.V2Store))
+            state.Cluster.ToBackend(node.LastApplied.Term), StateHashes.V2RootsOf(state.V2Store))
         : null;
 
     private sealed record Image(ulong Index, ArchivePoint Point, FrozenState State, BackendMembership Cluster, StoreNode[] V2Roots);

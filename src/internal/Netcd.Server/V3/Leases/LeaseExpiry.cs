@@ -25,7 +25,7 @@ internal sealed class LeaseExpiry(
     public void Observe(bool acceptsProposals)
     {
         // Unapplied entries of earlier leaders may still revoke leases, so allow no renewals until they are applied.
-        if (node.Role != RaftRole.Leader || node.TermAt(node.AppliedIndex) != node.Term)
+        if (node.Role != RaftRole.Leader || node.LastApplied.Term != node.Term)
         {
             if (clocks.IsRunning)
             {

@@ -1,0 +1,116 @@
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Raft.Membership;
+using Netcd.Server.Backup.Archiving;
+using Netcd.Server.Counters;
+using Netcd.Server.Entries;
+using Netcd.Server.Memory;
+using Netcd.Server.Proposals;
+using Netcd.Server.Snapshots;
+using Netcd.Server.Time;
+
+namespace Netcd.Server.Driver;
+
+/// <summary>Brings the state machine up to date, and notifies all that follow it. Driver only.</summary>
+internal sealed class ApplyLoop(
+    RaftNode node,
+    Applier applier,
+    SnapshotInstaller installer,
+    Snapshotter snapshots,
+    BackendCommitter? backend,
+    ReadIndexBatcher reads,
+    InFlightProposals inFlight,
+    PendingProposals pending,
+    LeaderClockSync clockSync,
+    DelayCounters delays,
+    TimeProvider time)
+{
+    /// <summary>Gets every applied entry, if the member has an archive.</summary>
+    public AppliedTail? Tail { get; init; }
+
+    /// <summary>Null unless the member owns its process.</summary>
+    public YoungCollectionTrigger? Collector { get; init; }
+
+    /// <summary>Whether this member's removal from the cluster was applied.</summary>
+    public bool IsRemoved { get; private set; }
+
+    /// <summary>Switches to a received snapshot that is on disk.</summary>
+    public void Restore(SnapshotMetadata? snapshot)
+    {
+        if (snapshot is not null)
+        {
+            installer.Restore();
+            snapshots.StartFrom(snapshot.Id);
+            backend?.OnSnapshotInstalled();
+            Tail?.StartAfter(snapshot.Id);
+        }
+    }
+
+    public void Apply(IReadOnlyList<Entry> committed)
+    {
+        if (committed.Count == 0)
+        {
+            return;
+        }
+
+        var nowNs = time.NowNs();
+        var startedAt = time.GetTimestamp();
+        var waitingCount = pending.Count;
+        var hasV2 = false;
+        foreach (var entry in committed)
+        {
+            inFlight.OnApplying(entry.Term);
+            snapshots.RecordApplied(entry);
+            if (entry.Type == EntryType.Normal)
+            {
+                hasV2 |= ApplyCommand(entry, nowNs) is not null;
+            }
+            else
+            {
+                ApplyConfChange(entry, nowNs);
+            }
+
+            Tail?.Add(entry, nowNs);
+            var endedAt = time.GetTimestamp();
+            delays.RecordApply(time.GetElapsedTime(startedAt, endedAt));
+            startedAt = endedAt;
+        }
+
+        if (hasV2)
+        {
+            Collector?.OnBatch(waitingCount);
+        }
+    }
+
+    /// <inheritdoc cref="Applier.FreeCompacted"/>
+    public bool FreeCompacted() => applier.FreeCompacted();
+
+    /// <returns>The command if it is one of v2.</returns>
+    private V2Command? ApplyCommand(Entry entry, long nowNs)
+    {
+        var command = applier.ApplyCommand(entry, nowNs);
+        snapshots.Barrier.OnApplied(entry.Index, command);
+        if (command is { Method: V2Method.QuorumGet })
+        {
+            reads.OnEntryApplied(command.RequestId);
+        }
+        else if (command is { Method: V2Method.Sync })
+        {
+            clockSync.ReadSync(command);
+        }
+        else if (command is null && !entry.Data.IsEmpty)
+        {
+            backend?.OnV3Entry(entry.Index);
+        }
+
+        return command;
+    }
+
+    private void ApplyConfChange(Entry entry, long nowNs)
+    {
+        var change = applier.ApplyConfChange(entry, nowNs);
+        node.ApplyConfChange(change);
+        snapshots.Barrier.OnApplied(entry.Index, v2: null);
+        IsRemoved |= change is { Type: ConfChangeType.RemoveMember } && change.Member == node.Id;
+    }
+}

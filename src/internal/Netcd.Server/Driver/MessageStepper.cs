@@ -1,0 +1,36 @@
+using Netcd.Raft;
+using Netcd.Raft.Messages;
+using Netcd.Server.Proposals;
+using Netcd.Server.Snapshots;
+
+namespace Netcd.Server.Driver;
+
+/// <summary>Passes the messages of other members to Raft, unless this member is too far behind to take entries. Driver only.</summary>
+internal sealed class MessageStepper(
+    RaftNode node,
+    LeaderClockSync clockSync,
+    InFlightProposals inFlight,
+    WriteScheduler writes,
+    DiskWatchdog disk,
+    Housekeeping housekeeping)
+{
+    private bool IsBackedUp => disk.IsOverdue || disk.IsAtByteLimit || housekeeping.IsBackendFarBehind;
+
+    public void Step(Message message)
+    {
+        inFlight.OnMessageFrom(message.From);
+        if (message.Type == MessageType.ReadIndex)
+        {
+            writes.OnForeignRead();
+        }
+
+        if (message is { Type: MessageType.Append, Entries.Count: > 0 } && IsBackedUp)
+        {
+            return; // Backpressure: the leader sends the entries again.
+        }
+
+        clockSync.ReadVote(message);
+        node.Step(message);
+        clockSync.ReadHeartbeat(message);
+    }
+}

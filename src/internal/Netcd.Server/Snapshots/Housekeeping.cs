@@ -1,0 +1,42 @@
+using Netcd.Raft;
+using Netcd.Server.State;
+
+namespace Netcd.Server.Snapshots;
+
+/// <summary>Starts the snapshots and the commits to <c>db</c> that are due, and bounds the log in memory. Driver only.</summary>
+internal sealed class Housekeeping(
+    RaftNode node, AppliedState state, Snapshotter snapshots, BackendCommitter? backend, RaftLogRetention log)
+{
+    /// <inheritdoc cref="BackendCommitter.IsFarBehind"/>
+    public bool IsBackendFarBehind => backend is { IsFarBehind: true };
+
+    /// <summary>Whether a snapshot or <c>db</c> is being written. Any thread.</summary>
+    public bool IsSaving => !snapshots.Saving.IsCompleted || backend?.Running.IsCompleted == false;
+
+    /// <summary>Completes when nothing is being written.</summary>
+    public Task Saving => backend is null ? snapshots.Saving : Task.WhenAll(snapshots.Saving, backend.Running);
+
+    /// <summary>Call it after each iteration.</summary>
+    public void Run(bool isTick)
+    {
+        if (node.IsRestoring)
+        {
+            return; // A leader's snapshot is replacing the files.
+        }
+
+        snapshots.TakeIfDue(isTick);
+        if (backend?.IsDue(isTick) == true)
+        {
+            _ = backend.CommitAsync(node.LastApplied, state.Freeze());
+        }
+
+        log.LimitBytes();
+        if (isTick)
+        {
+            log.DiscardReplicated(Math.Max(snapshots.LastBytes, state.V3Store.ReadSize().Bytes));
+        }
+    }
+
+    /// <summary>Starts the commit of a clean stop. <see cref="Saving"/> completes when it is written.</summary>
+    public void CommitAtStop() => backend?.CommitAtStop(node.LastApplied);
+}

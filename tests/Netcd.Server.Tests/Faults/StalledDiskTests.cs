@@ -1,0 +1,120 @@
+using Netcd.Server.Memory;
+using Netcd.Server.Proposals;
+using Netcd.Server.Tests.Cluster;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Watching;
+using Netcd.TestKit.Files;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Server.Tests.Faults;
+
+/// <summary>A member whose syncs do not return, on real threads.</summary>
+public sealed class StalledDiskTests
+{
+    [Fact]
+    public async Task A_single_member_waits_for_its_sync_reports_the_stall_and_recovers()
+    {
+        var disk = new MemoryFileSystem();
+        await using var running = await RunningMember.StartAsync(disk);
+        var member = running.Member;
+        using (var stall = new SyncStall(disk))
+        {
+            var put = member.Proposals.ProposeAsync(RunningMember.Put("/a", "1"), CancellationToken.None).AsTask();
+            await stall.Begun;
+            Assert.NotNull((await member.ReadStatusAsync()).Members[0].Match); // The driver responds.
+            Assert.Null(running.Read("/a"));
+
+            await TickUntilStalledAsync(member, () => running.Clock.Advance(running.Options.HeartbeatInterval));
+
+            await Poll.UntilAsync("the log names the disk", () => running.Log.Has("this member's disk hangs"));
+            Assert.False(await member.IsHealthyAsync(TimeSpan.FromSeconds(1), CancellationToken.None));
+            Assert.Same(ProposalResult.DiskStalled, await member.Proposals.ProposeAsync(RunningMember.Put("/b", "1"), default));
+            Assert.False(member.FallingBehind.IsCancellationRequested); // Nothing can happen without it.
+            Assert.False(put.IsCompleted && await put is ProposalResult.V2Applied);
+        }
+
+        await running.TickUntilAsync(() => Task.FromResult(running.Log.Has("disk responds again")));
+        await running.PutAsync("/b", "2");
+        Assert.Equal("1", running.Read("/a"));
+    }
+
+    [Fact]
+    public async Task A_follower_responds_before_its_sync_and_a_kill_then_keeps_the_write()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
+        var (follower, disk) = await FindFollowerAsync(cluster);
+        MemoryFileSystem killed;
+        using (new SyncStall(disk))
+        {
+            Assert.IsType<ProposalResult.V2Applied>(await follower.Proposals.ProposeAsync(RunningMember.Put("/a", "1"), default));
+            Assert.IsType<ProposalResult.V2Applied>(await follower.Proposals.ProposeAsync(RunningMember.Put("/a", "2"), default));
+            killed = disk.Crash(CrashKind.KillProcess, seed: 0);
+        }
+
+        var options = cluster.OptionsOf(follower.Statistics.Self.Name) with { ForceNewCluster = true, ForceDespiteQuorum = true };
+        await using var copy = await RunningMember.StartAsync(killed, options);
+        Assert.Equal("2", copy.Read("/a"));
+    }
+
+    [Fact]
+    public async Task A_follower_whose_disk_hangs_gives_its_watches_their_events_and_then_ends_them()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
+        var (follower, disk) = await FindFollowerAsync(cluster);
+        var leader = cluster.FindLeader()!;
+        var watching = follower.V2Store.Watch(KeySpaces.Client, recursive: true, stream: true, sinceIndex: 0);
+        using var watcher = Assert.IsType<V2WatchResult.Watching>(watching).Watcher;
+        using var stall = new SyncStall(disk);
+
+        await leader.Proposals.ProposeAsync(RunningMember.Put("/a", "1"), CancellationToken.None);
+        Assert.NotNull(await watcher.NextAsync(CancellationToken.None));
+        await TickUntilStalledAsync(follower, () => cluster.Clock.Advance(TimeSpan.FromMilliseconds(100)), [.. cluster.Members]);
+
+        Assert.Null(await watcher.NextAsync(CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task A_follower_takes_no_more_entries_at_its_byte_limit_and_catches_up_later()
+    {
+        var memory = new MemoryBudget(160 * MemoryBudget.MiB);
+        await using var cluster = await RunningCluster.BootstrapAsync(options => options with { Memory = memory }, "a", "b", "c");
+        var (follower, disk) = await FindFollowerAsync(cluster);
+        var leader = cluster.FindLeader()!;
+        var value = new string('x', (int)MemoryBudget.MiB);
+        using (new SyncStall(disk))
+        {
+            for (var i = 0; i < 16; i++)
+            {
+                var put = RunningMember.Put("/a", $"{i}{value}");
+                Assert.IsType<ProposalResult.V2Applied>(await leader.Proposals.ProposeAsync(put, CancellationToken.None));
+                await follower.ReadStatusAsync();
+            }
+
+            Assert.True(follower.IsDiskBackedUp);
+            Assert.InRange(follower.UnsyncedBytes, memory.UnsavedBytesMax, memory.UnsavedBytesMax + (3 * MemoryBudget.MiB));
+        }
+
+        await cluster.TickUntilAsync(() => RunningCluster.Read(follower, "/a") == $"15{value}", "the follower has caught up");
+    }
+
+    private static async Task<(Member Follower, MemoryFileSystem Disk)> FindFollowerAsync(RunningCluster cluster)
+    {
+        var leader = await cluster.LeaderAsync();
+        await cluster.SettleAsync();
+        var follower = cluster.Members.First(member => member != leader);
+        return (follower, cluster.DiskOf(follower.Statistics.Self.Name));
+    }
+
+    /// <summary>Lets each driver see each tick. The cluster's own ticks would wait for the disk.</summary>
+    private static async Task TickUntilStalledAsync(Member stalled, Action tick, params Member[] others)
+    {
+        while (!stalled.IsDiskStalled)
+        {
+            tick();
+            foreach (var member in others.Append(stalled))
+            {
+                await member.ReadStatusAsync();
+            }
+        }
+    }
+}

@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;
@@ -33,7 +34,7 @@ public class LostBackendTests
         Assert.Contains(
             log.Lines, line => line.Contains(BackendPath + " of a directory in the 3.4 dialect was lost", StringComparison.Ordinal));
         var backend = new BackendFile(disk, SnapshotsPath, NullLogger.Instance);
-        Assert.Equal(hasSnapshot ? VersionIndex : 0, backend.ReadConsistentIndex());
+        Assert.Equal(hasSnapshot ? VersionIndex : 0, backend.Summarize().Index);
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Requests;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Mvcc.Tests;
 
@@ -95,7 +96,7 @@ public sealed class StoreSizeTests
 
             var (bytes, compacted) = (MvccSize.EmptyBytes, _store.CompactedRevision);
             _store.Freeze().Read(MvccBuckets.Keys, (key, value) =>
-                bytes += RevisionKey.Read(key, out var isTombstone).Main == compacted && isTombstone ? 0 : 33 + value.Length);
+                bytes += RevisionKey.Read(key) is { IsTombstone: true } change && change.Main == compacted ? 0 : 33 + value.Length);
             Assert.Equal((bytes, bytes), (_store.ReadSize().Bytes, Reload().ReadSize().Bytes));
         }
     }

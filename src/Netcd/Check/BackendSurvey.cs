@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Server.Cluster;
 using Netcd.Transport;

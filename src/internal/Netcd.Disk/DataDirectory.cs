@@ -2,12 +2,14 @@ using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Objects;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk;
 
@@ -18,10 +20,6 @@ namespace Netcd.Disk;
 /// </remarks>
 public sealed class DataDirectory : IDisposable
 {
-    internal const string ForcedMarker = "forced";
-    internal const string TakenOverMarker = "taken-over";
-    internal const string V3DataMarker = "v3";
-
     private readonly IFileSystem _fileSystem;
     private readonly DataDirectoryOptions _options;
     private readonly DirectoryLayout _layout;
@@ -31,10 +29,7 @@ public sealed class DataDirectory : IDisposable
     private readonly IDisposable _directoryLock;
     private readonly Purger _purger;
     private readonly DirectoryInspector _inspection;
-    // --force-new-cluster is meant for one start only, so the same flag at the next start is a leftover.
-    private readonly MarkerFile _forced;
-    private readonly MarkerFile _hadV3Data; // Records that the backend had v3 data. Without it, a loss of that data would go unnoticed.
-    private readonly MarkerFile _takenOver; // Records that a netcd continues the v3 data of an etcd, users included.
+    private readonly BackendRecovery _recovery;
     private (EntryId Snapshot, WalContents Contents)? _read; // From Read until BeginWriting.
     private ulong _backendIndex;
     private Wal? _wal;
@@ -59,9 +54,8 @@ public sealed class DataDirectory : IDisposable
         _backend = new BackendFile(fileSystem, layout.Snapshots, logger);
         _purger = new Purger(fileSystem, layout, options, logger);
         _inspection = new DirectoryInspector(fileSystem, options, layout, _segments, _backend);
-        _forced = new MarkerFile(fileSystem, layout.Member, ForcedMarker);
-        _hadV3Data = new MarkerFile(fileSystem, layout.Member, V3DataMarker);
-        _takenOver = new MarkerFile(fileSystem, layout.Member, TakenOverMarker);
+        Markers = new MemberMarkers(fileSystem, layout.Member);
+        _recovery = new BackendRecovery(_backend, Markers, logger);
         EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);
     }
 
@@ -80,8 +74,8 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Whether the last start used <c>--force-new-cluster</c> to form a single-member cluster. Survives a crash.</summary>
     public bool WasForced
     {
-        get => _forced.IsSet;
-        set => _forced.Set(value);
+        get => Markers.Forced.IsSet;
+        set => Markers.Forced.Set(value);
     }
 
     /// <summary>Whether an etcd 3 was the last to use the directory. Known after <see cref="Read"/>.</summary>
@@ -89,6 +83,11 @@ public sealed class DataDirectory : IDisposable
 
     /// <summary>Whether that etcd was a 3.7 or later, whatever the cluster version. Known after <see cref="Read"/>.</summary>
     public bool IsFromEtcd37 { get; private set; }
+
+    public MemberMarkers Markers { get; }
+
+    /// <summary>Called on the thread of a read or a commit that meets damage in <see cref="Backend"/>.</summary>
+    public Action<Damage>? OnDamage { get; set; }
 
     /// <summary>The etcd releases with which this member has shared its log.</summary>
     public EtcdReleaseMarkers EtcdReleases { get; }
@@ -198,7 +197,7 @@ public sealed class DataDirectory : IDisposable
         IsFromEtcd37 = contents is { IsFromEtcd: true, OmitsEntryType: true };
         if (Dialect == Dialect.Etcd34)
         {
-            _backendIndex = CheckBackend(snapshotId.Index, lastIndex: snapshotId.Index + (ulong)contents.Entries.Count);
+            _backendIndex = _recovery.Check(snapshotId.Index, lastIndex: snapshotId.Index + (ulong)contents.Entries.Count, KeepsV3Data);
         }
 
         return new RecoveredState(
@@ -219,7 +218,13 @@ public sealed class DataDirectory : IDisposable
         _fileSystem.SyncDirectory(_layout.Wal);
         if (Dialect == Dialect.Etcd34)
         {
-            PrepareBackend(snapshot.Index, contents);
+            if (_store is { HasKeys: false })
+            {
+                _store.Dispose(); // A file without keys may be replaced.
+                _store = null;
+            }
+
+            _recovery.Prepare(_backendIndex, snapshot.Index, contents, isOpen: _store is not null, KeepsV3Data);
         }
 
         _segments.Release(snapshot.Index);
@@ -295,6 +300,8 @@ public sealed class DataDirectory : IDisposable
         _segments.Release(id.Index);
         if (backend?.HandOver(_backend.FilePath) is { } received && received != _store)
         {
+            received.OnDamage = ReportDamage;
+            _store?.OnDamage = null; // The member no longer needs it.
             _replacedStore?.Dispose();
             (_replacedStore, _store) = (_store, received);
         }
@@ -313,7 +320,7 @@ public sealed class DataDirectory : IDisposable
     /// <param name="buckets">The buckets to read, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
     /// <returns>The consistent index. Later entries must be applied on top of the data.</returns>
-    public ulong ReadV3Data(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    public ulong ReadV3Data(IEnumerable<string> buckets, BucketVisitor visit)
     {
         if (!KeepsV3Data)
         {
@@ -322,10 +329,9 @@ public sealed class DataDirectory : IDisposable
 
         if (_backend.Exists)
         {
-            // An older netcd may have run on a file without keys, and accepted writes that its users forbid.
-            if (_backend.HasUsersOfEtcd() && (IsFromEtcd || _takenOver.IsSet || _backend.HasV3Keys(hasLog: false)))
+            if (_backend.Summarize().HasBindingUsersOfEtcd(wereEnforced: IsFromEtcd || Markers.TakenOver.IsSet))
             {
-                visit(BoltLayout.MetaBucket, UsersMarker.Key, []);
+                visit(BackendSchema.MetaBucket, UsersMarker.Key, []);
             }
 
             _store = OpenBackend(buckets, visit);
@@ -376,23 +382,11 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Records that the backend has v3 data, so that its loss would be noticed. Call it after a commit. Thread-safe.</summary>
     public void MarkIfHasV3Data()
     {
-        if (KeepsV3Data && !_hadV3Data.IsSet && _backend.HasV3Data())
+        if (KeepsV3Data)
         {
-            _hadV3Data.Set(value: true);
+            _recovery.MarkIfHasV3Data();
         }
     }
-
-    /// <summary>Returns whether a peer was last known to store v3 data. Thread-safe.</summary>
-    public bool IsV3Peer(MemberId peer) => V3PeerMark(peer).IsSet;
-
-    /// <summary>Persists whether a peer stores v3 data. Durable on return.</summary>
-    public void SetV3Peer(MemberId peer, bool keepsV3) => V3PeerMark(peer).Set(keepsV3);
-
-    /// <summary>Returns whether a peer was last known to enforce v3 users and roles. Thread-safe.</summary>
-    public bool IsV3AuthPeer(MemberId peer) => V3AuthPeerMark(peer).IsSet;
-
-    /// <summary>Persists whether a peer enforces v3 users and roles. Durable on return.</summary>
-    public void SetV3AuthPeer(MemberId peer, bool keepsUsers) => V3AuthPeerMark(peer).Set(keepsUsers);
 
     /// <summary>Releases the WAL segments that a saved snapshot makes obsolete. Thread-safe.</summary>
     public void ReleaseWal(ulong snapshotIndex) => _segments.Release(snapshotIndex);
@@ -425,10 +419,6 @@ public sealed class DataDirectory : IDisposable
         _directoryLock.Dispose();
     }
 
-    private MarkerFile V3PeerMark(MemberId peer) => new(_fileSystem, _layout.Member, $"v3-peer-{peer}");
-
-    private MarkerFile V3AuthPeerMark(MemberId peer) => new(_fileSystem, _layout.Member, $"v3-auth-peer-{peer}");
-
     private void Start(WalContents contents) => _wal = new Wal(_segments, Dialect, _options, contents, _logger);
 
     private void Inspect()
@@ -442,8 +432,16 @@ public sealed class DataDirectory : IDisposable
         }
 
         Dialect = IsInitialized ? _inspection.DetectDialect() : _inspection.ChooseDialect();
-        _leavesV3DataUntouched = _inspection.LeavesV3DataUntouched(hasServed: _hadV3Data.IsSet);
-        if (_backend.Exists && (_backend.HasV3Keys(IsInitialized) || _backend.HasV3Users()) && _leavesV3DataUntouched)
+        var summary = _backend.Summarize();
+        if (IsInitialized && summary.HasLostKeyBucket)
+        {
+            throw DataDirectoryException.BackendDamaged(
+                BackendPath, offset: null, $"lost the bucket \"{BackendSchema.KeyBucket}\", which may have held v3 keys",
+                "Restore it from a backup or, if there were none, move it away.");
+        }
+
+        _leavesV3DataUntouched = _inspection.LeavesV3DataUntouched(summary, hasServed: Markers.HadV3Data.IsSet);
+        if (_leavesV3DataUntouched && (summary.HasKeys || summary.HasEnforcedUsers))
         {
             DiskLog.V3KeysKept(_logger, _backend.FilePath);
         }
@@ -481,71 +479,14 @@ public sealed class DataDirectory : IDisposable
         }
     }
 
-    /// <summary>Checks that the backend fits the log, and returns the last entry that it includes.</summary>
-    private ulong CheckBackend(ulong snapshotIndex, ulong lastIndex)
-    {
-        var index = _backend.FindConsistentIndex();
-        if (KeepsV3Data && index > lastIndex)
-        {
-            // Only the index is ahead after a crash while adopting a snapshot without v3 data, and in etcd's backups.
-            return _hadV3Data.IsSet || _backend.HasV3Data() || _backend.IsCheckpoint()
-                ? throw DataDirectoryException.BackendAheadOfLog(_backend.FilePath, index, lastIndex)
-                : snapshotIndex;
-        }
+    private void ReportDamage(Damage damage) => OnDamage?.Invoke(damage);
 
-        if (index < snapshotIndex)
-        {
-            _backend.Adopt(snapshotIndex);
-            index = _backend.FindConsistentIndex();
-        }
-
-        if (KeepsV3Data && index < snapshotIndex && (_hadV3Data.IsSet || (_backend.Exists && _backend.HasV3Keys(hasLog: false))))
-        {
-            throw new DataDirectoryException(_backend.FilePath, "is missing or older than the snapshot beside it, and had v3 keys or users",
-                "Restore it from a backup or, to continue without them, start once with --allow-v3-keys. "
-                    + "A member of a cluster would then differ from the others: start it with --rejoin instead.");
-        }
-
-        return Math.Max(index, snapshotIndex);
-    }
-
-    private void PrepareBackend(ulong snapshotIndex, WalContents contents)
-    {
-        if (_store is { HasKeys: false })
-        {
-            _store.Dispose(); // The next steps may replace a file without keys.
-            _store = null;
-        }
-
-        _backend.EnsureConsistentIndex();
-        if (_inspection.IsUnstartedRestore(snapshotIndex, contents) && _backend.IsLaggingCopy())
-        {
-            DiskLog.RestoredFromLaggingBackend(_logger, _backend.FilePath);
-        }
-
-        if (_backend.ReadConsistentIndex() > _backendIndex)
-        {
-            _backend.Rewind(_backendIndex);
-        }
-
-        if (_store is null) // A file with keys has reached the snapshot, and Windows allows it no second writer.
-        {
-            _backend.RaiseConsistentIndex(snapshotIndex);
-        }
-
-        MarkIfHasV3Data();
-        if (KeepsV3Data && _backend.IsModified() && (_backend.HasV3Keys(hasLog: false) || (IsFromEtcd && _backend.HasUsersOfEtcd())))
-        {
-            _takenOver.Set(value: true);
-        }
-    }
-
-    private BackendStore OpenBackend(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    private BackendStore OpenBackend(IEnumerable<string> buckets, BucketVisitor visit)
     {
         var file = _fileSystem.Open(_backend.FilePath, FileOpenMode.Edit);
         try
         {
-            return new BackendStore(file, buckets, visit);
+            return new BackendStore(file, buckets, visit) { OnDamage = ReportDamage };
         }
         catch
         {

@@ -14,9 +14,7 @@ public sealed class DataDirectoryException(string path, string problem, string a
     /// <param name="flag">The flag that determines the file's location.</param>
     internal DataDirectoryException(DiskFailedException failure, string flag)
         : this(failure.File, $"cannot be used: {failure.Operation}{DiskFailedException.At(failure.Offset)} failed, {failure.Cause}",
-            AdviceOn(failure.Error, flag))
-    {
-    }
+            AdviceOn(failure.Error, flag)) => Damage = Damage.Of(failure);
 
     public string Path { get; } = path;
 
@@ -24,19 +22,29 @@ public sealed class DataDirectoryException(string path, string problem, string a
 
     public string Advice { get; } = advice;
 
+    /// <summary>Set if the cause is a damaged or lost file.</summary>
+    public Damage? Damage { get; internal init; }
+
     /// <summary>The <c>db</c> includes entries that the log does not have, so new entries up to its index would be skipped.</summary>
     public static DataDirectoryException BackendAheadOfLog(string path, ulong backendIndex, ulong lastIndex) => new(
         path,
         $"is ahead of the log: it includes entry {backendIndex}, and the log ends at entry {lastIndex}",
         "If it was copied here, put the member's own file back, and restore the copy into a new directory with \"etcdctl snapshot "
             + "restore\". If an etcd was killed here, let it catch up with its cluster once, and stop it cleanly. "
-            + "Otherwise a part of the log is lost. Restore a backup.");
+            + "Otherwise a part of the log is lost. Restore a backup.")
+    {
+        Damage = new(DamagedPart.Wal, path, Offset: null, $"it includes entry {backendIndex}, and the log ends at entry {lastIndex}"),
+    };
 
     /// <summary>The v3 writes between the <c>db</c> and the start of the log are in neither.</summary>
-    public static DataDirectoryException BackendLost(string path) => new(
+    public static DataDirectoryException BackendLost(string path) => BackendDamaged(
         path,
+        offset: null,
         "is missing or older than the snapshot beside it, so its v3 data is lost",
         "Use another member or an older backup. To copy only the v2 data, give backup or restore --without-v3.");
+
+    internal static DataDirectoryException BackendDamaged(string path, long? offset, string problem, string advice) =>
+        new(path, problem, advice) { Damage = new(DamagedPart.Backend, path, offset, $"it {problem}") };
 
     internal static DataDirectoryException LockedElsewhere(string path, string flag) =>
         new(path, "is locked by another process", AdviceOn(DiskError.Locked, flag));

@@ -1,4 +1,5 @@
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
@@ -60,7 +61,8 @@ internal sealed class DirectoryInspector(
         var defaultWal = Path.Combine(layout.Member, "wal");
         var isElsewhere = layout.Wal != defaultWal && fileSystem.DirectoryExists(defaultWal) &&
             fileSystem.List(defaultWal).Any(name => SegmentName.Parse(name) is not null);
-        var isBackendUsed = backend.Exists && (segments.Locked.Count == 0 || backend.HasV3Keys(hasLog: false) || backend.HasV3Users());
+        var isBackendUsed = backend.Exists
+            && (segments.Locked.Count == 0 || backend.Summarize() is { HasKeys: true } or { HasEnforcedUsers: true });
         var snapshot = fileSystem.List(layout.Snapshots).LastOrDefault(name => SnapshotName.Parse(name) is not null);
         var evidence = isElsewhere ? defaultWal
             : snapshot is not null ? Path.Combine(layout.Snapshots, snapshot)
@@ -99,13 +101,22 @@ internal sealed class DirectoryInspector(
     }
 
     /// <summary>Whether the member leaves v3 data alone. Data that netcd has served is always kept current, or it would be lost.</summary>
+    /// <param name="summary">What the backend says.</param>
     /// <param name="hasServed">Whether a netcd has run with the v3 data of this directory.</param>
-    public bool LeavesV3DataUntouched(bool hasServed) =>
-        options.LeavesV3DataUntouched && !(backend.Exists && backend.HasV3Data() && (hasServed || backend.IsCheckpoint()));
+    public bool LeavesV3DataUntouched(BackendSummary summary, bool hasServed)
+    {
+        if (!options.LeavesV3DataUntouched || (summary.HasV3Data && (hasServed || summary.IsCheckpoint)))
+        {
+            return false;
+        }
 
-    /// <summary>Whether the log is as a restore leaves it. A server would have begun a second term and appended entries.</summary>
-    public bool IsUnstartedRestore(ulong snapshotIndex, WalContents contents) =>
-        contents.Entries.Count == 0 && contents.State.Term == 1 && snapshotIndex > 0 && snapshotIndex == backend.ReadConsistentIndex();
+        if (summary.HasV3Data)
+        {
+            backend.Verify();
+        }
+
+        return true;
+    }
 
     /// <summary>Returns whether the WAL has padded frames. Only etcd 3.4 pads them, so in that case a missing backend was lost.</summary>
     private bool HasPaddedFrames()

@@ -51,6 +51,30 @@ public sealed class MvccStore : MvccReader
     /// <summary>Takes a snapshot that can be saved while the store keeps changing.</summary>
     public MvccSnapshot Freeze() => new(Data, Leases.Copy(PersistsLeaseCheckpoints()));
 
+    /// <summary>Lists the keys that were changed from one revision up to another, without reading a value. Any thread.</summary>
+    public IReadOnlyList<byte[]> ListKeysChanged(Revision first, Revision last, int keysMax)
+    {
+        var end = Math.Min(last.Main, CurrentRevision);
+        var keys = new List<byte[]>();
+        foreach (var record in new RecordCursor(Data.Log.Blocks, first.Main, end))
+        {
+            var isBefore = record.Main == first.Main && record.Revision.Sub < first.Sub;
+            var isAfter = record.Main == last.Main && record.Revision.Sub > last.Sub;
+            if (isAfter || keys.Count == keysMax)
+            {
+                break;
+            }
+
+            var key = record.Key.ToArray();
+            if (!isBefore && !keys.Exists(other => other.AsSpan().SequenceEqual(key)))
+            {
+                keys.Add(key);
+            }
+        }
+
+        return keys;
+    }
+
     /// <summary>Reads values from a file from now on, which has all records so far. Without one, all values stay in memory.</summary>
     /// <param name="file">The file.</param>
     /// <param name="cacheBytes">The memory for the newest values.</param>

@@ -11,6 +11,7 @@ using Netcd.Server.Leadership;
 using Netcd.Server.Metrics;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Repair;
 using Netcd.Server.Startup;
 using Netcd.Server.State;
 using Netcd.Server.Storage;
@@ -51,6 +52,8 @@ internal sealed class SharedComponents
 
         State = start.Applied;
         State.Cluster.LearnersMax = options.LearnersMax;
+        Damage = new DamageReports(State.V3Store, logger);
+        directory.OnDamage = Damage.Report;
         Membership = new ClusterMembership(start.Identity, State.Cluster);
         Membership.AddJoined(start.JoinedMembers);
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
@@ -110,6 +113,8 @@ internal sealed class SharedComponents
 
     /// <summary>The applied state of the stores.</summary>
     public AppliedState State { get; }
+
+    public DamageReports Damage { get; }
 
     public ClusterMembership Membership { get; }
 

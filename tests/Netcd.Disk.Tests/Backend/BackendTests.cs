@@ -3,7 +3,9 @@ using System.IO.Compression;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Netcd010;
 using Netcd.Raft;
@@ -26,8 +28,8 @@ public class BackendTests
     {
         var (disk, backend) = NewBackend();
         backend.EnsureConsistentIndex();
-        Assert.Equal(0ul, backend.ReadConsistentIndex());
-        Assert.False(backend.HasV3Keys(hasLog: true));
+        Assert.Equal(0ul, backend.Summarize().Index);
+        Assert.False(backend.Summarize().HasKeys);
         Assert.Equal(16384, disk.ReadAll(backend.FilePath).Length);
     }
 
@@ -40,7 +42,7 @@ public class BackendTests
         backend.RaiseConsistentIndex(index: 6);
         backend.RaiseConsistentIndex(index: 3);
         backend.EnsureConsistentIndex();
-        Assert.Equal(6ul, backend.ReadConsistentIndex());
+        Assert.Equal(6ul, backend.Summarize().Index);
         var after = disk.ReadAll(backend.FilePath);
         Assert.Equal(1, before.Zip(after).Count(pair => pair.First != pair.Second));
     }
@@ -63,7 +65,7 @@ public class BackendTests
                 left.Key.AsSpan().SequenceEqual(right.Key) && left.Value.AsSpan().SequenceEqual(right.Value));
         }
 
-        Assert.Equal(9ul, backend.ReadConsistentIndex());
+        Assert.Equal(9ul, backend.Summarize().Index);
     }
 
     [Theory]
@@ -74,7 +76,7 @@ public class BackendTests
         var (disk, backend) = NewBackend();
         disk.WriteAll(backend.FilePath, Unpack(fixture));
 
-        Assert.False(backend.HasV3Keys(hasLog: true));
+        Assert.False(backend.Summarize().HasKeys);
     }
 
     [Fact]
@@ -83,10 +85,10 @@ public class BackendTests
         using var fixture = EtcdFixture.Unpack("etcd-3.4.23-v2");
         var directory = Path.Combine(fixture.DataDirectories[0], "member/snap");
         var backend = new BackendFile(new PhysicalFileSystem(), directory, NullLogger.Instance);
-        Assert.False(backend.HasV3Keys(hasLog: true));
-        Assert.InRange(backend.ReadConsistentIndex(), 183ul, 192ul);
+        Assert.False(backend.Summarize().HasKeys);
+        Assert.InRange(backend.Summarize().Index ?? 0, 183ul, 192ul);
         backend.RaiseConsistentIndex(index: 1000);
-        Assert.Equal(1000ul, backend.ReadConsistentIndex());
+        Assert.Equal(1000ul, backend.Summarize().Index);
     }
 
     /// <summary>etcd 3.6 reads the members, the removed members and the cluster version only from this file.</summary>
@@ -115,7 +117,7 @@ public class BackendTests
         Assert.Equal(PairsOf(written, "cluster"), PairsOf(now, "cluster"));
         Assert.Equal(("2a", "removed"), Assert.Single(PairsOf(now, "members_removed")));
         Assert.Equal(["consistent_index"], PairsOf(now, "meta").Select(pair => pair.Item1));
-        Assert.Equal(9ul, backend.ReadConsistentIndex());
+        Assert.Equal(9ul, backend.Summarize().Index);
     }
 
     [Fact]
@@ -123,14 +125,14 @@ public class BackendTests
     {
         var (disk, backend) = NewBackend();
         disk.WriteAll(backend.FilePath, Unpack(V3KeysFixture));
-        disk.FailAt(operation: 5, DiskError.Full, keepFailing: false); // After three openings and the write.
+        disk.FailAt(operation: 4, DiskError.Full, keepFailing: false); // After two openings and the write.
         var failure = Assert.Throws<DiskFailedException>(() => backend.RaiseConsistentIndex(index: 1_000_000));
         Assert.Equal("sync", failure.Operation);
 
         backend.RaiseConsistentIndex(index: 1_000_000);
 
         var recovered = new BackendFile(disk.Crash(CrashKind.LoseUnsynced, seed: 1), SnapshotsPath, NullLogger.Instance);
-        Assert.Equal(1_000_000ul, recovered.ReadConsistentIndex());
+        Assert.Equal(1_000_000ul, recovered.Summarize().Index);
     }
 
     [Fact]
@@ -195,7 +197,7 @@ public class BackendTests
         using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null) with { LeavesV3DataUntouched = true });
         directory.Recover();
         Assert.False(directory.KeepsV3Data);
-        Assert.True(backend.HasV3Keys(hasLog: true));
+        Assert.True(backend.Summarize().HasKeys);
     }
 
     [Fact]
@@ -210,8 +212,7 @@ public class BackendTests
             disk.WriteAll(backend.FilePath, damaged);
             try
             {
-                backend.HasV3Keys(hasLog: true);
-                backend.ReadConsistentIndex();
+                backend.Summarize();
             }
             catch (DataDirectoryException failure)
             {

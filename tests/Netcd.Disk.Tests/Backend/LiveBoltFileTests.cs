@@ -1,4 +1,5 @@
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Files;
 using Netcd.TestKit.Fixtures;
 

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.TestKit.Files;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit;

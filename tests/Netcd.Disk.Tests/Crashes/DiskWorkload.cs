@@ -1,9 +1,11 @@
 using System.Buffers;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Tests.Crashes;
 
@@ -77,7 +79,7 @@ internal sealed class DiskWorkload(Dialect dialect, bool servesV3)
         directory.MarkSnapshot(id);
         if (servesV3)
         {
-            var key = new RevisionId((long)id.Index, Sub: 0).WriteTo(new byte[RevisionId.KeyBytesMax], isTombstone: false).ToArray();
+            var key = new RevisionId((long)id.Index, Sub: 0).WriteTo(new byte[RevisionKey.BytesMax], isTombstone: false).ToArray();
             var keys = new BucketSource(KeyBucket, static _ => { }) { ReadAfter = (_, take) => take(key, RevisionsData(id.Index)) };
             directory.Backend.Commit(new BackendCommit(id.Index, BackendMembership.Empty, [keys, new("meta", static _ => { })]));
             directory.MarkIfHasV3Data();

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Disk.Segments;

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Raft.Log;

@@ -1,6 +1,7 @@
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Persistence;
 using Netcd.TestKit;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Mvcc.Tests.Model;
 
@@ -111,7 +112,7 @@ public sealed class MvccModelTests
             var all = new Dictionary<(long, long), (byte[] Key, byte[] Value)>();
             _store.Freeze().Read(MvccBuckets.Keys, (key, value) =>
             {
-                var change = RevisionKey.Read(key, out _);
+                var change = RevisionKey.Read(key)!.Value;
                 all.Add((change.Main, change.Sub), (key.ToArray(), value.ToArray()));
             });
             var expected = ReferenceCrc32C.Compute(

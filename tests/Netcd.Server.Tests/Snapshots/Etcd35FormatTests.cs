@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Server.Options;

@@ -1,6 +1,7 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Reading;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;

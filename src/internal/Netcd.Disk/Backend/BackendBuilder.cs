@@ -1,15 +1,14 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 
 namespace Netcd.Disk.Backend;
 
 /// <summary>Writes a complete bbolt file that etcd 3.4 accepts, sequentially and without free pages.</summary>
 internal static class BackendBuilder
 {
-    /// <summary>The transaction ID in the newer of the two meta pages. Each commit to the file increments it.</summary>
-    public const ulong LastTransactionId = 1;
-
     private const int FreelistPage = 2;
 
     /// <summary>The buckets that etcd 3.4 requires.</summary>
@@ -51,9 +50,9 @@ internal static class BackendBuilder
     {
         var value = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64BigEndian(value, consistentIndex);
-        var index = (Key: Encoding.ASCII.GetBytes(BoltLayout.ConsistentIndexKey), Value: value);
+        var index = (Key: Encoding.ASCII.GetBytes(BackendSchema.ConsistentIndexKey), Value: value);
         var pairs = new List<(byte[] Key, byte[] Value)> { index };
-        foreach (var bucket in buckets.Where(bucket => bucket.Name == BoltLayout.MetaBucket))
+        foreach (var bucket in buckets.Where(bucket => bucket.Name == BackendSchema.MetaBucket))
         {
             bucket.Read((key, other) =>
             {
@@ -65,11 +64,11 @@ internal static class BackendBuilder
         }
 
         pairs.Sort((left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
-        var meta = BucketSource.Of(new BackendBucket(BoltLayout.MetaBucket, pairs));
+        var meta = BucketSource.Of(new BackendBucket(BackendSchema.MetaBucket, pairs));
 
         // bbolt keeps names and keys sorted bytewise.
         return [.. RequiredBuckets.Union(buckets.Select(bucket => bucket.Name)).Order(StringComparer.Ordinal).Select(name =>
-            name == BoltLayout.MetaBucket
+            name == BackendSchema.MetaBucket
                 ? meta
                 : buckets.FirstOrDefault(bucket => bucket.Name == name) ?? BucketSource.Of(new BackendBucket(name, [])))];
     }
@@ -87,7 +86,7 @@ internal static class BackendBuilder
         foreach (var bucket in buckets)
         {
             var tree = new BoltTreeBuilder(pages, hasChecksums);
-            if (bucket.Name == BoltLayout.KeyBucket && addKeys is not null)
+            if (bucket.Name == BackendSchema.KeyBucket && addKeys is not null)
             {
                 addKeys(tree);
             }
@@ -107,7 +106,7 @@ internal static class BackendBuilder
         const int Bytes = BoltLayout.HeaderPages * BoltLayout.PageBytes;
         var head = output.GetSpan(Bytes)[..Bytes];
         head.Clear();
-        for (ulong transaction = 0; transaction <= LastTransactionId; transaction++)
+        for (ulong transaction = 0; transaction <= BoltMeta.NewFileTransaction; transaction++)
         {
             var meta = new BoltMeta(BoltLayout.PageBytes, root, pageCount, transaction) { FreelistPage = FreelistPage };
             meta.Encode().CopyTo(head[(int)meta.Offset..]);

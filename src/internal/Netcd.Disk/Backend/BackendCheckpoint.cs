@@ -1,16 +1,19 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Netcd010;
 using Netcd.Disk.Snapshots;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend;
 
 /// <summary>A <c>db</c> file with a copy of the v3 data. It is written as a whole, for a backup, a restore or a follower.</summary>
 public static class BackendCheckpoint
 {
-    private static readonly byte[] CheckpointKey = Encoding.ASCII.GetBytes(BoltLayout.CheckpointKey);
+    private static readonly byte[] CheckpointKey = Encoding.ASCII.GetBytes(BackendSchema.CheckpointKey);
 
     /// <summary>Replaces a file atomically. The new file is durable on return.</summary>
     /// <param name="fileSystem">The file system to write to.</param>
@@ -18,38 +21,13 @@ public static class BackendCheckpoint
     /// <param name="buckets">The content, apart from the consistent index and the buckets that etcd requires.</param>
     /// <param name="consistentIndex">The index of the last log entry applied to the data.</param>
     /// <returns>The file's length in bytes.</returns>
-    public static long Write(IFileSystem fileSystem, string path, IReadOnlyList<BucketSource> buckets, ulong consistentIndex)
-    {
-        var directory = Path.GetDirectoryName(path)!; // A file path always has a directory.
-        var temporary = Path.Combine(directory, SnapshotWriter.TemporaryPrefix + Path.GetFileName(path));
-        var isFinished = false;
-        try
+    public static long Write(IFileSystem fileSystem, string path, IReadOnlyList<BucketSource> buckets, ulong consistentIndex) =>
+        AtomicFile.Replace(fileSystem, path, file =>
         {
-            long bytes;
-            using (var file = fileSystem.Open(temporary, FileOpenMode.CreatePrivate))
-            {
-                var output = new FileBufferWriter(file, offset: 0);
-                Write(buckets, consistentIndex, output);
-                output.Flush();
-                file.Sync();
-                bytes = output.Bytes;
-            }
-
-            using var replaced = fileSystem.Retire(path);
-            fileSystem.Rename(temporary, path);
-            isFinished = true;
-            fileSystem.SyncDirectory(directory);
-            replaced?.TryFree();
-            return bytes;
-        }
-        finally
-        {
-            if (!isFinished)
-            {
-                SnapshotWriter.Discard(fileSystem, temporary);
-            }
-        }
-    }
+            var output = new FileBufferWriter(file, offset: 0);
+            Write(buckets, consistentIndex, output);
+            output.Flush();
+        });
 
     /// <summary>Writes the file's content, followed by checksums to detect later corruption.</summary>
     internal static void Write(IReadOnlyList<BucketSource> buckets, ulong consistentIndex, IBufferWriter<byte> output)
@@ -65,8 +43,7 @@ public static class BackendCheckpoint
     /// <param name="buckets">The bucket names.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
-    public static void Read(
-        IFileSystem fileSystem, string path, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    public static void Read(IFileSystem fileSystem, string path, IEnumerable<string> buckets, BucketVisitor visit)
     {
         using var file = fileSystem.Open(path, FileOpenMode.Read);
         Read(file, buckets, visit);
@@ -79,25 +56,25 @@ public static class BackendCheckpoint
         BinaryPrimitives.WriteUInt64BigEndian(marker, index);
         return
         [
-            .. revisions.Select(bucket => bucket.Name == BoltLayout.MetaBucket ? WithMarker(bucket, cluster, marker) : bucket),
+            .. revisions.Select(bucket => bucket.Name == BackendSchema.MetaBucket ? WithMarker(bucket, cluster, marker) : bucket),
             .. cluster.ToBuckets().Select(BucketSource.Of),
         ];
     }
 
-    internal static void Read(
-        IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    internal static void Read(IFile file, IEnumerable<string> buckets, BucketVisitor visit)
     {
         var reader = new BoltReader(file);
         BackendChecksums.Verify(file, reader);
+        var hasUsers = BackendSummary.Read(reader).HasEnforcedUsers;
         foreach (var bucket in buckets)
         {
             var source = new BucketSource(bucket, pairs => reader.ReadPairs(bucket, pairs));
-            WithUsersMarker(source, UsersMarker.IsSet(reader)).Read((key, value) => visit(bucket, key, value));
+            WithUsersMarker(source, hasUsers).Read((key, value) => visit(bucket, key, value));
         }
     }
 
     /// <summary>Removes the checkpoint marker from the meta bucket, and sets or clears the <see cref="UsersMarker"/>.</summary>
-    internal static BucketSource WithUsersMarker(BucketSource bucket, bool isSet) => bucket.Name != BoltLayout.MetaBucket
+    internal static BucketSource WithUsersMarker(BucketSource bucket, bool isSet) => bucket.Name != BackendSchema.MetaBucket
         ? bucket
         : new(bucket.Name, visit =>
         {
@@ -117,7 +94,8 @@ public static class BackendCheckpoint
     /// <summary>Adds the checkpoint marker and etcd 3.5's keys to the meta bucket. The builder sorts this bucket.</summary>
     private static BucketSource WithMarker(BucketSource meta, BackendMembership cluster, byte[] marker) => new(meta.Name, visit =>
     {
-        var (hasUsersMarker, hasPlainMarker) = (false, false);
+        var hasUsersMarker = false;
+        var hasPlainMarker = false;
         meta.Read((key, value) =>
         {
             if (key.SequenceEqual(UsersMarker.Key))

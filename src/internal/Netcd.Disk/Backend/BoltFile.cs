@@ -1,6 +1,7 @@
 using System.Text;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
-using Netcd.Disk.Netcd010;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 
@@ -15,7 +16,9 @@ public sealed class BoltFile
     {
         var reader = new BoltReader(file);
         BackendChecksums.Verify(file, reader);
-        (Bytes, IsFromNetcd, IsCurrent) = (reader.EndOffset, reader.IsFromNetcd, CurrentFlag.Read(file, reader));
+        Bytes = reader.EndOffset;
+        IsFromNetcd = reader.IsFromNetcd;
+        IsCurrent = BackendSummary.Read(reader).IsCurrent;
         Buckets = [.. reader.Buckets.Select(name => new BucketSource(name, visit => reader.ReadPairs(name, visit)))];
     }
 
@@ -46,29 +49,15 @@ public sealed class BoltFile
 
     /// <summary>Replaces a file atomically with these buckets, without free pages. It still counts as written by an etcd.</summary>
     /// <returns>The new length.</returns>
-    public long WriteDefragmented(IFileSystem fileSystem, string path, ulong consistentIndex)
-    {
-        var directory = Path.GetDirectoryName(path)!; // A file path always has a directory.
-        var temporary = Path.Combine(directory, SnapshotWriter.TemporaryPrefix + Path.GetFileName(path));
-        try
+    public long WriteDefragmented(IFileSystem fileSystem, string path, ulong consistentIndex) =>
+        AtomicFile.Replace(fileSystem, path, file =>
         {
-            using var file = fileSystem.Open(temporary, FileOpenMode.CreatePrivate);
             var output = new FileBufferWriter(file, offset: 0);
             BackendBuilder.Write(Buckets, consistentIndex, output, hasChecksums: false);
             output.Flush();
 
             // Raise the transaction ID, or netcd would take the file for its own, and not enforce the users in it.
-            var meta = new BoltReader(file).Meta with { Transaction = BackendBuilder.LastTransactionId + 1 };
+            var meta = new BoltReader(file).Meta with { Transaction = BoltMeta.NewFileTransaction + 1 };
             file.Write(meta.Offset, meta.Encode());
-            file.Sync();
-            fileSystem.Rename(temporary, path);
-            fileSystem.SyncDirectory(directory);
-            return output.Bytes;
-        }
-        catch (IOException)
-        {
-            SnapshotWriter.Discard(fileSystem, temporary);
-            throw;
-        }
-    }
+        });
 }

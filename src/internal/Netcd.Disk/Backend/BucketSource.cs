@@ -1,15 +1,18 @@
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Wire.Buckets;
+
 namespace Netcd.Disk.Backend;
 
 /// <summary>A bucket to write, streamed because it may not fit in memory.</summary>
 /// <param name="Name">The name of the bucket.</param>
 /// <param name="Read">Visits all key-value pairs, sorted bytewise. Must yield the same pairs on every call.</param>
-public sealed record BucketSource(string Name, Action<Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>>> Read)
+public sealed record BucketSource(string Name, Action<PairVisitor> Read)
 {
     /// <summary>Optionally a faster <see cref="Read"/>, whose values have only the right lengths.</summary>
-    public Action<Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>>>? Measure { get; init; }
+    public Action<PairVisitor>? Measure { get; init; }
 
     /// <summary>For the bucket of the keys: visits every record after a main revision, compacted or not.</summary>
-    public Action<long, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>>>? ReadAfter { get; init; }
+    public Action<long, PairVisitor>? ReadAfter { get; init; }
 
     internal static BucketSource Of(BackendBucket bucket) => new(bucket.Name, visit =>
     {

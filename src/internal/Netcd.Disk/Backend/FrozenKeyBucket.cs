@@ -1,5 +1,8 @@
 using System.Buffers;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend;
 
@@ -10,29 +13,30 @@ namespace Netcd.Disk.Backend;
 /// </remarks>
 /// <param name="file">The file.</param>
 /// <param name="commit">The commit. The caller checks that it is still the current one after this constructor.</param>
-internal sealed class FrozenKeyBucket(IFile file, BoltReader commit)
+/// <param name="summary">What it says.</param>
+internal sealed class FrozenKeyBucket(IFile file, BoltReader commit, BackendSummary summary)
 {
     private const int SliceBytesMax = 1024 * 1024;
 
     private readonly BoltReader _commit = commit;
-    private readonly byte[]? _last = commit.FindLastKey(BoltLayout.KeyBucket);
-    private readonly (string Scheduled, string Finished) _compaction = ReadCompaction(commit);
-
-    public bool IsEmpty => _last is null;
+    private readonly byte[]? _last = commit.FindLastKey(BackendSchema.KeyBucket);
 
     /// <exception cref="BackendChangedException">The member has compacted the bucket, or commits too often.</exception>
-    public void Read(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    public void Read(PairVisitor visit)
     {
-        var (live, data, lengths) = (new LiveBoltFile(file), new ArrayBufferWriter<byte>(), new List<(int Key, int Value)>());
-        var (after, sliceBytes) = (Array.Empty<byte>(), SliceBytesMax);
-        for (var isComplete = IsEmpty; !isComplete; sliceBytes = Math.Min(SliceBytesMax, 4 * sliceBytes))
+        var live = new LiveBoltFile(file);
+        var data = new ArrayBufferWriter<byte>();
+        var lengths = new List<(int Key, int Value)>();
+        var after = Array.Empty<byte>();
+        var sliceBytes = SliceBytesMax;
+        for (var isComplete = _last is null; !isComplete; sliceBytes = Math.Min(SliceBytesMax, 4 * sliceBytes))
         {
             (isComplete, var isSame) = live.ReadOneCommit(reader =>
             {
                 sliceBytes = Math.Max(1, sliceBytes / 2); // So that the slices shrink until they fit between two commits.
                 data.ResetWrittenCount();
                 lengths.Clear();
-                return (reader.ReadSlice(BoltLayout.KeyBucket, after, sliceBytes, Add), HasSamePairs(reader));
+                return (reader.ReadSlice(BackendSchema.KeyBucket, after, sliceBytes, Add), HasSamePairs(reader));
             });
             if (!isSame)
             {
@@ -72,17 +76,15 @@ internal sealed class FrozenKeyBucket(IFile file, BoltReader commit)
         }
     }
 
-    private static (string Scheduled, string Finished) ReadCompaction(BoltReader reader)
+    private bool HasSamePairs(BoltReader reader)
     {
-        var (scheduled, finished) = ("", "");
-        reader.ReadPairs(BoltLayout.MetaBucket, (key, value) =>
+        if (reader.Transaction == _commit.Transaction)
         {
-            scheduled = key.SequenceEqual("scheduledCompactRev"u8) ? Convert.ToHexString(value) : scheduled;
-            finished = key.SequenceEqual("finishedCompactRev"u8) ? Convert.ToHexString(value) : finished;
-        });
-        return (scheduled, finished);
-    }
+            return true;
+        }
 
-    private bool HasSamePairs(BoltReader reader) => reader.Transaction == _commit.Transaction
-        || (string.CompareOrdinal(_compaction.Scheduled, _compaction.Finished) <= 0 && ReadCompaction(reader) == _compaction);
+        var now = BackendSummary.Read(reader);
+        return summary.ScheduledCompaction <= summary.FinishedCompaction
+            && (now.ScheduledCompaction, now.FinishedCompaction) == (summary.ScheduledCompaction, summary.FinishedCompaction);
+    }
 }

@@ -1,8 +1,11 @@
 using System.Buffers;
 using System.Diagnostics;
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Snapshots;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend;
 
@@ -41,20 +44,22 @@ public sealed class IncomingBackend : IDisposable
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
     /// <returns>The file's consistent index.</returns>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
-    public ulong Finish(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    public ulong Finish(IEnumerable<string> buckets, BucketVisitor visit)
     {
         _data.Flush();
         var syncStart = Stopwatch.GetTimestamp();
         _file.Sync();
         Timed?.Invoke(DiskOperation.ReceivedBackendSync, _data.DiskTime + Stopwatch.GetElapsedTime(syncStart));
         Timed?.Invoke(DiskOperation.ReceivedBackendSave, Stopwatch.GetElapsedTime(_start));
-        if (HasUsersOfEtcd(new BoltReader(_file)))
+        var summary = BackendSummary.Read(new BoltReader(_file));
+        if (summary.HasBindingUsersOfEtcd(wereEnforced: true)) // An etcd leader enforces the users that it sends.
         {
-            visit(BoltLayout.MetaBucket, UsersMarker.Key, []);
+            visit(BackendSchema.MetaBucket, UsersMarker.Key, []);
         }
 
         Store = new BackendStore(_file, buckets, visit);
-        return BackendFile.ReadConsistentIndex(_file);
+        return summary.Index
+            ?? throw DataDirectoryException.BackendDamaged(_path, offset: null, "has no consistent index", "Check the leader's db.");
     }
 
     public void Dispose()
@@ -86,7 +91,4 @@ public sealed class IncomingBackend : IDisposable
         (Store.Path, _isHandedOver) = (path, true);
         return Store;
     }
-
-    /// <summary>An etcd leader enforces the users that it sends, so this member must too.</summary>
-    private bool HasUsersOfEtcd(BoltReader reader) => UsersMarker.HasAuthState(_file, reader) && !BackendFile.IsCheckpoint(_file, reader);
 }

@@ -1,3 +1,5 @@
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Backend;
@@ -10,9 +12,7 @@ public sealed class LockedBackend : IDisposable
     private LockedBackend(IFile file)
     {
         _file = file;
-        Index = new BoltReader(file).Find(BoltLayout.MetaBucket, BoltLayout.ConsistentIndexKey) is { Bytes: sizeof(ulong) }
-            ? BackendFile.ReadConsistentIndex(file)
-            : null;
+        Index = BackendSummary.Read(new BoltReader(file)).Index;
     }
 
     /// <summary>The index of the last entry that the file includes; null if etcd has not written it yet.</summary>

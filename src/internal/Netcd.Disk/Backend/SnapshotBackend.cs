@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Text;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Segments;
 
 namespace Netcd.Disk.Backend;
@@ -7,7 +9,7 @@ namespace Netcd.Disk.Backend;
 /// <summary>The <c>db</c> that follows a snapshot to a member of the 3.4 dialect, and that <c>snapshot save</c> receives.</summary>
 public static class SnapshotBackend
 {
-    private static readonly byte[] ConsistentIndex = Encoding.ASCII.GetBytes(BoltLayout.ConsistentIndexKey);
+    private static readonly byte[] ConsistentIndex = Encoding.ASCII.GetBytes(BackendSchema.ConsistentIndexKey);
 
     /// <summary>
     /// Writes a <c>db</c> with the snapshot's index as its consistent index. etcd 3.4 could not restart from a lower one.
@@ -39,7 +41,7 @@ public static class SnapshotBackend
             crc = Crc32C.Update(crc, Encoding.ASCII.GetBytes(bucket.Name));
             bucket.Read((key, value) =>
             {
-                if (bucket.Name != BoltLayout.MetaBucket || !key.SequenceEqual(ConsistentIndex))
+                if (bucket.Name != BackendSchema.MetaBucket || !key.SequenceEqual(ConsistentIndex))
                 {
                     crc = Crc32C.Update(Crc32C.Update(crc, key), value);
                 }

@@ -1,4 +1,5 @@
-using System.Buffers.Binary;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Backend;
@@ -11,10 +12,15 @@ public sealed class StoredV3Data : IDisposable
 {
     private readonly IFile _file;
 
-    private StoredV3Data(IFile file, ulong index, IReadOnlyList<BucketSource> buckets) => (_file, Index, Buckets) = (file, index, buckets);
+    private StoredV3Data(IFile file, BackendSummary summary, IReadOnlyList<BucketSource> buckets)
+    {
+        _file = file;
+        Summary = summary;
+        Buckets = buckets;
+    }
 
     /// <summary>The index of the last log entry applied to the data; 0 if etcd has not written it yet.</summary>
-    public ulong Index { get; }
+    public ulong Index => Summary.Index ?? 0;
 
     /// <summary>
     /// All buckets except those of the membership; empty if all data is in the log. Reading one may throw
@@ -22,9 +28,7 @@ public sealed class StoredV3Data : IDisposable
     /// </summary>
     public IReadOnlyList<BucketSource> Buckets { get; private set; }
 
-    internal bool HasKeys { get; private init; }
-
-    private bool HasUsersOfEtcd { get; init; }
+    internal BackendSummary Summary { get; }
 
     public void Dispose() => _file.Dispose();
 
@@ -45,23 +49,19 @@ public sealed class StoredV3Data : IDisposable
         }
     }
 
-    /// <summary>Sets the <see cref="UsersMarker"/> if an etcd wrote users, so that a netcd on a copy enforces them too.</summary>
+    /// <summary>Sets the <see cref="UsersMarker"/>, so that a netcd on a copy enforces the users of an etcd too.</summary>
     internal void EnforceUsersOfEtcd() =>
-        Buckets = HasUsersOfEtcd ? [.. Buckets.Select(static bucket => BackendCheckpoint.WithUsersMarker(bucket, isSet: true))] : Buckets;
+        Buckets = [.. Buckets.Select(static bucket => BackendCheckpoint.WithUsersMarker(bucket, isSet: true))];
 
     /// <summary>Copies the small buckets now, because a member overwrites their pairs.</summary>
     private static StoredV3Data Read(IFile file, BoltReader commit)
     {
         BackendChecksums.Verify(file, commit);
-        var (keys, hasUsers) = (new FrozenKeyBucket(file, commit), UsersMarker.HasAuthState(file, commit));
-        var hasData = !keys.IsEmpty || hasUsers || BackendFile.HasV3Data(file, commit);
-        var names = hasData ? commit.Buckets.Except(BackendMembership.Buckets) : [];
-        BucketSource[] buckets = [.. names.Select(name => name == BoltLayout.KeyBucket ? new BucketSource(name, keys.Read) : Copy(name))];
-        return new StoredV3Data(file, IndexOf(file, commit), buckets)
-        {
-            HasKeys = !keys.IsEmpty,
-            HasUsersOfEtcd = hasUsers && !commit.IsFromNetcd,
-        };
+        var summary = BackendSummary.Read(commit);
+        var keys = new FrozenKeyBucket(file, commit, summary);
+        var names = summary.HasV3Data || summary.HasAuthState ? commit.Buckets.Except(BackendMembership.Buckets) : [];
+        return new StoredV3Data(
+            file, summary, [.. names.Select(name => name == BackendSchema.KeyBucket ? new BucketSource(name, keys.Read) : Copy(name))]);
 
         BucketSource Copy(string name)
         {
@@ -69,14 +69,5 @@ public sealed class StoredV3Data : IDisposable
             commit.ReadPairs(name, (key, value) => pairs.Add((key.ToArray(), value.ToArray())));
             return BucketSource.Of(new BackendBucket(name, pairs));
         }
-    }
-
-    private static ulong IndexOf(IFile file, BoltReader reader)
-    {
-        Span<byte> index = stackalloc byte[sizeof(ulong)];
-        return reader.Find(BoltLayout.MetaBucket, BoltLayout.ConsistentIndexKey) is { Bytes: sizeof(ulong) } location
-            && file.Read(location.Offset, index) == index.Length
-            ? BinaryPrimitives.ReadUInt64BigEndian(index)
-            : 0;
     }
 }

@@ -1,6 +1,4 @@
 using System.Text;
-using Netcd.Disk.Backend;
-using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Netcd010;
 
@@ -9,9 +7,9 @@ namespace Netcd.Disk.Netcd010;
 /// </summary>
 internal static class CurrentFlag
 {
-    public static readonly byte[] Key = Encoding.ASCII.GetBytes(Name);
+    public const string Name = "netcd_current";
 
-    private const string Name = "netcd_current";
+    public static readonly byte[] Key = Encoding.ASCII.GetBytes(Name);
 
     /// <summary>
     /// The value in every new file, without which 0.1.0 would warn. 0.1.0 clears it in place. It is the CRC-32C polynomial, so that leaves
@@ -19,16 +17,6 @@ internal static class CurrentFlag
     /// </summary>
     public static ReadOnlySpan<byte> Set => [0xF1, 0x76, 0xEC, 0x05, 0x01, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
-    /// <summary>Reads the flag. Returns null if there is none.</summary>
-    public static bool? Read(IFile file, BoltReader reader)
-    {
-        if (reader.Find(BoltLayout.MetaBucket, Name) is not { } found || found.Bytes != Set.Length)
-        {
-            return null;
-        }
-
-        Span<byte> value = stackalloc byte[Set.Length];
-        file.Read(found.Offset, value);
-        return value.ContainsAnyExcept((byte)0);
-    }
+    /// <summary>Returns null if the value is no flag.</summary>
+    public static bool? Decode(byte[]? value) => value?.Length == Set.Length ? value.AsSpan().ContainsAnyExcept((byte)0) : null;
 }

@@ -1,8 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Reading;
 
@@ -26,7 +29,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     public EtcdReleaseMarkers EtcdReleases => new(fileSystem, _layout.Member);
 
     /// <inheritdoc cref="DataDirectory.WasForced"/>
-    public bool WasForced => new MarkerFile(fileSystem, _layout.Member, DataDirectory.ForcedMarker).IsSet;
+    public bool WasForced => Markers.Forced.IsSet;
 
     /// <summary>The snapshot files, oldest first.</summary>
     public IReadOnlyList<string> SnapshotFiles =>
@@ -34,6 +37,8 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         .. fileSystem.List(_layout.Snapshots).Where(name => SnapshotName.Parse(name) is not null)
             .Select(name => Path.Combine(_layout.Snapshots, name)),
     ];
+
+    private MemberMarkers Markers => new(fileSystem, _layout.Member);
 
     private string[] SegmentFiles =>
     [
@@ -101,13 +106,12 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                 }
 
                 // etcd may omit the index if it has only v2 keys.
-                if (isBehind && (IsMarked(DataDirectory.V3DataMarker) || (revisions?.HasKeys ?? member.IsFromEtcd)))
+                if (isBehind && (Markers.HadV3Data.IsSet || (revisions?.Summary.HasKeys ?? member.IsFromEtcd)))
                 {
                     throw DataDirectoryException.BackendLost(Backend);
                 }
 
-                // As at a start: only an older netcd on a file without keys has ignored the users.
-                if (revisions is not null && (revisions.HasKeys || member.IsFromEtcd || IsMarked(DataDirectory.TakenOverMarker)))
+                if (revisions?.Summary.HasBindingUsersOfEtcd(wereEnforced: member.IsFromEtcd || Markers.TakenOver.IsSet) == true)
                 {
                     revisions.EnforceUsersOfEtcd();
                 }
@@ -120,8 +124,6 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                 throw;
             }
         }
-
-        bool IsMarked(string name) => new MarkerFile(fileSystem, _layout.Member, name).IsSet;
     }
 
     /// <summary>Opens a snapshot file and verifies its checksum.</summary>
@@ -159,7 +161,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <summary>Reads small buckets of the backend, if there is one.</summary>
     /// <returns>Whether netcd enforces the users in it.</returns>
     /// <exception cref="DataDirectoryException">The backend is truncated or corrupt.</exception>
-    public bool ReadBuckets(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+    public bool ReadBuckets(IEnumerable<string> buckets, BucketVisitor visit) =>
         ReadBackend(file =>
         {
             var pairs = new List<(string Bucket, byte[] Key, byte[] Value)>();
@@ -167,7 +169,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             {
                 pairs.Clear();
                 BackendCheckpoint.Read(file, buckets, (bucket, key, value) => pairs.Add((bucket, key.ToArray(), value.ToArray())));
-                return UsersMarker.IsSet(commit);
+                return BackendSummary.Read(commit).HasEnforcedUsers;
             });
             pairs.ForEach(pair => visit(pair.Bucket, pair.Key, pair.Value));
             return isSet;

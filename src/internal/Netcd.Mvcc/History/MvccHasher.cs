@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.InteropServices;
-using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Records;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Mvcc.History;
 
@@ -40,7 +40,7 @@ internal struct MvccHasher
     private void Add(KeyRecord record)
     {
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
-        Add(key[..RevisionKey.Write(record.Revision, record.IsTombstone, key)]);
+        Add(new RevisionKey(record.Main, record.Revision.Sub, record.IsTombstone).WriteTo(key));
         if (_stored.Length < record.StoredBytes)
         {
             _stored = new byte[Math.Max(record.StoredBytes, 2 * _stored.Length)];

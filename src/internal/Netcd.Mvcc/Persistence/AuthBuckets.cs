@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Mvcc.Auth;
 using Netcd.Wire;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Mvcc.Persistence;
 
@@ -19,7 +20,7 @@ internal static class AuthBuckets
     private static ReadOnlySpan<byte> RevisionKey => "authRevision"u8;
 
     /// <summary>Passes the pairs of a bucket to <paramref name="write"/>, in key order.</summary>
-    public static void Write(string bucket, V3AuthState auth, TokenTable tokens, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> write)
+    public static void Write(string bucket, V3AuthState auth, TokenTable tokens, PairVisitor write)
     {
         IEnumerable<(byte[] Key, byte[] Value)> pairs = bucket switch
         {

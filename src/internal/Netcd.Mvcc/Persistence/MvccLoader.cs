@@ -1,6 +1,7 @@
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Records;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Mvcc.Persistence;
 
@@ -30,7 +31,8 @@ public sealed class MvccLoader(bool keepsValues = true)
         switch (bucket)
         {
             case MvccBuckets.Keys:
-                AddChange(RevisionKey.Read(key, out var isDeletion), isDeletion, value);
+                var change = ReadRevision(key);
+                AddChange(new Revision(change.Main, change.Sub), change.IsTombstone, value);
                 break;
             case MvccBuckets.Leases:
                 AddLease(value);
@@ -40,7 +42,7 @@ public sealed class MvccLoader(bool keepsValues = true)
                 break;
             case MvccBuckets.Meta when Owns(bucket, key):
                 // etcd may not have finished the compaction, so it is restarted here.
-                _data.CompactedRevision = Math.Max(_data.CompactedRevision, RevisionKey.Read(value, out _).Main);
+                _data.CompactedRevision = Math.Max(_data.CompactedRevision, ReadRevision(value).Main);
                 break;
             default:
                 AuthBuckets.Load(_data, bucket, key, value);
@@ -61,6 +63,9 @@ public sealed class MvccLoader(bool keepsValues = true)
 
         return new MvccStore(_data);
     }
+
+    private static RevisionKey ReadRevision(ReadOnlySpan<byte> key) =>
+        RevisionKey.Read(key) ?? throw new MvccFormatException($"{Convert.ToHexStringLower(key)} is not a revision key");
 
     private void AddChange(Revision revision, bool isTombstone, ReadOnlySpan<byte> value)
     {

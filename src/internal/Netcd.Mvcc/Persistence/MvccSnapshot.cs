@@ -3,6 +3,7 @@ using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Records;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Mvcc.Persistence;
 
@@ -32,7 +33,7 @@ public sealed class MvccSnapshot
     /// <summary>Visits the entries of a bucket (<see cref="MvccBuckets"/>) in key order.</summary>
     /// <param name="bucket">The bucket. One that does not belong to the store is empty.</param>
     /// <param name="visit">Called with each key and value, which are valid only during the call.</param>
-    public void Read(string bucket, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    public void Read(string bucket, PairVisitor visit)
     {
         switch (bucket)
         {
@@ -47,10 +48,9 @@ public sealed class MvccSnapshot
                 break;
             case MvccBuckets.Meta when CompactedRevision >= 0:
                 // Compacted records are omitted from the snapshot, so etcd has no compaction to resume.
-                Span<byte> revision = stackalloc byte[RevisionKey.BytesMax];
-                var bytes = RevisionKey.Write(new Revision(CompactedRevision, Sub: 0), isTombstone: false, revision);
-                visit(MvccBuckets.FinishedCompaction, revision[..bytes]);
-                visit(MvccBuckets.ScheduledCompaction, revision[..bytes]);
+                var revision = new RevisionKey(CompactedRevision, Sub: 0, IsTombstone: false).WriteTo(new byte[RevisionKey.BytesMax]);
+                visit(MvccBuckets.FinishedCompaction, revision);
+                visit(MvccBuckets.ScheduledCompaction, revision);
                 break;
             default:
                 AuthBuckets.Write(bucket, _auth, _tokens, visit);
@@ -59,14 +59,14 @@ public sealed class MvccSnapshot
     }
 
     /// <summary>Visits the keys as <see cref="Read"/> does, but reads no value: only their lengths are right.</summary>
-    public void MeasureKeys(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+    public void MeasureKeys(PairVisitor visit) =>
         ReadKeys(from: 0, CompactedRevision, withValues: false, visit);
 
     /// <summary>Visits all records after a revision that the file has, also those that are compacted already.</summary>
-    public void ReadKeysAfter(long revision, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+    public void ReadKeysAfter(long revision, PairVisitor visit) =>
         ReadKeys(revision + 1, compacted: 0, withValues: true, visit);
 
-    private void ReadKeys(long from, long compacted, bool withValues, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    private void ReadKeys(long from, long compacted, bool withValues, PairVisitor visit)
     {
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         byte[] buffer = [];
@@ -81,12 +81,12 @@ public sealed class MvccSnapshot
                     record.TryCopyTo(stored, mayBlock: true);
                 }
 
-                visit(key[..RevisionKey.Write(record.Revision, record.IsTombstone, key)], stored);
+                visit(new RevisionKey(record.Main, record.Revision.Sub, record.IsTombstone).WriteTo(key), stored);
             }
         }
     }
 
-    private void ReadLeases(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    private void ReadLeases(PairVisitor visit)
     {
         Span<byte> key = stackalloc byte[sizeof(long)];
         Span<byte> value = stackalloc byte[VarintMessage.BytesMax];
@@ -97,7 +97,7 @@ public sealed class MvccSnapshot
         }
     }
 
-    private void ReadAlarms(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    private void ReadAlarms(PairVisitor visit)
     {
         var keys = new List<byte[]>();
         Span<byte> key = stackalloc byte[VarintMessage.BytesMax];

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Store.V2;

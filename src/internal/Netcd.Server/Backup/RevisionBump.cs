@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Disk.Backend;
 using Netcd.Mvcc.Persistence;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Server.Backup;
 
@@ -35,7 +36,7 @@ internal static class RevisionBump
     {
         return new(bucket.Name, visit => Visit(bucket.Read, visit)) { Measure = visit => Visit(bucket.Measure ?? bucket.Read, visit) };
 
-        void Visit(Action<Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>>> read, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+        void Visit(Action<PairVisitor> read, PairVisitor visit)
         {
             read((key, value) =>
             {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Security.Cryptography;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
@@ -28,7 +29,7 @@ public sealed class SavedSnapshot : IDisposable
     public BoltFile Database => field ??= new BoltFile(_file);
 
     /// <inheritdoc cref="V3Data.StorageVersion"/>
-    public Version? StorageVersion => Disk.Backend.StorageVersion.Read(DataCopy.Files, _file.Path);
+    public Version? StorageVersion => Disk.Backend.Schema.StorageVersion.Read(DataCopy.Files, _file.Path);
 
     /// <summary>Opens a file.</summary>
     /// <exception cref="IOException">The file cannot be opened, or is compressed.</exception>

@@ -1,5 +1,6 @@
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Reading;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Persistence;
@@ -46,7 +47,7 @@ public sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<E
             {
                 var (member, found) = withoutV3 ? (reader.Read(), null) : reader.ReadWithV3Data();
                 using var stored = found;
-                var version = Disk.Backend.StorageVersion.Read(DataCopy.Files, reader.Backend);
+                var version = Disk.Backend.Schema.StorageVersion.Read(DataCopy.Files, reader.Backend);
                 return use(member.Content, (withoutV3 ? None : Of(member, stored, reader)) with { StorageVersion = version });
             }
             catch (BackendChangedException) when (attempt < AttemptsMax)

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
-using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Raft.Membership;
 using Netcd.Store.V2;
 

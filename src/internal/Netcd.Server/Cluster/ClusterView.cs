@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Raft;
 using Netcd.Transport;
 

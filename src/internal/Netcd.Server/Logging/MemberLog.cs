@@ -308,6 +308,9 @@ internal static partial class MemberLog
         Message = "cannot read the value of revision {Revision} (failed reads: {Failures}): {Reason}")]
     public static partial void ValueUnreadable(ILogger logger, long revision, int failures, string reason);
 
+    [LoggerMessage(EventId = 3850, Level = LogLevel.Error, Message = "found damage in {Description}")]
+    public static partial void FoundDamage(ILogger logger, string description);
+
     [LoggerMessage(EventId = 3311, Level = LogLevel.Warning,
         Message = "removing what the compaction at revision {Revision} discarded, although a slow range, watch or snapshot still reads it; "
             + "that one may fail")]

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
 using Netcd.Server.State;

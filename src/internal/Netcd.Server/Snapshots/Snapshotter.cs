@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
-using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Compatibility.Snapshotting;

@@ -29,7 +29,8 @@ internal sealed class BackendValues(BackendStore file, ILogger logger) : IValueF
         }
         catch (IOException failure)
         {
-            if (Interlocked.Increment(ref _failures) is var count && int.IsPow2(count)) // A client can repeat the read at will.
+            var count = Interlocked.Increment(ref _failures);
+            if (int.IsPow2(count)) // A client can repeat the read at will.
             {
                 MemberLog.ValueUnreadable(logger, revision.Main, count, failure.Message);
             }

@@ -1,4 +1,5 @@
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
 

@@ -5,9 +5,7 @@ public sealed class ValueUnavailableException : IOException
 {
     /// <summary>The reader took so long that a compaction has removed the value.</summary>
     internal ValueUnavailableException(long revision)
-        : base($"revision {revision} was compacted while it was being read")
-    {
-    }
+        : base($"revision {revision} was compacted while it was being read") => IsCompacted = true;
 
     /// <summary>The file is damaged, or the disk fails.</summary>
     internal ValueUnavailableException(long revision, IOException failure)
@@ -15,5 +13,5 @@ public sealed class ValueUnavailableException : IOException
     {
     }
 
-    public bool IsCompacted => InnerException is null;
+    public bool IsCompacted { get; }
 }

@@ -1,4 +1,4 @@
-using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
 using Netcd.TestKit.Files;

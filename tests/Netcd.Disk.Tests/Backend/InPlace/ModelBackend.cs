@@ -1,9 +1,12 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.TestKit.Files;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Tests.Backend.InPlace;
 
@@ -154,7 +157,7 @@ internal sealed class ModelBackend : IDisposable
 
     internal sealed record ModelRecord(RevisionId Id, bool IsTombstone, byte[] Value)
     {
-        public byte[] Key => Id.WriteTo(new byte[RevisionId.KeyBytesMax], IsTombstone).ToArray();
+        public byte[] Key => Id.WriteTo(new byte[RevisionKey.BytesMax], IsTombstone).ToArray();
     }
 
     internal sealed record ModelState(

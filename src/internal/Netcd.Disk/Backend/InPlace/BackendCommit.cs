@@ -1,3 +1,5 @@
+using Netcd.Disk.Backend.Schema;
+
 namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>The state that a commit brings the file to, and the upkeep that it may do besides.</summary>

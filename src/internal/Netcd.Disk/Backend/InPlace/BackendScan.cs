@@ -1,5 +1,7 @@
-using System.Buffers.Binary;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;
 
@@ -16,7 +18,7 @@ internal sealed class BackendScan
     /// <param name="buckets">The buckets to pass on, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
-    public BackendScan(IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    public BackendScan(IFile file, IEnumerable<string> buckets, BucketVisitor visit)
     {
         (_file, _reader) = (file, new BoltReader(file));
         if (!HasNodeChecksums())
@@ -25,11 +27,12 @@ internal sealed class BackendScan
         }
 
         Walk(_reader.RootOffset, static (_, _) => { });
-        var (wanted, hasUsers) = (buckets.ToList(), UsersMarker.IsSet(_reader));
+        Summary = BackendSummary.Read(_reader);
+        var wanted = buckets.ToList();
         foreach (var name in wanted.Union(_reader.Buckets))
         {
             var source = new BucketSource(name, pairs => ReadBucket(name, pairs));
-            BackendCheckpoint.WithUsersMarker(source, hasUsers)
+            BackendCheckpoint.WithUsersMarker(source, Summary.HasEnforcedUsers)
                 .Read(wanted.Contains(name) ? (key, value) => visit(name, key, value) : static (_, _) => { });
         }
 
@@ -45,11 +48,7 @@ internal sealed class BackendScan
 
     public KeyTree Keys => new([.. _groups]);
 
-    /// <summary>The consistent index; 0 if there is none.</summary>
-    public ulong Index { get; private set; }
-
-    /// <summary>The last compaction that is finished in the file; -1 for none.</summary>
-    public long CompactedRevision { get; private set; } = -1;
+    public BackendSummary Summary { get; }
 
     /// <summary>In a file that netcd wrote whole, either all nodes have a checksum or none.</summary>
     private bool HasNodeChecksums()
@@ -60,35 +59,27 @@ internal sealed class BackendScan
         return hasChecksum;
     }
 
-    private void ReadBucket(string name, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    private void ReadBucket(string name, PairVisitor visit)
     {
         if (_reader.FindBucket(name) is not { } root)
         {
             return;
         }
 
-        if (name == BoltLayout.KeyBucket)
+        if (name == BackendSchema.KeyBucket)
         {
             WalkKeys(root, visit);
-            return;
         }
-
-        Walk(root, (key, value) =>
+        else
         {
-            if (name == BoltLayout.MetaBucket && BinaryPrimitives.TryReadInt64BigEndian(value, out var number))
-            {
-                Index = BoltLayout.IsKey(key, BoltLayout.ConsistentIndexKey) ? (ulong)number : Index;
-                CompactedRevision = BoltLayout.IsKey(key, BoltLayout.FinishedCompactionKey) ? number : CompactedRevision;
-            }
-
-            visit(key, value);
-        });
+            Walk(root, visit);
+        }
     }
 
-    private void Walk(long root, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+    private void Walk(long root, PairVisitor visit) =>
         new BoltTreeWalker(_reader, _file, visit) { OnNode = node => OtherPages.Add(Mark(node)) }.Read(root);
 
-    private void WalkKeys(long root, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    private void WalkKeys(long root, PairVisitor visit)
     {
         var (leaf, values, count) = (default(WalkedNode), Array.Empty<StoredValue>(), 0);
         BoltTreeWalker walker = null!; // Set before the first call.

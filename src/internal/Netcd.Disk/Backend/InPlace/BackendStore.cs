@@ -1,6 +1,9 @@
 using System.Text;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;
 
@@ -35,19 +38,20 @@ public sealed class BackendStore : IDisposable
     private bool _isMetaDurable;
 
     /// <summary>Reads a file of netcd or etcd, and changes nothing before the first commit.</summary>
-    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, Action{string, ReadOnlySpan{byte}, ReadOnlySpan{byte}})"/>
-    internal BackendStore(IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor)"/>
+    internal BackendStore(IFile file, IEnumerable<string> buckets, BucketVisitor visit)
     {
         var scan = new BackendScan(file, buckets, visit);
         var keys = scan.Keys;
         (_file, _allocator, _otherPages) = (file, scan.Allocator, scan.OtherPages);
-        _current = new Committed(scan.Meta, keys, scan.Index, keys.LastMain, scan.CompactedRevision, _allocator.UsedPages, file.Length);
+        _current = new Committed(
+            scan.Meta, keys, scan.Summary.Index ?? 0, keys.LastMain, scan.Summary.FinishedCompaction, _allocator.UsedPages, file.Length);
     }
 
     /// <summary>Opens a file outside a data directory, and owns it from then on.</summary>
-    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, Action{string, ReadOnlySpan{byte}, ReadOnlySpan{byte}})"/>
+    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor)"/>
     public static BackendStore Open(
-        IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) => new(file, buckets, visit);
+        IFile file, IEnumerable<string> buckets, BucketVisitor visit) => new(file, buckets, visit);
 
     /// <summary>The last entry that the file includes.</summary>
     public ulong Index => _current.Index;
@@ -75,6 +79,9 @@ public sealed class BackendStore : IDisposable
 
     /// <summary>Whether a commit with <see cref="BackendCommit.MayTidy"/> has work.</summary>
     public bool IsUntidy => IsOversized || !_current.Keys.HasChecksums;
+
+    /// <summary>Called on the thread of a read or a commit that meets a damaged value.</summary>
+    internal Action<Damage>? OnDamage { get; set; }
 
     internal bool HasKeys => _current.Keys.Groups.Length > 0;
 
@@ -117,6 +124,11 @@ public sealed class BackendStore : IDisposable
         {
             // It was closed during the read.
         }
+        catch (IOException failure) when (Damage.Of(failure) is { } damage)
+        {
+            OnDamage?.Invoke(damage with { Revisions = (id, id) });
+            throw;
+        }
 
         return ValueRead.Gone;
     }
@@ -138,6 +150,11 @@ public sealed class BackendStore : IDisposable
         {
             Write(commit, batch);
             isDone = true;
+        }
+        catch (IOException failure) when (Damage.Of(failure) is { } damage)
+        {
+            OnDamage?.Invoke(damage);
+            throw;
         }
         finally
         {
@@ -165,7 +182,7 @@ public sealed class BackendStore : IDisposable
     private void Write(BackendCommit commit, PageBatch batch)
     {
         var (last, editor) = (_current, new KeyTreeEditor(_current.Keys, batch));
-        var readKeys = commit.Buckets.FirstOrDefault(static bucket => bucket.Name == BoltLayout.KeyBucket)?.ReadAfter;
+        var readKeys = commit.Buckets.FirstOrDefault(static bucket => bucket.Name == BackendSchema.KeyBucket)?.ReadAfter;
         editor.Append(visit => readKeys?.Invoke(last.LastMain, visit));
         var pageLimit = commit.MayTidy && last.IsSparse ? last.UsedPages + (last.UsedPages / FreeShare / 4) : long.MaxValue;
         var next = TakeStep(commit, last, editor, pageLimit, last.StepBytes + batch.WrittenBytes);
@@ -216,7 +233,7 @@ public sealed class BackendStore : IDisposable
 
     private static void AddKeys(KeyTree keys, BoltTreeBuilder tree, int pageBytes)
     {
-        Span<byte> key = stackalloc byte[RevisionId.KeyBytesMax];
+        Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         foreach (var group in keys.Groups)
         {
             var first = group.LeafAt(0);
@@ -225,13 +242,13 @@ public sealed class BackendStore : IDisposable
     }
 
     /// <summary>Says how far the file is compacted. etcd resumes a compaction that is scheduled but not finished.</summary>
-    private static BucketSource WithCompaction(BucketSource bucket, long finished) => bucket.Name != BoltLayout.MetaBucket
+    private static BucketSource WithCompaction(BucketSource bucket, long finished) => bucket.Name != BackendSchema.MetaBucket
         ? bucket
         : new(bucket.Name, visit =>
         {
             bucket.Read((key, value) =>
             {
-                if (!BoltLayout.IsKey(key, BoltLayout.FinishedCompactionKey))
+                if (!BackendSchema.IsKey(key, BackendSchema.FinishedCompactionKey))
                 {
                     visit(key, value);
                 }
@@ -239,8 +256,8 @@ public sealed class BackendStore : IDisposable
             if (finished >= 0)
             {
                 visit(
-                    Encoding.ASCII.GetBytes(BoltLayout.FinishedCompactionKey),
-                    new RevisionId(finished, Sub: 0).WriteTo(new byte[RevisionId.KeyBytesMax], isTombstone: false));
+                    Encoding.ASCII.GetBytes(BackendSchema.FinishedCompactionKey),
+                    new RevisionId(finished, Sub: 0).WriteTo(new byte[RevisionKey.BytesMax], isTombstone: false));
             }
         });
 

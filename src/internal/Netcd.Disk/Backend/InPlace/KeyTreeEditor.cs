@@ -1,4 +1,6 @@
 using System.Runtime.InteropServices;
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;
 
@@ -18,7 +20,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     public bool HasMoved { get; private set; }
 
     /// <summary>Adds the revisions that a function passes on. They follow all that the tree has.</summary>
-    public void Append(Action<Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>>> read)
+    public void Append(Action<PairVisitor> read)
     {
         var isOpen = false;
         if (_groups is [{ LeafCount: 1 } only] && only.LeafAt(0).Pages == 0)
@@ -196,7 +198,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     private void WriteGroups(List<StoredLeaf> leaves, List<LeafGroup> groups)
     {
         var count = (leaves.Count + LeafGroup.LeavesMax - 1) / LeafGroup.LeavesMax;
-        Span<byte> key = stackalloc byte[RevisionId.KeyBytesMax];
+        Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         for (var i = 0L; i < count; i++)
         {
             var part = leaves[(int)(i * leaves.Count / count)..(int)((i + 1) * leaves.Count / count)];

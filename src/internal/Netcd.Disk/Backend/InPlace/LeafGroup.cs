@@ -1,3 +1,6 @@
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Wire.Buckets;
+
 namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>The leaves below one branch page. Immutable.</summary>
@@ -6,7 +9,7 @@ internal sealed class LeafGroup
 {
     /// <summary>As many as a branch of the smallest usual page size holds.</summary>
     public const int LeavesMax =
-        (BoltLayout.PageBytes - BoltLayout.PageHeaderBytes - NodeChecksum.Bytes) / (BoltLayout.ElementBytes + RevisionId.KeyBytesMax);
+        (BoltLayout.PageBytes - BoltLayout.PageHeaderBytes - NodeChecksum.Bytes) / (BoltLayout.ElementBytes + RevisionKey.BytesMax);
 
     private const int OwnBytes = 128;
 

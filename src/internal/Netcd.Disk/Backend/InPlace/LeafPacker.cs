@@ -1,4 +1,6 @@
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Segments;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;
 
@@ -73,7 +75,7 @@ internal sealed class LeafPacker(PageBatch batch)
 
     private void Add(StoredValue stored, ReadOnlySpan<byte> value, bool maySplit)
     {
-        var key = stored.WriteKey(stackalloc byte[RevisionId.KeyBytesMax]);
+        var key = stored.WriteKey(stackalloc byte[RevisionKey.BytesMax]);
         if (maySplit && _node.IsFullFor(key.Length + value.Length))
         {
             FinishLeaf();

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Backend.InPlace;

@@ -1,3 +1,5 @@
+using Netcd.Disk.Backend.Bolt;
+
 namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>

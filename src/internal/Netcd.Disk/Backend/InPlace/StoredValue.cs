@@ -1,3 +1,5 @@
+using Netcd.Wire.Buckets;
+
 namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>Where the value of a revision is in its leaf, and its CRC-32C.</summary>
@@ -18,6 +20,6 @@ internal readonly struct StoredValue(RevisionId id, bool isTombstone, int offset
 
     public uint Crc { get; } = crc;
 
-    /// <param name="target">At least <see cref="RevisionId.KeyBytesMax"/>.</param>
+    /// <param name="target">At least <see cref="RevisionKey.BytesMax"/>.</param>
     public ReadOnlySpan<byte> WriteKey(Span<byte> target) => Id.WriteTo(target, IsTombstone);
 }

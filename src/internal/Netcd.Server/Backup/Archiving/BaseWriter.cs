@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
 using Netcd.Server.Backup.Archive;

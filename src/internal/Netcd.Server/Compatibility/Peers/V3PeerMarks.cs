@@ -6,8 +6,8 @@ namespace Netcd.Server.Compatibility.Peers;
 /// <summary>Remembers across restarts which peers keep v3 data and users. Thread-safe.</summary>
 internal sealed class V3PeerMarks(DataDirectory directory, MarkerWriter writer)
 {
-    public V3Support Read(MemberId peer) => !directory.IsV3Peer(peer) ? V3Support.Unknown
-        : directory.IsV3AuthPeer(peer) ? V3Support.KeepsV3AndUsers
+    public V3Support Read(MemberId peer) => !directory.Markers.IsV3Peer(peer) ? V3Support.Unknown
+        : directory.Markers.IsV3AuthPeer(peer) ? V3Support.KeepsV3AndUsers
         : V3Support.KeepsV3;
 
     public void Write(MemberId peer, V3Support support)
@@ -16,8 +16,8 @@ internal sealed class V3PeerMarks(DataDirectory directory, MarkerWriter writer)
         {
             writer.Post(() =>
             {
-                directory.SetV3AuthPeer(peer, support is V3Support.KeepsV3AndUsers or V3Support.Etcd);
-                directory.SetV3Peer(peer, support is V3Support.KeepsV3AndUsers or V3Support.Etcd or V3Support.KeepsV3);
+                directory.Markers.SetV3AuthPeer(peer, support is V3Support.KeepsV3AndUsers or V3Support.Etcd);
+                directory.Markers.SetV3Peer(peer, support is V3Support.KeepsV3AndUsers or V3Support.Etcd or V3Support.KeepsV3);
             });
         }
     }

@@ -1,8 +1,9 @@
 using System.Buffers.Binary;
 using System.Text;
 using Netcd.Disk.Files;
+using Netcd.Wire.Buckets;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>Looks up buckets and keys in a bbolt file, in the tree of its current meta page.</summary>
 internal sealed class BoltReader
@@ -38,7 +39,7 @@ internal sealed class BoltReader
     public long EndOffset => Offset(Meta.Pages);
 
     /// <summary>Whether netcd wrote the file as a whole, and nothing has committed to it since.</summary>
-    public bool IsUnmodified => Transaction <= BackendBuilder.LastTransactionId;
+    public bool IsUnmodified => Transaction <= BoltMeta.NewFileTransaction;
 
     /// <summary>Whether netcd was the last to write to the file.</summary>
     public bool IsFromNetcd => IsUnmodified || Meta.IsSigned;
@@ -48,7 +49,7 @@ internal sealed class BoltReader
         [.. LeafElements(RootOffset, []).Select(static bucket => Encoding.ASCII.GetString(bucket.Key))];
 
     /// <summary>Streams all key-value pairs of a bucket of any size, in order. Does nothing if the bucket does not exist.</summary>
-    public void ReadPairs(string bucket, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    public void ReadPairs(string bucket, PairVisitor visit)
     {
         if (FindBucket(bucket) is { } root)
         {
@@ -58,7 +59,7 @@ internal sealed class BoltReader
 
     /// <summary>Streams the pairs after a key, up to the end of the page in which they reach a number of bytes.</summary>
     /// <returns>Whether no pair is left.</returns>
-    public bool ReadSlice(string bucket, byte[] after, long bytes, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+    public bool ReadSlice(string bucket, byte[] after, long bytes, PairVisitor visit) =>
         FindBucket(bucket) is not { } root || new BoltTreeWalker(this, _file, visit) { After = after, BytesMax = bytes }.Read(root);
 
     /// <summary>Returns the greatest key of a bucket; null if it has none.</summary>
@@ -77,8 +78,8 @@ internal sealed class BoltReader
         ? (long)page * PageBytes
         : throw Malformed($"it refers to page {page}");
 
-    public DataDirectoryException Malformed(string problem) => new(_file.Path, $"is not a whole etcd 3 backend: {problem}",
-        "Restore it from a backup or move it away.");
+    public DataDirectoryException Malformed(string problem) => DataDirectoryException.BackendDamaged(
+        _file.Path, offset: null, $"is not a whole etcd 3 backend: {problem}", "Restore it from a backup or move it away.");
 
     /// <summary>Returns the offset and length of a key's value, or null if the bucket or key is missing.</summary>
     public (long Offset, int Bytes)? Find(string bucket, string key)
@@ -92,6 +93,9 @@ internal sealed class BoltReader
             ? (element.ValueOffset, element.ValueBytes)
             : null;
     }
+
+    /// <summary>Returns the value of a key in a small bucket, or null if the bucket or key is missing.</summary>
+    public byte[]? ReadValue(string bucket, string key) => Find(bucket, key) is { } value ? ReadBytes(value.Offset, value.Bytes) : null;
 
     /// <summary>Returns whether the bucket has any key, or null if it does not exist.</summary>
     public bool? HasKeys(string bucket)

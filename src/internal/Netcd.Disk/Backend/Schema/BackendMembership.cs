@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
 using System.Text;
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Raft;
+using Netcd.Wire.Buckets;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Schema;
 
 /// <summary>
 /// The membership that etcd stores in <c>db</c> in addition to its v2 store. etcd 3.6 reads it only from there. Immutable.
@@ -50,7 +52,7 @@ public sealed record BackendMembership(
         metaKey.SequenceEqual(TermKey) || metaKey.SequenceEqual(ConfStateKey) || metaKey.SequenceEqual(StorageVersionKey);
 
     /// <summary>Writes the keys that etcd 3.5 and 3.6 added to <c>meta</c>. Late releases of 3.4 refuse a file with them.</summary>
-    internal void WriteMeta(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    internal void WriteMeta(PairVisitor visit)
     {
         if (Features.HasStorageVersion)
         {

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Netcd.Disk.Segments;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>A bbolt node under construction: a leaf with keys and values, or a branch with keys and child pages.</summary>
 /// <param name="flags">Its kind.</param>

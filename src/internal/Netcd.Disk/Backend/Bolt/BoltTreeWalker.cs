@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
+using Netcd.Wire.Buckets;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>Visits all key-value pairs of a bbolt tree, and verifies each node that has a checksum.</summary>
-internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+internal sealed class BoltTreeWalker(BoltReader reader, IFile file, PairVisitor visit)
 {
     private const int ReadAheadBytes = 256 * 1024;
 

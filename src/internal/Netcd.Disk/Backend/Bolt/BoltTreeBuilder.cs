@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Disk.Segments;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>Bulk-loads a bbolt tree from sorted keys: full leaves, and the branches above them.</summary>
 internal sealed class BoltTreeBuilder(IBoltPages pages, bool hasChecksums)

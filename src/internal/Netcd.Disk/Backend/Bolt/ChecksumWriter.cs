@@ -1,7 +1,7 @@
 using System.Buffers;
 using Netcd.Disk.Segments;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>Forwards writes to another buffer writer, and computes a checksum for each block.</summary>
 internal sealed class ChecksumWriter(IBufferWriter<byte> output) : IBufferWriter<byte>

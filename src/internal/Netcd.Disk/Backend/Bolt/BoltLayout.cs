@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
-using System.Text;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>The constants of the bbolt file format. All integers are little-endian.</summary>
 internal static class BoltLayout
@@ -24,32 +23,11 @@ internal static class BoltLayout
     public const ushort FreelistFlag = 0x10;
     public const uint BucketFlag = 1;
 
-    public const string MetaBucket = "meta";
-    public const string KeyBucket = "key";
-    public const string ConsistentIndexKey = "consistent_index";
-    public const string CompactionKey = "scheduledCompactRev";
-    public const string FinishedCompactionKey = "finishedCompactRev";
-    public const string StorageVersionKey = "storageVersion";
-    public const string ClusterVersionKey = "clusterVersion";
-
-    /// <summary>
-    /// The checkpoint marker: a copy of the consistent index in a file with v3 keys that netcd wrote. Other programs advance only the
-    /// original, so a mismatch shows that they have modified the file.
-    /// </summary>
-    public const string CheckpointKey = "netcd_checkpoint";
-
-    /// <summary>The replicated v3 state. No member may lose it on its own, or members would apply requests differently.</summary>
-    public static readonly string[] V3Buckets = [KeyBucket, "lease", "alarm"];
-
-    public static readonly string[] UsersAndRoles = ["authRoles", "authUsers"];
-
     private const ulong FnvOffset = 14695981039346656037;
     private const ulong FnvPrime = 1099511628211;
 
     /// <summary>Returns the offset of an element in its node.</summary>
     public static int StartOf(int element) => PageHeaderBytes + (element * ElementBytes);
-
-    public static bool IsKey(ReadOnlySpan<byte> key, string name) => Ascii.Equals(key, name);
 
     public static void WritePageHeader(Span<byte> target, ulong page, ushort flags, int count, int overflow)
     {

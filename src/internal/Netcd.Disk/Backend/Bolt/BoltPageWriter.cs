@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>Appends nodes after the header pages of a new bbolt file. Without an output, it only counts their pages.</summary>
 internal sealed class BoltPageWriter(IBufferWriter<byte>? output) : IBoltPages

@@ -1,4 +1,4 @@
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>Stores the nodes of a bbolt file.</summary>
 internal interface IBoltPages

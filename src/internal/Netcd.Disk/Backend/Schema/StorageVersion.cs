@@ -1,8 +1,9 @@
 using System.Text;
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Files;
 using Netcd.Raft;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Schema;
 
 /// <summary>The version of a directory's formats. etcd 3.6 and later record it in <c>db</c> before they write anything newer.</summary>
 public static class StorageVersion
@@ -31,9 +32,14 @@ public static class StorageVersion
         try
         {
             using var file = fileSystem.Open(backend, FileOpenMode.Observe);
-            return Find(file, BoltLayout.MetaBucket, BoltLayout.StorageVersionKey)
-                ?? (Find(file, BackendMembership.ClusterBucket, BoltLayout.ClusterVersionKey) is var cluster
-                    && EtcdFeatures.Of(cluster).HasStorageVersion ? cluster : null);
+            var reader = new BoltReader(file);
+            if (Find(reader, BackendSchema.MetaBucket, BackendSchema.StorageVersionKey) is { } stored)
+            {
+                return stored;
+            }
+
+            var cluster = Find(reader, BackendMembership.ClusterBucket, BackendSchema.ClusterVersionKey);
+            return EtcdFeatures.Of(cluster).HasStorageVersion ? cluster : null;
         }
         catch (DataDirectoryException)
         {
@@ -41,15 +47,8 @@ public static class StorageVersion
         }
     }
 
-    private static Version? Find(IFile file, string bucket, string key)
-    {
-        if (new BoltReader(file).Find(bucket, key) is not { Bytes: <= byte.MaxValue } value)
-        {
-            return null;
-        }
-
-        var text = new byte[value.Bytes];
-        file.Read(value.Offset, text);
-        return Version.TryParse(Encoding.ASCII.GetString(text), out var version) ? new Version(version.Major, version.Minor) : null;
-    }
+    private static Version? Find(BoltReader reader, string bucket, string key) =>
+        reader.ReadValue(bucket, key) is { } text && Version.TryParse(Encoding.ASCII.GetString(text), out var version)
+            ? new Version(version.Major, version.Minor)
+            : null;
 }

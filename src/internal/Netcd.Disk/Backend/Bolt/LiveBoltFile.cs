@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Disk.Files;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>Reads a bbolt file that a running member may be writing to, without its lock.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Numerics;
 using Netcd.Disk.Segments;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>The CRC-32C between the elements of a node and its first key, where bbolt leaves no gap and reads none.</summary>
 /// <remarks>It covers the header, the elements, and each key with the CRC of its value. So a value can be checked alone.</remarks>

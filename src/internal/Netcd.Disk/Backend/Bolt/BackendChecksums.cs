@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>
 /// The CRC-32C checksums that netcd appends after the last page of a file that it writes as a whole. bbolt ignores them, and the first
@@ -46,7 +46,7 @@ internal static class BackendChecksums
 
         if (file.Length < reader.EndOffset)
         {
-            throw Corrupt(file, $"ends at byte {file.Length} of {reader.EndOffset}");
+            throw Corrupt(file, file.Length, $"ends at byte {file.Length} of {reader.EndOffset}");
         }
 
         var checksums = ReadChecksums(file, reader.EndOffset);
@@ -68,7 +68,7 @@ internal static class BackendChecksums
     }
 
     public static DataDirectoryException Mismatch(IFile file, long start, long end) =>
-        Corrupt(file, $"is damaged between byte {start} and byte {end}: the checksum does not match");
+        Corrupt(file, start, $"is damaged between byte {start} and byte {end}: the checksum does not match");
 
     /// <summary>Returns the size of the checksums that follow pages of this size.</summary>
     public static int BytesAfter(long pageBytes) => BytesFor((int)((pageBytes + BlockBytes - 1) / BlockBytes));
@@ -90,13 +90,15 @@ internal static class BackendChecksums
         return count == stored.Length && BinaryPrimitives.ReadUInt64LittleEndian(stored) == Magic
             && BinaryPrimitives.ReadUInt32LittleEndian(stored.AsSpan(sizeof(ulong))) == Crc32C.Update(0, sums)
             ? sums
-            : throw Corrupt(file, $"is damaged between byte {offset} and byte {offset + stored.Length}: its checksums are not whole");
+            : throw Corrupt(
+                file, offset, $"is damaged between byte {offset} and byte {offset + stored.Length}: its checksums are not whole");
     }
 
     private static int BytesFor(int count) =>
         (HeaderBytes + (count * sizeof(uint)) + BoltLayout.PageBytes - 1) / BoltLayout.PageBytes * BoltLayout.PageBytes;
 
-    private static DataDirectoryException Corrupt(IFile file, string problem) => new(file.Path, problem,
+    private static DataDirectoryException Corrupt(IFile file, long offset, string problem) => DataDirectoryException.BackendDamaged(
+        file.Path, offset, problem,
         "Check the device. Then restore a backup, or start the member with --rejoin and the URL of another one. If there never were v3 "
             + "keys, moving the file away is enough.");
 }

@@ -1,4 +1,4 @@
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>Bulk-loads one level of branches, and those above it. It writes each when it is full, so its memory does not grow.</summary>
 internal sealed class BoltBranchBuilder(IBoltPages pages, bool hasChecksums)

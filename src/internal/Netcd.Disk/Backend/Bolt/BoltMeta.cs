@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Netcd.Disk.Backend;
+namespace Netcd.Disk.Backend.Bolt;
 
 /// <summary>A meta page of a bbolt file: the root of one commit.</summary>
 /// <param name="PageBytes">The page size.</param>
@@ -11,6 +11,9 @@ internal sealed record BoltMeta(int PageBytes, ulong RootPage, ulong Pages, ulon
 {
     /// <summary>What is read and written of the page: less than a sector.</summary>
     public const int Bytes = BoltLayout.PageHeaderBytes + ChecksummedBytes + sizeof(ulong) + SignatureBytes;
+
+    /// <summary>The transaction ID in the newer meta page of a file that is written whole. Each commit increments it.</summary>
+    public const ulong NewFileTransaction = 1;
 
     private const uint Magic = 0xED0CDAED;
     private const uint Version = 2;

@@ -1,0 +1,42 @@
+using Netcd.Disk.Files;
+using Netcd.Raft;
+
+namespace Netcd.Disk;
+
+/// <summary>The facts that a member keeps as empty files in <c>member/</c>. Thread-safe. Every change is durable on return.</summary>
+public sealed class MemberMarkers
+{
+    private readonly IFileSystem _fileSystem;
+    private readonly string _directory;
+
+    internal MemberMarkers(IFileSystem fileSystem, string directory)
+    {
+        _fileSystem = fileSystem;
+        _directory = directory;
+    }
+
+    /// <summary>--force-new-cluster is meant for one start only, so the same flag at the next start is a leftover.</summary>
+    internal MarkerFile Forced => Marker("forced");
+
+    /// <summary>The backend has had v3 data. Without this, a loss of that data would go unnoticed.</summary>
+    internal MarkerFile HadV3Data => Marker("v3");
+
+    /// <summary>A netcd continues the v3 data of an etcd, users included.</summary>
+    internal MarkerFile TakenOver => Marker("taken-over");
+
+    /// <summary>Returns whether a peer was last known to store v3 data.</summary>
+    public bool IsV3Peer(MemberId peer) => V3Peer(peer).IsSet;
+
+    public void SetV3Peer(MemberId peer, bool keepsV3) => V3Peer(peer).Set(keepsV3);
+
+    /// <summary>Returns whether a peer was last known to enforce v3 users and roles.</summary>
+    public bool IsV3AuthPeer(MemberId peer) => V3AuthPeer(peer).IsSet;
+
+    public void SetV3AuthPeer(MemberId peer, bool keepsUsers) => V3AuthPeer(peer).Set(keepsUsers);
+
+    private MarkerFile V3Peer(MemberId peer) => Marker($"v3-peer-{peer}");
+
+    private MarkerFile V3AuthPeer(MemberId peer) => Marker($"v3-auth-peer-{peer}");
+
+    private MarkerFile Marker(string name) => new(_fileSystem, _directory, name);
+}

@@ -1,0 +1,73 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Mvcc;
+using Netcd.Server.Logging;
+
+namespace Netcd.Server.Repair;
+
+/// <summary>Collects the damage that a running member finds in its files: by reads, commits, snapshots and the scrub.</summary>
+/// <remarks>Thread-safe.</remarks>
+public sealed class DamageReports
+{
+    /// <summary>Beyond this many places, damage is neither listed nor announced until some is forgotten.</summary>
+    private const int PlacesMax = 64;
+
+    private readonly MvccStore _store;
+    private readonly ILogger _logger;
+    private readonly Lock _gate = new();
+    private readonly List<Damage> _places = [];
+    private long _count;
+
+    internal DamageReports(MvccStore store, ILogger logger)
+    {
+        _store = store;
+        _logger = logger;
+    }
+
+    /// <summary>Raised once for each place, on the finder's thread, which may be any. A handler must not block.</summary>
+    internal event Action<Damage>? Found;
+
+    /// <summary>The number of places found since the start.</summary>
+    public long Count => Volatile.Read(ref _count);
+
+    /// <summary>Returns the damage that is not repaired, oldest first.</summary>
+    public IReadOnlyList<Damage> List()
+    {
+        using var scope = _gate.EnterScope();
+        return [.. _places];
+    }
+
+    /// <summary>Names the affected keys, and logs and announces a place that is not known yet.</summary>
+    internal void Report(Damage damage)
+    {
+        lock (_gate)
+        {
+            if (_places.Count == PlacesMax || _places.Exists(known => known.File == damage.File && known.Offset == damage.Offset))
+            {
+                return;
+            }
+
+            if (damage.Revisions is var (first, last))
+            {
+                damage = damage with
+                {
+                    Keys = _store.ListKeysChanged(new(first.Main, first.Sub), new(last.Main, last.Sub), Damage.KeysMax),
+                };
+            }
+
+            _places.Add(damage);
+            _count++;
+        }
+
+        var description = damage.Describe();
+        MemberLog.FoundDamage(_logger, description);
+        Found?.Invoke(damage);
+    }
+
+    /// <summary>Forgets the damage in files that were repaired or replaced, so that new damage there is announced.</summary>
+    internal void Forget(DamagedPart part)
+    {
+        using var scope = _gate.EnterScope();
+        _places.RemoveAll(known => known.Part == part);
+    }
+}

@@ -3,6 +3,8 @@
 #   bench/kubernetes.sh [--objects N] [--writers N] [--rounds N]
 # Or floods the store beside a controller manager, which must keep the lease of its leader election.
 #   bench/kubernetes.sh flood [--seconds N]      also needs h2load
+# Or times pod updates on three members whose syncs take 3 ms.
+#   bench/kubernetes.sh latency [--seconds N] [--sync-ms N]      also needs strace
 # NETCD_PROGRAM names the netcd to measure; without it, the native file is built. Needs what eng/kubernetes.sh needs.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -13,8 +15,8 @@ if [ -z "${NETCD_PROGRAM:-}" ]; then
     export NETCD_PROGRAM="$root/artifacts/load-test/netcd/netcd"
 fi
 script=measure.py
-if [ "${1:-}" = flood ]; then
-    script=flood.py
+if [ "${1:-}" = flood ] || [ "${1:-}" = latency ]; then
+    script=$1.py
     shift
 fi
 KUBERNETES_SCRIPT=$script exec "$root/eng/kubernetes.sh" "$@"

@@ -5,7 +5,7 @@
 # With an odd seed, v3 authentication is on and the etcds are 3.5. With an even one they are 3.4.
 # --etcd names the folder of any other release. From 3.6 on there are no v2 clients, and the members' files are checked.
 # NETCD_PROGRAM names another netcd than the one that is built here, such as the file that is installed.
-# As root it also fills disks. What the members log is kept in the directory that NETCD_E2E_LOGS names, if it is set.
+# As root it also fills, slows and stalls disks. What the members log is kept in the directory that NETCD_E2E_LOGS names, if it is set.
 set -eu
 
 usage() {

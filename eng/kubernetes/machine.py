@@ -83,12 +83,12 @@ class Machine:
 
     def __init__(
         self, number: int, work: Path, netcd: Path, pods: tuple[str, ...] = PODS, member_variables: dict[str, str] = MEMBER_VARIABLES,
-        extra_flags: dict[str, list[str]] = EXTRA_FLAGS,
+        extra_flags: dict[str, list[str]] = EXTRA_FLAGS, member_prefix: tuple[str, ...] = (),
     ) -> None:
         self.name, self.address, self._loopback = f"node{number}", f"192.0.2.{number}", f"127.0.0.{number}"
         self.home = work / self.name
         self.config = self.home / "kubernetes"
-        self._netcd = netcd
+        self._netcd, self._member_prefix = netcd, member_prefix
         self._pod_names, self._member_variables, self._extra_flags = pods, member_variables, extra_flags
         self._pods: dict[str, tuple[str, subprocess.Popen[bytes]]] = {}
         self._specs: dict[str, Any] = {}
@@ -213,10 +213,9 @@ class Machine:
         program, *flags = (word.replace("127.0.0.1", self._loopback) for word in container["command"])
         if "/netcd/" in container["image"]:
             program = str(self._netcd)
+        command = [*(self._member_prefix if pod == "etcd" else ()), program, *flags, *self._extra_flags.get(pod, [])]
         with (self.home / f"{pod}.log").open("ab") as log:
-            return subprocess.Popen(
-                self._inside([program, *flags, *self._extra_flags.get(pod, [])]), env=self._variables() | self._member_variables,
-                stdout=log, stderr=log)
+            return subprocess.Popen(self._inside(command), env=self._variables() | self._member_variables, stdout=log, stderr=log)
 
     def _inside(self, command: list[str]) -> list[str]:
         mounts = 'mount --bind "$HOME/kubernetes" /etc/kubernetes && mount --bind "$HOME/etcd" /var/lib/etcd && exec "$@"'

@@ -30,7 +30,7 @@ internal sealed class ChaosFaultGenerator(
     /// <summary>Returns a process, disk or clock fault.</summary>
     public async Task<ChaosFault> NextMemberFaultAsync()
     {
-        var kind = random.Next(14);
+        var kind = random.Next(18);
         var victims = await ChooseVictimsAsync(random.Next(4));
         var offset = TimeSpan.FromSeconds(random.Next(-MaxClockOffsetSeconds, MaxClockOffsetSeconds));
         return kind switch
@@ -44,6 +44,8 @@ internal sealed class ChaosFaultGenerator(
             11 or 12 when HandOver is { } checker => KillAndCheck(victims, checker),
             11 => RestoreBackup(victims[0]),
             12 => RestoreKilled(victims),
+            14 or 15 when SlowSyncs.IsSupported => SlowDown(victims, TimeSpan.FromMilliseconds(random.Next(2, MaxDelayMs)), kills: false),
+            16 or 17 when SlowSyncs.IsSupported => SlowDown(victims, TimeSpan.FromMinutes(1), kills: kind == 17),
             _ => Kill(victims[..1]),
         };
     }
@@ -156,6 +158,24 @@ internal sealed class ChaosFaultGenerator(
         $"full disk of {victim.Name}",
         () => RunSynchronously(() => disks.Fill(victim)),
         () => RunSynchronously(() => disks.Free(victim)));
+
+    private static ChaosFault SlowDown(List<ProcessMember> victims, TimeSpan delay, bool kills)
+    {
+        List<SlowSyncs> slowed = [];
+        var kill = Kill(kills ? victims : []);
+        return new ChaosFault(
+            kills ? "kill -9 amid a sync" : delay.TotalMilliseconds > MaxDelayMs ? "stalled disk" : "slow disk",
+            $"syncs of {Names(victims)} take {delay.TotalMilliseconds:F0} ms{(kills ? ", then kill -9" : "")}",
+            () => RunSynchronously(() => slowed.AddRange(
+                victims.Select(victim => victim.ProcessId).OfType<int>().Select(process => new SlowSyncs(process, delay)))),
+            async () =>
+            {
+                var killed = kill.InjectAsync(); // It ends only once the tracer has let go.
+                slowed.ForEach(static syncs => syncs.Dispose());
+                await killed;
+                await kill.HealAsync();
+            });
+    }
 
     private static ChaosFault SetClock(ProcessMember victim, TimeSpan offset) => new(
         "clock offset",

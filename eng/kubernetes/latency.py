@@ -1,0 +1,74 @@
+"""Times pod updates at a real API server whose three members have slow syncs, inside the namespaces of eng/kubernetes.sh."""
+
+import argparse
+import random
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from api import Api, send
+from machine import Machine, ProofError, require, with_etcd
+from proof import connect, isolate, start_external
+
+PODS = "/api/v1/namespaces/proof/pods"
+WRITERS, PAUSE_SECONDS = 8, 0.05
+
+
+def time_updates(api: Api, name: str, seconds: int) -> list[float]:
+    """Returns the milliseconds of updates of one pod's label, at random times."""
+    pod = api.call("POST", PODS, {
+        "metadata": {"name": name}, "spec": {"automountServiceAccountToken": False, "containers": [{"name": "app", "image": "app"}]}})
+    del pod["metadata"]["resourceVersion"], pod["metadata"]["managedFields"]
+    connection, end = api.connect(), time.monotonic() + seconds
+    waits: list[float] = []
+    while time.monotonic() < end:
+        time.sleep(random.expovariate(1 / PAUSE_SECONDS))
+        pod["metadata"]["labels"] = {"update": str(len(waits))}
+        began = time.monotonic()
+        status, text = send(connection, "PUT", f"{PODS}/{name}", pod)
+        require(status < 300, f"{name}: {status} {text}")
+        waits.append((time.monotonic() - began) * 1000)
+    return waits
+
+
+def measure(machines: list[Machine], image: str, seconds: int) -> list[float]:
+    start_external(machines, edit=with_etcd if image == "etcd" else str)
+    api = connect(machines[0])
+    api.call("POST", "/api/v1/namespaces/proof/serviceaccounts", {"metadata": {"name": "default"}})
+    with ThreadPoolExecutor(WRITERS) as pool:
+        runs = [pool.submit(time_updates, api, f"pod-{number}", seconds) for number in range(WRITERS)]
+        return sorted(wait for run in runs for wait in run.result())
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="bench/kubernetes.sh latency")
+    parser.add_argument("--netcd", type=Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--work", type=Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--sync-ms", type=int, default=2, help="added to each sync, and strace adds about one more; default: 2")
+    parser.add_argument("--seconds", type=int, default=20)
+    arguments = parser.parse_args()
+    tracer = ("strace", "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=fdatasync,fsync",
+              "-e", f"inject=fdatasync,fsync:delay_enter={arguments.sync_ms}ms", "setpriv", "--pdeathsig", "KILL")
+
+    isolate(arguments.work)
+    print("| pod update | median ms | p99 ms |\n| --- | ---: | ---: |")
+    for image in ("netcd", "etcd"):
+        work = arguments.work / image
+        machines = [
+            Machine(number, work, arguments.netcd, ("etcd", "kube-apiserver") if number == 1 else ("etcd",), {}, {}, member_prefix=tracer)
+            for number in (1, 2, 3)]
+        try:
+            waits = measure(machines, image, arguments.seconds)
+        except (ProofError, OSError) as failure:
+            print(f"kubernetes: the run on {image} failed: {failure}\nThe logs are in {work}.", file=sys.stderr)
+            return 1
+        finally:
+            for machine in machines:
+                machine.stop()
+        print(f"| {image} | {waits[len(waits) // 2]:.1f} | {waits[len(waits) * 99 // 100]:.1f} |", flush=True)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -12,6 +12,7 @@ public sealed class RaftProgress
     private ulong _leader;
     private int _role;
     private long _leaderChanges;
+    private volatile bool _leadsAlone;
 
     public ulong Term => Volatile.Read(ref _term);
 
@@ -27,6 +28,11 @@ public sealed class RaftProgress
     /// <summary>The number of elected leaders that this member has seen. A re-elected leader counts again.</summary>
     public long LeaderChanges => Interlocked.Read(ref _leaderChanges);
 
+    /// <summary>
+    /// Whether this is the only member, and has applied all that was acknowledged before it led or while there were others.
+    /// </summary>
+    internal bool LeadsAlone => _leadsAlone;
+
     internal void CountLeaderChange() => Interlocked.Increment(ref _leaderChanges);
 
     internal void Publish(RaftNode node)
@@ -36,5 +42,7 @@ public sealed class RaftProgress
         Volatile.Write(ref _appliedIndex, node.AppliedIndex);
         Volatile.Write(ref _role, (int)node.Role);
         Volatile.Write(ref _leader, node.Leader.Value);
+        _leadsAlone = node is { Role: RaftRole.Leader, Configuration: { Voters.Count: 1, Learners.Count: 0 } }
+            && node.LastApplied.Term == node.Term && (_leadsAlone || node.AppliedIndex == node.CommitIndex);
     }
 }

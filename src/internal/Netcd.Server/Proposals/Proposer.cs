@@ -1,6 +1,5 @@
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
-using Netcd.Raft.Roles;
 using Netcd.Server.Admission;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility;
@@ -166,9 +165,9 @@ public sealed class Proposer
     public async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (_membership.IsAlone)
+        if (_progress.LeadsAlone && _membership.IsAlone)
         {
-            return _progress.Role == RaftRole.Leader ? null : ProposalResult.TimedOut;
+            return null;
         }
 
         var requestId = _requestIds.Next();

@@ -49,6 +49,7 @@ else
     dotnet restore netcd.slnx -p:FailOnAdvisories=true
     compile dotnet build netcd.slnx --configuration Release --no-restore
     wait "$tools"
+    eng/azurite.sh || true # Without it, the tests that need it fail and say so.
     wait "$etcd35" || true # Without it, the tests that need it fail and say so.
     step built
     export NETCD_INPUTS_PERCENT="${NETCD_INPUTS_PERCENT:-25}"

@@ -156,5 +156,10 @@ public class MvccReader
         return new MvccHash(MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, view.HasKeys(at)), view.Compacted, view.Current);
     }
 
-    private protected ValueHolders ReplaceHolders() => Interlocked.Exchange(ref _holders, new ValueHolders());
+    private protected ValueHolders ReplaceHolders()
+    {
+        var holders = Interlocked.Exchange(ref _holders, new ValueHolders());
+        holders.EndPeriod();
+        return holders;
+    }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Disk;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
@@ -35,6 +36,7 @@ public sealed class V3Components
     private readonly MemberLifetime _life;
     private readonly TaskCreationOptions _taskOptions;
     private readonly EtcdReleaseHistory _etcdReleases;
+    private readonly StrongBox<int> _spools = new();
 
     internal V3Components(SharedComponents shared)
     {
@@ -184,4 +186,8 @@ public sealed class V3Components
         await _life.DrainInboxAsync();
         return image ?? throw new IOException("the member stops");
     }
+
+    /// <summary>Prepares to pass such an image to a client.</summary>
+    public SnapshotDownload CreateDownload(CancellationToken cancellationToken) =>
+        new(_directory.CreateSpool(), _spools, _time, cancellationToken);
 }

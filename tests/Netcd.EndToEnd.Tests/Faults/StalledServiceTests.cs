@@ -13,23 +13,28 @@ namespace Netcd.EndToEnd.Tests.Faults;
 public sealed class StalledServiceTests : IDisposable
 {
     private const string Backup = $"--backup-url s3://{S3Mock.Bucket}";
+    private const string AzureBackup = "--backup-url azblob://backups";
     private const string Tracing = "--enable-distributed-tracing --distributed-tracing-sampling-rate 1000000";
     private const int Requests = 20;
 
     private readonly TemporaryDirectory _directory = new();
     private readonly S3Mock _s3 = new();
+    private readonly EntraMock _entra = new();
     private readonly TcpListener _service = new(IPAddress.Loopback, FreePorts.Take());
 
     public void Dispose()
     {
         _service.Dispose();
         _s3.Dispose();
+        _entra.Dispose();
         _directory.Dispose();
     }
 
     [Theory]
     [InlineData(Backup, "AWS_ENDPOINT_URL_STS")]
     [InlineData(Backup, "AWS_ENDPOINT_URL_S3")]
+    [InlineData(AzureBackup, "IDENTITY_ENDPOINT")]
+    [InlineData(AzureBackup, "AZURE_STORAGE_SERVICE_ENDPOINT")]
     [InlineData("--enable-metrics-export", "OTEL_EXPORTER_OTLP_ENDPOINT")]
     [InlineData(Tracing, "OTEL_EXPORTER_OTLP_ENDPOINT")]
     public async Task A_member_serves_while_a_library_waits_for_its_service(string flags, string endpointVariable)
@@ -37,6 +42,11 @@ public sealed class StalledServiceTests : IDisposable
         _service.Start();
         var variables = Variables();
         variables[endpointVariable] = $"http://{_service.LocalEndpoint}";
+        if (endpointVariable == "AZURE_STORAGE_SERVICE_ENDPOINT")
+        {
+            variables["AZURE_STORAGE_SAS_TOKEN"] = "sig=test"; // An identity needs https.
+        }
+
         using var server = await ServerProcess.StartAsync(
             TestServers.Netcd, new ServerOptions { DataDir = _directory.Child("data"), Extra = flags.Split(' '), Environment = variables });
         await PutAsync(server); // Something to export.
@@ -61,7 +71,7 @@ public sealed class StalledServiceTests : IDisposable
     private Dictionary<string, string> Variables()
     {
         File.WriteAllText(_directory.Child("token"), "test-identity");
-        return new(_s3.Variables)
+        return new(_s3.Variables.Union(_entra.Variables))
         {
             ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = "1",
             ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1", // Not even this may reach a library's sockets.

@@ -12,6 +12,7 @@ using Netcd.Server.Proposals;
 using Netcd.Server.State;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Processes;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Snapshots;
@@ -121,6 +122,62 @@ public sealed class BackendCommitTests
         await PassAsync(running, seconds: 3);
 
         Assert.Equal((Keys, 1), (CountRevisions(), running.Log.Count("although a slow range")));
+    }
+
+    [Fact]
+    public async Task A_download_that_waits_for_its_client_is_whole_after_a_compaction()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Small);
+        await FillAsync(running, 'a');
+        var v3 = running.Member.V3;
+        var values = v3.Store.HoldValues().Tighten();
+        var image = await v3.FreezeBackendAsync();
+        var expected = new ArrayBufferWriter<byte>();
+        image.Write(expected);
+        var download = v3.CreateDownload(CancellationToken.None);
+        await FillAsync(running, 'b');
+        await CompactAsync(running);
+        await PassAsync(running, seconds: 1);
+        running.Clock.Advance(TimeSpan.FromMinutes(15));
+        await PassAsync(running, seconds: 1);
+        Assert.Equal(2 * Keys, CountRevisions());
+
+        var writing = download.RunAsync(image, values);
+        await Poll.UntilAsync("the compaction has run", CompactedAsync, () => $"{CountRevisions()} revisions");
+
+        Assert.False(writing.IsCompleted);
+        var received = await download.Blobs.ReadAllAsync().ToListAsync();
+        await writing;
+        Assert.True(expected.WrittenSpan.SequenceEqual([.. received.SelectMany(static blob => blob)]));
+        Assert.Equal(0, running.Log.Count("although a slow range"));
+        Assert.DoesNotContain(_files.List(Path.GetDirectoryName(Db)!), static name => name.Contains("backup", StringComparison.Ordinal));
+
+        async Task<object?> CompactedAsync()
+        {
+            await PassAsync(running, seconds: 1);
+            return CountRevisions() == Keys ? running : null;
+        }
+    }
+
+    [Fact]
+    public async Task Another_process_reads_the_file_while_a_compaction_waits_and_notices_when_it_has_run()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Small);
+        await FillAsync(running, 'a');
+        var hold = running.Member.V3.Store.HoldValues();
+        await FillAsync(running, 'b');
+        await CompactAsync(running);
+        await PassAsync(running, seconds: 2);
+        using var stored = StoredV3Data.Open(_files, Db);
+        await FillAsync(running, 'c');
+
+        var (keys, count) = (stored.Buckets.Single(static bucket => bucket.Name == "key"), 0);
+        keys.Read((_, _) => count++);
+        Assert.Equal(2 * Keys, count);
+
+        hold.Dispose();
+        await PassAsync(running, seconds: 3);
+        Assert.Throws<BackendChangedException>(() => keys.Read(static (_, _) => { }));
     }
 
     [Fact]

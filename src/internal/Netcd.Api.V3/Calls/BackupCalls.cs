@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
-using System.Threading.Channels;
 using Google.Protobuf;
 using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Messages;
+using Netcd.Mvcc.Values;
+using Netcd.Server.Snapshots;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
@@ -10,33 +11,22 @@ namespace Netcd.Api.V3.Calls;
 /// <summary>Streams the member's <c>db</c> file for <c>etcdctl snapshot save</c>. Thread-safe.</summary>
 internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
 {
-    private const int QueuedBlobsMax = 8;
-
     /// <summary>Streams the file in chunks, followed by its SHA-256.</summary>
     public async Task SendAsync(V3Call call)
     {
         var cancellationToken = call.CancellationToken;
         var startedAt = member.Clock.GetTimestamp();
-        using var values = member.V3.Store.HoldValues();
-        var image = await member.V3.FreezeBackendAsync();
-        await authorizer.RecheckAsync(call); // The image may be newer than the users that admitted the call.
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await KvWorkEstimate.ForFullScan(member.V3.Store);
-        cancellationToken.ThrowIfCancellationRequested();
+        var (image, values, remaining) = await FreezeAsync(call);
         var version = member.StorageVersion?.ToString() ?? "";
-        var remaining = image.Measure();
-        var blobs = Channel.CreateBounded<ByteString>(
-            new BoundedChannelOptions(QueuedBlobsMax) { SingleReader = true, SingleWriter = true });
-
-        // Use a dedicated thread, because the image is written synchronously and the writer blocks.
-        var writing = Task.Factory.StartNew(
-            () => Write(image, new BlobWriter(blobs.Writer, cancellation.Token), blobs.Writer),
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var download = member.V3.CreateDownload(cancellation.Token);
+        var writing = download.RunAsync(image, values);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         try
         {
-            await foreach (var blob in blobs.Reader.ReadAllAsync(cancellationToken))
+            await foreach (var bytes in download.Blobs.ReadAllAsync(cancellationToken))
             {
+                var blob = UnsafeByteOperations.UnsafeWrap(bytes);
                 hash.AppendData(blob.Span);
                 remaining -= blob.Length;
                 await call.SendAndFlushAsync(new SnapshotResponse { RemainingBytes = (ulong)remaining, Blob = blob, Version = version });
@@ -53,20 +43,22 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
         }
     }
 
-    /// <summary>Writes the image. A cancellation or a failed read goes to the reader of the channel.</summary>
-    private static void Write(Server.Snapshots.BackendImage image, BlobWriter output, ChannelWriter<ByteString> blobs)
+    /// <summary>Returns an image with its size, and the hold of its values, which the caller owns.</summary>
+    private async Task<(BackendImage Image, ValueHold Values, long Bytes)> FreezeAsync(V3Call call)
     {
-        Exception? failure = null;
+        var values = member.V3.Store.HoldValues().Tighten();
         try
         {
-            image.Write(output);
-            output.Flush();
+            var image = await member.V3.FreezeBackendAsync();
+            await authorizer.RecheckAsync(call); // The image may be newer than the users that admitted the call.
+            await KvWorkEstimate.ForFullScan(member.V3.Store);
+            call.CancellationToken.ThrowIfCancellationRequested();
+            return (image, values, image.Measure());
         }
-        catch (Exception ended) when (ended is OperationCanceledException or IOException)
+        catch
         {
-            failure = ended;
+            values.Dispose();
+            throw;
         }
-
-        blobs.TryComplete(failure);
     }
 }

@@ -10,6 +10,7 @@ namespace Netcd.Disk.Backend;
 /// <remarks>
 /// A large bucket cannot be read between two commits. But a member only appends revisions, and only a compaction removes them. So until the
 /// next compaction, every later commit has the same pairs up to this one's last, and each slice of them may come from another commit.
+/// A compaction that is scheduled may wait for minutes, or be at work. A count of the pairs then tells whether it has removed any.
 /// </remarks>
 /// <param name="file">The file.</param>
 /// <param name="commit">The commit. The caller checks that it is still the current one after this constructor.</param>
@@ -20,10 +21,26 @@ internal sealed class FrozenKeyBucket(IFile file, BoltReader commit, BackendSumm
 
     private readonly BoltReader _commit = commit;
     private readonly byte[]? _last = commit.FindLastKey(BackendSchema.KeyBucket);
+    private long? _pairs;
 
     /// <exception cref="BackendChangedException">The member has compacted the bucket, or commits too often.</exception>
     public void Read(PairVisitor visit)
     {
+        var (pairs, hasSeenLaterCommit) = ReadSlices(visit);
+        var mayShrink = hasSeenLaterCommit && summary.ScheduledCompaction > summary.FinishedCompaction;
+
+        // Pairs only vanish. If a later pass finds as many, the first one has seen the bucket as it was at its end.
+        _pairs ??= mayShrink ? ReadSlices(static (_, _) => { }).Pairs : pairs;
+        if (pairs != _pairs)
+        {
+            throw Compacted();
+        }
+    }
+
+    private (long Pairs, bool HasSeenLaterCommit) ReadSlices(PairVisitor visit)
+    {
+        var pairs = 0L;
+        var hasSeenLaterCommit = false;
         var live = new LiveBoltFile(file);
         var data = new ArrayBufferWriter<byte>();
         var lengths = new List<(int Key, int Value)>();
@@ -36,11 +53,12 @@ internal sealed class FrozenKeyBucket(IFile file, BoltReader commit, BackendSumm
                 sliceBytes = Math.Max(1, sliceBytes / 2); // So that the slices shrink until they fit between two commits.
                 data.ResetWrittenCount();
                 lengths.Clear();
-                return (reader.ReadSlice(BackendSchema.KeyBucket, after, sliceBytes, Add), HasSamePairs(reader));
+                hasSeenLaterCommit |= reader.Transaction != _commit.Transaction;
+                return (reader.ReadSlice(BackendSchema.KeyBucket, after, sliceBytes, Add), HasSameCompaction(reader));
             });
             if (!isSame)
             {
-                throw new BackendChangedException(file.Path, "a compaction is under way");
+                throw Compacted();
             }
 
             var rest = data.WrittenSpan;
@@ -59,6 +77,7 @@ internal sealed class FrozenKeyBucket(IFile file, BoltReader commit, BackendSumm
                 else
                 {
                     visit(rest[..key], rest.Slice(key, value));
+                    pairs++;
                 }
 
                 previous = rest[..key];
@@ -68,6 +87,8 @@ internal sealed class FrozenKeyBucket(IFile file, BoltReader commit, BackendSumm
             after = previous.ToArray();
         }
 
+        return (pairs, hasSeenLaterCommit);
+
         void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
         {
             data.Write(key);
@@ -76,7 +97,7 @@ internal sealed class FrozenKeyBucket(IFile file, BoltReader commit, BackendSumm
         }
     }
 
-    private bool HasSamePairs(BoltReader reader)
+    private bool HasSameCompaction(BoltReader reader)
     {
         if (reader.Transaction == _commit.Transaction)
         {
@@ -84,7 +105,8 @@ internal sealed class FrozenKeyBucket(IFile file, BoltReader commit, BackendSumm
         }
 
         var now = BackendSummary.Read(reader);
-        return summary.ScheduledCompaction <= summary.FinishedCompaction
-            && (now.ScheduledCompaction, now.FinishedCompaction) == (summary.ScheduledCompaction, summary.FinishedCompaction);
+        return (now.ScheduledCompaction, now.FinishedCompaction) == (summary.ScheduledCompaction, summary.FinishedCompaction);
     }
+
+    private BackendChangedException Compacted() => new(file.Path, "a compaction is under way");
 }

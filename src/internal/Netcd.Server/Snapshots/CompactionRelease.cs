@@ -37,7 +37,8 @@ internal sealed class CompactionRelease(MvccStore store, BackendStore file, Time
             (_history, _heldSince) = (store.FreezeCompaction(), (time.GetTimestamp(), file.UsedBytes));
         }
 
-        if (_released is null && _history is { } history && (history.Readers.AreGone || HasWaitedEnough(history.Revision)))
+        if (_released is null && _history is { } history
+            && (history.Readers.AreGone || (!history.Readers.IsAnyFirm && HasWaitedEnough(history.Revision))))
         {
             _released = new KeyCompaction(
                 history.Revision, from => history.ListSurvivors(from).Select(static left => new RevisionId(left.Main, left.Sub)));

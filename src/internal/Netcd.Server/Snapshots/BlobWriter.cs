@@ -1,13 +1,11 @@
 using System.Buffers;
-using System.Threading.Channels;
-using Google.Protobuf;
 
-namespace Netcd.Api.V3.Calls;
+namespace Netcd.Server.Snapshots;
 
-/// <summary>Splits its input into fixed-size chunks, and blocks while the channel is full (backpressure). Not thread-safe.</summary>
-internal sealed class BlobWriter(ChannelWriter<ByteString> blobs, CancellationToken cancellationToken) : IBufferWriter<byte>
+/// <summary>Splits its input into the fixed-size chunks of a snapshot download. Not thread-safe.</summary>
+internal sealed class BlobWriter(Action<byte[]> take) : IBufferWriter<byte>
 {
-    private const int BlobBytes = 32 * 1024; // As in etcd.
+    public const int BlobBytes = 32 * 1024; // As in etcd.
 
     private byte[] _buffer = new byte[2 * BlobBytes];
     private int _count;
@@ -34,7 +32,6 @@ internal sealed class BlobWriter(ChannelWriter<ByteString> blobs, CancellationTo
     }
 
     /// <summary>Sends the last chunk, which may be shorter.</summary>
-    /// <exception cref="OperationCanceledException">The client has disconnected.</exception>
     public void Flush()
     {
         if (_count > 0)
@@ -45,7 +42,7 @@ internal sealed class BlobWriter(ChannelWriter<ByteString> blobs, CancellationTo
 
     private void Send(int count)
     {
-        blobs.WriteAsync(ByteString.CopyFrom(_buffer.AsSpan(0, count)), cancellationToken).AsTask().GetAwaiter().GetResult();
+        take(_buffer[..count]);
         _buffer.AsSpan(count, _count - count).CopyTo(_buffer);
         _count -= count;
     }

@@ -1,0 +1,47 @@
+using Azure.Storage.Blobs;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Ctl.Tests.Archive;
+
+/// <summary>Azurite on the loopback, with one account and one container in memory.</summary>
+public sealed class AzuriteFixture : IAsyncLifetime
+{
+    public const string Account = "netcd";
+    public const string Container = "backups";
+
+    private readonly int _port = FreePorts.Take();
+    private ChildProcess? _azurite;
+
+    public static string Key { get; } = Convert.ToBase64String("a key for tests"u8);
+
+    public string Endpoint => $"http://127.0.0.1:{_port}/{Account}";
+
+    public string ConnectionString => $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};BlobEndpoint={Endpoint}";
+
+    public BlobContainerClient Client => new(ConnectionString, Container);
+
+    public async Task InitializeAsync()
+    {
+        var root = new DirectoryInfo(AppContext.BaseDirectory);
+        while (!File.Exists(Path.Combine(root.FullName, "netcd.slnx")))
+        {
+            root = root.Parent ?? throw new DirectoryNotFoundException("The tests do not run in the repository.");
+        }
+
+        var program = Path.Combine(root.FullName, "eng/azurite/node_modules/.bin/azurite-blob");
+        _azurite = ChildProcess.Start(
+            File.Exists(program) ? program : throw new FileNotFoundException($"There is no {program}: run eng/azurite.sh."),
+            ["--blobHost", "127.0.0.1", "--blobPort", $"{_port}", "--inMemoryPersistence", "--disableTelemetry", "--skipApiVersionCheck", "--silent"],
+            new Dictionary<string, string> { ["AZURITE_ACCOUNTS"] = $"{Account}:{Key}" });
+        await Poll.UntilAsync(
+            "Azurite listens", () => Task.FromResult(_azurite.Output.Contains("listens on", StringComparison.Ordinal) ? _azurite : null),
+            () => _azurite.Output + _azurite.Errors);
+        await Client.CreateAsync();
+    }
+
+    public Task DisposeAsync()
+    {
+        _azurite?.Dispose();
+        return Task.CompletedTask;
+    }
+}

@@ -278,7 +278,7 @@ internal sealed class NetcdProcess : IDisposable
         _limits?.Start(member.Clients.Limits.Apply);
         StartupLog.WriteNowServing(_settings, member.Id, _serverLogger);
         using var clients = ConsoleHandlers.Create(
-            _settings, ForAllowedHosts(host.ClientApi), _meters, _time,
+            _settings, ForAllowedHosts(host.ClientApi), member, _meters, _time,
             () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls));
         using var stop = new CancellationTokenSource();
         var serving = host.ServeAsync(CreateServer(ports), clients.Handlers, () => WriteReady(member), stop.Token);
@@ -321,7 +321,8 @@ internal sealed class NetcdProcess : IDisposable
             new PeerTls(peerTls, TimeProvider.System, settings.PeerDomain(hostsAreKnown: true)), _meters, _loggers);
         var limits = PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax).ForProxy();
         var host = new ProxyHost(new PortServer(ports, limits, _rejections, _loggers), _signal);
-        using var clients = ConsoleHandlers.Create(settings, ForAllowedHosts(proxy.Clients), meters: null, _time, () => proxy.MemberUrls);
+        using var clients = ConsoleHandlers.Create(
+            settings, ForAllowedHosts(proxy.Clients), member: null, meters: null, _time, () => proxy.MemberUrls);
         await host.ServeAsync(proxy.Refresher, clients.Handlers, proxy.Metrics, WriteReady);
         return EndBySignal();
     }
@@ -388,6 +389,7 @@ internal sealed class NetcdProcess : IDisposable
         ServesV2 = _settings.ServesV2,
         IsV2Requested = _settings.IsV2Requested || _settings.IsDiscoveryService,
         IsDiscoveryService = _settings.IsDiscoveryService,
+        HasConsole = ConsoleHandlers.IsEnabled(_settings),
         WriteAudit = WriteAudit,
         SetLogLevel = level => _levels.SetAll(EtcdLevels.Of(level, eventId: default)),
     };

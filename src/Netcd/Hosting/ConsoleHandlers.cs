@@ -4,26 +4,34 @@ using Netcd.Configuration;
 using Netcd.Console;
 using Netcd.Console.Figures;
 using Netcd.Console.Guarding;
+using Netcd.Console.History;
 using Netcd.Host.Ports;
 using Netcd.Http;
+using Netcd.Server;
 
 namespace Netcd.Hosting;
 
 /// <summary>Puts the web console in front of an API. Creates nothing of the console unless it is enabled.</summary>
-internal sealed class ConsoleHandlers(ClientHandlers handlers, IDisposable? history) : IDisposable
+internal sealed class ConsoleHandlers(ClientHandlers handlers, params IDisposable?[] samplers) : IDisposable
 {
+    private const ulong UnappliedEntriesMax = 1000;
+
     public ClientHandlers Handlers => handlers;
+
+    public static bool IsEnabled(NetcdSettings settings) => settings.EnableConsole || settings.ConsoleUrls.Count > 0;
 
     /// <param name="settings">Whether and where there is a console.</param>
     /// <param name="api">Handles client requests.</param>
+    /// <param name="member">The member; null for a proxy.</param>
     /// <param name="meters">The member's metrics, for the charts; null for a proxy.</param>
     /// <param name="time">Schedules their sampling.</param>
     /// <param name="memberUrls">Returns the current client URLs of all members.</param>
     public static ConsoleHandlers Create(
-        NetcdSettings settings, IHttpHandler api, MeterReader? meters, TimeProvider time, Func<IEnumerable<string>> memberUrls) =>
-        settings.EnableConsole || settings.ConsoleUrls.Count > 0
-            ? WithConsole(settings, api, meters, time, memberUrls)
-            : new(new ClientHandlers(api), history: null);
+        NetcdSettings settings, IHttpHandler api, Member? member, MeterReader? meters, TimeProvider time,
+        Func<IEnumerable<string>> memberUrls) =>
+        IsEnabled(settings)
+            ? WithConsole(settings, api, member, meters, time, memberUrls)
+            : new(new ClientHandlers(api));
 
     /// <summary>Warns if a URL of the console is locked, or is open although the client URLs require a certificate.</summary>
     public static void WarnOfBypass(NetcdSettings settings, ILogger logger)
@@ -43,7 +51,7 @@ internal sealed class ConsoleHandlers(ClientHandlers handlers, IDisposable? hist
         }
     }
 
-    public void Dispose() => history?.Dispose();
+    public void Dispose() => Array.ForEach(samplers, static sampler => sampler?.Dispose());
 
     /// <summary>Finds a plain URL of the console at an address where the client URLs serve nobody without a certificate.</summary>
     private static HostUrl? FindCertificateBypass(NetcdSettings settings) =>
@@ -60,10 +68,12 @@ internal sealed class ConsoleHandlers(ClientHandlers handlers, IDisposable? hist
         + $"with --{EtcdFlags.ConsoleWithoutClientCert.Name}, if everybody who can reach this URL may read and write all keys.";
 
     private static ConsoleHandlers WithConsole(
-        NetcdSettings settings, IHttpHandler api, MeterReader? meters, TimeProvider time, Func<IEnumerable<string>> memberUrls)
+        NetcdSettings settings, IHttpHandler api, Member? member, MeterReader? meters, TimeProvider time,
+        Func<IEnumerable<string>> memberUrls)
     {
         var history = meters is null ? null : new MetricsHistory(time, output => meters.Write(new PrometheusTextWriter(output)));
-        var console = new ConsoleApi(api, history, memberUrls);
+        var revisions = member is null ? null : new RevisionTimes(time, () => CurrentRevisionOf(member));
+        var console = new ConsoleApi(api, history, memberUrls) { Revisions = revisions };
         string[] hosts =
             [.. settings.ConsoleUrls.Select(url => url.Host), .. settings.HostWhitelist.Where(host => host != HostWhitelist.Wildcard)];
         IHttpHandler guarded = new SameOriginGuard(console, hosts);
@@ -72,6 +82,12 @@ internal sealed class ConsoleHandlers(ClientHandlers handlers, IDisposable? hist
             guarded = new TlsOnlyGuard(guarded, DescribeLock(settings, url));
         }
 
-        return new(new ClientHandlers(settings.EnableConsole ? console : api, guarded), history);
+        return new(new ClientHandlers(settings.EnableConsole ? console : api, guarded), history, revisions);
     }
+
+    /// <summary>Returns null for a member that is cut off or catches up: the cluster has had later revisions.</summary>
+    private static long? CurrentRevisionOf(Member member) =>
+        member.Progress.Leader == default || member.Progress.CommitIndex > member.Progress.AppliedIndex + UnappliedEntriesMax
+            ? null
+            : member.V3.Store.CurrentRevision;
 }

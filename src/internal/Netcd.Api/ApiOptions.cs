@@ -34,6 +34,9 @@ public sealed record ApiOptions
     /// <summary>Whether <c>/v2/</c> and <c>/new</c> are served (<c>--enable-v2</c>). Default true.</summary>
     public bool ServesV2 { get; init; } = true;
 
+    /// <summary>Whether the routes that only the console needs are served.</summary>
+    public bool HasConsole { get; init; }
+
     /// <summary>
     /// Whether the operator asked for the v2 API. If not, v3 authentication stops anonymous writes unless the cluster has used it.
     /// </summary>

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Audit;
+using Netcd.Api.Backup;
 using Netcd.Api.Clients;
 using Netcd.Api.Debug;
 using Netcd.Api.Errors;
@@ -76,6 +77,9 @@ public sealed class ClientApi : IHttpHandler
             ("/debug/vars"u8.ToArray(), Sync(new DebugVarsEndpoint(member, options.CommandLine).Handle)),
             ("/config/local/log"u8.ToArray(), new LocalLogEndpoint(guard, options.SetLogLevel, logger).HandleAsync),
             (V2AuthEndpoint.EnablePath.ToArray(), _auth.HandleEnableAsync),
+            .. options.HasConsole
+                ? [(BackupKeysEndpoint.Path.ToArray(), new BackupKeysEndpoint(member, access, guard).HandleAsync)]
+                : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),
             .. options is { IsDiscoveryService: true, ServesV2: true }
                 ? [("/new"u8.ToArray(), new DiscoveryTokenEndpoint(member).HandleAsync)]
                 : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),

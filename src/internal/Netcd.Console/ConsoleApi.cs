@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Netcd.Console.Figures;
+using Netcd.Console.History;
 using Netcd.Console.Pages;
 using Netcd.Http;
 using Netcd.Http.Responses;
@@ -22,6 +23,9 @@ public sealed class ConsoleApi(IHttpHandler api, MetricsHistory? history, Func<I
 
     /// <summary>The path prefix of the console.</summary>
     public static ReadOnlySpan<byte> Prefix => "/console/"u8;
+
+    /// <summary>When the member had which revision; null for a proxy.</summary>
+    public RevisionTimes? Revisions { get; init; }
 
     public ValueTask HandleAsync(HttpExchange exchange)
     {
@@ -46,7 +50,14 @@ public sealed class ConsoleApi(IHttpHandler api, MetricsHistory? history, Func<I
         {
             exchange.AddHeader("Content-Type"u8, "application/json"u8);
             exchange.AddHeader("Cache-Control"u8, "no-store"u8);
-            history.Write(exchange.Body, ParseAfter(exchange.RawQuery));
+            history.Write(exchange.Body, ParseNumber(exchange.RawQuery, "after="u8));
+        }
+        else if (name == "revision" && Revisions is not null)
+        {
+            exchange.AddHeader("Content-Type"u8, "application/json"u8);
+            exchange.AddHeader("Cache-Control"u8, "no-store"u8);
+            var revision = Revisions.Find(ParseNumber(exchange.RawQuery, "at="u8))?.ToString(CultureInfo.InvariantCulture) ?? "null";
+            exchange.Write(Encoding.ASCII.GetBytes($$"""{"revision":{{revision}}}"""));
         }
         else if (_files.Find(name.Length == 0 ? StartPage : name) is { } file)
         {
@@ -58,9 +69,9 @@ public sealed class ConsoleApi(IHttpHandler api, MetricsHistory? history, Func<I
         }
     }
 
-    /// <summary>Parses the number in <c>after=1700000000</c>. Returns 0, meaning all samples, if it is absent.</summary>
-    private static long ParseAfter(ReadOnlySpan<byte> query) =>
-        query.StartsWith("after="u8) && long.TryParse(query["after=".Length..], CultureInfo.InvariantCulture, out var time) ? time : 0;
+    /// <summary>Parses the number in a query such as <c>after=1700000000</c>. Returns 0 if it is absent.</summary>
+    private static long ParseNumber(ReadOnlySpan<byte> query, ReadOnlySpan<byte> name) =>
+        query.StartsWith(name) && long.TryParse(query[name.Length..], CultureInfo.InvariantCulture, out var number) ? number : 0;
 
     private void Send(HttpExchange exchange, StaticAsset file)
     {

@@ -4,6 +4,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Raft;
 using Netcd.Server.Admission;
+using Netcd.Server.Backup;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Compatibility.Versions;
@@ -58,6 +59,7 @@ public sealed class V3Components
                 shared.Membership, shared.Mixed.Prober, shared.Peers, Store, Hashes.ComputeAsync, peers,
                 async cancellationToken => await shared.Proposals.ConfirmLeadershipAsync(cancellationToken) is null, shared.Logger),
             IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
+        Archived = options.Archive is { } archive ? new ArchivedKeys(options, archive, shared.Membership.ClusterId, Store) : null;
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock);
         Quota = new StorageQuota(shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.Logger);
@@ -73,6 +75,9 @@ public sealed class V3Components
         LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
         AutoCompaction = new AutoCompaction(shared.Node, Store, options.CompactionRule, shared.RequestIds, clock);
     }
+
+    /// <summary>The past keys in the continuous backup; null without one.</summary>
+    public ArchivedKeys? Archived { get; }
 
     /// <summary>The logins at etcd members.</summary>
     public EtcdLogins EtcdLogins => Applier.EtcdLogins;

@@ -60,7 +60,8 @@ internal sealed class AuditLog(TimeProvider time, Action<string> write)
         write(Encoding.UTF8.GetString(output.WrittenSpan));
     }
 
-    private static bool IsAudited(ReadOnlySpan<byte> path) => path.StartsWith("/v2/"u8) || path.StartsWith("/config/"u8);
+    private static bool IsAudited(ReadOnlySpan<byte> path) =>
+        path.StartsWith("/v2/"u8) || path.StartsWith("/config/"u8) || path.StartsWith("/netcd/backup/"u8);
 
     private static bool WriteField(ref GoJsonWriter json, ReadOnlySpan<byte> name, string? text) =>
         text is not null && WriteField(ref json, name, Encoding.UTF8.GetBytes(text));

@@ -3,9 +3,11 @@ import { formatKey, parseKey, prefixRange } from '../../api/v3/bytes.js';
 import { V3Error } from '../../api/v3/gateway.js';
 import { countKeys, deleteIfUnchanged, deletePrefixIfUnchanged, putIfUnchanged } from '../../api/v3/kv.js';
 import { grantLease, revokeLease } from '../../api/v3/leases.js';
+import { revisionAt } from '../../api/v3/past.js';
 import { navigate, parseRevision } from '../address.js';
 import { ask, checkName, explain, field, fill, h, keyLabel, nameToType, notify, t, textInput, textOf } from '../ui.js';
 import { ValueField } from '../values/value-field.js';
+import { readTime, timeField } from './time-field.js';
 
 /** @import { Bytes } from '../../api/v3/bytes.js' */
 /** @import { KeyValue } from '../../api/v3/kv.js' */
@@ -105,10 +107,15 @@ export function askForRevision({ key, prefix, revision }, scope) {
   ask({
     title: t('pastRevision'),
     action: t('view'),
-    body: field(
-      t('revision'), textInput('revision', { required: true, inputmode: 'numeric', value: revision || '' }), t('pastRevisionHint')),
+    body: [
+      timeField(null),
+      field(t('revision'), textInput('revision', { inputmode: 'numeric', value: revision || '' }), t('pastRevisionHint')),
+    ],
     act: async (data) => {
-      const wanted = parseRevision(textOf(data, 'revision'));
+      const wanted = textOf(data, 'time') ? await revisionAt(readTime(data)) : parseRevision(textOf(data, 'revision'));
+      if (wanted === null) {
+        throw new Error(t('timeUnknown'));
+      }
       await countKeys(scope.slice(0, 1), '', wanted);
       navigate('keys', { key, prefix, revision: wanted });
     },

@@ -7,6 +7,7 @@ import { button, facts, fill, h, hint, number, problem, refill, t } from '../ui.
 import { backToTree, breadcrumbs } from './breadcrumbs.js';
 import { askToCreate, askToDeletePrefix } from './key-dialogs.js';
 import { askToCopy, askToExport, askToImport, askToRename } from './subtree-dialogs.js';
+import { askToUndo } from './undo-dialog.js';
 
 /** @import { Bytes, KeyRange } from '../../api/v3/bytes.js' */
 /** @import { WatchEvent } from '../../api/v3/watch.js' */
@@ -53,7 +54,8 @@ export class PrefixPane {
       }
       refill(element, head,
         scope.length > 0 && facts([[t('keys'), number(counted.count)], [t('revision'), number(counted.revision)]]),
-        revision !== 0 && counted.count > 0 && h('div', { class: 'actions' }, button(t('export'), () => askToExport(source))),
+        revision !== 0 && counted.count > 0 && h('div', { class: 'actions' },
+          button(t('export'), () => askToExport(source)), button(t('putBack'), () => askToUndo(scope, prefix, revision), 'writes')),
         revision === 0 && h('div', { class: 'actions' },
           button(t('createTitle'), () => askToCreate(prefix), 'primary writes'),
           button(t('import'), () => askToImport(prefix), 'writes'),
@@ -61,6 +63,7 @@ export class PrefixPane {
           prefix !== '' && counted.count > 0 && button(t('copy'), () => askToCopy(source), 'writes'),
           prefix !== '' && counted.count > 0 && button(t('rename'), () => askToRename(source), 'writes'),
           prefix !== '' && counted.count > 0 && button(t('delete'), () => askToDeletePrefix(prefix), 'danger writes'),
+          scope.length > 0 && button(t('goBack'), () => askToUndo(scope, prefix, 0), 'writes'),
           counted.count > 0 && h('a', { href: addressOf('storage', { prefix }) }, t('whatFillsIt'))),
         revision === 0 && prefix === '' && counted.count === 0 && this.#howToBegin());
     } catch (error) {

@@ -19,11 +19,11 @@ import { readEach, t } from '../ui.js';
 /**
  * @typedef {object} Step
  * @property {string} key as it is shown
- * @property {'create' | 'change' | 'same' | 'blocked'} kind
+ * @property {'create' | 'change' | 'same' | 'blocked' | 'delete'} kind
  * @property {Entry} entry
  * @property {Bytes} target
  * @property {number} modRevision of the target; 0 if it does not exist
- * @property {{ key: Bytes, modRevision: number }} [source] the key that a rename deletes
+ * @property {{ key: Bytes, modRevision: number }} [source] the key that it deletes
  */
 
 const pageSize = 500;
@@ -139,7 +139,7 @@ export async function writeSteps(steps, { onprogress, signal }) {
     try {
       signal.throwIfAborted();
       const puts = [];
-      for (const { target, modRevision, entry: { value, lease, ttl } } of batch) {
+      for (const { target, modRevision, entry: { value, lease, ttl } } of batch.filter(({ kind }) => kind !== 'delete')) {
         if (ttl && !leases.has(ttl)) {
           leases.set(ttl, await grantLease(ttl));
         }

@@ -1,0 +1,126 @@
+using Netcd.Mvcc;
+using Netcd.Mvcc.Requests;
+using Netcd.Raft;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Memory;
+using Netcd.Server.Options;
+
+namespace Netcd.Server.Backup;
+
+/// <summary>Reads v3 keys of the past from a member's own backup, for the console. Thread-safe.</summary>
+/// <remarks>That is a whole restore inside the member. So one runs at a time, and gives up before memory or disk get scarce.</remarks>
+public sealed class ArchivedKeys
+{
+    private const string Advice = "Use \"netcdctl undo\".";
+    private const int PageKeys = 1000;
+    private const long DiskReserveBytes = 256 * MemoryBudget.MiB;
+
+    /// <summary>The index of tiny keys takes several times their size in the backup.</summary>
+    private const int MemoryPerByte = 4;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    private readonly MemberOptions _options;
+    private readonly ArchiveOptions _archive;
+    private readonly ClusterId _cluster;
+    private readonly MvccReader _store;
+    private int _isReading;
+
+    internal ArchivedKeys(MemberOptions options, ArchiveOptions archive, ClusterId cluster, MvccReader store)
+    {
+        _options = options;
+        _archive = archive;
+        _cluster = cluster;
+        _store = store;
+    }
+
+    /// <summary>Returns the keys of a range at a time, and the revision then.</summary>
+    /// <param name="time">The time.</param>
+    /// <param name="start">The first key.</param>
+    /// <param name="end">The key after the last; a zero byte for none.</param>
+    /// <param name="cancellationToken">Ends the restore.</param>
+    /// <exception cref="Exception">One that <see cref="DataCopy.IsDataError"/> accepts. Its message is for the user.</exception>
+    public async Task<(long Revision, IReadOnlyList<ArchivedKey> Keys)> ReadAsync(
+        DateTimeOffset time, byte[] start, byte[] end, CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _isReading, 1) == 1)
+        {
+            throw new IOException("This member is reading the backup for another request. Try again.");
+        }
+
+        try
+        {
+            return await Task.Factory.StartNew(
+                () => Read(new ArchiveMoment { Time = time }, new KeyRange(start, end), cancellationToken),
+                cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+        finally
+        {
+            Volatile.Write(ref _isReading, 0);
+        }
+    }
+
+    private (long, IReadOnlyList<ArchivedKey>) Read(ArchiveMoment moment, KeyRange range, CancellationToken cancellationToken)
+    {
+        var currentRevision = _store.CurrentRevision;
+        using var archive = ArchiveStore.Open(_archive.ForReading(Patience, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)));
+        var span = moment.FindIn(ReadOwnHistory(archive));
+        if (moment.Time > span.Last.Time && currentRevision > span.Last.Revision)
+        {
+            throw new ArchiveException($"The backup ends at {span.Last}, and the cluster has later writes. Try again when it has them.");
+        }
+
+        var roomBytes = Math.Min(
+            (_options.Memory.BodyHeapBytesMax - GC.GetTotalMemory(forceFullCollection: false)) / MemoryPerByte,
+            (DataCopy.Files.FreeBytes(_options.DataDirectory) - DiskReserveBytes) / 2);
+        using var replay = ArchiveReplay.Open(archive, span, moment, _options.DataDirectory, bytes =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (Interlocked.Add(ref roomBytes, -bytes) < 0)
+            {
+                throw new IOException($"The backup is too large for the memory or the disk that this member has free. {Advice}");
+            }
+        });
+        return (replay.Point.Revision, ReadRange(replay.V3Store, range));
+    }
+
+    private IReadOnlyList<ArchiveSpan> ReadOwnHistory(ArchiveStore archive) =>
+        archive.ListBases().Where(name => name.Chain.Cluster == _cluster.Value).GroupBy(static name => name.Chain.HistoryId).ToList() switch
+        {
+            [] => throw new ArchiveException("The backup has nothing of this cluster yet."),
+            [var only] => ArchiveSpan.Read(archive, only),
+            _ => throw new ArchiveException($"Several clusters with this ID have written to the backup. {Advice}"),
+        };
+
+    private List<ArchivedKey> ReadRange(MvccReader store, KeyRange range)
+    {
+        const int OverheadBytes = 100;
+        var keys = new List<ArchivedKey>();
+        var roomBytes = _options.Memory.UnsavedBytesMax;
+        while (true)
+        {
+            var page = (V3Result.Found)store.Range(new RangeRequest(range) { Limit = PageKeys });
+            foreach (var record in page.Keys)
+            {
+                var fields = record.ReadFields();
+                roomBytes -= fields.Key.Length + fields.Value.Length + OverheadBytes;
+                keys.Add(roomBytes >= 0
+                    ? new ArchivedKey(fields.Key.ToArray(), fields.Value.ToArray(), fields.Lease)
+                    : throw new IOException($"The folder is too large for the console. {Advice}"));
+            }
+
+            if (!page.HasMore)
+            {
+                return keys;
+            }
+
+            range = range with { Key = (byte[])[.. keys[^1].Key, 0] };
+        }
+    }
+}
+
+/// <summary>A v3 key as the backup has it.</summary>
+/// <param name="Key">The key.</param>
+/// <param name="Value">Its value.</param>
+/// <param name="Lease">Its lease; 0 for none.</param>
+public sealed record ArchivedKey(byte[] Key, byte[] Value, long Lease);

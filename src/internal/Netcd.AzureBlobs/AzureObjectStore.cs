@@ -35,7 +35,8 @@ public sealed class AzureObjectStore : IObjectStore
                 new BlobUploadOptions { Conditions = new BlobRequestConditions { IfNoneMatch = ETag.All } });
             return true;
         }
-        catch (RequestFailedException exists) when (exists.ErrorCode is "BlobAlreadyExists" or "ConditionNotMet" or "BlobImmutableDueToPolicy")
+        catch (RequestFailedException exists)
+            when (exists.ErrorCode is "BlobAlreadyExists" or "ConditionNotMet" or "BlobImmutableDueToPolicy")
         {
             return false;
         }
@@ -105,7 +106,8 @@ public sealed class AzureObjectStore : IObjectStore
         {
             var last = failure is AggregateException { InnerExceptions: [.., var attempt] } ? attempt : failure;
             var refusal = last as RequestFailedException is { Status: > 0 } response ? response : null;
-            var message = $"{action} {_url}{name} failed: {(refusal is null ? last.Message.ReplaceLineEndings(" ").Trim() : Describe(refusal))}";
+            var problem = refusal is null ? last.Message.ReplaceLineEndings(" ").Trim() : Describe(refusal);
+            var message = $"{action} {_url}{name} failed: {problem}";
             throw (refusal is null ? last is IOException : StoreUnavailableException.IsTemporary(refusal.Status))
                 ? new StoreUnavailableException(message, hasResponded: refusal is not null, failure)
                 : new IOException(message, failure);

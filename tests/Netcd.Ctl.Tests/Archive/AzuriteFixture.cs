@@ -31,7 +31,10 @@ public sealed class AzuriteFixture : IAsyncLifetime
         var program = Path.Combine(root.FullName, "eng/azurite/node_modules/.bin/azurite-blob");
         _azurite = ChildProcess.Start(
             File.Exists(program) ? program : throw new FileNotFoundException($"There is no {program}: run eng/azurite.sh."),
-            ["--blobHost", "127.0.0.1", "--blobPort", $"{_port}", "--inMemoryPersistence", "--disableTelemetry", "--skipApiVersionCheck", "--silent"],
+            [
+                "--blobHost", "127.0.0.1", "--blobPort", $"{_port}", "--inMemoryPersistence", "--disableTelemetry",
+                "--skipApiVersionCheck", "--silent",
+            ],
             new Dictionary<string, string> { ["AZURITE_ACCOUNTS"] = $"{Account}:{Key}" });
         await Poll.UntilAsync(
             "Azurite listens", () => Task.FromResult(_azurite.Output.Contains("listens on", StringComparison.Ordinal) ? _azurite : null),

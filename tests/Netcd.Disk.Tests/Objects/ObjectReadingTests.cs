@@ -96,7 +96,8 @@ public sealed class ObjectReadingTests
         var waited = TimeSpan.Zero;
         var inner = new ListStore(["a"])
         {
-            BeforeRead = name => _ = waited.TotalSeconds < outageSeconds ? throw new StoreUnavailableException(name, hasResponded, null) : 0,
+            BeforeRead = name =>
+                _ = waited.TotalSeconds < outageSeconds ? throw new StoreUnavailableException(name, hasResponded, null) : 0,
         };
         using var store = new PatientObjectStore(inner, TimeSpan.FromMinutes(10), (_, time) => waited += time);
 

@@ -100,14 +100,16 @@ public sealed class EntraMock : IDisposable
     {
         if (request.StartsWith("GET /account/", StringComparison.Ordinal))
         {
-            LastAuthorization = request.Split('\n').FirstOrDefault(static line => line.StartsWith("Authorization: ", StringComparison.Ordinal));
+            LastAuthorization = request.Split('\n')
+                .FirstOrDefault(static line => line.StartsWith("Authorization: ", StringComparison.Ordinal));
             return (200, """<EnumerationResults ServiceEndpoint="a" ContainerName="b"><Blobs/><NextMarker/></EnumerationResults>""");
         }
 
         string[] proofs = ["client_assertion=", "client_secret=", "X-IDENTITY-HEADER: "];
         var expiry = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds();
-        return proofs.FirstOrDefault(name => request.Contains(name + Proof, StringComparison.OrdinalIgnoreCase)) is { } proof
-            ? (200, $$"""{"token_type":"Bearer","access_token":"{{proof.TrimEnd('=', ':', ' ')}}","expires_in":3600,"expires_on":"{{expiry}}"}""")
+        var proof = proofs.FirstOrDefault(name => request.Contains(name + Proof, StringComparison.OrdinalIgnoreCase));
+        return proof?.TrimEnd('=', ':', ' ') is { } token
+            ? (200, $$"""{"token_type":"Bearer","access_token":"{{token}}","expires_in":3600,"expires_on":"{{expiry}}"}""")
             : (401, """{"error":"invalid_client","error_description":"no such identity"}""");
     }
 }

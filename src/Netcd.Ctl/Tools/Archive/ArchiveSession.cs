@@ -51,7 +51,8 @@ internal sealed class ArchiveSession : IDisposable
             var options = new ArchiveOptions(url)
             {
                 KeyFile = call.Flags.Text("backup-key-file"),
-                OpenBucket = bucket => bucket.IsAzure ? new AzureObjectStore(bucket, call.Variable) : new S3ObjectStore(bucket, call.Variable),
+                OpenBucket = bucket =>
+                    bucket.IsAzure ? new AzureObjectStore(bucket, call.Variable) : new S3ObjectStore(bucket, call.Variable),
             };
             var progress = new ArchiveProgress(call.Console, call.Clock);
             using var session = new ArchiveSession(call, ArchiveStore.Open(options.ForReading(Patience, progress.Pause)), progress);

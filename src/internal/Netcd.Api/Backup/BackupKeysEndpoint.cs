@@ -12,7 +12,7 @@ using Netcd.Server.Backup;
 
 namespace Netcd.Api.Backup;
 
-/// <summary>Serves <c>/netcd/backup/keys</c> to the console: the v3 keys of a past time. It ignores permissions, so it is for root.</summary>
+/// <summary>Serves <c>/netcd/backup/keys</c> to the console: the v3 keys of a past time. It is for root.</summary>
 /// <remarks>The query has <c>at</c> in Unix seconds, and <c>key</c> and <c>range_end</c> in Base64. A netcd extension.</remarks>
 internal sealed class BackupKeysEndpoint(Member member, V2Authorizer v2, V3AuthGuard v3)
 {
@@ -56,12 +56,14 @@ internal sealed class BackupKeysEndpoint(Member member, V2Authorizer v2, V3AuthG
         }
 
         return long.TryParse(fields.GetValueOrDefault("at"), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            && seconds <= member.Clock.GetUtcNow().AddMinutes(1).ToUnixTimeSeconds() && Decode("key") is { } start && Decode("range_end") is { } end
+            && seconds <= member.Clock.GetUtcNow().AddMinutes(1).ToUnixTimeSeconds()
+            && Decode("key") is { } start && Decode("range_end") is { } end
             ? (DateTimeOffset.FromUnixTimeSeconds(seconds), start, end)
             : null;
 
-        byte[]? Decode(string name) =>
-            fields.GetValueOrDefault(name, "") is var text && Base64.IsValid(text, out var bytes) && bytes > 0 ? Convert.FromBase64String(text) : null;
+        byte[]? Decode(string name) => fields.TryGetValue(name, out var text) && Base64.IsValid(text, out var bytes) && bytes > 0
+            ? Convert.FromBase64String(text)
+            : null;
     }
 
     private static async Task RespondAsync(HttpExchange exchange, Task<(long Revision, IReadOnlyList<ArchivedKey> Keys)> reading)

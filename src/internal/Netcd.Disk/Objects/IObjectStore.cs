@@ -19,7 +19,8 @@ public interface IObjectStore : IDisposable
     IReadOnlyList<string> List(string folder, string after);
 
     /// <summary>Lists like <see cref="List"/>, with sizes. A bucket is asked for each page only when that is needed.</summary>
-    IEnumerable<ListedObject> Scan(string folder, string after) => List(folder, after).Select(static name => new ListedObject(name, Bytes: 0));
+    IEnumerable<ListedObject> Scan(string folder, string after) =>
+        List(folder, after).Select(static name => new ListedObject(name, Bytes: 0));
 
     /// <summary>Deletes an object, if it exists.</summary>
     void Delete(string name);

@@ -11,7 +11,8 @@ public static class ObjectStores
     /// <summary>The folder of manifests, which every backup of 0.2.0 has.</summary>
     private const string ManifestFolder = "bases";
 
-    private static readonly string[] Schemes = ["s3", "s3a", "azblob", "az", "azure", "abfs", "abfss", "gs", "gcs", "http", "https", "file"];
+    private static readonly string[] Schemes =
+        ["s3", "s3a", "azblob", "az", "azure", "abfs", "abfss", "gs", "gcs", "http", "https", "file"];
     private static readonly string[] Hosts = [".amazonaws.com", ".core.windows.net", "storage.googleapis.com"];
 
     /// <summary>Returns what is wrong with a URL, without repeating it: it may have a password. Null if it is valid.</summary>
@@ -39,9 +40,10 @@ public static class ObjectStores
     }
 
     /// <summary>Returns a warning for a mistyped URL that is accepted because a backup lies there. Null for all others.</summary>
-    public static string? FindWarning(string url) => FindProblem(url) is null && BucketUrl.Parse(url) is null && FindTypo(PathOf(url)) is { } typo
-        ? $"{typo}, so the backup goes to the local folder {Path.GetFullPath(PathOf(url))}. Correct the flag"
-        : null;
+    public static string? FindWarning(string url) =>
+        FindProblem(url) is null && BucketUrl.Parse(url) is null && FindTypo(PathOf(url)) is { } typo
+            ? $"{typo}, so the backup goes to the local folder {Path.GetFullPath(PathOf(url))}. Correct the flag"
+            : null;
 
     /// <summary>Opens a store without accessing it.</summary>
     /// <param name="url">A URL without a <see cref="FindProblem">problem</see>.</param>

@@ -63,7 +63,8 @@ public sealed class ArchivedKeys
     private (long, IReadOnlyList<ArchivedKey>) Read(ArchiveMoment moment, KeyRange range, CancellationToken cancellationToken)
     {
         var currentRevision = _store.CurrentRevision;
-        using var archive = ArchiveStore.Open(_archive.ForReading(Patience, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)));
+        using var archive = ArchiveStore.Open(
+            _archive.ForReading(Patience, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)));
         var span = moment.FindIn(ReadOwnHistory(archive));
         if (moment.Time > span.Last.Time && currentRevision > span.Last.Revision)
         {

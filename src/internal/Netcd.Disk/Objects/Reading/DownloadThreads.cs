@@ -1,6 +1,6 @@
 namespace Netcd.Disk.Objects.Reading;
 
-/// <summary>Runs downloads in order, on threads that it starts when all others are busy. They block, so the pool is no place for them.</summary>
+/// <summary>Runs downloads in order, on threads that it starts when all others are busy. They would block the pool.</summary>
 internal sealed class DownloadThreads(int threadsMax) : IDisposable
 {
     private readonly Queue<Download> _queue = new();

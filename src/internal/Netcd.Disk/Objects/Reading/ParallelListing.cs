@@ -74,7 +74,8 @@ internal static class ParallelListing
         return
         [
             last,
-            .. Enumerable.Range(1, Ranges - 1).Select(i => NumberAt(last, at) + (i * step)).Where(static number => number >> (4 * Digits) == 0)
+            .. Enumerable.Range(1, Ranges - 1).Select(i => NumberAt(last, at) + (i * step))
+                .Where(static number => number >> (4 * Digits) == 0)
                 .Select(number => last[..at] + number.ToString($"x{Digits}", CultureInfo.InvariantCulture))
                 .Where(start => string.CompareOrdinal(start, last) > 0).Distinct().Order(StringComparer.Ordinal),
         ];

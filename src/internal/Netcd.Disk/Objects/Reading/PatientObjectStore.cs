@@ -1,6 +1,6 @@
 namespace Netcd.Disk.Objects.Reading;
 
-/// <summary>Repeats the reads of a store that is unavailable for a while, so that a long restore need not begin anew. Thread-safe.</summary>
+/// <summary>Repeats the reads of a store that is unavailable for a while, so that a restore need not begin anew. Thread-safe.</summary>
 /// <remarks>It does not wait for a store that has never responded: that is a wrong address.</remarks>
 /// <param name="store">The store, which it owns.</param>
 /// <param name="patience">How long the pauses of one request may be in all.</param>
@@ -74,7 +74,8 @@ public sealed class PatientObjectStore(IObjectStore store, TimeSpan patience, Ac
             catch (StoreUnavailableException failure) when ((failure.HasResponded || _hasResponded) && waited < patience && !_isDisposed)
             {
                 // The jitter keeps parallel requests from returning all at once.
-                var time = TimeSpan.FromTicks(Math.Clamp(waited.Ticks, PauseMin.Ticks, PauseMax.Ticks)) * (1 - (Random.Shared.NextDouble() / 2));
+                var longest = TimeSpan.FromTicks(Math.Clamp(waited.Ticks, PauseMin.Ticks, PauseMax.Ticks));
+                var time = longest * (1 - (Random.Shared.NextDouble() / 2));
                 pause(failure, time);
                 waited += time;
             }

@@ -37,7 +37,7 @@ public sealed class MalformedTreeTests
     [Fact]
     public void A_cycle_is_refused_at_a_depth_that_does_not_grow_with_the_file()
     {
-        var top = (int)Open(_file).FindBucket("lease")!.Value;
+        var top = (int)Open(_file).FindBucket("lease")!.Value.Offset;
         Assert.Equal(BoltLayout.BranchFlag, _file[top + 8]);
         BinaryPrimitives.WriteInt64LittleEndian(_file.AsSpan(ElementAt(top, 1) + 8), top / PageBytes);
         var pairs = 0;
@@ -50,7 +50,7 @@ public sealed class MalformedTreeTests
     [Fact]
     public void Overlapping_keys_are_refused()
     {
-        var top = (int)Open(_file).FindBucket("lease")!.Value;
+        var top = (int)Open(_file).FindBucket("lease")!.Value.Offset;
         byte[] file = [.. _file, .. new byte[20 * PageBytes]];
         foreach (var element in (int[])[0, 1])
         {
@@ -59,7 +59,7 @@ public sealed class MalformedTreeTests
 
         var refusal = Assert.Throws<DataDirectoryException>(() => Open(file).HasKeys("lease"));
 
-        Assert.Contains("overlap", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("passes its end", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class MalformedTreeTests
             snapshotIndex: 1, BackendMembership.Empty, [new BucketSource("key", take => take([1], new byte[3000]))], output);
         var reader = Open(output.WrittenSpan.ToArray());
         var file = output.WrittenSpan[..(int)reader.EndOffset].ToArray();
-        file[reader.FindBucket("key")!.Value + 8] = 0xff;
+        file[reader.FindBucket("key")!.Value.Offset + 8] = 0xff;
         using var incoming = new IncomingBackend(new MemoryFileSystem(), "/db");
         incoming.Data.Write(file);
 

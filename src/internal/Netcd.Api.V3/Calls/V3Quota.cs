@@ -27,6 +27,7 @@ internal sealed class V3Quota(Member member)
 
     private ValueTask<SpaceReservation> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
         bytes == 0 ? default
+        : member.BackendRefusal is { } refusal ? throw RpcErrors.Of(refusal)
         : !member.V3.Quota.IsAlarmActive && member.V3.Quota.TryReserve(bytes) is { } reservation ? new(reservation)
         : WaitForSpaceAsync(bytes, cancellationToken);
 
@@ -51,6 +52,11 @@ internal sealed class V3Quota(Member member)
             {
                 await quota.RaiseAlarmAsync(bytes).WaitAsync(cancellationToken);
                 break;
+            }
+
+            if (member.BackendRefusal is { } refusal)
+            {
+                throw RpcErrors.Of(refusal);
             }
 
             // Backpressure: db lags, a compaction is making room, or the writes in flight hold the rest and may write nothing.

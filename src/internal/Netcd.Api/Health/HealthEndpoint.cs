@@ -88,7 +88,8 @@ internal sealed class HealthEndpoint
             : alarm is not null ? $"ALARM {alarm}"
             : _member.Progress.Leader == MemberId.None ? "RAFT NO LEADER"
             : _member.IsLearner ? "LEARNER"
-            : _member.RejectsWrites ? "DISK FULL"
+            : _member.IsDiskFull ? "DISK FULL"
+            : _member.RejectsWrites ? "DISK FAILED"
             : _member.IsDiskStalled ? "DISK STALLED"
             : "RANGE ERROR:context deadline exceeded";
     }

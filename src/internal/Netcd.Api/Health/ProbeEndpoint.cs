@@ -83,7 +83,8 @@ internal sealed class ProbeEndpoint
         exchange.Write(Encoding.UTF8.GetBytes(isVerbose ? $"{report}ok\n" : "ok\n"));
     }
 
-    private static string? FindDiskProblem(Member member) => member.RejectsWrites ? "writes are refused until there is space"
+    private static string? FindDiskProblem(Member member) => member.IsDiskFull ? "writes are refused until there is space"
+        : member.RejectsWrites ? "db cannot be written"
         : member.IsDiskStalled ? "the disk of the WAL does not respond"
         : member.IsDiskBackedUp ? "too much waits for the disk of the WAL"
         : null;

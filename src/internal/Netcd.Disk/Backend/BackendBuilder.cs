@@ -33,7 +33,7 @@ internal static class BackendBuilder
         var all = WithRequiredBuckets(buckets, consistentIndex);
         var counted = new BoltPageWriter(output: null);
         var root = WriteBuckets(all, counted, hasChecksums);
-        WriteHeaderPages(output, root, counted.Count);
+        WriteHeaderPages(output, root.Page, counted.Count, hasChecksums);
         WriteBuckets(all, new BoltPageWriter(output), hasChecksums);
     }
 
@@ -78,8 +78,8 @@ internal static class BackendBuilder
     /// <param name="pages">The destination.</param>
     /// <param name="hasChecksums">Whether each node gets its checksum.</param>
     /// <param name="addKeys">In a commit, adds the subtrees of the keys.</param>
-    /// <returns>The root page.</returns>
-    public static ulong WriteBuckets(
+    /// <returns>The root.</returns>
+    public static BoltPointer WriteBuckets(
         List<BucketSource> buckets, IBoltPages pages, bool hasChecksums, Action<BoltTreeBuilder>? addKeys = null)
     {
         var root = new BoltTreeBuilder(pages, hasChecksums);
@@ -92,23 +92,23 @@ internal static class BackendBuilder
             }
             else
             {
-                (pages.IsMeasuring ? bucket.Measure ?? bucket.Read : bucket.Read)((key, value) => tree.Add(flags: 0, key, value));
+                (pages.IsMeasuring ? bucket.Measure ?? bucket.Read : bucket.Read)(tree.Add);
             }
 
-            root.Add(BoltLayout.BucketFlag, Encoding.ASCII.GetBytes(bucket.Name), tree.FinishBucket());
+            root.AddBucket(Encoding.ASCII.GetBytes(bucket.Name), tree);
         }
 
         return root.Finish();
     }
 
-    private static void WriteHeaderPages(IBufferWriter<byte> output, ulong root, ulong pageCount)
+    private static void WriteHeaderPages(IBufferWriter<byte> output, ulong root, ulong pageCount, bool hasChecksums)
     {
         const int Bytes = BoltLayout.HeaderPages * BoltLayout.PageBytes;
         var head = output.GetSpan(Bytes)[..Bytes];
         head.Clear();
         for (ulong transaction = 0; transaction <= BoltMeta.NewFileTransaction; transaction++)
         {
-            var meta = new BoltMeta(BoltLayout.PageBytes, root, pageCount, transaction) { FreelistPage = FreelistPage };
+            var meta = new BoltMeta(BoltLayout.PageBytes, root, pageCount, transaction) { FreelistPage = FreelistPage, HasSums = hasChecksums };
             meta.Encode().CopyTo(head[(int)meta.Offset..]);
         }
 

@@ -64,7 +64,7 @@ public static class BackendCheckpoint
     internal static void Read(IFile file, IEnumerable<string> buckets, BucketVisitor visit)
     {
         var reader = new BoltReader(file);
-        BackendChecksums.Verify(file, reader);
+        BackendChecksums.Verify(reader);
         var hasUsers = BackendSummary.Read(reader).HasEnforcedUsers;
         foreach (var bucket in buckets)
         {

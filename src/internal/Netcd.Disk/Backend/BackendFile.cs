@@ -42,7 +42,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     public void Verify()
     {
         using var file = fileSystem.Open(_path, FileOpenMode.Read);
-        BackendChecksums.Verify(file, new BoltReader(file));
+        BackendChecksums.Verify(new BoltReader(file));
     }
 
     /// <summary>Sets the consistent index of a file without v3 keys.</summary>

@@ -15,7 +15,7 @@ public sealed class BoltFile
     public BoltFile(IFile file)
     {
         var reader = new BoltReader(file);
-        BackendChecksums.Verify(file, reader);
+        BackendChecksums.Verify(reader);
         Bytes = reader.EndOffset;
         IsFromNetcd = reader.IsFromNetcd;
         IsCurrent = BackendSummary.Read(reader).IsCurrent;

@@ -67,7 +67,7 @@ internal sealed class FrozenKeyBucket(IFile file, BoltReader commit, BackendSumm
             {
                 if (rest[..key].SequenceCompareTo(previous) <= 0)
                 {
-                    throw _commit.Malformed("its revisions are out of order");
+                    throw _commit.Malformed(offset: null, "its revisions are out of order");
                 }
 
                 if (rest[..key].SequenceCompareTo(_last) > 0)

@@ -25,7 +25,8 @@ public sealed class IncomingBackend : IDisposable
 
     internal IncomingBackend(IFileSystem fileSystem, string path)
     {
-        (_fileSystem, _path) = (fileSystem, path);
+        _fileSystem = fileSystem;
+        _path = path;
         _file = fileSystem.Open(path, FileOpenMode.CreatePrivate);
         _data = new FileBufferWriter(_file, offset: 0);
     }
@@ -88,7 +89,8 @@ public sealed class IncomingBackend : IDisposable
     /// <summary>Returns the open file under its final name, for the caller to close.</summary>
     internal BackendStore HandOver(string path)
     {
-        (Store.Path, _isHandedOver) = (path, true);
+        Store.Path = path;
+        _isHandedOver = true;
         return Store;
     }
 }

@@ -56,18 +56,13 @@ public sealed class StoredV3Data : IDisposable
     /// <summary>Copies the small buckets now, because a member overwrites their pairs.</summary>
     private static StoredV3Data Read(IFile file, BoltReader commit)
     {
-        BackendChecksums.Verify(file, commit);
+        BackendChecksums.Verify(commit);
         var summary = BackendSummary.Read(commit);
         var keys = new FrozenKeyBucket(file, commit, summary);
         var names = summary.HasV3Data || summary.HasAuthState ? commit.Buckets.Except(BackendMembership.Buckets) : [];
         return new StoredV3Data(
             file, summary, [.. names.Select(name => name == BackendSchema.KeyBucket ? new BucketSource(name, keys.Read) : Copy(name))]);
 
-        BucketSource Copy(string name)
-        {
-            var pairs = new List<(byte[] Key, byte[] Value)>();
-            commit.ReadPairs(name, (key, value) => pairs.Add((key.ToArray(), value.ToArray())));
-            return BucketSource.Of(new BackendBucket(name, pairs));
-        }
+        BucketSource Copy(string name) => BucketSource.Of(commit.ReadBucket(name));
     }
 }

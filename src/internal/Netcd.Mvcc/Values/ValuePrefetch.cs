@@ -39,8 +39,9 @@ internal sealed class ValuePrefetch(MvccView view, bool mayBlock)
         }
 
         var walk = new KeyCursor(view.Data.Index, keys.Key.Span);
-        while (_bytesLeft >= 0 && walk.MoveNext() && walk.Current is var newest && keys.EndsAfter(newest.Key))
+        while (_bytesLeft >= 0 && walk.MoveNext() && keys.EndsAfter(walk.Current.Key))
         {
+            var newest = walk.Current;
             if (!newest.IsExternal)
             {
                 continue;

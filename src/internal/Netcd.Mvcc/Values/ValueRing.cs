@@ -54,7 +54,8 @@ internal sealed class ValueRing
                 AddChunk();
             }
 
-            var (slot, start) = (SlotOf(_end >> ChunkBits), (int)(_end & (ChunkBytes - 1)));
+            var slot = SlotOf(_end >> ChunkBits);
+            var start = (int)(_end & (ChunkBytes - 1));
             var count = Math.Min(bytes.Length, ChunkBytes - start);
             bytes[..count].CopyTo(_chunks[slot].AsSpan(start));
             _lastRevisions[slot] = revision;
@@ -110,7 +111,8 @@ internal sealed class ValueRing
         var chunk = (MemoryBytes + ChunkBytes > BytesMax ? TryEvict() : null) ?? GC.AllocateUninitializedArray<byte>(ChunkBytes);
         if (_endChunk - _firstChunk == _chunks.Length)
         {
-            var (chunks, revisions) = (new byte[]?[2 * _chunks.Length], new long[2 * _chunks.Length]);
+            var chunks = new byte[]?[2 * _chunks.Length];
+            var revisions = new long[chunks.Length];
             for (var number = _firstChunk; number < _endChunk; number++)
             {
                 chunks[number & (chunks.Length - 1)] = _chunks[SlotOf(number)];
@@ -135,7 +137,8 @@ internal sealed class ValueRing
         }
 
         Interlocked.Exchange(ref _evictedRevision, _lastRevisions[slot]); // A full fence: readers must see it before any new byte.
-        (var chunk, _chunks[slot]) = (_chunks[slot], null);
+        var chunk = _chunks[slot];
+        _chunks[slot] = null;
         Volatile.Write(ref _firstChunk, _firstChunk + 1);
         return chunk;
     }

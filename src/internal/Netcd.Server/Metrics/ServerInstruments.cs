@@ -23,7 +23,7 @@ internal static class ServerInstruments
             unit: null, "The current number of pending proposals to commit.");
         meter.CreateObservableGauge(
             "netcd_server_refuses_writes", () => OneIf(member.RejectsWrites),
-            unit: null, "Whether or not writes are refused, since the disk is full. 1 if they are, 0 otherwise.");
+            unit: null, "Whether or not writes are refused, since the disk is full or db cannot be written. 1 if they are, 0 otherwise.");
         meter.CreateObservableGauge(
             "netcd_server_slow_disk", () => OneIf(member.HasSlowDisk),
             unit: null, "1 for ten minutes after this member has handed the leadership over because its disk was slow.");

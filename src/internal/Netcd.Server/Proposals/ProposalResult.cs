@@ -56,5 +56,8 @@ public abstract record ProposalResult
     public static readonly Failed DiskStalled =
         new("etcdserver: the disk of this member does not respond; use another member") { IsRefusal = true };
 
+    public static readonly Failed BackendFailed =
+        new("etcdserver: this member cannot write its db; use another member") { IsRefusal = true };
+
     public static readonly Failed UnknownMethod = new("etcdserver: unknown method");
 }

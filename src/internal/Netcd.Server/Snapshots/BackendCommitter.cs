@@ -40,6 +40,7 @@ internal sealed class BackendCommitter
     private long? _failedAt;
     private long _startedAt;
     private bool _isRetrying;
+    private volatile IOException? _failure;
 
     public BackendCommitter(
         DataDirectory directory, WalQueue wal, AppliedState state, MemberOptions options, TimeProvider time, ILogger logger)
@@ -53,6 +54,9 @@ internal sealed class BackendCommitter
 
     /// <summary>Completes when no commit runs.</summary>
     public Task Running => _running;
+
+    /// <summary>Why <c>db</c> cannot be written, from the second failed commit until one succeeds; otherwise null. Any thread.</summary>
+    public IOException? Failure => _failure;
 
     /// <summary>Whether so much is unsaved that a follower should take no more entries.</summary>
     public bool IsFarBehind => _state.V3Store.ReadSize().UnsavedBytes > 2 * _options.Memory.UnsavedBytesMax;
@@ -73,6 +77,7 @@ internal sealed class BackendCommitter
         _replaced = ([_compactions.Readers, _state.V3Store.CloseHolds()], _time.GetTimestamp());
         (_file, _compactions) = (_directory.Backend, new CompactionRelease(_state.V3Store, _directory.Backend, _time, _logger));
         _dirtySince = null;
+        _failure = null;
     }
 
     /// <summary>Whether to commit now. Call it after each iteration.</summary>
@@ -147,13 +152,18 @@ internal sealed class BackendCommitter
             var start = _time.GetTimestamp();
             file.Commit(commit.Compaction?.Revision <= file.CompactedRevision ? commit with { Compaction = null } : commit);
             _directory.Timed?.Invoke(DiskOperation.BackendCommit, _time.GetElapsedTime(start));
+            _failure = null;
             markSaved();
             _directory.MarkIfHasV3Data();
             return true;
         }
         catch (IOException failure)
         {
-            if (!isQuiet)
+            if (isQuiet)
+            {
+                _failure = failure; // This commit only had to append.
+            }
+            else
             {
                 MemberLog.CommitFailed(_logger, _directory.BackendPath, failure.Message);
             }

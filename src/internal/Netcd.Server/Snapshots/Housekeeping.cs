@@ -10,6 +10,9 @@ internal sealed class Housekeeping(
     /// <inheritdoc cref="BackendCommitter.IsFarBehind"/>
     public bool IsBackendFarBehind => backend is { IsFarBehind: true };
 
+    /// <inheritdoc cref="BackendCommitter.Failure"/>
+    public IOException? BackendFailure => backend?.Failure;
+
     /// <summary>Whether a snapshot or <c>db</c> is being written. Any thread.</summary>
     public bool IsSaving => !snapshots.Saving.IsCompleted || backend?.Running.IsCompleted == false;
 

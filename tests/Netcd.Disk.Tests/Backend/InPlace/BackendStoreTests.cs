@@ -147,9 +147,12 @@ public sealed class BackendStoreTests
             file.Write(model.Disk.ReadAll(ModelBackend.Path).AsSpan().IndexOf(record.Value), [(byte)~record.Value[0]]);
         }
 
+        var reports = new List<Damage>();
+        model.Store.OnDamage = reports.Add;
         model.Append(1, static _ => 500);
         model.Commit();
 
+        Assert.Equal((record.Id, record.Id), Assert.Single(reports).Revisions);
         Assert.Throws<DataDirectoryException>(() => model.Store.Read(record.Id, new byte[500], mayBlock: true));
         Assert.Throws<DataDirectoryException>(() => ModelBackend.Open(model.Disk));
     }

@@ -117,7 +117,7 @@ internal sealed class ModelBackend : IDisposable
         }
 
         Assert.Equal(found.Count, next);
-        CheckTree(Disk.ReadAll(Path), reader, reader.FindBucket("key")!.Value);
+        CheckTree(Disk.ReadAll(Path), reader, reader.FindBucket("key")!.Value.Offset);
     }
 
     public void Dispose() => Store.Dispose();

@@ -36,11 +36,37 @@ internal static class BackendChecksums
 
     /// <summary>Verifies a new file against its checksums. Of any other it verifies the root, and the rest when that is read.</summary>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
-    public static void Verify(IFile file, BoltReader reader)
+    public static void Verify(BoltReader reader) => Verify(reader, from: 0);
+
+    /// <summary>Verifies only the root, which is the last node of a new file. It vouches for the others.</summary>
+    /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
+    public static void VerifyRoot(BoltReader reader) => Verify(reader, from: reader.Root.Offset / BlockBytes * BlockBytes);
+
+    public static DataDirectoryException Mismatch(IFile file, long start, long end) =>
+        Corrupt(file, start, $"is damaged between byte {start} and byte {end}: the checksum does not match");
+
+    /// <summary>The node is intact, but is not the one that was written last to its place.</summary>
+    public static DataDirectoryException Stale(IFile file, long start, long end) => Corrupt(
+        file, start, $"is damaged between byte {start} and byte {end}: the page is not the one that was written there");
+
+    /// <summary>Returns the size of the checksums that follow pages of this size.</summary>
+    public static int BytesAfter(long pageBytes) => BytesFor((int)((pageBytes + BlockBytes - 1) / BlockBytes));
+
+    /// <summary>Truncates the checksums before the file is modified.</summary>
+    public static void Remove(IFile file, BoltReader reader)
     {
+        if (reader.IsUnmodified && file.Length > reader.EndOffset)
+        {
+            file.SetLength(reader.EndOffset);
+        }
+    }
+
+    private static void Verify(BoltReader reader, long from)
+    {
+        var file = reader.File;
         if (!reader.IsUnmodified || file.Length == reader.EndOffset)
         {
-            new BoltTreeWalker(reader, file, static (_, _) => { }).Read(reader.RootOffset);
+            new BoltTreeWalker(reader, static (_, _) => { }).Read(reader.Root);
             return;
         }
 
@@ -51,7 +77,7 @@ internal static class BackendChecksums
 
         var checksums = ReadChecksums(file, reader.EndOffset);
         var buffer = new byte[(int)Math.Min(BlocksPerRead * BlockBytes, reader.EndOffset)];
-        for (long offset = 0; offset < reader.EndOffset; offset += buffer.Length)
+        for (var offset = from; offset < reader.EndOffset; offset += buffer.Length)
         {
             var read = buffer.AsSpan(0, file.Read(offset, buffer.AsSpan(0, (int)Math.Min(buffer.Length, reader.EndOffset - offset))));
             for (var start = 0; start < read.Length; start += BlockBytes)
@@ -64,21 +90,6 @@ internal static class BackendChecksums
                     throw Mismatch(file, position, position + block.Length);
                 }
             }
-        }
-    }
-
-    public static DataDirectoryException Mismatch(IFile file, long start, long end) =>
-        Corrupt(file, start, $"is damaged between byte {start} and byte {end}: the checksum does not match");
-
-    /// <summary>Returns the size of the checksums that follow pages of this size.</summary>
-    public static int BytesAfter(long pageBytes) => BytesFor((int)((pageBytes + BlockBytes - 1) / BlockBytes));
-
-    /// <summary>Truncates the checksums before the file is modified.</summary>
-    public static void Remove(IFile file, BoltReader reader)
-    {
-        if (reader.IsUnmodified && file.Length > reader.EndOffset)
-        {
-            file.SetLength(reader.EndOffset);
         }
     }
 

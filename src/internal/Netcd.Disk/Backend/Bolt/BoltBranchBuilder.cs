@@ -4,7 +4,7 @@ namespace Netcd.Disk.Backend.Bolt;
 internal sealed class BoltBranchBuilder(IBoltPages pages, bool hasChecksums)
 {
     /// <summary>The last two children wait, so that the very last is not alone in its branch, which bbolt never produces.</summary>
-    private readonly Queue<(byte[] Key, ulong Page)> _waiting = new();
+    private readonly Queue<(byte[] Key, BoltPointer Node)> _waiting = new();
     private BoltNode? _branch;
     private BoltBranchBuilder? _above;
     private byte[] _firstKey = [];
@@ -15,24 +15,24 @@ internal sealed class BoltBranchBuilder(IBoltPages pages, bool hasChecksums)
 
     private BoltBranchBuilder Above => _above ??= new BoltBranchBuilder(pages, hasChecksums);
 
-    public void Add(byte[] firstKey, ulong page)
+    public void Add(byte[] firstKey, BoltPointer node)
     {
-        _waiting.Enqueue((firstKey, page));
+        _waiting.Enqueue((firstKey, node));
         if (_waiting.Count > 2)
         {
             PlaceNext(laterBytes: 0);
         }
     }
 
-    /// <summary>Writes the remaining branches and returns the root page. An only child is the root itself.</summary>
-    public ulong Finish()
+    /// <summary>Writes the remaining branches and returns the root. An only child is the root itself.</summary>
+    public BoltPointer Finish()
     {
         if (_waiting.Count == 1)
         {
-            return _waiting.Peek().Page;
+            return _waiting.Peek().Node;
         }
 
-        PlaceNext(laterBytes: BoltLayout.ElementBytes + _waiting.Last().Key.Length);
+        PlaceNext(laterBytes: BoltLayout.ElementBytes + (hasChecksums ? NodeChecksum.Bytes : 0) + _waiting.Last().Key.Length);
         PlaceNext(laterBytes: 0);
         FinishBranch();
         return Above.Finish();
@@ -40,14 +40,14 @@ internal sealed class BoltBranchBuilder(IBoltPages pages, bool hasChecksums)
 
     private void PlaceNext(int laterBytes)
     {
-        var (key, page) = _waiting.Dequeue();
+        var (key, node) = _waiting.Dequeue();
         if (Branch.Count > 1 && !Branch.HasRoomFor(key.Length + laterBytes))
         {
             FinishBranch();
         }
 
         _firstKey = Branch.Count == 0 ? key : _firstKey;
-        Branch.AddChild(key, page);
+        Branch.AddChild(key, node);
     }
 
     private void FinishBranch()

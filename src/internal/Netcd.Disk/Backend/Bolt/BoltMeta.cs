@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Netcd.Raft;
 
 namespace Netcd.Disk.Backend.Bolt;
 
@@ -26,6 +27,12 @@ internal sealed record BoltMeta(int PageBytes, ulong RootPage, ulong Pages, ulon
     /// <summary>Whether netcd's signature follows the fields. bbolt clears it with the rest of the page.</summary>
     public bool IsSigned { get; init; }
 
+    /// <summary>Whether each node of this commit has the sums of its children.</summary>
+    public bool HasSums { get; init; }
+
+    /// <summary>The sum of the root. A new file has none: its meta pages come first, and <see cref="BackendChecksums"/> last.</summary>
+    public uint? RootSum { get; init; }
+
     public long Offset => (long)(Transaction % 2) * PageBytes;
 
     private static ReadOnlySpan<byte> Signature => "netcd\0\0\0"u8;
@@ -41,14 +48,22 @@ internal sealed record BoltMeta(int PageBytes, ulong RootPage, ulong Pages, ulon
             return null;
         }
 
-        return BinaryPrimitives.ReadUInt32LittleEndian(meta[4..]) is not Version and var version
-            ? throw new UnknownFormatException(path, $"it is a bbolt file of version {version}")
-            : new BoltMeta(
-                (int)pageBytes, BinaryPrimitives.ReadUInt64LittleEndian(meta[16..]), BinaryPrimitives.ReadUInt64LittleEndian(meta[40..]),
-                BinaryPrimitives.ReadUInt64LittleEndian(meta[48..]))
-            {
-                IsSigned = page[(Bytes - SignatureBytes)..Bytes].SequenceEqual(Signature),
-            };
+        var version = BinaryPrimitives.ReadUInt32LittleEndian(meta[4..]);
+        if (version != Version)
+        {
+            throw new UnknownFormatException(path, $"it is a bbolt file of version {version}");
+        }
+
+        var transaction = BinaryPrimitives.ReadUInt64LittleEndian(meta[48..]);
+        var hasSums = BinaryPrimitives.ReadUInt32LittleEndian(meta[28..]) == TagOf(transaction);
+        return new BoltMeta(
+            (int)pageBytes, BinaryPrimitives.ReadUInt64LittleEndian(meta[16..]), BinaryPrimitives.ReadUInt64LittleEndian(meta[40..]),
+            transaction)
+        {
+            IsSigned = page[(Bytes - SignatureBytes)..Bytes].SequenceEqual(Signature),
+            HasSums = hasSums,
+            RootSum = hasSums && transaction > NewFileTransaction ? BinaryPrimitives.ReadUInt32LittleEndian(meta[24..]) : null,
+        };
     }
 
     public byte[] Encode()
@@ -60,6 +75,13 @@ internal sealed record BoltMeta(int PageBytes, ulong RootPage, ulong Pages, ulon
         BinaryPrimitives.WriteUInt32LittleEndian(meta[4..], Version);
         BinaryPrimitives.WriteUInt32LittleEndian(meta[8..], (uint)PageBytes);
         BinaryPrimitives.WriteUInt64LittleEndian(meta[16..], RootPage);
+        if (HasSums)
+        {
+            Invariant.Holds(RootSum is not null || Transaction <= NewFileTransaction);
+            BinaryPrimitives.WriteUInt32LittleEndian(meta[24..], RootSum ?? 0);
+            BinaryPrimitives.WriteUInt32LittleEndian(meta[28..], TagOf(Transaction));
+        }
+
         BinaryPrimitives.WriteUInt64LittleEndian(meta[32..], FreelistPage);
         BinaryPrimitives.WriteUInt64LittleEndian(meta[40..], Pages);
         BinaryPrimitives.WriteUInt64LittleEndian(meta[48..], Transaction);
@@ -67,4 +89,7 @@ internal sealed record BoltMeta(int PageBytes, ulong RootPage, ulong Pages, ulon
         (IsSigned ? Signature : []).CopyTo(page.AsSpan(Bytes - SignatureBytes));
         return page;
     }
+
+    /// <summary>Binds the root's sum to one commit. It lies in the root's unused sequence, which bbolt carries along.</summary>
+    private static uint TagOf(ulong transaction) => unchecked((uint)transaction) | 0x8000_0000;
 }

@@ -12,17 +12,18 @@ internal sealed class BoltPageWriter(IBufferWriter<byte>? output) : IBoltPages
 
     public bool IsMeasuring => output is null;
 
-    public ulong Add(BoltNode node)
+    public BoltPointer Add(BoltNode node)
     {
         var page = Count;
         Count += (ulong)node.Pages;
-        if (output is not null)
+        if (output is null)
         {
-            var bytes = node.Pages * PageBytes;
-            node.WriteTo(output.GetSpan(bytes)[..bytes], page);
-            output.Advance(bytes);
+            return new BoltPointer(page, Sum: 0);
         }
 
-        return page;
+        var bytes = node.Pages * PageBytes;
+        var written = node.WriteTo(output.GetSpan(bytes)[..bytes], page);
+        output.Advance(bytes);
+        return written;
     }
 }

@@ -1,29 +1,38 @@
-using System.Buffers.Binary;
 using System.Text;
 using Netcd.Disk.Files;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.Bolt;
 
-/// <summary>Looks up buckets and keys in a bbolt file, in the tree of its current meta page.</summary>
+/// <summary>Looks up buckets and keys in one commit of a bbolt file. It verifies each node that it reads.</summary>
+/// <remarks>Each method throws <see cref="DataDirectoryException"/> if the file is truncated or corrupt.</remarks>
 internal sealed class BoltReader
 {
     public const int DepthMax = 64;
 
-    private readonly IFile _file;
+    private static readonly PairVisitor Ignore = static (_, _) => { };
 
-    /// <summary>Throws <see cref="DataDirectoryException"/> if the file is not a bbolt file.</summary>
+    /// <summary>Reads the commit of the newer meta page.</summary>
     public BoltReader(IFile file)
     {
-        _file = file;
+        File = file;
         var first = ReadMeta(offset: 0);
         var second = first is null ? FindSecondMeta() : ReadMeta(first.PageBytes);
         Meta = (first, second) switch
         {
             ({ } left, { } right) => left.Transaction > right.Transaction ? left : right,
-            _ => first ?? second ?? throw Malformed("neither of its two meta pages is whole"),
+            _ => first ?? second ?? throw Malformed(offset: 0, "neither of its two meta pages is whole"),
         };
     }
+
+    /// <summary>Reads a commit that the caller knows.</summary>
+    public BoltReader(IFile file, BoltMeta meta)
+    {
+        File = file;
+        Meta = meta;
+    }
+
+    public IFile File { get; }
 
     /// <summary>The commit that this reader sees.</summary>
     public BoltMeta Meta { get; }
@@ -32,8 +41,8 @@ internal sealed class BoltReader
 
     public int PageBytes => Meta.PageBytes;
 
-    /// <summary>The offset of the tree of buckets.</summary>
-    public long RootOffset => Offset(Meta.RootPage);
+    /// <summary>The tree of buckets.</summary>
+    public NodePlace Root => new(Offset(Meta.RootPage), Meta.RootSum, IsInline: false);
 
     /// <summary>The end of the last page. etcd preallocates more space after it.</summary>
     public long EndOffset => Offset(Meta.Pages);
@@ -45,174 +54,115 @@ internal sealed class BoltReader
     public bool IsFromNetcd => IsUnmodified || Meta.IsSigned;
 
     /// <summary>The names of all buckets, in order.</summary>
-    public IReadOnlyList<string> Buckets =>
-        [.. LeafElements(RootOffset, []).Select(static bucket => Encoding.ASCII.GetString(bucket.Key))];
+    public IReadOnlyList<string> Buckets => [.. Roots.Select(static bucket => bucket.Name)];
+
+    private List<Bucket> Roots => field ??= ReadRoots();
+
+    /// <summary>Returns a bucket's root node, which has its own page or is inline after the bucket header.</summary>
+    public NodePlace? FindBucket(string bucket) => Roots.Find(other => other.Name == bucket)?.Root;
 
     /// <summary>Streams all key-value pairs of a bucket of any size, in order. Does nothing if the bucket does not exist.</summary>
-    public void ReadPairs(string bucket, PairVisitor visit)
-    {
-        if (FindBucket(bucket) is { } root)
-        {
-            new BoltTreeWalker(this, _file, visit).Read(root);
-        }
-    }
+    public void ReadPairs(string bucket, PairVisitor visit) => ReadSlice(bucket, after: [], long.MaxValue, visit);
 
     /// <summary>Streams the pairs after a key, up to the end of the page in which they reach a number of bytes.</summary>
     /// <returns>Whether no pair is left.</returns>
     public bool ReadSlice(string bucket, byte[] after, long bytes, PairVisitor visit) =>
-        FindBucket(bucket) is not { } root || new BoltTreeWalker(this, _file, visit) { After = after, BytesMax = bytes }.Read(root);
+        FindBucket(bucket) is not { } root || new BoltTreeWalker(this, visit) { After = after, BytesMax = bytes }.Read(root);
+
+    /// <summary>Reads a bucket into memory. It is empty if it does not exist.</summary>
+    public BackendBucket ReadBucket(string bucket)
+    {
+        var pairs = new List<(byte[] Key, byte[] Value)>();
+        ReadPairs(bucket, (key, value) => pairs.Add((key.ToArray(), value.ToArray())));
+        return new BackendBucket(bucket, pairs);
+    }
+
+    /// <summary>Reads all buckets into memory, in order.</summary>
+    public List<BackendBucket> ReadBuckets() => [.. Buckets.Select(ReadBucket)];
 
     /// <summary>Returns the greatest key of a bucket; null if it has none.</summary>
-    public byte[]? FindLastKey(string bucket)
+    public byte[]? FindLastKey(string bucket) =>
+        Descend(bucket, static branch => branch.Count - 1) is { Count: > 0 } leaf ? leaf.KeyAt(leaf.Count - 1).ToArray() : null;
+
+    /// <summary>Returns a key's value and its offset in the file, or null if the bucket or key is missing.</summary>
+    public (byte[] Value, long Offset)? Find(string bucket, string key)
     {
-        var node = HasKeys(bucket) == true && FindBucket(bucket) is { } root ? ReadNode(root) : null;
-        for (var depth = DepthMax; node is { IsLeaf: false, Elements: [.., var last] }; depth = DecrementDepth(depth))
+        var wanted = Encoding.ASCII.GetBytes(key);
+        if (Descend(bucket, LastUpToKey) is not { Count: > 0 } leaf)
         {
-            node = ReadNode(Offset(last.ChildPage));
+            return null;
         }
 
-        return node is null ? null : node.Elements.LastOrDefault()?.Key ?? throw Malformed($"the bucket \"{bucket}\" has an empty page");
+        var found = LastUpToKey(leaf);
+        return leaf.KeyAt(found).SequenceEqual(wanted) ? (leaf.ValueAt(found).ToArray(), leaf.Offset + leaf.ValueOffsetAt(found)) : null;
+
+        int LastUpToKey(NodeReader node) =>
+            Enumerable.Range(0, node.Count).LastOrDefault(element => node.KeyAt(element).SequenceCompareTo(wanted) <= 0);
+    }
+
+    /// <summary>Returns the value of a key, or null if the bucket or key is missing.</summary>
+    public byte[]? ReadValue(string bucket, string key) => Find(bucket, key)?.Value;
+
+    /// <summary>Returns whether the bucket has any key, or null if it does not exist.</summary>
+    public bool? HasKeys(string bucket)
+    {
+        if (Roots.Find(other => other.Name == bucket) is not { } found)
+        {
+            return null;
+        }
+
+        var root = new NodeReader(this);
+        root.Read(found.Root);
+
+        // bbolt stores an empty bucket inline, as a value that consists of two headers.
+        return root.Count > 0 || found.ValueBytes == BoltLayout.BucketHeaderBytes + BoltLayout.PageHeaderBytes
+            ? root.Count > 0
+            : throw Malformed(found.Root.Offset, $"the bucket \"{bucket}\" has room for keys, but says that it has none");
     }
 
     public long Offset(ulong page) => page <= int.MaxValue
         ? (long)page * PageBytes
-        : throw Malformed($"it refers to page {page}");
+        : throw Malformed(offset: null, $"it refers to page {page}");
 
-    public DataDirectoryException Malformed(string problem) => DataDirectoryException.BackendDamaged(
-        _file.Path, offset: null, $"is not a whole etcd 3 backend: {problem}", "Restore it from a backup or move it away.");
+    public DataDirectoryException Malformed(long? offset, string problem) => DataDirectoryException.BackendDamaged(
+        File.Path, offset, $"is not a whole etcd 3 backend: {problem}", "Restore it from a backup or move it away.");
 
-    /// <summary>Returns the offset and length of a key's value, or null if the bucket or key is missing.</summary>
-    public (long Offset, int Bytes)? Find(string bucket, string key)
+    private List<Bucket> ReadRoots()
+    {
+        var roots = new List<Bucket>();
+        new BoltTreeWalker(this, Ignore) { OnNode = AddRoots }.Read(Root);
+        return roots;
+
+        void AddRoots(NodeReader node)
+        {
+            for (var i = 0; node.IsLeaf && i < node.Count; i++)
+            {
+                roots.Add(new Bucket(Encoding.ASCII.GetString(node.KeyAt(i)), node.ChildAt(i), node.ValueAt(i).Length));
+            }
+        }
+    }
+
+    /// <summary>Follows the children that a function chooses, down to a leaf. Returns null if the bucket does not exist.</summary>
+    private NodeReader? Descend(string bucket, Func<NodeReader, int> choose)
     {
         if (FindBucket(bucket) is not { } root)
         {
             return null;
         }
 
-        return FindElement(root, Encoding.ASCII.GetBytes(key), DepthMax) is { } element
-            ? (element.ValueOffset, element.ValueBytes)
-            : null;
-    }
-
-    /// <summary>Returns the value of a key in a small bucket, or null if the bucket or key is missing.</summary>
-    public byte[]? ReadValue(string bucket, string key) => Find(bucket, key) is { } value ? ReadBytes(value.Offset, value.Bytes) : null;
-
-    /// <summary>Returns whether the bucket has any key, or null if it does not exist.</summary>
-    public bool? HasKeys(string bucket)
-    {
-        if (FindElement(RootOffset, Encoding.ASCII.GetBytes(bucket), DepthMax) is not { } element)
+        var node = new NodeReader(this);
+        node.Read(root);
+        for (var depth = 0; !node.IsLeaf; depth++)
         {
-            return null;
-        }
-
-        var hasKeys = ReadNode(RootOf(element)).Elements.Count != 0;
-
-        // bbolt stores an empty bucket inline, as a value that consists of two headers.
-        return hasKeys || element.ValueBytes == BoltLayout.BucketHeaderBytes + BoltLayout.PageHeaderBytes
-            ? hasKeys
-            : throw Malformed($"the bucket \"{bucket}\" has room for keys, but says that it has none");
-    }
-
-    /// <summary>Returns the offset of a bucket's root node, which has its own page or is inline after the bucket header.</summary>
-    public long? FindBucket(string bucket)
-    {
-        var element = FindElement(RootOffset, Encoding.ASCII.GetBytes(bucket), DepthMax);
-        return element is null ? null : RootOf(element);
-    }
-
-    /// <summary>Reads all buckets with their keys and values, in order.</summary>
-    public List<BackendBucket> ReadBuckets()
-    {
-        var seen = new HashSet<long>();
-        var buckets = new List<BackendBucket>();
-        foreach (var bucket in LeafElements(RootOffset, seen))
-        {
-            var pairs = LeafElements(RootOf(bucket), seen)
-                .Select(element => (element.Key, ReadBytes(element.ValueOffset, element.ValueBytes)));
-            buckets.Add(new BackendBucket(Encoding.ASCII.GetString(bucket.Key), [.. pairs]));
-        }
-
-        return buckets;
-    }
-
-    private long RootOf(Element bucket)
-    {
-        var header = ReadBytes(bucket.ValueOffset, BoltLayout.BucketHeaderBytes);
-        var page = BinaryPrimitives.ReadUInt64LittleEndian(header);
-        return page != 0 ? Offset(page) : bucket.ValueOffset + BoltLayout.BucketHeaderBytes;
-    }
-
-    /// <param name="nodeOffset">The offset of the tree's root.</param>
-    /// <param name="seen">The visited nodes, to detect cycles in a corrupt file. No node has two parents.</param>
-    /// <param name="depth">The maximum remaining depth.</param>
-    private List<Element> LeafElements(long nodeOffset, HashSet<long> seen, int depth = DepthMax)
-    {
-        if (!seen.Add(nodeOffset))
-        {
-            throw Malformed($"the page at byte {nodeOffset} is in its tree twice");
-        }
-
-        var node = ReadNode(nodeOffset);
-        return node.IsLeaf
-            ? node.Elements
-            : [.. node.Elements.SelectMany(element => LeafElements(Offset(element.ChildPage), seen, DecrementDepth(depth)))];
-    }
-
-    private int DecrementDepth(int depth) => depth > 1 ? depth - 1 : throw Malformed("its tree has no end");
-
-    private Element? FindElement(long nodeOffset, byte[] key, int depth)
-    {
-        var node = ReadNode(nodeOffset);
-        if (node.IsLeaf)
-        {
-            return node.Elements.Find(element => element.Key.AsSpan().SequenceEqual(key));
-        }
-
-        var child = node.Elements.FindLast(element => element.Key.AsSpan().SequenceCompareTo(key) <= 0);
-        return child is null ? null : FindElement(Offset(child.ChildPage), key, DecrementDepth(depth));
-    }
-
-    private Node ReadNode(long offset)
-    {
-        var header = ReadBytes(offset, BoltLayout.PageHeaderBytes);
-        var flags = BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(8));
-        var count = BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(10));
-        if (flags is not (BoltLayout.BranchFlag or BoltLayout.LeafFlag))
-        {
-            throw Malformed($"the page at byte {offset} has flags {flags:x}");
-        }
-
-        var isLeaf = flags == BoltLayout.LeafFlag;
-        var elements = new List<Element>(count);
-        var keyBytes = 0L;
-        for (var i = 0; i < count; i++)
-        {
-            elements.Add(ReadElement(offset + BoltLayout.PageHeaderBytes + (i * (long)BoltLayout.ElementBytes), isLeaf));
-            if ((keyBytes += elements[i].Key.Length) > _file.Length)
+            if (depth == DepthMax || node.Count == 0)
             {
-                throw Malformed($"the keys of the page at byte {offset} overlap");
+                throw Malformed(node.Offset, "its tree has no end");
             }
+
+            node.Read(node.ChildAt(choose(node)));
         }
 
-        return new Node(isLeaf, elements);
-    }
-
-    private Element ReadElement(long offset, bool isLeaf)
-    {
-        var bytes = ReadBytes(offset, BoltLayout.ElementBytes).AsSpan();
-        var position = BinaryPrimitives.ReadUInt32LittleEndian(bytes[(isLeaf ? 4 : 0)..]);
-        var keyBytes = BinaryPrimitives.ReadUInt32LittleEndian(bytes[(isLeaf ? 8 : 4)..]);
-        if (keyBytes > BoltLayout.PageBytesMax)
-        {
-            throw Malformed($"a key of {keyBytes} bytes at byte {offset}");
-        }
-
-        var key = ReadBytes(offset + position, (int)keyBytes);
-        return new Element(
-            key,
-            offset + position + keyBytes,
-            isLeaf ? (int)BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]) : 0,
-            isLeaf ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]));
+        return node;
     }
 
     /// <summary>Tries each page size, as bbolt does. It is that of the machine that created the file, and only a meta page tells.</summary>
@@ -232,21 +182,8 @@ internal sealed class BoltReader
     private BoltMeta? ReadMeta(long offset)
     {
         Span<byte> page = stackalloc byte[BoltMeta.Bytes];
-        return _file.Read(offset, page) == page.Length ? BoltMeta.Read(page, _file.Path) : null;
+        return File.Read(offset, page) == page.Length ? BoltMeta.Read(page, File.Path) : null;
     }
 
-    private byte[] ReadBytes(long offset, int count)
-    {
-        if (count < 0 || count > _file.Length)
-        {
-            throw Malformed($"a value of {(uint)count} bytes at byte {offset}");
-        }
-
-        var bytes = new byte[count];
-        return _file.Read(offset, bytes) == count ? bytes : throw Malformed($"it ends before byte {offset + count}");
-    }
-
-    private sealed record Node(bool IsLeaf, List<Element> Elements);
-
-    private sealed record Element(byte[] Key, long ValueOffset, int ValueBytes, ulong ChildPage);
+    private sealed record Bucket(string Name, NodePlace Root, int ValueBytes);
 }

@@ -16,10 +16,46 @@ internal sealed class BoltTreeBuilder(IBoltPages pages, bool hasChecksums)
     private readonly BoltBranchBuilder _branches = new(pages, hasChecksums);
     private byte[] _firstKey = [];
 
-    public void Add(uint flags, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (_leaf.IsFullFor(key.Length + value.Length)
-            || (pages.ReusesNodes && flags == 0 && _leaf.Bytes > InlineBytesMax && Crc32C.Update(0, key) % KeysPerBoundary == 0))
+        var isBoundary = pages.ReusesNodes && _leaf.Bytes > InlineBytesMax && Crc32C.Update(0, key) % KeysPerBoundary == 0;
+        MakeRoom(key, value.Length, isBoundary);
+        _leaf.AddPair(key, value);
+    }
+
+    /// <summary>Adds a subtree that is written already. A tree gets pairs, buckets, or subtrees that are all of one height.</summary>
+    public void AddChild(ReadOnlySpan<byte> firstKey, BoltPointer child) => _branches.Add(firstKey.ToArray(), child);
+
+    /// <summary>Finishes another tree, and adds it as a bucket.</summary>
+    public void AddBucket(ReadOnlySpan<byte> name, BoltTreeBuilder bucket)
+    {
+        var isInline = bucket._branches.IsEmpty && bucket._leaf.InlineBytes <= InlineBytesMax;
+        var value = new byte[BoltLayout.BucketHeaderBytes + (isInline ? bucket._leaf.InlineBytes : 0)];
+        var root = isInline ? default : bucket.Finish();
+        BinaryPrimitives.WriteUInt64LittleEndian(value, root.Page);
+        if (isInline)
+        {
+            bucket._leaf.WriteInlineTo(value.AsSpan(BoltLayout.BucketHeaderBytes));
+        }
+
+        MakeRoom(name, value.Length, isBoundary: false);
+        _leaf.AddBucket(name, value, root.Sum);
+    }
+
+    /// <summary>Writes the remaining nodes and returns the root.</summary>
+    public BoltPointer Finish()
+    {
+        if (_leaf.Count > 0 || _branches.IsEmpty)
+        {
+            FinishLeaf();
+        }
+
+        return _branches.Finish();
+    }
+
+    private void MakeRoom(ReadOnlySpan<byte> key, int valueBytes, bool isBoundary)
+    {
+        if (isBoundary || _leaf.IsFullFor(key.Length + valueBytes))
         {
             FinishLeaf();
         }
@@ -28,37 +64,6 @@ internal sealed class BoltTreeBuilder(IBoltPages pages, bool hasChecksums)
         {
             _firstKey = key.ToArray();
         }
-
-        _leaf.AddPair(flags, key, value);
-    }
-
-    /// <summary>Adds a subtree that is written already. A tree gets either pairs or subtrees, all of one height.</summary>
-    public void AddChild(ReadOnlySpan<byte> firstKey, ulong page) => _branches.Add(firstKey.ToArray(), page);
-
-    /// <summary>Writes the remaining nodes and returns the bucket value that refers to this tree.</summary>
-    public byte[] FinishBucket()
-    {
-        if (!_branches.IsEmpty || _leaf.InlineBytes > InlineBytesMax)
-        {
-            var value = new byte[BoltLayout.BucketHeaderBytes];
-            BinaryPrimitives.WriteUInt64LittleEndian(value, Finish());
-            return value;
-        }
-
-        var inline = new byte[BoltLayout.BucketHeaderBytes + _leaf.InlineBytes];
-        _leaf.WriteInlineTo(inline.AsSpan(BoltLayout.BucketHeaderBytes));
-        return inline;
-    }
-
-    /// <summary>Writes the remaining nodes and returns the root page.</summary>
-    public ulong Finish()
-    {
-        if (_leaf.Count > 0 || _branches.IsEmpty)
-        {
-            FinishLeaf();
-        }
-
-        return _branches.Finish();
     }
 
     private void FinishLeaf()

@@ -11,6 +11,5 @@ internal interface IBoltPages
     /// <summary>Whether a node that it has stored before costs nothing, so that leaves should end at the same keys each time.</summary>
     bool ReusesNodes => false;
 
-    /// <returns>The ID of the node's first page.</returns>
-    ulong Add(BoltNode node);
+    BoltPointer Add(BoltNode node);
 }

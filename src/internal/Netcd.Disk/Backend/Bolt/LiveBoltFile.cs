@@ -14,12 +14,7 @@ public sealed class LiveBoltFile(IFile file)
     private const int AttemptsMax = 200;
 
     /// <summary>Returns all pairs of a small bucket; none if it does not exist.</summary>
-    public IReadOnlyList<(byte[] Key, byte[] Value)> ReadPairs(string bucket) => ReadBetweenCommits(reader =>
-    {
-        var pairs = new List<(byte[], byte[])>();
-        reader.ReadPairs(bucket, (key, value) => pairs.Add((key.ToArray(), value.ToArray())));
-        return pairs;
-    });
+    public IReadOnlyList<(byte[] Key, byte[] Value)> ReadPairs(string bucket) => ReadBetweenCommits(reader => reader.ReadBucket(bucket).Pairs);
 
     /// <summary>
     /// Counts the pairs of a bucket of any size, and the bytes of their keys and values. Only the branches are read between two commits,
@@ -28,7 +23,8 @@ public sealed class LiveBoltFile(IFile file)
     public (long Pairs, long Bytes) Measure(string bucket)
     {
         var (pageBytes, leaves) = ReadBetweenCommits(reader => (reader.PageBytes, FindLeaves(reader, bucket)));
-        var (pairs, bytes) = (0L, 0L);
+        var pairs = 0L;
+        var bytes = 0L;
         foreach (var leaf in leaves)
         {
             var (flags, pages, elements) = ReadPage(leaf);
@@ -41,7 +37,8 @@ public sealed class LiveBoltFile(IFile file)
 
             if (flags == BoltLayout.LeafFlag && sum <= Math.Min(pages * pageBytes, file.Length)) // Otherwise the page was reused.
             {
-                (pairs, bytes) = (pairs + (elements.Length / BoltLayout.ElementBytes), bytes + sum);
+                pairs += elements.Length / BoltLayout.ElementBytes;
+                bytes += sum;
             }
         }
 
@@ -89,7 +86,7 @@ public sealed class LiveBoltFile(IFile file)
     /// <summary>Returns the offsets of a bucket's leaves. All have the same depth, so only the first of them is read.</summary>
     private List<long> FindLeaves(BoltReader reader, string bucket)
     {
-        List<long> level = reader.FindBucket(bucket) is { } root ? [root] : [];
+        List<long> level = reader.FindBucket(bucket) is { } root ? [root.Offset] : [];
         var pagesMax = file.Length / reader.PageBytes;
         for (var depth = 0; level.Count > 0 && ReadPage(level[0]).Flags != BoltLayout.LeafFlag; depth++)
         {
@@ -99,7 +96,7 @@ public sealed class LiveBoltFile(IFile file)
                 var (flags, _, elements) = ReadPage(branch);
                 if (flags != BoltLayout.BranchFlag || depth == BoltReader.DepthMax || children.Count > pagesMax)
                 {
-                    throw reader.Malformed($"the page at byte {branch} is no branch of the bucket \"{bucket}\"");
+                    throw reader.Malformed(branch, $"the page at byte {branch} is no branch of the bucket \"{bucket}\"");
                 }
 
                 for (var at = 0; at < elements.Length; at += BoltLayout.ElementBytes)

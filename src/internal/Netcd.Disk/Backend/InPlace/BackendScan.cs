@@ -8,11 +8,11 @@ namespace Netcd.Disk.Backend.InPlace;
 /// <summary>Reads a whole <c>db</c> of any program once: verifies it, and finds its used pages and the place of each revision.</summary>
 internal sealed class BackendScan
 {
-    private readonly IFile _file;
     private readonly BoltReader _reader;
     private readonly List<LeafGroup> _groups = [];
     private readonly List<StoredLeaf> _leaves = [];
-    private WalkedNode? _branch; // The last one, which those leaves follow.
+    private (BoltPointer Pointer, int Pages, int Count)? _branch; // The last one, which those leaves follow.
+    private RevisionId? _last;
 
     /// <param name="file">The file.</param>
     /// <param name="buckets">The buckets to pass on, in order.</param>
@@ -20,13 +20,20 @@ internal sealed class BackendScan
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
     public BackendScan(IFile file, IEnumerable<string> buckets, BucketVisitor visit)
     {
-        (_file, _reader) = (file, new BoltReader(file));
-        if (!HasNodeChecksums())
+        _reader = new BoltReader(file);
+        var root = new NodeReader(_reader);
+        root.Read(_reader.Root);
+        if (root.HasChecksum) // In a file that netcd wrote whole, either all nodes have one or none.
         {
-            BackendChecksums.Verify(file, _reader);
+            BackendChecksums.VerifyRoot(_reader);
+        }
+        else
+        {
+            BackendChecksums.Verify(_reader);
         }
 
-        Walk(_reader.RootOffset, static (_, _) => { });
+        Meta = _reader.Meta with { IsSigned = _reader.IsFromNetcd, RootSum = _reader.Meta.HasSums ? root.Sum : null };
+        Walk(_reader.Root, static (_, _) => { });
         Summary = BackendSummary.Read(_reader);
         var wanted = buckets.ToList();
         foreach (var name in wanted.Union(_reader.Buckets))
@@ -39,7 +46,7 @@ internal sealed class BackendScan
         EndGroup();
     }
 
-    public BoltMeta Meta => _reader.Meta with { IsSigned = _reader.IsFromNetcd };
+    public BoltMeta Meta { get; }
 
     public PageAllocator Allocator { get; } = new();
 
@@ -50,15 +57,6 @@ internal sealed class BackendScan
 
     public BackendSummary Summary { get; }
 
-    /// <summary>In a file that netcd wrote whole, either all nodes have a checksum or none.</summary>
-    private bool HasNodeChecksums()
-    {
-        var hasChecksum = false;
-        var walker = new BoltTreeWalker(_reader, _file, static (_, _) => { }) { OnNode = node => hasChecksum = node.HasChecksum };
-        walker.Read(_reader.RootOffset);
-        return hasChecksum;
-    }
-
     private void ReadBucket(string name, PairVisitor visit)
     {
         if (_reader.FindBucket(name) is not { } root)
@@ -68,7 +66,7 @@ internal sealed class BackendScan
 
         if (name == BackendSchema.KeyBucket)
         {
-            WalkKeys(root, visit);
+            new BoltTreeWalker(_reader, visit) { OnNode = AddKeyNode }.Read(root);
         }
         else
         {
@@ -76,69 +74,73 @@ internal sealed class BackendScan
         }
     }
 
-    private void Walk(long root, PairVisitor visit) =>
-        new BoltTreeWalker(_reader, _file, visit) { OnNode = node => OtherPages.Add(Mark(node)) }.Read(root);
+    private void Walk(NodePlace root, PairVisitor visit) =>
+        new BoltTreeWalker(_reader, visit) { OnNode = node => OtherPages.Add((Mark(node), node.Pages)) }.Read(root);
 
-    private void WalkKeys(long root, PairVisitor visit)
+    private void AddKeyNode(NodeReader node)
     {
-        var (leaf, values, count) = (default(WalkedNode), Array.Empty<StoredValue>(), 0);
-        BoltTreeWalker walker = null!; // Set before the first call.
-        walker = new BoltTreeWalker(_reader, _file, OnPair) { OnNode = OnNode };
-        walker.Read(root);
-
-        void OnNode(WalkedNode node)
+        var page = Mark(node);
+        if (node.Count == 0)
         {
-            var pages = Mark(node);
-            if (node.Count == 0)
-            {
-                OtherPages.Add(pages);
-            }
-            else if (node.IsLeaf)
-            {
-                (leaf, values, count) = (node, new StoredValue[node.Count], 0);
-            }
-            else
-            {
-                EndGroup();
-                _branch = node;
-            }
+            OtherPages.Add((page, node.Pages));
         }
-
-        void OnPair(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+        else if (node.IsLeaf)
         {
-            visit(key, value);
-            var id = RevisionId.Read(key, out var isTombstone)
-                ?? throw _reader.Malformed($"a key of the page at byte {leaf.Offset} is no revision");
-            values[count++] = new StoredValue(id, isTombstone, walker.Value.Offset, value.Length, walker.Value.Crc);
-            if (count == values.Length)
-            {
-                _leaves.Add(new StoredLeaf(leaf.Offset, leaf.Pages, leaf.HasChecksum, values));
-            }
+            _leaves.Add(new StoredLeaf(node.Offset, node.Pages, node.HasChecksum, node.Sum, ReadValues(node)));
+        }
+        else
+        {
+            EndGroup();
+            _branch = (new BoltPointer((ulong)page, node.Sum), node.Pages, node.Count);
         }
     }
 
-    /// <summary>Keeps the branch above the leaves, or else the first commit would write up to a 120th of the file.</summary>
+    private StoredValue[] ReadValues(NodeReader leaf)
+    {
+        var values = new StoredValue[leaf.Count];
+        for (var i = 0; i < values.Length; i++)
+        {
+            if (RevisionId.Read(leaf.KeyAt(i), out var isTombstone) is not { } id || _last?.IsBefore(id) == false)
+            {
+                throw _reader.Malformed(leaf.Offset, $"a key of the page at byte {leaf.Offset} is no revision, or is out of order");
+            }
+
+            values[i] = new StoredValue(id, isTombstone, leaf.ValueOffsetAt(i), leaf.ValueAt(i).Length, leaf.ValueCrcAt(i));
+            _last = id;
+        }
+
+        return values;
+    }
+
+    /// <summary>Keeps the branch above the leaves if it vouches for them. Otherwise the first commit writes a new one.</summary>
     private void EndGroup()
     {
-        var page = _branch?.Offset / _reader.PageBytes ?? 0;
-
-        // A branch without a checksum gets one together with such a leaf.
-        var isKept = _branch is { Pages: 1, Count: > 1 } branch && branch.Count == _leaves.Count
-            && (branch.HasChecksum || _leaves.Exists(static leaf => !leaf.HasChecksum));
-        if (_branch is { } replaced && !isKept)
+        BoltPointer? kept = null;
+        if (_branch is var (pointer, pages, count))
         {
-            OtherPages.Add((page, replaced.Pages));
+            if (Meta.HasSums && pages == 1 && count > 1 && count == _leaves.Count)
+            {
+                kept = pointer;
+            }
+            else
+            {
+                OtherPages.Add(((long)pointer.Page, pages));
+            }
         }
 
         if (_leaves.Count > 0)
         {
-            _groups.Add(new LeafGroup(_leaves, isKept ? (ulong)page : 0));
+            _groups.Add(new LeafGroup(_leaves, kept));
             _leaves.Clear();
         }
     }
 
-    private (long First, int Pages) Mark(WalkedNode node) => node.Offset / _reader.PageBytes is var first
-        && (node.Pages == 0 || (node.Offset % _reader.PageBytes == 0 && Allocator.TryMark(first, node.Pages)))
-        ? (first, node.Pages)
-        : throw _reader.Malformed($"the page at byte {node.Offset} overlaps another");
+    /// <returns>The node's first page.</returns>
+    private long Mark(NodeReader node)
+    {
+        var page = node.Offset / _reader.PageBytes;
+        return Allocator.TryMark(page, node.Pages)
+            ? page
+            : throw _reader.Malformed(node.Offset, $"the page at byte {node.Offset} overlaps another");
+    }
 }

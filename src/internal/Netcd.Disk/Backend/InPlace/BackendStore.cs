@@ -3,6 +3,7 @@ using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
+using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;
@@ -30,10 +31,11 @@ public sealed class BackendStore : IDisposable
 
     private readonly IFile _file;
     private readonly PageAllocator _allocator;
+    private readonly bool _hadV3Data;
     private readonly Lock _gate = new();
     private volatile Committed _current;
     private volatile bool _isClosed;
-    private Dictionary<byte[], ulong> _nodes = ReusedNodes.Empty();
+    private Dictionary<byte[], BoltPointer> _nodes = ReusedNodes.Empty();
     private List<(long First, int Pages)> _otherPages;
     private bool _isMetaDurable;
 
@@ -43,7 +45,10 @@ public sealed class BackendStore : IDisposable
     {
         var scan = new BackendScan(file, buckets, visit);
         var keys = scan.Keys;
-        (_file, _allocator, _otherPages) = (file, scan.Allocator, scan.OtherPages);
+        _file = file;
+        _allocator = scan.Allocator;
+        _otherPages = scan.OtherPages;
+        _hadV3Data = scan.Summary.HasV3Data;
         _current = new Committed(
             scan.Meta, keys, scan.Summary.Index ?? 0, keys.LastMain, scan.Summary.FinishedCompaction, _allocator.UsedPages, file.Length);
     }
@@ -66,7 +71,7 @@ public sealed class BackendStore : IDisposable
     public long Bytes => _current.Bytes;
 
     /// <summary>The size of the used pages: etcd's <c>dbSizeInUse</c>.</summary>
-    public long UsedBytes => _current is var current ? current.UsedPages * current.Meta.PageBytes : 0;
+    public long UsedBytes => _current.UsedBytes;
 
     /// <summary>The memory that it uses to find the values.</summary>
     public long MemoryBytes => _current.Keys.MemoryBytes;
@@ -75,10 +80,10 @@ public sealed class BackendStore : IDisposable
     public bool IsFromNetcd => _current.Meta.IsSigned;
 
     /// <summary>Whether more commits would shrink the file.</summary>
-    public bool IsOversized => _current is var current && (current.IsSparse || current.HasTail);
+    public bool IsOversized => _current.IsOversized;
 
     /// <summary>Whether a commit with <see cref="BackendCommit.MayTidy"/> has work.</summary>
-    public bool IsUntidy => IsOversized || !_current.Keys.HasChecksums;
+    public bool IsUntidy => IsOversized || !_current.Keys.HasChecksums || (_hadV3Data && !_current.Meta.HasSums);
 
     /// <summary>Called on the thread of a read or a commit that meets a damaged value.</summary>
     internal Action<Damage>? OnDamage { get; set; }
@@ -101,8 +106,14 @@ public sealed class BackendStore : IDisposable
         try
         {
             var reader = ReadAhead.OfThisThread;
-            while (!_isClosed && _current.Keys is var keys && keys.TryFind(id, ref reader.Position, out var stored, out var offset))
+            while (!_isClosed)
             {
+                var keys = _current.Keys;
+                if (!keys.TryFind(id, ref reader.Position, out var stored, out var offset))
+                {
+                    break;
+                }
+
                 var isRead = reader.TryRead(_file, keys.Id, offset, value, mayBlock);
                 if (!isRead && !mayBlock)
                 {
@@ -143,6 +154,7 @@ public sealed class BackendStore : IDisposable
             throw new IOException($"{Path} is closed.");
         }
 
+        Invariant.Holds(commit.Index >= _current.Index);
         MakeMetaDurable();
         using var batch = new PageBatch(_file, _allocator, _current.Meta.PageBytes);
         var isDone = false;
@@ -181,12 +193,15 @@ public sealed class BackendStore : IDisposable
 
     private void Write(BackendCommit commit, PageBatch batch)
     {
-        var (last, editor) = (_current, new KeyTreeEditor(_current.Keys, batch));
+        var last = _current;
+        var editor = new KeyTreeEditor(last.Keys, batch, ReportMoved);
         var readKeys = commit.Buckets.FirstOrDefault(static bucket => bucket.Name == BackendSchema.KeyBucket)?.ReadAfter;
         editor.Append(visit => readKeys?.Invoke(last.LastMain, visit));
         var pageLimit = commit.MayTidy && last.IsSparse ? last.UsedPages + (last.UsedPages / FreeShare / 4) : long.MaxValue;
         var next = TakeStep(commit, last, editor, pageLimit, last.StepBytes + batch.WrittenBytes);
-        var (keys, nodes) = (editor.Finish(), new ReusedNodes(batch, _nodes, pageLimit));
+        var keys = editor.Finish();
+
+        var nodes = new ReusedNodes(batch, _nodes, pageLimit);
         var buckets = BackendCheckpoint.BucketsOf(commit.Index, commit.Cluster, commit.Buckets);
         var root = BackendBuilder.WriteBuckets(
             BackendBuilder.WithRequiredBuckets([.. buckets.Select(bucket => WithCompaction(bucket, next.Compacted))], commit.Index),
@@ -195,9 +210,17 @@ public sealed class BackendStore : IDisposable
             tree => AddKeys(keys, tree, batch.PageBytes));
         nodes.FreeUnused();
         _otherPages.ForEach(pages => batch.Free(pages.First, pages.Pages));
-        var meta = new BoltMeta(batch.PageBytes, root, batch.Finish(), last.Meta.Transaction + 1) { IsSigned = true };
+
+        var meta = new BoltMeta(batch.PageBytes, root.Page, batch.Finish(), last.Meta.Transaction + 1)
+        {
+            IsSigned = true,
+            HasSums = true,
+            RootSum = root.Sum,
+        };
         WriteMeta(meta);
-        (_nodes, _otherPages) = (nodes.Nodes, nodes.Duplicates);
+
+        _nodes = nodes.Nodes;
+        _otherPages = nodes.Duplicates;
         next = next with
         {
             Meta = meta,
@@ -209,6 +232,12 @@ public sealed class BackendStore : IDisposable
         };
         var isStuck = pageLimit < long.MaxValue && commit.Compaction is null && next.TidyFrom == default && !next.HasMoved;
         _current = next with { StuckPages = isStuck ? next.FreePages : Math.Min(next.StuckPages, next.FreePages) };
+    }
+
+    private void ReportMoved(StoredValue value, long offset)
+    {
+        var damage = BackendChecksums.Mismatch(_file, offset, offset + value.Bytes).Damage!; // A mismatch is damage.
+        OnDamage?.Invoke(damage with { Revisions = (value.Id, value.Id) });
     }
 
     /// <summary>Takes one step in the compaction, or else in tidying. Returns the state with the place of the next step.</summary>
@@ -237,7 +266,7 @@ public sealed class BackendStore : IDisposable
         foreach (var group in keys.Groups)
         {
             var first = group.LeafAt(0);
-            tree.AddChild(first.Values[0].WriteKey(key), group.Page != 0 ? group.Page : (ulong)(first.Offset / pageBytes));
+            tree.AddChild(first.Values[0].WriteKey(key), group.Branch ?? first.PointerIn(pageBytes));
         }
     }
 
@@ -305,6 +334,10 @@ public sealed class BackendStore : IDisposable
         public long StuckPages { get; init; }
 
         public long Bytes => (long)Meta.Pages * Meta.PageBytes;
+
+        public long UsedBytes => UsedPages * Meta.PageBytes;
+
+        public bool IsOversized => IsSparse || HasTail;
 
         public long StepBytes => Math.Max(StepBytesMin, FileBytes / StepsPerFile);
 

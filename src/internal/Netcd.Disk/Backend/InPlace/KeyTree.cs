@@ -27,7 +27,8 @@ internal sealed class KeyTree(LeafGroup[] groups)
     /// <param name="offset">Its place.</param>
     public bool TryFind(RevisionId id, ref Position at, out StoredValue value, out long offset)
     {
-        (value, offset) = (default, 0);
+        value = default;
+        offset = 0;
         if (groups.Length == 0)
         {
             return false;

@@ -1,20 +1,24 @@
 using System.Runtime.InteropServices;
 using Netcd.Disk.Backend.Bolt;
+using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>The changes of one commit to the bucket <c>key</c>. Copy-on-write: the old tree and its pages stay as they are.</summary>
-internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
+internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch, Action<StoredValue, long> onDamage)
 {
     /// <summary>A group with fewer leaves joins the next one.</summary>
     private const int LeavesMin = 16;
+
+    /// <summary>Limits the memory when all branches are written anew, for a file whose nodes have no sums.</summary>
+    private const int LeavesPerRunMax = 1000;
 
     /// <summary>A step of a pass looks at this many revisions at most, which takes some milliseconds.</summary>
     private const int ScannedPerStepMax = 500_000;
 
     private readonly List<LeafGroup> _groups = [.. tree.Groups];
-    private readonly LeafPacker _packer = new(batch);
+    private readonly LeafPacker _packer = new(batch, onDamage);
 
     /// <summary>Whether <see cref="Tidy"/> has rewritten a leaf.</summary>
     public bool HasMoved { get; private set; }
@@ -50,7 +54,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
             isOpen = true;
             if (_groups.LastOrDefault()?.ListLeaves() is not [.. var others, var last])
             {
-                _groups.Add(new LeafGroup([], page: 0));
+                _groups.Add(new LeafGroup([], branch: null));
             }
             else if (last.Pages == 0 || BoltNode.IsSparse(last.Bytes, last.Pages, batch.PageBytes))
             {
@@ -69,7 +73,8 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     public RevisionId? Compact(KeyCompaction compaction, RevisionId from, long bytesMax)
     {
         using var survivors = compaction.ListSurvivors(from.Main).GetEnumerator();
-        var (hasSurvivor, left) = (survivors.MoveNext(), new List<StoredValue>());
+        var hasSurvivor = survivors.MoveNext();
+        var left = new List<StoredValue>();
         return Step(from, new RevisionId(compaction.Revision, Sub: 0), bytesMax, pageLimit: long.MaxValue, leaf =>
         {
             left.Clear();
@@ -117,10 +122,11 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     /// <summary>Writes the branches of the changed groups.</summary>
     public KeyTree Finish()
     {
-        var (done, run) = (new List<LeafGroup>(_groups.Count + 1), new List<StoredLeaf>());
+        var done = new List<LeafGroup>(_groups.Count + 1);
+        var run = new List<StoredLeaf>();
         foreach (var group in _groups)
         {
-            if (group.Page != 0 && run.Count is 0 or >= LeavesMin)
+            if (group.Branch is not null && run.Count is 0 or >= LeavesMin)
             {
                 WriteGroups(run, done);
                 done.Add(group);
@@ -128,6 +134,11 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
             else
             {
                 run.AddRange(Dissolve(group));
+            }
+
+            if (run.Count >= LeavesPerRunMax)
+            {
+                WriteGroups(run, done);
             }
         }
 
@@ -144,7 +155,8 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     /// <summary>Passes the leaves between two revisions to a function, which gives each to the packer, until the step is full.</summary>
     private RevisionId? Step(RevisionId from, RevisionId end, long bytesMax, long pageLimit, Action<StoredLeaf> edit)
     {
-        var (bytesEnd, scanned) = (batch.ReadBytes + bytesMax, 0); // It writes no more than it reads, which may be slow.
+        var bytesEnd = batch.ReadBytes + bytesMax; // It writes no more than it reads, which may be slow.
+        var scanned = 0;
         RevisionId? next = null;
         var position = _groups.FindIndex(group => group.Values is [.., var last] && !last.Id.IsBefore(from));
         for (var isOver = position < 0; !isOver; position++)
@@ -160,17 +172,24 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
 
                 edit(leaf);
                 scanned += leaf.Values.Length;
-                var isLast = !leaf.Last.IsBefore(end);
-                next = !isLast && (batch.ReadBytes >= bytesEnd || scanned >= ScannedPerStepMax) ? leaf.Last.Next : null;
-                isOver = isLast || next is not null;
+                if (!leaf.Last.IsBefore(end))
+                {
+                    isOver = true;
+                }
+                else if (batch.ReadBytes >= bytesEnd || scanned >= ScannedPerStepMax)
+                {
+                    isOver = true;
+                    next = leaf.Last.Next;
+                }
             }
 
-            if (isOver |= position == _groups.Count - 1)
+            isOver |= position == _groups.Count - 1;
+            if (isOver)
             {
                 _packer.FinishLeaf();
             }
 
-            if ((long)_groups[position].Page >= pageLimit || !_packer.Leaves.SequenceEqual(leaves))
+            if (_groups[position].Branch?.Page >= (ulong)pageLimit || !_packer.Leaves.SequenceEqual(leaves))
             {
                 ReplaceGroup(position);
             }
@@ -184,20 +203,25 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     private void ReplaceGroup(int position)
     {
         Dissolve(_groups[position]);
-        _groups[position] = new LeafGroup(_packer.Leaves, page: 0);
+        _groups[position] = new LeafGroup(_packer.Leaves, branch: null);
         _packer.Leaves.Clear();
     }
 
     private StoredLeaf[] Dissolve(LeafGroup group)
     {
-        batch.Free((long)group.Page, group.Page == 0 ? 0 : 1);
+        if (group.Branch is { } branch)
+        {
+            batch.Free((long)branch.Page, pages: 1);
+        }
+
         return group.ListLeaves();
     }
 
     /// <summary>Divides leaves evenly among branches. A single leaf gets none.</summary>
     private void WriteGroups(List<StoredLeaf> leaves, List<LeafGroup> groups)
     {
-        var count = (leaves.Count + LeafGroup.LeavesMax - 1) / LeafGroup.LeavesMax;
+        var leavesMax = LeafGroup.LeavesMaxIn(Math.Min(batch.PageBytes, BoltLayout.PageBytes));
+        var count = (leaves.Count + leavesMax - 1) / leavesMax;
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         for (var i = 0L; i < count; i++)
         {
@@ -205,10 +229,11 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
             var branch = new BoltNode(BoltLayout.BranchFlag, batch.PageBytes, hasChecksum: true);
             foreach (var leaf in part)
             {
-                branch.AddChild(leaf.Values[0].WriteKey(key), (ulong)(leaf.Offset / batch.PageBytes));
+                branch.AddChild(leaf.Values[0].WriteKey(key), leaf.PointerIn(batch.PageBytes));
             }
 
-            groups.Add(new LeafGroup(part, part.Count == 1 ? 0 : batch.Add(branch)));
+            Invariant.Holds(branch.Pages == 1);
+            groups.Add(new LeafGroup(part, part.Count == 1 ? null : batch.Add(branch)));
         }
 
         leaves.Clear();

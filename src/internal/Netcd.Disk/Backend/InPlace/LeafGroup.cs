@@ -1,4 +1,5 @@
 using Netcd.Disk.Backend.Bolt;
+using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;
@@ -7,31 +8,31 @@ namespace Netcd.Disk.Backend.InPlace;
 /// <remarks>They share two arrays. With large values, an object for each leaf would double the memory and slow each collection.</remarks>
 internal sealed class LeafGroup
 {
-    /// <summary>As many as a branch of the smallest usual page size holds.</summary>
-    public const int LeavesMax =
-        (BoltLayout.PageBytes - BoltLayout.PageHeaderBytes - NodeChecksum.Bytes) / (BoltLayout.ElementBytes + RevisionKey.BytesMax);
-
     private const int OwnBytes = 128;
 
     private readonly Place[] _leaves;
     private readonly StoredValue[] _values;
 
     /// <param name="leaves">In order.</param>
-    /// <param name="page">The branch; 0 if it is not written yet.</param>
-    public LeafGroup(IReadOnlyList<StoredLeaf> leaves, ulong page)
+    /// <param name="branch">The branch; null if it is not written.</param>
+    public LeafGroup(IReadOnlyList<StoredLeaf> leaves, BoltPointer? branch)
     {
-        (_leaves, _values, Page) = (new Place[leaves.Count], new StoredValue[leaves.Sum(static leaf => leaf.Values.Length)], page);
-        for (var (i, end) = (0, 0); i < leaves.Count; i++)
+        Branch = branch;
+        _leaves = new Place[leaves.Count];
+        _values = new StoredValue[leaves.Sum(static leaf => leaf.Values.Length)];
+        var end = 0;
+        for (var i = 0; i < leaves.Count; i++)
         {
             var leaf = leaves[i];
+            Invariant.Holds(end == 0 || _values[end - 1].Id.IsBefore(leaf.Values[0].Id));
             leaf.Values.CopyTo(_values.AsSpan(end));
             end += leaf.Values.Length;
-            _leaves[i] = new Place(leaf.Offset, leaf.HasChecksum ? leaf.Pages : ~leaf.Pages, end);
+            _leaves[i] = new Place(leaf.Offset, leaf.Pages, end, leaf.Sum, leaf.HasChecksum);
             HasChecksums &= leaf.HasChecksum;
         }
     }
 
-    public ulong Page { get; }
+    public BoltPointer? Branch { get; }
 
     public int LeafCount => _leaves.Length;
 
@@ -42,10 +43,15 @@ internal sealed class LeafGroup
 
     public bool HasChecksums { get; } = true;
 
+    /// <summary>Returns how many leaves a branch of one page holds.</summary>
+    public static int LeavesMaxIn(int pageBytes) => (pageBytes - BoltLayout.PageHeaderBytes - NodeChecksum.Bytes)
+        / (BoltLayout.ElementBytes + RevisionKey.BytesMax + NodeChecksum.Bytes);
+
     public StoredLeaf LeafAt(int position)
     {
-        var (leaf, start) = (_leaves[position], position == 0 ? 0 : _leaves[position - 1].End);
-        return new StoredLeaf(leaf.Offset, Math.Max(leaf.Pages, ~leaf.Pages), leaf.Pages >= 0, _values.AsMemory(start..leaf.End));
+        var leaf = _leaves[position];
+        var start = position == 0 ? 0 : _leaves[position - 1].End;
+        return new StoredLeaf(leaf.Offset, leaf.Pages, leaf.HasChecksum, leaf.Sum, _values.AsMemory(start..leaf.End));
     }
 
     public StoredLeaf[] ListLeaves()
@@ -73,11 +79,9 @@ internal sealed class LeafGroup
         return _leaves[leaf].Offset + _values[value].Offset;
     }
 
-    /// <param name="Offset">The leaf's place in the file.</param>
-    /// <param name="Pages">Its pages, inverted if it has no checksum.</param>
-    /// <param name="End">The position after its last value.</param>
-    private readonly record struct Place(long Offset, int Pages, int End)
+    /// <summary>A <see cref="StoredLeaf"/> with the position after its last value.</summary>
+    private readonly record struct Place(long Offset, int Pages, int End, uint Sum, bool HasChecksum)
     {
-        public const int MemoryBytes = 16;
+        public const int MemoryBytes = 24;
     }
 }

@@ -1,11 +1,14 @@
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Segments;
+using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>Packs revisions into new leaves, in order.</summary>
-internal sealed class LeafPacker(PageBatch batch)
+/// <param name="batch">Gets the leaves.</param>
+/// <param name="onDamage">Gets each damaged value that is moved, and its old offset. It stays damaged.</param>
+internal sealed class LeafPacker(PageBatch batch, Action<StoredValue, long> onDamage)
 {
     /// <summary>A sparse leaf takes in its neighbour up to this size.</summary>
     private const int MergedBytesMax = 64 * 1024;
@@ -29,11 +32,21 @@ internal sealed class LeafPacker(PageBatch batch)
             return;
         }
 
-        _old = _old.Length >= leaf.Bytes ? _old : new byte[leaf.Bytes];
+        if (_old.Length < leaf.Bytes)
+        {
+            _old = new byte[leaf.Bytes];
+        }
+
         batch.Read(leaf.Offset, _old.AsSpan(0, leaf.Bytes));
         foreach (var value in left)
         {
-            Add(value, _old.AsSpan(value.Offset, value.Bytes), maySplit);
+            var bytes = _old.AsSpan(value.Offset, value.Bytes);
+            if (Crc32C.Update(0, bytes) != value.Crc)
+            {
+                onDamage(value, leaf.Offset + value.Offset);
+            }
+
+            Add(value, bytes, maySplit);
         }
     }
 
@@ -68,20 +81,22 @@ internal sealed class LeafPacker(PageBatch batch)
             value = value with { Offset = _node.DataOffset + value.Offset };
         }
 
-        Leaves.Add(new StoredLeaf((long)batch.Add(_node) * batch.PageBytes, _node.Pages, HasChecksum: true, values));
+        var written = batch.Add(_node);
+        Leaves.Add(new StoredLeaf((long)written.Page * batch.PageBytes, _node.Pages, HasChecksum: true, written.Sum, values));
         _node.Clear();
         _values.Clear();
     }
 
     private void Add(StoredValue stored, ReadOnlySpan<byte> value, bool maySplit)
     {
+        Invariant.Holds(_values.Count == 0 || _values[^1].Id.IsBefore(stored.Id));
         var key = stored.WriteKey(stackalloc byte[RevisionKey.BytesMax]);
         if (maySplit && _node.IsFullFor(key.Length + value.Length))
         {
             FinishLeaf();
         }
 
-        _values.Add(stored with { Offset = _node.Bytes - _node.DataOffset + key.Length });
-        _node.AddPair(pairFlags: 0, key, value, stored.Crc);
+        _values.Add(stored with { Offset = _node.DataBytes + key.Length });
+        _node.AddPair(key, value, stored.Crc);
     }
 }

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Netcd.Raft;
 
 namespace Netcd.Disk.Backend.InPlace;
 
@@ -12,35 +13,43 @@ internal sealed class PageAllocator
     private readonly long[] _hints = new long[64];
     private ulong[] _used = new ulong[16];
 
-    public PageAllocator() => TryMark(first: 0, MetaPages);
+    public PageAllocator() => Mark(first: 0, MetaPages);
 
     public long UsedPages { get; private set; }
 
     /// <summary>Returns the page after the last used one.</summary>
-    public long FindEnd() => _used.AsSpan().LastIndexOfAnyExcept(0UL) is var word
-        ? ((word + 1L) * WordBits) - BitOperations.LeadingZeroCount(_used[word])
-        : 0;
+    public long FindEnd()
+    {
+        var word = _used.AsSpan().LastIndexOfAnyExcept(0UL);
+        return ((word + 1L) * WordBits) - BitOperations.LeadingZeroCount(_used[word]);
+    }
 
     /// <summary>Returns the first page of the lowest run of free pages.</summary>
     public long Find(int pages)
     {
         var size = Math.Min(pages, _hints.Length - 1);
         var start = FindNext(_hints[size], isUsed: false);
-        for (var isFirst = true; FindNext(start, isUsed: true) is var end; start = FindNext(end, isUsed: false))
+        var isHintSet = false;
+        while (true)
         {
-            if (isFirst && end - start >= size)
+            var end = FindNext(start, isUsed: true);
+            if (!isHintSet && end - start >= size)
             {
-                (_hints[size], isFirst) = (start, false);
+                _hints[size] = start;
+                isHintSet = true;
             }
 
             if (end - start >= pages)
             {
-                break;
+                return start;
             }
-        }
 
-        return start;
+            start = FindNext(end, isUsed: false);
+        }
     }
+
+    /// <summary>Marks free pages as used.</summary>
+    public void Mark(long first, int pages) => Invariant.Holds(TryMark(first, pages));
 
     /// <summary>Marks pages as used. Returns false if one of them was used already.</summary>
     public bool TryMark(long first, int pages)
@@ -67,6 +76,8 @@ internal sealed class PageAllocator
         {
             for (var page = first; page < first + pages; page++)
             {
+                Invariant.Holds(page >= MetaPages);
+                Invariant.Holds((_used[page / WordBits] & BitOf(page)) != 0);
                 _used[page / WordBits] &= ~BitOf(page);
             }
 
@@ -81,7 +92,8 @@ internal sealed class PageAllocator
     /// <summary>Returns the first page from one on that is used, or free. The greatest number stands for none.</summary>
     private long FindNext(long page, bool isUsed)
     {
-        var (word, skipped) = ((int)(page / WordBits), isUsed ? 0 : ulong.MaxValue);
+        var word = (int)(page / WordBits);
+        var skipped = isUsed ? 0 : ulong.MaxValue;
         if (word >= _used.Length)
         {
             return isUsed ? long.MaxValue : page;
@@ -90,7 +102,8 @@ internal sealed class PageAllocator
         var bits = (_used[word] ^ skipped) & ~(BitOf(page) - 1);
         if (bits == 0)
         {
-            if (_used.AsSpan(word + 1).IndexOfAnyExcept(skipped) is not (>= 0 and var distance))
+            var distance = _used.AsSpan(word + 1).IndexOfAnyExcept(skipped);
+            if (distance < 0)
             {
                 return isUsed ? long.MaxValue : (long)_used.Length * WordBits;
             }

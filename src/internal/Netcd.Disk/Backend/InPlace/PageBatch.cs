@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 
 namespace Netcd.Disk.Backend.InPlace;
 
@@ -29,31 +30,34 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
     /// <summary>The end of the last page that was written.</summary>
     public long EndOffset { get; private set; }
 
-    public ulong Add(BoltNode node)
+    public BoltPointer Add(BoltNode node)
     {
-        var (page, bytes) = (allocator.Find(node.Pages), node.Pages * pageBytes);
-        allocator.TryMark(page, node.Pages);
+        Invariant.Holds(!_hasFreed);
+        var page = allocator.Find(node.Pages);
+        allocator.Mark(page, node.Pages);
         _written.Add((page, node.Pages));
-        (WrittenBytes, EndOffset) = (WrittenBytes + bytes, Math.Max(EndOffset, (page * pageBytes) + bytes));
-        if (page * pageBytes != _bufferOffset + _bufferedBytes || bytes > _buffer.Length - _bufferedBytes)
+
+        var offset = page * pageBytes;
+        var bytes = node.Pages * pageBytes;
+        WrittenBytes += bytes;
+        EndOffset = Math.Max(EndOffset, offset + bytes);
+        if (offset != _bufferOffset + _bufferedBytes || bytes > _buffer.Length - _bufferedBytes)
         {
             Flush();
-            _bufferOffset = page * pageBytes;
+            _bufferOffset = offset;
         }
 
         if (bytes <= _buffer.Length)
         {
-            node.WriteTo(_buffer.AsSpan(_bufferedBytes, bytes), (ulong)page);
+            var target = _buffer.AsSpan(_bufferedBytes, bytes);
             _bufferedBytes += bytes;
-        }
-        else
-        {
-            var large = GC.AllocateUninitializedArray<byte>(bytes);
-            node.WriteTo(large, (ulong)page);
-            Write(large);
+            return node.WriteTo(target, (ulong)page);
         }
 
-        return (ulong)page;
+        var large = GC.AllocateUninitializedArray<byte>(bytes);
+        var written = node.WriteTo(large, (ulong)page);
+        Write(large);
+        return written;
     }
 
     /// <summary>Whether a node would get a lower page if it were written again.</summary>
@@ -93,7 +97,7 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
     {
         foreach (var (first, pages) in _hasFreed ? _freed : [])
         {
-            allocator.TryMark(first, pages);
+            allocator.Mark(first, pages);
         }
 
         allocator.Free(_written);
@@ -114,7 +118,8 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
     {
         file.Write(_bufferOffset, pages);
         _bufferOffset += pages.Length;
-        if ((_unsyncedBytes += pages.Length) >= UnsyncedBytesMax)
+        _unsyncedBytes += pages.Length;
+        if (_unsyncedBytes >= UnsyncedBytesMax)
         {
             file.Sync();
             _unsyncedBytes = 0;

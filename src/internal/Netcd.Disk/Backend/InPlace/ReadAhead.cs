@@ -32,12 +32,18 @@ internal sealed class ReadAhead
     /// <param name="mayBlock">Whether to wait for the disk.</param>
     public bool TryRead(IFile file, long tree, long offset, Span<byte> value, bool mayBlock)
     {
-        var (isNext, start) = (tree == _tree && offset - _lastEnd is >= 0 and <= GapBytesMax, offset - _windowOffset);
-        (_windowBytes, _tree, _lastEnd) = (tree == _tree ? _windowBytes : 0, tree, offset + value.Length);
-        if (start < 0 || start + value.Length > _windowBytes)
+        var isNext = tree == _tree && offset - _lastEnd is >= 0 and <= GapBytesMax;
+        if (tree != _tree)
+        {
+            _tree = tree;
+            _windowBytes = 0;
+        }
+
+        _lastEnd = offset + value.Length;
+        if (offset < _windowOffset || _lastEnd > _windowOffset + _windowBytes)
         {
             var bytes = Math.Clamp(2 * Math.Max(_windowBytes, value.Length), WindowBytesMin, WindowBytesMax);
-            (_windowBytes, start) = (0, 0);
+            _windowBytes = 0;
 
             // Only from the page cache: the kernel does its own reading ahead on the disk.
             if (!isNext || value.Length > bytes / 2 || !file.TryReadCached(offset, (_window ??= new byte[WindowBytesMax]).AsSpan(0, bytes)))
@@ -45,10 +51,11 @@ internal sealed class ReadAhead
                 return mayBlock ? file.Read(offset, value) == value.Length : file.TryReadCached(offset, value);
             }
 
-            (_windowOffset, _windowBytes) = (offset, bytes);
+            _windowOffset = offset;
+            _windowBytes = bytes;
         }
 
-        _window.AsSpan((int)start, value.Length).CopyTo(value);
+        _window.AsSpan((int)(offset - _windowOffset), value.Length).CopyTo(value);
         return true;
     }
 }

@@ -7,14 +7,14 @@ namespace Netcd.Disk.Backend.InPlace;
 /// the last commit keeps its page, so only changes are written.
 /// </summary>
 /// <param name="batch">Gets the other nodes.</param>
-/// <param name="last">The first page of each node of the last commit, by its content.</param>
+/// <param name="last">Each node of the last commit, by its content.</param>
 /// <param name="pageLimit">Nodes from this page on are written again, to shrink the file.</param>
-internal sealed class ReusedNodes(PageBatch batch, Dictionary<byte[], ulong> last, long pageLimit) : IBoltPages
+internal sealed class ReusedNodes(PageBatch batch, Dictionary<byte[], BoltPointer> last, long pageLimit) : IBoltPages
 {
     private byte[] _content = new byte[batch.PageBytes];
 
     /// <summary>The nodes of this commit.</summary>
-    public Dictionary<byte[], ulong> Nodes { get; } = Empty();
+    public Dictionary<byte[], BoltPointer> Nodes { get; } = Empty();
 
     /// <summary>The pages of nodes that equal another of this commit. The next commit frees them.</summary>
     public List<(long First, int Pages)> Duplicates { get; } = [];
@@ -23,36 +23,40 @@ internal sealed class ReusedNodes(PageBatch batch, Dictionary<byte[], ulong> las
 
     public bool ReusesNodes => true;
 
-    public static Dictionary<byte[], ulong> Empty() => new(ContentComparer.Instance);
+    public static Dictionary<byte[], BoltPointer> Empty() => new(ContentComparer.Instance);
 
-    public ulong Add(BoltNode node)
+    public BoltPointer Add(BoltNode node)
     {
-        _content = _content.Length >= node.Bytes ? _content : new byte[node.Bytes];
+        if (_content.Length < node.Bytes)
+        {
+            _content = new byte[node.Bytes];
+        }
+
         var content = _content.AsSpan(0, node.Bytes);
         node.WriteTo(content, page: 0);
-        var isKnown = last.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(content, out var known, out var page);
-        if (isKnown && (long)page < pageLimit && Nodes.TryAdd(known!, page)) // Not null, since it was found.
+        var isKnown = last.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(content, out var known, out var stored);
+        if (isKnown && (long)stored.Page < pageLimit && Nodes.TryAdd(known!, stored)) // Not null, since it was found.
         {
-            return page;
+            return stored;
         }
 
-        page = batch.Add(node);
-        if (!Nodes.TryAdd(known ?? content.ToArray(), page))
+        stored = batch.Add(node);
+        if (!Nodes.TryAdd(known ?? content.ToArray(), stored))
         {
-            Duplicates.Add(((long)page, node.Pages));
+            Duplicates.Add(((long)stored.Page, node.Pages));
         }
 
-        return page;
+        return stored;
     }
 
     /// <summary>Frees the nodes of the last commit that this one does not have.</summary>
     public void FreeUnused()
     {
-        foreach (var (content, page) in last)
+        foreach (var (content, stored) in last)
         {
-            if (Nodes.GetValueOrDefault(content) != page)
+            if (Nodes.GetValueOrDefault(content) != stored)
             {
-                batch.Free((long)page, (content.Length + PageBytes - 1) / PageBytes);
+                batch.Free((long)stored.Page, (content.Length + PageBytes - 1) / PageBytes);
             }
         }
     }

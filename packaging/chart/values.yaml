@@ -39,9 +39,9 @@ tls:
 retention: 1h
 
 backup:
-  # s3://bucket/prefix for a continuous backup.
+  # s3://bucket/prefix or azblob://container/prefix for a continuous backup.
   url: ""
-  # A secret whose keys become variables, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
+  # A secret whose keys become variables, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or AZURE_STORAGE_ACCOUNT.
   credentialsSecretName: ""
   # Or, without a URL, a ReadWriteMany claim that holds the backup.
   claimName: ""

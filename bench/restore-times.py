@@ -67,7 +67,7 @@ class Bucket:
         if name:
             return (200, (self._folder / name).read_bytes()) if name in self.sizes else (404, b"<Error><Code>NoSuchKey</Code></Error>")
         prefix = query.get("prefix", "")
-        first = bisect.bisect_right(self._names, max(prefix, query.get("continuation-token") or query.get("start-after", "")))
+        first = bisect.bisect_right(self._names, max(prefix, query.get("continuation-token", "") or query.get("start-after", "")))
         names = [found for found in self._names[first:first + PAGE_NAMES + 1] if found.startswith(prefix)]
         page = names[:PAGE_NAMES]
         end = f"true</IsTruncated><NextContinuationToken>{page[-1]}</NextContinuationToken>" if page != names else "false</IsTruncated>"

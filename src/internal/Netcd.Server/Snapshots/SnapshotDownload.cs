@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Netcd.Disk.Objects;
@@ -28,7 +29,7 @@ public sealed class SnapshotDownload
     private readonly Channel<byte[]> _blobs =
         Channel.CreateBounded<byte[]>(new BoundedChannelOptions(QueuedBlobsMax) { SingleReader = true, SingleWriter = true });
     private readonly Queue<byte[]> _unspooled = new();
-    private readonly MemoryStream _batch = new();
+    private readonly ArrayBufferWriter<byte> _batch = new();
     private readonly SpoolFile _spool;
     private readonly StrongBox<int> _spools;
     private readonly TimeProvider _time;
@@ -114,7 +115,7 @@ public sealed class SnapshotDownload
         }
 
         _batch.Write(blob);
-        if (_batch.Length >= BatchBytes)
+        if (_batch.WrittenCount >= BatchBytes)
         {
             SpoolBatch();
         }
@@ -138,9 +139,9 @@ public sealed class SnapshotDownload
 
     private void SpoolBatch()
     {
-        if (_spool.TryAdd(name: "", _batch.GetBuffer().AsSpan(0, (int)_batch.Length)))
+        if (_spool.TryAdd(name: "", _batch.WrittenSpan))
         {
-            _batch.SetLength(0);
+            _batch.ResetWrittenCount();
             return;
         }
 
@@ -158,8 +159,8 @@ public sealed class SnapshotDownload
     private void Drain()
     {
         SendSpooled();
-        Unspool(_batch.ToArray());
-        _batch.SetLength(0);
+        Unspool(_batch.WrittenSpan.ToArray());
+        _batch.ResetWrittenCount();
         SendSpooled();
     }
 

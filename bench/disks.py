@@ -2,17 +2,15 @@
 """Measures three members on the disks and networks of a cloud: syncs of milliseconds, one slow disk, zones far apart.
 
 Usage: bench/disks.py [--only NAMES] [--seconds N] SERVER... Each SERVER is a netcd or an etcd, and gets a column. LEADER+FOLLOWER is a
-mixed cluster. It needs root, strace, and h2load (Debian's nghttp2-client).
+mixed cluster. It needs h2load (Debian's nghttp2-client).
 """
 import argparse
 import asyncio
 import contextlib
 import http.client
 import multiprocessing
-import os
 import random
 import re
-import signal
 import subprocess
 import tempfile
 import time
@@ -20,9 +18,10 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatch
 from functools import partial
+from pathlib import Path
 from typing import NamedTuple
 
-from neighbours import call, varint
+from neighbours import call, running, varint
 
 PORTS = (23440, 23443, 23446)  # The leader, a follower, and the follower that clients use.
 PEER, RELAY = 1, 2  # Offsets from a client port. Across zones, peers dial the relay.
@@ -31,18 +30,18 @@ WRITERS, PAUSE_SECONDS, LEASE = 4, 0.02, 7
 
 class Setting(NamedTuple):
     name: str
-    sync_ms: int  # Added to each sync. strace adds about one more.
+    sync_ms: float  # Added to each sync, which takes about half a millisecond by itself.
     follower_sync_ms: int = 0  # Instead of that, at the follower that clients use.
     round_trip_ms: int = 0
 
 
 SETTINGS = [
-    Setting("syncs of 11 ms", sync_ms=10),
-    Setting("syncs of 3 ms", sync_ms=2),
-    Setting("a follower's syncs of 200 ms", sync_ms=10, follower_sync_ms=200),
+    Setting("syncs of 11 ms", sync_ms=10.5),
+    Setting("syncs of 3 ms", sync_ms=2.5),
+    Setting("a follower's syncs of 200 ms", sync_ms=10.5, follower_sync_ms=200),
     Setting("round trips of 20 ms", sync_ms=0, round_trip_ms=20),
 ]
-RATE = Setting("updates/s of 64 clients, syncs of 3 ms", sync_ms=2)
+RATE = Setting("updates/s of 64 clients, syncs of 3 ms", sync_ms=2.5)
 
 
 def relay(delay_seconds: float) -> None:
@@ -70,22 +69,15 @@ def relay(delay_seconds: float) -> None:
     asyncio.run(serve())
 
 
-@contextlib.contextmanager
-def member(program: str, port: int, setting: Setting, data: str) -> Iterator[None]:
+def member(program: str, port: int, setting: Setting, data: str) -> contextlib.AbstractContextManager[int]:
     peers = {other: f"http://127.0.0.1:{other + (RELAY if setting.round_trip_ms else PEER)}" for other in PORTS}
     sync_ms = setting.follower_sync_ms if setting.follower_sync_ms and port == PORTS[-1] else setting.sync_ms
-    tracer = ["strace", "-f", "-qq", "--seccomp-bpf", "-o", os.devnull, "-e", "trace=fdatasync,fsync",
-              "-e", f"inject=fdatasync,fsync:delay_enter={sync_ms}ms"] if sync_ms else []
-    with subprocess.Popen(
-            [*tracer, program, "--name", f"m{port}", "--data-dir", f"{data}/{port}",
-             "--initial-cluster", ",".join(f"m{other}={url}" for other, url in peers.items()),
-             "--listen-client-urls", f"http://127.0.0.1:{port}", "--advertise-client-urls", f"http://127.0.0.1:{port}",
-             "--listen-peer-urls", f"http://127.0.0.1:{port + PEER}", "--initial-advertise-peer-urls", peers[port]],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True) as process:
-        try:
-            yield
-        finally:
-            os.killpg(process.pid, signal.SIGKILL)
+    prefix = [str(Path(__file__).with_name("slow_syncs.py")), str(sync_ms)] if sync_ms else []
+    return running(
+        *prefix, program, "--name", f"m{port}", "--data-dir", f"{data}/{port}",
+        "--initial-cluster", ",".join(f"m{other}={url}" for other, url in peers.items()),
+        "--listen-client-urls", f"http://127.0.0.1:{port}", "--advertise-client-urls", f"http://127.0.0.1:{port}",
+        "--listen-peer-urls", f"http://127.0.0.1:{port + PEER}", "--initial-advertise-peer-urls", peers[port])
 
 
 def lead_at_first_port() -> None:

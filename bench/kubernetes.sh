@@ -4,7 +4,7 @@
 # Or floods the store beside a controller manager, which must keep the lease of its leader election.
 #   bench/kubernetes.sh flood [--seconds N]      also needs h2load
 # Or times pod updates on three members whose syncs take 3 ms.
-#   bench/kubernetes.sh latency [--seconds N] [--sync-ms N]      also needs strace
+#   bench/kubernetes.sh latency [--seconds N] [--sync-ms N]
 # NETCD_PROGRAM names the netcd to measure; without it, the native file is built. Needs what eng/kubernetes.sh needs.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)

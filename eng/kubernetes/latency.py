@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from api import Api, send
-from machine import Machine, ProofError, require, with_etcd
+from machine import REPOSITORY, Machine, ProofError, require, with_etcd
 from proof import connect, isolate, start_external
 
 PODS = "/api/v1/namespaces/proof/pods"
@@ -45,18 +45,17 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="bench/kubernetes.sh latency")
     parser.add_argument("--netcd", type=Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--work", type=Path, required=True, help=argparse.SUPPRESS)
-    parser.add_argument("--sync-ms", type=int, default=2, help="added to each sync, and strace adds about one more; default: 2")
+    parser.add_argument("--sync-ms", type=float, default=2.5, help="added to each sync; default: 2.5")
     parser.add_argument("--seconds", type=int, default=20)
     arguments = parser.parse_args()
-    tracer = ("strace", "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=fdatasync,fsync",
-              "-e", f"inject=fdatasync,fsync:delay_enter={arguments.sync_ms}ms", "setpriv", "--pdeathsig", "KILL")
+    slow = (str(REPOSITORY / "bench/slow_syncs.py"), str(arguments.sync_ms))
 
     isolate(arguments.work)
     print("| pod update | median ms | p99 ms |\n| --- | ---: | ---: |")
     for image in ("netcd", "etcd"):
         work = arguments.work / image
         machines = [
-            Machine(number, work, arguments.netcd, ("etcd", "kube-apiserver") if number == 1 else ("etcd",), {}, {}, member_prefix=tracer)
+            Machine(number, work, arguments.netcd, ("etcd", "kube-apiserver") if number == 1 else ("etcd",), {}, {}, member_prefix=slow)
             for number in (1, 2, 3)]
         try:
             waits = measure(machines, image, arguments.seconds)

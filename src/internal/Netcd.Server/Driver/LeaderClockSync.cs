@@ -23,14 +23,14 @@ internal sealed class LeaderClockSync(RaftNode node, SteadyClock clock, TaskCrea
     private const int TimeOffset = sizeof(ulong);
     private const int Length = TimeOffset + sizeof(long);
 
-    /// <summary>A leader that sends no time for this many ticks is an etcd.</summary>
-    private const int SilentTicksMax = 3;
+    /// <summary>After so many ticks with a leader, its heartbeats are fresh. If they have no time, it is an etcd.</summary>
+    private const int SettleTicks = 3;
 
     private const long StepBackNsMax = 100_000_000;
 
     private readonly TaskCompletionSource _synchronized = new(completionOptions);
     private long _synchronizedSince;
-    private int _silentTicks;
+    private long _followedTicks;
 
     /// <summary>Completes once the clock is the cluster's rather than this system's time at startup. Any thread.</summary>
     public Task Synchronized => _synchronized.Task;
@@ -75,19 +75,21 @@ internal sealed class LeaderClockSync(RaftNode node, SteadyClock clock, TaskCrea
     /// <summary>Adopts the time in the leader's heartbeat. Call it after Raft has processed the message.</summary>
     public void ReadHeartbeat(Message message)
     {
-        if (message.Type == MessageType.Heartbeat
-            && message.From == node.Leader
-            && message.Term == node.Term
-            && TimeOf(message) is { } sentTime)
+        if (message.Type != MessageType.Heartbeat || message.From != node.Leader || message.Term != node.Term)
+        {
+            return;
+        }
+
+        if (TimeOf(message) is { } sentTime)
         {
             clock.Follow(sentTime);
+        }
 
-            // A time far behind the system clock may have been queued while this member was down. Fresh ones arrive within
-            // SilentTicksMax ticks.
-            if (clock.SteppedNs > -StepBackNsMax)
-            {
-                MarkSynchronized();
-            }
+        // A time far behind the system clock may have been queued while this member was down or paused, by a leader that is gone. A
+        // heartbeat that arrives some ticks later is fresh.
+        if (_followedTicks > SettleTicks || (TimeOf(message) is not null && clock.SteppedNs > -StepBackNsMax))
+        {
+            MarkSynchronized();
         }
     }
 
@@ -100,10 +102,11 @@ internal sealed class LeaderClockSync(RaftNode node, SteadyClock clock, TaskCrea
         }
     }
 
-    /// <summary>Marks the clock as synchronized if this member is the leader, or if the leader sends no time.</summary>
+    /// <summary>Marks the clock as synchronized if this member is the leader.</summary>
     public void Tick()
     {
-        if (node.Role == RaftRole.Leader || (node.Leader != MemberId.None && ++_silentTicks > SilentTicksMax))
+        _followedTicks += node.Leader == MemberId.None ? 0 : 1;
+        if (node.Role == RaftRole.Leader)
         {
             MarkSynchronized();
         }

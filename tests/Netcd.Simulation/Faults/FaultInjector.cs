@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Netcd.Raft.Messages;
 using Netcd.Server.Cluster;
 using Netcd.Server.Options;
 using Netcd.Simulation.Network;
@@ -129,6 +130,14 @@ internal sealed class FaultInjector(Simulation simulation)
             case FaultKind.SlowDisksAmidElections:
                 SlowDownAmidElections(fault, random);
                 break;
+            case FaultKind.UnsyncedOverwritten when simulation.FindLeader() is { } leader:
+                OverwriteUnsynced(fault, leader, random);
+                break;
+            case FaultKind.DeposedUnawares when simulation.FindLeader() is { } leader:
+                DeposeUnawares(fault, leader, random);
+                break;
+            case FaultKind.UnsyncedOverwritten or FaultKind.DeposedUnawares:
+                break;
             case FaultKind.AllDisksStall:
                 var disks = simulation.Hosts.ConvertAll(static host => host.DiskSettings);
                 disks.ForEach(disk => disk.Stall(fault.Duration));
@@ -211,6 +220,72 @@ internal sealed class FaultInjector(Simulation simulation)
             simulation.Timeline.After(random.Between(TimeSpan.FromMilliseconds(50), Simulation.ElectionTimeout), Disturb);
         }
     }
+
+    /// <summary>
+    /// Silences a leader while its sync hangs, so that its successor overwrites what is being synced. Its power fails once it has
+    /// acknowledged the new entries.
+    /// </summary>
+    private void OverwriteUnsynced(PlannedFault fault, Host leader, SimulationRandom random)
+    {
+        var silence = fault with { Duration = random.Between(2 * Simulation.ElectionTimeout, 3 * Simulation.ElectionTimeout) };
+        var links = LinksBetween([leader], OthersThan([leader]), isOneWay: true);
+        InjectOnLinks(silence, links, link => link.Cut(), link => link.Heal(simulation.Timeline.Now));
+        leader.DiskSettings.Stall(silence.Duration);
+        leader.DiskSettings.SlowDown(SlowSyncMax);
+        simulation.Network.Sent += CutPower;
+        HealAfter(silence with { Duration = 2 * silence.Duration }, () =>
+        {
+            simulation.Network.Sent -= CutPower;
+            leader.DiskSettings.Stall(null);
+            leader.DiskSettings.Recover();
+        }, static () => 0);
+
+        void CutPower(SimulatedTransport from, Message message)
+        {
+            if (from.Host == leader.Number && message is { Type: MessageType.AppendResponse, Reject: false })
+            {
+                simulation.Network.Sent -= CutPower;
+                simulation.Timeline.After(TimeSpan.Zero, () =>
+                {
+                    if (!simulation.IsQuiet && leader.CutPower(DrawCrashKind(random)))
+                    {
+                        StartAfter(fault with { Duration = SlowSyncMax }, leader);
+                    }
+                });
+            }
+        }
+    }
+
+    /// <summary>
+    /// Pauses a leader, perhaps with a follower, while the others elect and write. It resumes with its clients' reads, and does not hear
+    /// from its successor.
+    /// </summary>
+    private void DeposeUnawares(PlannedFault fault, Host leader, SimulationRandom random)
+    {
+        var pause = random.Between(2 * Simulation.ElectionTimeout, 4 * Simulation.ElectionTimeout);
+        List<Host> paused = [leader, .. OthersThan([leader]).Take(simulation.Hosts.Count >= 5 ? random.Below(2) : 0)];
+        paused.ForEach(host => host.Process?.FreezeUntil(simulation.Timeline.Now + pause));
+        Cut(OthersThan(paused), pause);
+        simulation.Timeline.After(pause, () =>
+        {
+            if (!simulation.IsQuiet && simulation.FindLeader() is { } successor && successor != leader)
+            {
+                Cut(paused.Count > 1 ? OthersThan(paused) : [successor], Simulation.ElectionTimeout);
+            }
+        });
+
+        void Cut(List<Host> others, TimeSpan duration) => InjectOnLinks(
+            fault with { Duration = duration }, LinksBetween(paused, others, isOneWay: false), link => link.Cut(),
+            link => link.Heal(simulation.Timeline.Now));
+    }
+
+    private List<Host> OthersThan(List<Host> hosts) => [.. simulation.Hosts.Except(hosts)];
+
+    private List<Link> LinksBetween(List<Host> from, List<Host> to, bool isOneWay) =>
+    [
+        .. from.SelectMany(one => to.Select(other => simulation.Network[one.Number, other.Number])),
+        .. isOneWay ? [] : LinksBetween(to, from, isOneWay: true),
+    ];
 
     /// <summary>
     /// Repeatedly cuts the power of each new leader soon after its election, then restarts it. This is the hardest case for Raft.

@@ -22,6 +22,8 @@ internal enum FaultKind
     AllDisksStall,
     PowerCutAmidSync,
     SlowDisksAmidElections,
+    UnsyncedOverwritten,
+    DeposedUnawares,
     FullDisk,
     ClockStep,
     LostResponses,

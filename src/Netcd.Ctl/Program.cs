@@ -76,9 +76,9 @@ internal static class Program
             {
                 return await new V3CommandLineTool(v3) { IsGuessed = notice is not null }.RunAsync(arguments, console, variables);
             }
-            catch (KeyOfV2Exception)
+            catch (V2MeantException meant)
             {
-                // The v2 command runs instead.
+                (arguments, notice) = ([.. arguments, .. meant.Flags], V2Notice.Because(meant.Message));
             }
         }
 

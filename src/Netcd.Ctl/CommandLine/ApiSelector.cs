@@ -12,7 +12,7 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
     private static readonly string[] V3CertificateVariables = ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"];
 
     /// <summary>Returns the v2 command that the line names, whether the v3 table runs the line, and what to say if v2's does.</summary>
-    /// <remarks>With a notice, v3 is only a guess: v2 runs the line if only v2 has its key.</remarks>
+    /// <remarks>With a notice, v3 is only a guess, and a <see cref="V2MeantException"/> leaves the line to v2.</remarks>
     /// <exception cref="CommandException">The variable decides, and is invalid.</exception>
     public (Command? V2Command, bool IsV3, V2Notice? Notice) Select(
         IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> variables)
@@ -53,7 +53,7 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
             case "":
                 // etcdctl itself defaults to v3, so whoever uses that name may mean it.
                 return !isV2Subcommand && V3CertificateVariables.Any(name => variables.GetValueOrDefault(name, "").Length > 0)
-                    ? (v2, IsV3: true, V2Notice.OfKey())
+                    ? (v2, IsV3: true, v2?.Name is "get" or "watch" or "member" ? V2Notice.OfDefault(yieldsToV3: false) : null)
                     : (v2, IsV3: false, V2Notice.OfDefault(yieldsToV3: !isV2Subcommand));
             case var other:
                 throw new CommandException(V3Exit.Failure, $"unsupported API version: {other}");

@@ -17,8 +17,8 @@ internal sealed class V2Notice
         "Note: This command uses the v2 API. Set ETCDCTL_API=3 for v3, whose keys and users are separate, or ETCDCTL_API=2 to hide this.",
         yieldsToV3);
 
-    public static V2Notice OfKey() => new(
-        "Note: This command uses the v2 API, because v3 lacks the key. Set ETCDCTL_API=3 for v3, or ETCDCTL_API=2 to hide this.",
+    public static V2Notice Because(string reason) => new(
+        $"Note: This command uses the v2 API, because {reason}. Set ETCDCTL_API=3 for v3, or ETCDCTL_API=2 to hide this.",
         yieldsToV3: false);
 
     /// <param name="cause">The flag or subcommand that only v2 has.</param>
@@ -40,5 +40,9 @@ internal sealed class V2Notice
 /// <summary>Thrown before a command changes anything, if v2 was only the default and the member serves only v3.</summary>
 internal sealed class V2NotServedException() : Exception("The member serves only the v3 API.");
 
-/// <summary>Thrown before a read prints anything, if v3 was only a guess and the key is v2's.</summary>
-internal sealed class KeyOfV2Exception() : Exception("Only the v2 API has the key.");
+/// <summary>Thrown before a command changes anything, if v3 was only a guess and v2 is meant.</summary>
+internal sealed class V2MeantException(string reason) : Exception(reason)
+{
+    /// <summary>Further flags for the v2 command.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
+}

@@ -6,6 +6,7 @@ using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tests.Differential;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 
@@ -106,18 +107,64 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     public async Task A_certificate_variable_leaves_a_key_to_v2_if_only_v2_has_it(string variable, string line, string output)
     {
         using var directory = new TemporaryDirectory();
-        using var key = ECDsa.Create();
-        using var ca = new CertificateRequest("CN=ca", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
-        await File.WriteAllTextAsync(directory.Child("ca.pem"), ca.ExportCertificatePem());
         await server.RunAsync("netcdctl set /guess/two 2");
         await server.RunAsync("netcdctl set /guess/both 2");
         await server.RunAsync("netcdctl put /guess/both 3");
 
-        var result = await server.RunAsync($"{variable}ETCDCTL_CACERT={directory.Child("ca.pem")} etcdctl {line}");
+        var result = await server.RunAsync($"{variable}ETCDCTL_CACERT={WriteCa(directory)} etcdctl {line}");
 
         Assert.Equal((0, output), (result.ExitCode, result.Output));
         Assert.Equal(output == "2\n", result.Errors.Contains("uses the v2 API, because v3 lacks the key", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_certificate_variable_leaves_an_empty_directory_to_v2()
+    {
+        using var directory = new TemporaryDirectory();
+        await server.RunAsync("netcdctl mkdir /guess-empty");
+
+        var result = await server.RunAsync($"ETCDCTL_CACERT={WriteCa(directory)} etcdctl get /guess-empty");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("is a directory", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_certificate_variable_leaves_a_watch_to_v2_if_the_key_is_created_there()
+    {
+        using var directory = new TemporaryDirectory();
+        using var own = new V3CtlServer();
+        using var http = new HttpClient();
+        await own.InitializeAsync();
+        var watching = own.RunAsync($"ETCDCTL_CACERT={WriteCa(directory)} etcdctl watch /later");
+        await Poll.UntilAsync(
+            "a v2 watcher",
+            async () => await http.GetStringAsync(new Uri($"{own.Url}/v2/stats/store")) is var statistics
+                && statistics.Contains("\"watchers\":1", StringComparison.Ordinal) ? statistics : null,
+            () => "");
+
+        await own.RunAsync("netcdctl set /later ready");
+
+        var result = await watching.WaitAsync(Poll.Deadline);
+        Assert.Equal((0, "ready\n"), (result.ExitCode, result.Output));
+    }
+
+    [Fact]
+    public async Task A_certificate_variable_leaves_a_command_to_v2_if_v3_is_not_served()
+    {
+        using var directory = new TemporaryDirectory();
+        var options = new ServerOptions { DataDir = directory.Child("data"), Extra = ["--enable-v3=false"] };
+        using var member = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(V3CtlServer).Assembly), options);
+        var variables = new Dictionary<string, string> { ["ETCDCTL_CACERT"] = WriteCa(directory) };
+        await RunAsync("set", "/k", "v");
+
+        var (found, missing, members) = (await RunAsync("get", "/k"), await RunAsync("get", "/none"), await RunAsync("member", "list"));
+
+        Assert.Equal((0, "v\n", 4, 0), (found.ExitCode, found.Output, missing.ExitCode, members.ExitCode));
+        Assert.Contains("because no endpoint serves v3", found.Errors, StringComparison.Ordinal);
+
+        Task<CtlResult> RunAsync(params string[] words) =>
+            Netcdctl.RunAsync("etcdctl", ["--endpoints", options.ClientUrl, .. Netcdctl.TimeoutFlags, .. words], input: "", variables);
     }
 
     [Theory]
@@ -187,5 +234,14 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
         const string Line = "etcdctl\0--user=a:one\0--password\0t:wo\0--dest-password=three\0--new-user-password\0four\0a:b\0";
 
         Assert.Equal(["one", "t:wo", "three", "four"], ProcessCommandLine.PasswordsIn(Encoding.UTF8.GetBytes(Line)).Select(at => Line[at]));
+    }
+
+    private static string WriteCa(TemporaryDirectory directory)
+    {
+        using var key = ECDsa.Create();
+        using var ca = new CertificateRequest("CN=ca", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+        File.WriteAllText(directory.Child("ca.pem"), ca.ExportCertificatePem());
+        return directory.Child("ca.pem");
     }
 }

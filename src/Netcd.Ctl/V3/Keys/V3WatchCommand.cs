@@ -50,18 +50,21 @@ internal static class V3WatchCommand
         // The hint must not delay the start of the watch.
         using var stop = new CancellationTokenSource();
         var printing = PrintAsync(call, session, Watch(client, keys, call.Flags), program, new(), stop.Token);
+        var watchingV2 = Task.CompletedTask;
         try
         {
-            await V2KeyHint.NoteAsync(call, client, keys[0], RangeOf(keys, call.Flags));
+            var range = RangeOf(keys, call.Flags);
+            await V2KeyHint.NoteAsync(call, client, keys[0], range);
+            watchingV2 = V2KeyHint.WatchAsync(call, client, keys[0], range, stop.Token);
+            await await Task.WhenAny(watchingV2, printing);
+            await printing;
         }
-        catch (KeyOfV2Exception)
+        finally
         {
             await stop.CancelAsync();
-            await printing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
+            await Task.WhenAll(watchingV2, printing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await printing;
         throw V3Exit.Error(V3Exit.Interrupted, "watch is canceled by the server");
     }
 

@@ -97,6 +97,7 @@ class Kubelet:
                 send(self._api.connect(), "DELETE", path, {"gracePeriodSeconds": 0, "preconditions": {"uid": metadata["uid"]}})
         elif not manifest["spec"].get("nodeName"):
             if self._has_claims(manifest):
+                self._bind_claims(manifest)
                 send(self._api.connect(), "POST", f"{path}/binding", {"metadata": {"name": metadata["name"]}, "target": {"name": "node"}})
         elif pod is None:
             pod = self._pods[metadata["uid"]] = Pod(manifest, self._runtime, self._process_of(manifest), self.log_of(metadata["name"]))
@@ -129,6 +130,13 @@ class Kubelet:
                   if "deletionTimestamp" not in claim["metadata"]}
         return all(volume["persistentVolumeClaim"]["claimName"] in usable
                    for volume in manifest["spec"]["volumes"] if "persistentVolumeClaim" in volume)
+
+    def _bind_claims(self, manifest: Any) -> None:
+        """A claim without a volume's name tells the members that it holds no data."""
+        for volume in manifest["spec"]["volumes"]:
+            if claim := volume.get("persistentVolumeClaim"):
+                path = f"{self._base}/persistentvolumeclaims/{claim['claimName']}"
+                send(self._api.connect(), "PATCH", path, {"spec": {"volumeName": claim["claimName"]}})
 
     def _process_of(self, manifest: Any) -> Process:
         """The image called "etcd" is netcd's with the real etcd in it."""

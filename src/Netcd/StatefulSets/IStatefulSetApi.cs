@@ -6,8 +6,8 @@ internal interface IStatefulSetApi
     /// <summary>Returns the desired number of pods.</summary>
     Task<ApiResult<int>> ReadReplicasAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the names of its volume claims by ordinal, including those that a scale-down has left.</summary>
-    Task<ApiResult<IReadOnlyDictionary<int, string>>> ListClaimsAsync(CancellationToken cancellationToken);
+    /// <summary>Returns its volume claims by ordinal, including those that a scale-down has left.</summary>
+    Task<ApiResult<IReadOnlyDictionary<int, VolumeClaim>>> ListClaimsAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>What the Kubernetes API has returned, or why it has not.</summary>

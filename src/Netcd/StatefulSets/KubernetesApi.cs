@@ -12,7 +12,6 @@ namespace Netcd.StatefulSets;
 internal sealed class KubernetesApi(string set, string? server, string account) : IStatefulSetApi
 {
     private const int ResponseBytesMax = 64 * 1024 * 1024;
-    private const string MetadataOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -35,28 +34,29 @@ internal sealed class KubernetesApi(string set, string? server, string account) 
             : new ApiResult<int>(replicas, failure);
     }
 
-    public async Task<ApiResult<IReadOnlyDictionary<int, string>>> ListClaimsAsync(CancellationToken cancellationToken)
+    public async Task<ApiResult<IReadOnlyDictionary<int, VolumeClaim>>> ListClaimsAsync(CancellationToken cancellationToken)
     {
         // By name and not by label: claims that another chart has left have other labels.
-        var (templates, noTemplates) = await ReadSpecAsync(spec => NamesIn(spec, "volumeClaimTemplates"), cancellationToken);
+        var (templates, noTemplates) = await ReadSpecAsync(spec => ClaimsIn(spec, "volumeClaimTemplates"), cancellationToken);
         if (noTemplates is not null)
         {
             return noTemplates;
         }
 
-        var (names, noNames) = await GetAsync(
-            "api/v1", "persistentvolumeclaims", MetadataOnly, list => NamesIn(list, "items"), cancellationToken);
-        if (noNames is not null)
+        var (all, noList) = await GetAsync("api/v1", "persistentvolumeclaims", list => ClaimsIn(list, "items"), cancellationToken);
+        if (noList is not null)
         {
-            return noNames;
+            return noList;
         }
 
-        var claims = new Dictionary<int, string>();
-        foreach (var (template, name) in templates.SelectMany(_ => names, (template, name) => (template, name)))
+        // Of a pod's claims, one that may hold data counts.
+        var claims = new Dictionary<int, VolumeClaim>();
+        foreach (var (template, claim) in templates.SelectMany(_ => all, (template, claim) => (template, claim)))
         {
-            if (StatefulSetPod.OrdinalAfter($"{template}-{set}-", name) is { } ordinal)
+            if (StatefulSetPod.OrdinalAfter($"{template.Name}-{set}-", claim.Name) is { } ordinal
+                && claims.GetValueOrDefault(ordinal) is not { IsBlank: false })
             {
-                claims[ordinal] = name;
+                claims[ordinal] = claim;
             }
         }
 
@@ -66,17 +66,16 @@ internal sealed class KubernetesApi(string set, string? server, string account) 
     private static int FirstOrdinalIn(JsonElement spec) =>
         spec.TryGetProperty("ordinals", out var ordinals) && ordinals.TryGetProperty("start", out var start) ? start.GetInt32() : 0;
 
-    private static string[] NamesIn(JsonElement parent, string list) =>
+    private static VolumeClaim[] ClaimsIn(JsonElement parent, string list) =>
         parent.TryGetProperty(list, out var items) && items.ValueKind == JsonValueKind.Array
-            ? [.. items.EnumerateArray().Select(static item => item.GetProperty("metadata").GetProperty("name").GetString() ?? "")]
+            ? [.. items.EnumerateArray().Select(VolumeClaim.Read)]
             : [];
 
     private Task<ApiResult<T>> ReadSpecAsync<T>(Func<JsonElement, T> read, CancellationToken cancellationToken) => GetAsync(
-        "apis/apps/v1", $"statefulsets/{Uri.EscapeDataString(set)}", "application/json", json => read(json.GetProperty("spec")),
-        cancellationToken);
+        "apis/apps/v1", $"statefulsets/{Uri.EscapeDataString(set)}", json => read(json.GetProperty("spec")), cancellationToken);
 
     private async Task<ApiResult<T>> GetAsync<T>(
-        string group, string resource, string accept, Func<JsonElement, T> read, CancellationToken cancellationToken)
+        string group, string resource, Func<JsonElement, T> read, CancellationToken cancellationToken)
     {
         if (server is null || !Directory.Exists(account))
         {
@@ -90,7 +89,7 @@ internal sealed class KubernetesApi(string set, string? server, string account) 
             var url = $"https://{server}/{group}/namespaces/{Read("namespace")}/{resource}";
             using var request = new HttpRequestMessage(HttpMethod.Get, url);
             request.Headers.Authorization = new("Bearer", Read("token"));
-            request.Headers.TryAddWithoutValidation("Accept", accept);
+            request.Headers.TryAddWithoutValidation("Accept", "application/json");
             using var response = await http.SendAsync(request, cancellationToken);
             if (!response.IsSuccessStatusCode)
             {

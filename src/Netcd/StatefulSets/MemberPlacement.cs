@@ -46,7 +46,11 @@ internal sealed class MemberPlacement(
                 $"no member is running. Those with data must start, or {self.Sibling(0).Name} must found the cluster");
         }
 
-        var doubts = probed.Prepend(new SiblingState(self, Volume: Volume)).Where(static pod => pod.Volume != VolumeContent.Empty);
+        // A pod that was never scheduled has no volume. A majority need not wait for it.
+        SiblingState[] pods = [new(self, Volume: Volume), .. probed];
+        var isMajority = pods.Count(pod => pod.Volume == VolumeContent.Empty && pod.Pod.Ordinal < replicas) > replicas / 2;
+        var doubts = pods.Where(pod => pod.Volume != VolumeContent.Empty
+            && !(isMajority && pod.Volume is null && claims.GetValueOrDefault(pod.Pod.Ordinal) is { IsBlank: true }));
         return string.Join("; ", doubts.Select(DoubtOf)) is { Length: > 0 } doubt
             ? new Placement.Wait($"no member is running, and a new cluster could hide data: {doubt}")
             : Found();
@@ -54,7 +58,7 @@ internal sealed class MemberPlacement(
         string DoubtOf(SiblingState sibling)
         {
             var name = sibling.Pod.Name;
-            var claim = claims.GetValueOrDefault(sibling.Pod.Ordinal, "of that pod");
+            var claim = claims.GetValueOrDefault(sibling.Pod.Ordinal)?.Name ?? "of that pod";
             return sibling.Volume switch
             {
                 VolumeContent.OldData => $"{name} keeps the data of a former member (restore it, or delete the claim {claim})",

@@ -8,7 +8,7 @@ namespace Netcd.Tests.StatefulSets;
 /// <summary>
 /// Each letter is a pod with a claim: <c>*</c> is the one that decides. <c>e</c> waits and is empty, <c>o</c> waits with old data,
 /// <c>m</c> waits with a member, and <c>?</c> is silent. <c>v</c> is a voter, <c>l</c> a learner, <c>s</c> a sole member, and <c>x</c> a
-/// voter of another cluster. Pod N has the member ID N + 1.
+/// voter of another cluster. <c>u</c> is silent, and its claim has no volume. Pod N has the member ID N + 1.
 /// </summary>
 internal sealed class FakeStatefulSet(string pods, List<string> effects) : IStatefulSetApi, ISiblings
 {
@@ -30,9 +30,9 @@ internal sealed class FakeStatefulSet(string pods, List<string> effects) : IStat
     public Task<ApiResult<int>> ReadReplicasAsync(CancellationToken cancellationToken) => Task.FromResult(
         Replicas is { } replicas ? new ApiResult<int>(replicas, Failure: null) : new ApiFailure("Kubernetes is down", IsTransient: true));
 
-    public Task<ApiResult<IReadOnlyDictionary<int, string>>> ListClaimsAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(new ApiResult<IReadOnlyDictionary<int, string>>(
-            Enumerable.Range(0, pods.Length).ToDictionary(ordinal => ordinal, ordinal => $"data-s-{ordinal}"), Failure: null));
+    public Task<ApiResult<IReadOnlyDictionary<int, VolumeClaim>>> ListClaimsAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new ApiResult<IReadOnlyDictionary<int, VolumeClaim>>(
+            pods.Index().ToDictionary(pod => pod.Index, pod => new VolumeClaim($"data-s-{pod.Index}", pod.Item == 'u')), Failure: null));
 
     public Task<SiblingState> ProbeAsync(StatefulSetPod pod, string peerUrl, CancellationToken cancellationToken)
     {

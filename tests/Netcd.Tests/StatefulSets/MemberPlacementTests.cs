@@ -11,6 +11,8 @@ public sealed class MemberPlacementTests
     [Theory]
     [InlineData("*", 1, "found")]
     [InlineData("*ee", 3, "found")]
+    [InlineData("*eu", 3, "found")]
+    [InlineData("*ueue", 5, "found")]
     [InlineData("*v?", 3, "join http://s-1.d:2379")] // Pod 0 has lost its volume.
     [InlineData("*?v", 1, "join http://s-2.d:2379")] // A member beyond the replicas is a cluster too.
     [InlineData("lv*", 3, "join http://s-1.d:2379")]
@@ -23,6 +25,8 @@ public sealed class MemberPlacementTests
 
     [Theory]
     [InlineData("*e?", 3, "s-2 has not said that its volume is empty")]
+    [InlineData("*uu", 3, "s-1 has not said")]
+    [InlineData("*eeu?", 5, "s-4 has not said")]
     [InlineData("*eo", 3, "s-2 keeps the data of a former member")]
     [InlineData("*em", 3, "s-2 has a member that is yet to start")]
     [InlineData("*", null, "Kubernetes is down")]

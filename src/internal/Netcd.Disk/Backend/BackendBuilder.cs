@@ -108,7 +108,11 @@ internal static class BackendBuilder
         head.Clear();
         for (ulong transaction = 0; transaction <= BoltMeta.NewFileTransaction; transaction++)
         {
-            var meta = new BoltMeta(BoltLayout.PageBytes, root, pageCount, transaction) { FreelistPage = FreelistPage, HasSums = hasChecksums };
+            var meta = new BoltMeta(BoltLayout.PageBytes, root, pageCount, transaction)
+            {
+                FreelistPage = FreelistPage,
+                HasSums = hasChecksums,
+            };
             meta.Encode().CopyTo(head[(int)meta.Offset..]);
         }
 

@@ -19,22 +19,22 @@ internal sealed class BoltTreeWalker(BoltReader reader, PairVisitor visit)
     public Action<NodeReader>? OnNode { get; init; }
 
     /// <summary>If set, it gets each damaged node, and the walk goes on after that node's subtree.</summary>
-    public Action<Subtree, Damage>? OnDamage { get; init; }
+    public Action<BoltSubtree, Damage>? OnDamage { get; init; }
 
     /// <returns>False if it has ended at <see cref="BytesMax"/>.</returns>
     /// <exception cref="DataDirectoryException">A node is damaged.</exception>
-    public bool Read(NodePlace root) => Read(new Subtree(root, FirstKey: [], NextKey: null));
+    public bool Read(NodePlace root) => Read(new BoltSubtree(root, FirstKey: [], NextKey: null));
 
     /// <inheritdoc cref="Read(NodePlace)"/>
-    public bool Read(Subtree tree) => Read(tree, depth: 0);
+    public bool Read(BoltSubtree tree) => Read(tree, depth: 0);
 
     /// <summary>Lists the children of the branch that was read last.</summary>
-    public static List<Subtree> ChildrenOf(NodeReader branch, byte[]? nextKey)
+    public static List<BoltSubtree> ChildrenOf(NodeReader branch, byte[]? nextKey)
     {
-        var children = new List<Subtree>(branch.Count);
+        var children = new List<BoltSubtree>(branch.Count);
         for (var i = branch.Count - 1; i >= 0; i--)
         {
-            children.Add(new Subtree(branch.ChildAt(i), branch.KeyAt(i).ToArray(), nextKey));
+            children.Add(new BoltSubtree(branch.ChildAt(i), branch.KeyAt(i).ToArray(), nextKey));
             nextKey = children[^1].FirstKey;
         }
 
@@ -42,7 +42,7 @@ internal sealed class BoltTreeWalker(BoltReader reader, PairVisitor visit)
         return children;
     }
 
-    private bool Read(Subtree tree, int depth)
+    private bool Read(BoltSubtree tree, int depth)
     {
         if (--_nodesLeft < 0 || depth > BoltReader.DepthMax) // A cycle must not overflow the stack.
         {
@@ -88,4 +88,4 @@ internal sealed class BoltTreeWalker(BoltReader reader, PairVisitor visit)
 /// <param name="Root">The node.</param>
 /// <param name="FirstKey">The first key; empty for the root of a bucket.</param>
 /// <param name="NextKey">The first key after the subtree; null if there is none.</param>
-internal readonly record struct Subtree(NodePlace Root, byte[] FirstKey, byte[]? NextKey);
+internal readonly record struct BoltSubtree(NodePlace Root, byte[] FirstKey, byte[]? NextKey);

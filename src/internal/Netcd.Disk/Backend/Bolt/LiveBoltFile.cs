@@ -14,7 +14,8 @@ public sealed class LiveBoltFile(IFile file)
     private const int AttemptsMax = 200;
 
     /// <summary>Returns all pairs of a small bucket; none if it does not exist.</summary>
-    public IReadOnlyList<(byte[] Key, byte[] Value)> ReadPairs(string bucket) => ReadBetweenCommits(reader => reader.ReadBucket(bucket).Pairs);
+    public IReadOnlyList<(byte[] Key, byte[] Value)> ReadPairs(string bucket) =>
+        ReadBetweenCommits(reader => reader.ReadBucket(bucket).Pairs);
 
     /// <summary>
     /// Counts the pairs of a bucket of any size, and the bytes of their keys and values. Only the branches are read between two commits,

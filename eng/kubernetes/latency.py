@@ -33,7 +33,7 @@ def time_updates(api: Api, name: str, seconds: int) -> list[float]:
 
 
 def measure(machines: list[Machine], image: str, seconds: int) -> list[float]:
-    start_external(machines, edit=with_etcd if image == "etcd" else str)
+    start_external(machines, edit=lambda commands: with_etcd(commands) if image == "etcd" else commands)
     api = connect(machines[0])
     api.call("POST", "/api/v1/namespaces/proof/serviceaccounts", {"metadata": {"name": "default"}})
     with ThreadPoolExecutor(WRITERS) as pool:

@@ -162,7 +162,7 @@ public sealed class V3TakeOverTests
         using var server = ServerProcess.Launch(TestServers.Netcd, options);
 
         Assert.NotEqual(0, await server.WaitForExitAsync());
-        Assert.Contains("is not a revision key", server.Log, StringComparison.Ordinal);
+        Assert.Contains("is no revision, or is out of order", server.Log, StringComparison.Ordinal);
         Assert.Equal(before, HashFiles(options.DataDir));
     }
 

@@ -20,8 +20,8 @@ internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberO
 
     private static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(10);
 
-    private readonly Queue<(LogWrite Write, long QueuedAt)> _unsynced = []; // Those with entries of this member as the leader.
-    private TimeSpan? _quorumTook; // For the oldest of them.
+    private readonly Queue<(LogWrite Write, long QueuedAt)> _unsynced = []; // A leader's entries, synced by no quorum.
+    private readonly Queue<(LogWrite Write, long QueuedAt, TimeSpan QuorumTook)> _lagging = []; // Synced by a quorum, but not here.
     private long _handedOverAt = Never;
 
     /// <summary>Whether this member has recently handed over because of its disk. Any thread.</summary>
@@ -44,23 +44,32 @@ internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberO
             _unsynced.Dequeue();
         }
 
-        _quorumTook = null;
+        while (_lagging.TryPeek(out var oldest) && oldest.Write.Number <= write.Number)
+        {
+            _lagging.Dequeue();
+        }
     }
 
     /// <summary>Call it in each iteration, after the messages.</summary>
     public void Observe(bool isTick)
     {
-        if (!_unsynced.TryPeek(out var oldest) || node.SyncedByFollowers < oldest.Write.Last.Index)
+        while (_unsynced.TryPeek(out var next) && node.SyncedByFollowers >= next.Write.Last.Index)
+        {
+            _unsynced.Dequeue();
+            _lagging.Enqueue((next.Write, next.QueuedAt, time.GetElapsedTime(next.QueuedAt)));
+        }
+
+        if (!_lagging.TryPeek(out var oldest) || node.Role != RaftRole.Leader)
         {
             return;
         }
 
         var waited = time.GetElapsedTime(oldest.QueuedAt);
-        _quorumTook ??= waited;
-        var isSlow = !disk.IsFull && waited >= Factor * _quorumTook && (disk.Waited >= options.ElectionTimeout / 2 || disk.IsAtByteLimit);
+        var isSlow = !disk.IsFull && waited >= Factor * oldest.QuorumTook
+            && (disk.Waited >= options.ElectionTimeout / 2 || disk.IsAtByteLimit);
         if (isTick && !node.IsTransferringLeadership && (disk.IsOverdue || (isSlow && !IsPaused)))
         {
-            HandOver(waited, _quorumTook.Value);
+            HandOver(waited, oldest.QuorumTook);
         }
     }
 

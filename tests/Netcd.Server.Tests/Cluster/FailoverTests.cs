@@ -152,11 +152,13 @@ public class FailoverTests
     public async Task A_leader_that_stops_together_with_the_others_waits_for_none_of_them()
     {
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
-        await cluster.LeaderAsync();
+        var leader = await cluster.LeaderAsync();
         var start = cluster.Clock.GetUtcNow();
 
-        var stopping = Task.WhenAll(cluster.Members.Select(member => member.DisposeAsync().AsTask()).ToArray());
-        await cluster.TickUntilAsync(() => stopping.IsCompleted, "all to stop");
+        var followers = cluster.Members.Where(member => member != leader).Select(member => member.DisposeAsync().AsTask()).ToArray();
+        var stopping = leader.DisposeAsync().AsTask();
+        await Task.WhenAll(followers); // They need no tick, and the clock must not run while they wait for a thread.
+        await cluster.TickUntilAsync(() => leader.Completion.IsCompleted, "the leader to stop");
         await stopping;
 
         Assert.InRange((cluster.Clock.GetUtcNow() - start).TotalMilliseconds, 0, 2 * ElectionTicks * 100);

@@ -27,6 +27,7 @@ internal static class Program
         RecoveryCommands.Backup, V2HealthCommand.Command, .. V2KeyCommands.All, .. V2WatchCommands.All,
         V2MemberCommands.Group, V2UserCommands.Group, V2RoleCommands.Group, V2AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
+        ScrubCommand.Command,
         DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, ArchiveCommands.Undo, V2HealthCommand.EndpointGroup,
     ];
 

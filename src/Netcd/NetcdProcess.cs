@@ -163,7 +163,8 @@ internal sealed class NetcdProcess : IDisposable
         }
         catch (Exception failure) when (failure is IOException or MemberStartException or EntryNotApplicableException)
         {
-            HostLog.CannotStart(_logger, failure.Message);
+            var reason = StartFailure.Describe(failure, _settings);
+            HostLog.CannotStart(_logger, reason);
             return Failure;
         }
 #pragma warning disable CA1031 // Any exception must be logged here, before the log is closed.

@@ -93,6 +93,13 @@ public sealed class StatisticsClient
         }).ToArray());
     }
 
+    /// <summary>Gets the scrub of the netcd that responds. With authentication on, only root may. An etcd responds with 404.</summary>
+    public Task<ScrubReport> GetScrubAsync(CancellationToken cancellationToken = default) => ScrubAsync(HttpMethod.Get, cancellationToken);
+
+    /// <summary>Starts a pass of the scrub on the netcd that responds. <see cref="GetScrubAsync"/> tells when it has ended.</summary>
+    public Task<ScrubReport> StartScrubAsync(CancellationToken cancellationToken = default) =>
+        ScrubAsync(HttpMethod.Put, cancellationToken);
+
     /// <summary>Gets a member's metrics in the Prometheus text format.</summary>
     public async Task<string> GetMetricsAsync(CancellationToken cancellationToken = default)
     {
@@ -100,6 +107,20 @@ public sealed class StatisticsClient
         var response = await _cluster.SendAsync(request, cancellationToken).ConfigureAwait(false);
         ResponseErrors.ThrowIfError(response, request);
         return Encoding.UTF8.GetString(response.Body);
+    }
+
+    private async Task<ScrubReport> ScrubAsync(HttpMethod method, CancellationToken cancellationToken)
+    {
+        var request = new ClusterRequest(method, "/config/local/scrub");
+        using var json = await JsonRequests.SendAsync(_cluster, request, cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, root => new ScrubReport
+        {
+            IsRunning = root.GetProperty("running").GetBoolean(),
+            ReadBytes = root.GetProperty("readBytes").GetInt64(),
+            LastEnd = root.TryGetProperty("lastEnd", out var end) ? end.GetDateTimeOffset() : null,
+            Damage = JsonRequests.Texts(root, "damage"),
+            Failure = root.TryGetProperty("failure", out var failure) ? failure.GetString() : null,
+        });
     }
 
     private async Task<bool> CheckHealthAsync(string target, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using Netcd.Server.Options;
 
 namespace Netcd.Configuration;
 
-/// <summary>The flags of the corruption checks and of lease checkpoints.</summary>
+/// <summary>The flags of the corruption checks, of the scrub and of lease checkpoints.</summary>
 internal static class ConsistencyFlags
 {
     public static readonly Flag<TimeSpan> PeriodicInterval = Duration(
@@ -13,10 +13,14 @@ internal static class ConsistencyFlags
     public static readonly Flag<TimeSpan> CompactionInterval = Duration(
         "compact-hash-check-time", "1m", "Interval at which the leader looks for new compactions to compare, with CompactHashCheck.");
 
+    public static readonly Flag<TimeSpan> ScrubInterval = V3FlagReaders.Late(
+        "scrub-interval", "24h", V3FlagReaders.Duration, "a time such as 24h",
+        "Interval at which the member reads its files to find damage; 0s for only on request.");
+
     public static IReadOnlyList<Flag> All { get; } =
     [
         FeatureGates.InitialCorruptCheck, PeriodicInterval, FeatureGates.CompactHashCheck, CompactionInterval,
-        FeatureGates.LeaseCheckpoint, FeatureGates.LeaseCheckpointPersist,
+        FeatureGates.LeaseCheckpoint, FeatureGates.LeaseCheckpointPersist, ScrubInterval,
     ];
 
     public static CorruptionCheckOptions ReadChecks(FlagValues flags) => new()
@@ -26,9 +30,11 @@ internal static class ConsistencyFlags
         CompactionInterval = flags.Get(FeatureGates.CompactHashCheck) ? IntervalOf(flags, CompactionInterval) : null,
     };
 
+    public static TimeSpan? ReadScrubInterval(FlagValues flags) => IntervalOf(flags, ScrubInterval);
+
     public static IEnumerable<string> Problems(FlagValues flags)
     {
-        foreach (var problem in flags.LateProblems(PeriodicInterval))
+        foreach (var problem in flags.LateProblems(PeriodicInterval).Concat(flags.LateProblems(ScrubInterval)))
         {
             yield return problem;
         }

@@ -63,6 +63,7 @@ internal static class MemberOptionsFactory
         QuotaBytes = V3Flags.IsEnabled(flags) ? flags.Get(V3Flags.Quota) : 0,
         CompactionRule = V3Flags.IsEnabled(flags) ? V3Flags.CompactionRuleOf(flags) : CompactionRule.KeepAll,
         CorruptionChecks = ConsistencyFlags.ReadChecks(flags),
+        ScrubInterval = ConsistencyFlags.ReadScrubInterval(flags),
         CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
         PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
         StartsCollections = true,

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
+using Netcd.Disk.Checking;
 using Netcd.Disk.Files;
 using Netcd.Disk.Objects;
 using Netcd.Disk.Segments;
@@ -30,6 +31,7 @@ public sealed class DataDirectory : IDisposable
     private readonly Purger _purger;
     private readonly DirectoryInspector _inspection;
     private readonly BackendRecovery _recovery;
+    private readonly Lock _installGate = new(); // Held while the file at the backend's path may not be that of the store.
     private (EntryId Snapshot, WalContents Contents)? _read; // From Read until BeginWriting.
     private ulong _backendIndex;
     private Wal? _wal;
@@ -275,6 +277,7 @@ public sealed class DataDirectory : IDisposable
     /// <param name="state">The accompanying hard state. Saving it is the commit point.</param>
     public void InstallSnapshot(IncomingSnapshot snapshot, IncomingBackend? backend, BackendMembership cluster, HardState state)
     {
+        using var scope = _installGate.EnterScope();
         Invariant.Holds(snapshot.Metadata is not null);
         var id = snapshot.Metadata!.Id; // Checked just above.
         Invariant.Holds(state.Commit >= id.Index);
@@ -391,6 +394,12 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Releases the WAL segments that a saved snapshot makes obsolete. Thread-safe.</summary>
     public void ReleaseWal(ulong snapshotIndex) => _segments.Release(snapshotIndex);
 
+    /// <summary>Reads all that a start would need from the device, a step at a time. Any one thread may take the steps.</summary>
+    /// <param name="report">Gets each damage, perhaps more than once.</param>
+    /// <returns>The size of each step.</returns>
+    /// <exception cref="IOException">A file cannot be read for another reason than damage.</exception>
+    public IEnumerable<long> Scrub(Action<Damage> report) => new DirectoryScrub(_fileSystem, this, _segments, _purger, report).Run();
+
     /// <summary>Deletes the oldest snapshots and released segments beyond the retention limits. Thread-safe.</summary>
     public void Purge() => _purger.Run();
 
@@ -417,6 +426,13 @@ public sealed class DataDirectory : IDisposable
         _wal?.Dispose();
         _segments.Dispose();
         _directoryLock.Dispose();
+    }
+
+    /// <summary>Runs a function while neither a commit nor a snapshot changes the backend. Thread-safe.</summary>
+    internal T WithBackendAtRest<T>(Func<BackendStore, T> read)
+    {
+        using var scope = _installGate.EnterScope();
+        return Backend.BetweenCommits(() => read(Backend));
     }
 
     private void Start(WalContents contents) => _wal = new Wal(_segments, Dialect, _options, contents, _logger);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Netcd.Disk.Files;
 using Netcd.Raft;
 
@@ -6,6 +7,8 @@ namespace Netcd.Disk;
 /// <summary>The facts that a member keeps as empty files in <c>member/</c>. Thread-safe. Every change is durable on return.</summary>
 public sealed class MemberMarkers
 {
+    private const string ScrubPrefix = "scrubbed-";
+
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
 
@@ -33,6 +36,26 @@ public sealed class MemberMarkers
     public bool IsV3AuthPeer(MemberId peer) => V3AuthPeer(peer).IsSet;
 
     public void SetV3AuthPeer(MemberId peer, bool keepsUsers) => V3AuthPeer(peer).Set(keepsUsers);
+
+    /// <summary>Returns when the last scrub ended; null if none has.</summary>
+    public DateTimeOffset? ReadScrubEnd() => ListScrubs()
+        .Select(static name => uint.TryParse(name.AsSpan(ScrubPrefix.Length), CultureInfo.InvariantCulture, out var seconds)
+            ? DateTimeOffset.FromUnixTimeSeconds(seconds)
+            : (DateTimeOffset?)null)
+        .Max();
+
+    public void SetScrubEnd(DateTimeOffset time)
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"{ScrubPrefix}{time.ToUnixTimeSeconds()}");
+        Marker(name).Set(value: true);
+        foreach (var older in ListScrubs().Where(other => other != name))
+        {
+            Marker(older).Set(value: false);
+        }
+    }
+
+    private IEnumerable<string> ListScrubs() =>
+        _fileSystem.List(_directory).Where(static name => name.StartsWith(ScrubPrefix, StringComparison.Ordinal));
 
     private MarkerFile V3Peer(MemberId peer) => Marker($"v3-peer-{peer}");
 

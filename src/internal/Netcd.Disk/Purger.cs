@@ -18,6 +18,18 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
     private string _keptSnapshot = "";
     private bool _isStopped;
 
+    /// <summary>The path of the snapshot from which the member would restart now; null if there is none.</summary>
+    public string? KeptSnapshot
+    {
+        get
+        {
+            using var scope = _gate.EnterScope();
+            return _keptSnapshot is "" || _keptSnapshot == SnapshotName.Format(EntryId.Zero)
+                ? null
+                : Path.Combine(layout.Snapshots, _keptSnapshot);
+        }
+    }
+
     /// <summary>Protects the snapshot from which the member would restart now.</summary>
     public void KeepSnapshot(EntryId id)
     {

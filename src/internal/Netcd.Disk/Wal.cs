@@ -122,6 +122,13 @@ public sealed class Wal : IDisposable
     /// <summary>Records that a <see cref="Sync"/> which began after this <see cref="Write"/> has ended. Any thread.</summary>
     public void ConfirmSynced(long write) => Volatile.Write(ref _syncedCount, write);
 
+    /// <summary>Returns the newest segment, and the end of what is written to it. Any thread.</summary>
+    internal (string Path, long Offset) FindEnd()
+    {
+        using var scope = _syncGate.EnterScope();
+        return (_tail.Path, Volatile.Read(ref _offset));
+    }
+
     /// <summary>Whether a snapshot after this index was marked since the log was opened.</summary>
     internal bool HasSnapshotAfter(ulong index) => _lastSnapshotIndex > index;
 
@@ -327,9 +334,9 @@ public sealed class Wal : IDisposable
         lock (_syncGate)
         {
             _tail = _segments.Newest.File;
+            _offset = _records.Frames.Length;
         }
 
-        _offset = _records.Frames.Length;
         _preallocatedEnd = _offset;
         _cutOffset = _options.SegmentBytes;
         _crc = _records.Crc;

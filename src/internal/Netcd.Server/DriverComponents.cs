@@ -154,6 +154,7 @@ internal sealed class DriverComponents
             wayBack.Tick,
             _shared.Writes.Tick,
             _shared.Disk.Tick,
+            _shared.Scrubber.Tick,
         ];
         if (_shared.Options.AvoidsLeadership)
         {

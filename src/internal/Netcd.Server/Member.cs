@@ -16,6 +16,7 @@ using Netcd.Server.Memory;
 using Netcd.Server.Metrics;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
 using Netcd.Server.V2.Auth;
@@ -194,6 +195,9 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Whether this member is still a learner.</summary>
     public bool IsLearner => _parts.Membership.Self is { IsLearner: true };
+
+    /// <summary>Looks for damage in the member's files.</summary>
+    public Scrubber Scrubber => _parts.Scrubber;
 
     /// <summary>How far the continuous backup is; null without one.</summary>
     public ArchiveStatus? ArchiveStatus => _archiver?.Status;
@@ -439,6 +443,7 @@ public sealed class Member : IAsyncDisposable
 
     private void OnStopped(MemberStopReason end)
     {
+        _parts.Scrubber.Stop();
         _parts.Directory.CloseCleanly();
         Release();
         _parts.Lifetime.Complete(end);
@@ -456,6 +461,7 @@ public sealed class Member : IAsyncDisposable
     private void Release()
     {
         _parts.Ticker.Dispose();
+        _parts.Scrubber.Stop();
         _parts.Pending.Stop();
         _parts.Lifetime.BeginStop();
         _parts.Directory.Dispose();

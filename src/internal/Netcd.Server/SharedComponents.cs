@@ -8,6 +8,7 @@ using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Driver;
 using Netcd.Server.Leadership;
+using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
@@ -56,6 +57,8 @@ internal sealed class SharedComponents
         directory.OnDamage = Damage.Report;
         Membership = new ClusterMembership(start.Identity, State.Cluster);
         Membership.AddJoined(start.JoinedMembers);
+        Scrubber = new Scrubber(Id, directory, Damage, options, time, logger);
+        Damage.Found += _ => AdviseIfAlone();
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Receiver = new PeerReceiver(Id, Membership, Inbox);
@@ -116,6 +119,8 @@ internal sealed class SharedComponents
 
     public DamageReports Damage { get; }
 
+    public Scrubber Scrubber { get; }
+
     public ClusterMembership Membership { get; }
 
     public IPeerTransport Peers { get; }
@@ -160,4 +165,13 @@ internal sealed class SharedComponents
     public WriteScheduler Writes { get; }
 
     public Proposer Proposals { get; }
+
+    private void AdviseIfAlone()
+    {
+        if (Membership.IsAlone)
+        {
+            var remedies = DamageAdvice.Remedies(Options);
+            MemberLog.DamageNeedsOperator(Logger, remedies);
+        }
+    }
 }

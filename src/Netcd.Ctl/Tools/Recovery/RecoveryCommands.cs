@@ -70,7 +70,13 @@ internal static class RecoveryCommands
         {
             Arguments = " ",
             IsEtcdctlCommand = false,
-            Flags = [DataDirectory, WalDirectory],
+            Flags =
+            [
+                DataDirectory,
+                WalDirectory,
+                new(FlagKind.Switch, "salvage", "also rewrite damaged files with all that is sound, and list what is dropped"),
+                new(FlagKind.Switch, "without-peers", "with --salvage: for a member whose peers are lost for good"),
+            ],
             Run = RepairCommand.RunAsync,
         },
         new("dump", "print the snapshots and the WAL of a data directory")

@@ -11,6 +11,11 @@ internal static class RepairCommand
         var options = SourceDirectory.Of(call);
         try
         {
+            if (call.Flags.Switch("salvage") && SalvageCommand.Run(call, options))
+            {
+                return Task.FromResult(ExitCode.Success);
+            }
+
             var reader = SourceDirectory.ReaderOf(call.Console, options);
             if (reader.Read().Torn is null)
             {

@@ -2,10 +2,12 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Schema;
+using Netcd.Disk.Checking;
 using Netcd.Disk.Reading;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
 using Netcd.Server.Backup;
+using Netcd.Server.Repair;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Persistence;
 using Netcd.Wire;
@@ -20,7 +22,7 @@ internal static class VerifyCommand
     private const string RestoreOrRejoin =
         "Restore a backup (netcdctl restore) or, if the other members are healthy, remove this one from the cluster and add it again "
             + "with an "
-        + "empty directory.";
+        + "empty directory. Without any other copy, \"netcdctl repair --salvage\" saves what is sound.";
 
     public static async Task<int> RunAsync(Invocation call)
     {
@@ -223,12 +225,29 @@ internal static class VerifyCommand
         }
         catch (IOException problem)
         {
-            return Report(call, problem);
+            return ReportBackend(call, reader, problem);
         }
         catch (Exception malformed) when (DataCopy.IsDataError(malformed))
         {
             return Report(call, reader.Backend, offset: null, $"the v3 data cannot be read: {malformed.Message}", RestoreOrRejoin);
         }
+    }
+
+    /// <summary>Reports every damaged page with its keys. Beside a running member, pages move, so only the first is certain.</summary>
+    private static int ReportBackend(Invocation call, DirectoryReader reader, IOException problem)
+    {
+        if (Damage.Of(problem) is not { Part: DamagedPart.Backend, Offset: { } offset } || !File.Exists(reader.Backend))
+        {
+            return Report(call, problem);
+        }
+
+        var places = BackendCheck.Run(SourceDirectory.Files, reader.Backend);
+        var again = BackendCheck.Run(SourceDirectory.Files, reader.Backend).Select(static place => place.Offset).ToHashSet();
+        var advice = "Check the device. A member with peers repairs itself from them. Otherwise restore a backup, or save what is sound: "
+            + DamageAdvice.SalvageCommand(call.Flags.Text("data-dir"), SourceDirectory.Optional(call, "wal-dir"));
+        var faults = places.Where(place => place.Offset == offset || again.Contains(place.Offset))
+            .Sum(place => Report(call, place.File, place.Offset, place.Problem, $"{place.DescribeKeys()} {advice}".TrimStart()));
+        return faults > 0 ? faults : Report(call, problem);
     }
 
     private static int Report(Invocation call, IOException problem) => problem switch

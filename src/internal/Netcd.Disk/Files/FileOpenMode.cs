@@ -9,6 +9,9 @@ public enum FileOpenMode
     /// <summary>Opens an existing file for reading even if it is locked. A running member may keep writing to it.</summary>
     Observe,
 
+    /// <summary>Like <see cref="Observe"/>, but reads from the device and not from the page cache, where the system can.</summary>
+    Uncached,
+
     /// <summary>Opens an existing file for reading and writing.</summary>
     Edit,
 

@@ -10,13 +10,15 @@ public sealed class PhysicalFileSystem : IFileSystem
 
     private static SystemFiles Files => SystemFiles.Current;
 
-    public IFile Open(string path, FileOpenMode use) => SystemErrors.Guard<IFile>(path, "open", () => new PhysicalFile(path, use switch
+    public IFile Open(string path, FileOpenMode use) => SystemErrors.Guard<IFile>(path, "open", () => use switch
     {
-        FileOpenMode.Observe => new FileStream(Files.OpenUnlocked(path, FileAccess.Read), FileAccess.Read, bufferSize: 0),
-        FileOpenMode.Read => Files.Open(path, FileAccess.Read),
-        FileOpenMode.Edit => Files.Open(path, FileAccess.ReadWrite),
-        _ => Files.Create(path, isPrivate: IsAlwaysPrivate || use == FileOpenMode.CreatePrivate),
-    }));
+        FileOpenMode.Uncached => new UncachedFile(path, Files.OpenUnlocked(path, FileAccess.Read)),
+        FileOpenMode.Observe =>
+            new PhysicalFile(path, new FileStream(Files.OpenUnlocked(path, FileAccess.Read), FileAccess.Read, bufferSize: 0)),
+        FileOpenMode.Read => new PhysicalFile(path, Files.Open(path, FileAccess.Read)),
+        FileOpenMode.Edit => new PhysicalFile(path, Files.Open(path, FileAccess.ReadWrite)),
+        _ => new PhysicalFile(path, Files.Create(path, isPrivate: IsAlwaysPrivate || use == FileOpenMode.CreatePrivate)),
+    });
 
     public bool FileExists(string path) => Attributes(path) is { } found && !found.HasFlag(FileAttributes.Directory);
 

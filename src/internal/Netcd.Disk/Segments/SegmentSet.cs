@@ -31,6 +31,13 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
     /// <summary>Whether <see cref="Add"/> failed so late that the new segment may or may not be durable.</summary>
     public bool IsUncertain { get; private set; }
 
+    /// <summary>Returns the paths of <see cref="Locked"/>. Thread-safe.</summary>
+    public List<string> ListPaths()
+    {
+        using var scope = _gate.EnterScope();
+        return _locked.ConvertAll(static segment => segment.File.Path);
+    }
+
     /// <summary>Opens and locks all segments.</summary>
     public void OpenAll(ILogger logger)
     {

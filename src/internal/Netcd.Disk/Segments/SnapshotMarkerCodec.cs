@@ -46,4 +46,21 @@ internal static class SnapshotMarkerCodec
 
         return new EntryId(term, index);
     }
+
+    /// <summary>Returns whether a marker has the members, as from cluster version 3.5 on.</summary>
+    public static bool HasMembers(ReadOnlySpan<byte> input)
+    {
+        var reader = new ProtoReader(input);
+        while (reader.Next())
+        {
+            if (reader.Field == 3)
+            {
+                return true;
+            }
+
+            reader.Skip();
+        }
+
+        return false;
+    }
 }

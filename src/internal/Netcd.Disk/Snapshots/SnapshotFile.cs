@@ -24,23 +24,17 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
     public static SnapshotFile Open(IFileSystem fileSystem, string path)
     {
         using var file = fileSystem.Open(path, FileOpenMode.Read);
-        uint? crc = null;
-        ProtoFileField? snapshot = null;
-        for (var offset = 0L; offset < file.Length;)
-        {
-            var field = ProtoFileField.Read(file, offset, file.Length);
-            crc = field.Number == CrcField ? (uint)field.Value : crc;
-            snapshot = field.Number == SnapshotField ? field : snapshot;
-            offset = field.End;
-        }
-
-        if (crc is not { } expected || snapshot is not { } content || content.Bytes == 0)
-        {
-            throw new SnapshotCorruptException(path, offset: 0, "the checksum or the content is missing");
-        }
-
-        Verify(file, content, expected);
+        var (content, crc) = FindContent(file);
+        _ = Verify(file, content, crc).Count();
         return ReadContent(file, content);
+    }
+
+    /// <summary>Verifies a file a chunk at a time, and yields the size of each.</summary>
+    /// <exception cref="SnapshotCorruptException">The file is invalid.</exception>
+    public static IEnumerable<int> VerifyInSteps(IFile file)
+    {
+        var (content, crc) = FindContent(file);
+        return Verify(file, content, crc);
     }
 
     /// <summary>Reads the data in chunks. Each is valid until the next one is read.</summary>
@@ -61,7 +55,27 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
         }
     }
 
-    private static void Verify(IFile file, ProtoFileField content, uint expected)
+    private static (ProtoFileField Content, uint Crc) FindContent(IFile file)
+    {
+        uint? crc = null;
+        ProtoFileField? snapshot = null;
+        for (var offset = 0L; offset < file.Length;)
+        {
+            var field = ProtoFileField.Read(file, offset, file.Length);
+            crc = field.Number == CrcField ? (uint)field.Value : crc;
+            snapshot = field.Number == SnapshotField ? field : snapshot;
+            offset = field.End;
+        }
+
+        if (crc is not { } expected || snapshot is not { } content || content.Bytes == 0)
+        {
+            throw new SnapshotCorruptException(file.Path, offset: 0, "the checksum or the content is missing");
+        }
+
+        return (content, expected);
+    }
+
+    private static IEnumerable<int> Verify(IFile file, ProtoFileField content, uint expected)
     {
         var buffer = new byte[(int)Math.Min(ChunkBytes, content.Bytes)];
         uint actual = 0;
@@ -75,6 +89,7 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
 
             actual = Crc32C.Update(actual, buffer.AsSpan(0, count));
             offset += count;
+            yield return count;
         }
 
         if (actual != expected)

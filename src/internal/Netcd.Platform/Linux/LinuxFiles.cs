@@ -46,6 +46,12 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
     /// <summary>O_DIRECTORY. Arm uses a different value; there the x64 value means O_DIRECT, which fails on directories.</summary>
     private static int DirectoryOnly => RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm ? 0x4000 : 0x10000;
 
+    /// <summary>O_DIRECT, with the same difference.</summary>
+    private static int Direct => DirectoryOnly == 0x4000 ? 0x10000 : 0x4000;
+
+    /// <remarks>Some file systems refuse the flag.</remarks>
+    public override void BypassCache(SafeFileHandle file) => _ = LinuxCalls.Fcntl(file, SetFlags, Direct);
+
     /// <remarks>Linux 4.14 and later. Some file systems refuse the flag.</remarks>
     public override unsafe bool TryReadCached(SafeFileHandle file, long offset, Span<byte> buffer)
     {

@@ -31,6 +31,9 @@ internal static class ServerInstruments
             "netcd_server_disk_stalled", () => OneIf(member.IsDiskStalled),
             unit: null, "Whether or not a write or sync of the WAL has hung for a request timeout. 1 if it has, 0 otherwise.");
         meter.CreateObservableGauge(
+            "netcd_disk_scrub_end_timestamp_seconds", () => member.Scrubber.Status.LastEnd?.ToUnixTimeSeconds() ?? 0,
+            unit: null, "When the last complete pass of the scrub ended; 0 if none has.");
+        meter.CreateObservableGauge(
             "netcd_disk_wal_wait_seconds", () => member.DiskWait.TotalSeconds,
             unit: null, "For how long the oldest write to the WAL has waited for its sync.");
         meter.CreateObservableGauge(

@@ -130,6 +130,9 @@ public sealed record MemberOptions
     /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB, negative for none.</summary>
     public long QuotaBytes { get; init; }
 
+    /// <summary>The time between two passes of the scrub (<c>--scrub-interval</c>); null for passes on request only.</summary>
+    public TimeSpan? ScrubInterval { get; init; } = TimeSpan.FromDays(1);
+
     /// <summary>Where the cluster keeps its continuous backup; null for none.</summary>
     public ArchiveOptions? Archive { get; init; }
 

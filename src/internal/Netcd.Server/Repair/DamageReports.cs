@@ -47,14 +47,7 @@ public sealed class DamageReports
                 return;
             }
 
-            if (damage.Revisions is var (first, last))
-            {
-                damage = damage with
-                {
-                    Keys = _store.ListKeysChanged(new(first.Main, first.Sub), new(last.Main, last.Sub), Damage.KeysMax),
-                };
-            }
-
+            damage = WithKeys(damage);
             _places.Add(damage);
             _count++;
         }
@@ -63,6 +56,11 @@ public sealed class DamageReports
         MemberLog.FoundDamage(_logger, description);
         Found?.Invoke(damage);
     }
+
+    /// <summary>Takes the keys from the index in memory, which knows them better than a damaged page.</summary>
+    internal Damage WithKeys(Damage damage) => damage.Revisions is var (first, last)
+        ? damage with { Keys = _store.ListKeysChanged(new(first.Main, first.Sub), new(last.Main, last.Sub), Damage.KeysMax) }
+        : damage;
 
     /// <summary>Forgets the damage in files that were repaired or replaced, so that new damage there is announced.</summary>
     internal void Forget(DamagedPart part)

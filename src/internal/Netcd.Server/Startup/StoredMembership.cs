@@ -21,7 +21,11 @@ public sealed record StoredMembership(WalMetadata Identity, ClusterView View)
     public static StoredMembership Read(IFileSystem files, DataDirectoryOptions directory)
     {
         var reader = new DirectoryReader(files, directory);
-        var log = reader.Read().Content;
+        return Of(reader.Read().Content) with { WasForced = reader.WasForced };
+    }
+
+    public static StoredMembership Of(RecoveredState log)
+    {
         var cluster = AppliedState.Load(log.OpenSnapshotData?.Invoke(), readBackend: null).Cluster;
         cluster.LearnersMax = int.MaxValue;
         var recovered = new RecoveredMembership(cluster.View, Configuration.Empty);
@@ -30,6 +34,6 @@ public sealed record StoredMembership(WalMetadata Identity, ClusterView View)
             recovered = recovered.With(entry, cluster, etcdRelease: null);
         }
 
-        return new StoredMembership(log.Metadata, recovered.View) { WasForced = reader.WasForced };
+        return new StoredMembership(log.Metadata, recovered.View);
     }
 }

@@ -35,6 +35,10 @@ internal sealed class NodeReader(BoltReader reader)
     /// <summary>Whether it has a checksum, which matches. It may still be an older node than its parent points to.</summary>
     public bool IsIntact { get; private set; }
 
+    /// <summary>Whether it is a leaf of the tree of buckets.</summary>
+    public bool HasBuckets =>
+        IsLeaf && Count > 0 && BinaryPrimitives.ReadUInt32LittleEndian(Node[BoltLayout.StartOf(0)..]) == BoltLayout.BucketFlag;
+
     /// <summary>What a parent must store to vouch for it.</summary>
     public uint Sum { get; private set; }
 
@@ -56,36 +60,18 @@ internal sealed class NodeReader(BoltReader reader)
         }
     }
 
-    /// <summary>Reads a node without comparing its checksums.</summary>
-    /// <exception cref="DataDirectoryException">The bytes are no node.</exception>
-    public void Parse(NodePlace place)
+    /// <summary>Reads a node even if its checksums do not match. Returns false if the bytes are no node, or cannot be read.</summary>
+    public bool TryParse(NodePlace place)
     {
-        Offset = place.Offset;
-        var node = ReadPages();
-        var flags = BinaryPrimitives.ReadUInt16LittleEndian(node[8..]);
-        var count = BinaryPrimitives.ReadUInt16LittleEndian(node[10..]);
-        if (flags is not (BoltLayout.LeafFlag or BoltLayout.BranchFlag))
+        try
         {
-            throw Malformed($"has flags {flags:x}");
+            Parse(place);
+            return true;
         }
-
-        if (node.Length < BoltLayout.StartOf(count) || (count == 0 && !place.IsInline && Offset != reader.Root.Offset))
+        catch (IOException failure) when (Damage.Of(failure) is not null)
         {
-            throw Malformed($"has {count} elements");
+            return false;
         }
-
-        IsLeaf = flags == BoltLayout.LeafFlag;
-        Pages = place.IsInline ? 0 : node.Length / reader.PageBytes;
-        var checksum = ParseElements(node, count);
-        _hasSums = reader.Meta.HasSums && HasChecksum && (!IsLeaf || IsBucket(0));
-        _end = _sumsStart + (_hasSums ? count * NodeChecksum.Bytes : 0);
-        if (_end > node.Length)
-        {
-            throw Malformed("has no room for the sums of its children");
-        }
-
-        IsIntact = HasChecksum && checksum.Value == BinaryPrimitives.ReadUInt32LittleEndian(node[BoltLayout.StartOf(count)..]);
-        Sum = checksum.SumWith(node[_sumsStart.._end]);
     }
 
     public ReadOnlySpan<byte> KeyAt(int element) => Node.Slice(_elements[element].Start, _elements[element].KeyBytes);
@@ -123,6 +109,36 @@ internal sealed class NodeReader(BoltReader reader)
         return new NodePlace(reader.Offset(page), sum, IsInline: false);
     }
 
+    private void Parse(NodePlace place)
+    {
+        Offset = place.Offset;
+        var node = ReadPages();
+        var flags = BinaryPrimitives.ReadUInt16LittleEndian(node[8..]);
+        var count = BinaryPrimitives.ReadUInt16LittleEndian(node[10..]);
+        if (flags is not (BoltLayout.LeafFlag or BoltLayout.BranchFlag))
+        {
+            throw Malformed($"has flags {flags:x}");
+        }
+
+        if (node.Length < BoltLayout.StartOf(count) || (count == 0 && !place.IsInline && Offset != reader.Root.Offset))
+        {
+            throw Malformed($"has {count} elements");
+        }
+
+        IsLeaf = flags == BoltLayout.LeafFlag;
+        Pages = place.IsInline ? 0 : node.Length / reader.PageBytes;
+        var checksum = ParseElements(node, count);
+        _hasSums = reader.Meta.HasSums && HasChecksum && (!IsLeaf || HasBuckets);
+        _end = _sumsStart + (_hasSums ? count * NodeChecksum.Bytes : 0);
+        if (_end > node.Length)
+        {
+            throw Malformed("has no room for the sums of its children");
+        }
+
+        IsIntact = HasChecksum && checksum.Value == BinaryPrimitives.ReadUInt32LittleEndian(node[BoltLayout.StartOf(count)..]);
+        Sum = checksum.SumWith(node[_sumsStart.._end]);
+    }
+
     private NodeChecksum ParseElements(ReadOnlySpan<byte> node, int count)
     {
         var end = BoltLayout.StartOf(count);
@@ -149,9 +165,6 @@ internal sealed class NodeReader(BoltReader reader)
         _sumsStart = end;
         return checksum;
     }
-
-    private bool IsBucket(int element) =>
-        BinaryPrimitives.ReadUInt32LittleEndian(Node[BoltLayout.StartOf(element)..]) == BoltLayout.BucketFlag;
 
     private long StartOfKey(ReadOnlySpan<byte> node, int element) => BoltLayout.StartOf(element)
         + (long)BinaryPrimitives.ReadUInt32LittleEndian(node[(BoltLayout.StartOf(element) + (IsLeaf ? 4 : 0))..]);

@@ -88,6 +88,12 @@ public sealed class BackendStore : IDisposable
     /// <summary>Called on the thread of a read or a commit that meets a damaged value.</summary>
     internal Action<Damage>? OnDamage { get; set; }
 
+    /// <summary>The last commit. Its pages are whole until the next one has ended.</summary>
+    internal BoltMeta Meta => _current.Meta;
+
+    /// <summary>The newest main revision that was committed.</summary>
+    internal long LastMain => _current.LastMain;
+
     internal bool HasKeys => _current.Keys.Groups.Length > 0;
 
     internal string Path
@@ -181,6 +187,13 @@ public sealed class BackendStore : IDisposable
         {
             Truncate(Math.Max(_current.Bytes, _current.FileBytes - TruncatedBytesMax));
         }
+    }
+
+    /// <summary>Runs a function while no commit does.</summary>
+    internal T BetweenCommits<T>(Func<T> read)
+    {
+        using var scope = _gate.EnterScope();
+        return read();
     }
 
     /// <summary>Closes the file, after the commit that may be running.</summary>

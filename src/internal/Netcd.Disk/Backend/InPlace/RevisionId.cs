@@ -7,6 +7,8 @@ public readonly record struct RevisionId(long Main, long Sub)
 {
     internal RevisionId Next => this with { Sub = Sub + 1 };
 
+    internal RevisionId Previous => Sub > 0 ? this with { Sub = Sub - 1 } : new(Main - 1, int.MaxValue);
+
     internal bool IsBefore(RevisionId other) => Main < other.Main || (Main == other.Main && Sub < other.Sub);
 
     /// <summary>Returns null if the bytes are no revision.</summary>

@@ -1,0 +1,70 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Disk;
+using Netcd.Disk.Reading;
+using Netcd.Disk.Salvage;
+using Netcd.Server.Startup;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>Implements <c>repair --salvage</c>, the last resort of a member that has no other copy.</summary>
+internal static class SalvageCommand
+{
+    /// <returns>False if no file is damaged.</returns>
+    /// <exception cref="IOException">The directory is in use, or too little of it is sound.</exception>
+    public static bool Run(Invocation call, DataDirectoryOptions options)
+    {
+        var hasPeers = false;
+        var (rewritten, losses) = DirectorySalvage.Run(SourceDirectory.Files, options, log => hasPeers = Approve(call, options, log));
+        if (rewritten.Count == 0)
+        {
+            return false;
+        }
+
+        foreach (var loss in losses)
+        {
+            ResultPrinter.Print(call, $"{loss.File}: {loss.Description}.", json =>
+            {
+                json.WriteString("file", loss.File);
+                json.WriteString("loss", loss.Description);
+                if (loss.Key is { } key)
+                {
+                    json.WriteBase64String("key", key);
+                }
+            });
+        }
+
+        var result = $"Rewrote {string.Join(" and ", rewritten)}{(losses.Count == 0 ? " without a loss" : "")}. "
+            + $"The old files are kept as *.broken. {options.Path} is ready to start{(hasPeers ? " with --force-new-cluster" : "")}."
+            + (losses.Count == 0 ? "" : " Restart the clients that cache keys.");
+        ResultPrinter.Print(call, result, json =>
+        {
+            json.WriteString("directory", options.Path);
+            json.WriteBoolean("repaired", value: true);
+            json.WriteTexts("rewritten", rewritten);
+            json.WriteNumber("losses", losses.Count);
+        });
+        return true;
+    }
+
+    /// <summary>A member that has dropped data must not meet its peers again: it would differ from them.</summary>
+    /// <returns>Whether the member has peers.</returns>
+    private static bool Approve(Invocation call, DataDirectoryOptions options, RecoveredState log)
+    {
+        var membership = StoredMembership.Of(log);
+        if (membership.Self is null)
+        {
+            var backend = new DirectoryReader(SourceDirectory.Files, options).Backend;
+            throw Refusal("the sound part of the log does not have the member itself. Restore a backup. If db is whole, this saves the v3 "
+                + $"keys: ETCDCTL_API=3 netcdctl snapshot restore {backend} --skip-hash-check --data-dir NEW");
+        }
+
+        var hasPeers = membership.View.Members.Count > 1;
+        return hasPeers && !call.Flags.Switch("without-peers")
+            ? throw Refusal("this member has peers, and repairs itself from them when it starts. If they are lost for good, add "
+                + "--without-peers")
+            : hasPeers;
+    }
+
+    private static CommandException Refusal(string reason) => new(ExitCode.ClusterNotHealthy, $"Error:  {reason}\nNothing was changed.");
+}

@@ -1,0 +1,220 @@
+using Netcd.Disk.Backend;
+using Netcd.Disk.Files;
+using Netcd.Disk.Segments;
+using Netcd.Disk.Snapshots;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Raft.Wire;
+
+namespace Netcd.Disk.Salvage;
+
+/// <summary>The sound records of a damaged log. An entry that is lost becomes an empty one, so that all others keep their index.</summary>
+internal sealed class WalSalvage
+{
+    private const int WriteBytes = 1 << 20;
+
+    private readonly IFileSystem _fileSystem;
+    private readonly DirectoryLayout _layout;
+    private readonly List<string> _segments;
+    private readonly SnapshotFile? _snapshot;
+    private readonly List<Entry> _entries = [];
+    private readonly List<SalvageLoss> _skipped = [];
+    private WalMetadata? _metadata;
+    private HardState _state;
+    private bool _markerHasMembers;
+
+    public WalSalvage(IFileSystem fileSystem, DirectoryLayout layout)
+    {
+        _fileSystem = fileSystem;
+        _layout = layout;
+        _snapshot = fileSystem.List(layout.Snapshots).Reverse().Where(static name => SnapshotName.Parse(name) is not null)
+            .Select(TryOpenSnapshot).FirstOrDefault(static snapshot => snapshot is not null);
+        _segments = [.. fileSystem.List(layout.Wal).Where(static name => SegmentName.Parse(name) is not null)];
+        var first = _segments.FindLastIndex(name => SegmentName.Parse(name)?.Index <= Start.Index);
+        _segments.Skip(first).ToList().ForEach(name => ReadSegment(Path.Combine(layout.Wal, name)));
+    }
+
+    /// <summary>The newest sound snapshot.</summary>
+    public EntryId Start => _snapshot?.Metadata.Id ?? EntryId.Zero;
+
+    /// <summary>Returns the log without gaps, up to an entry that <c>db</c> includes at least, and what it lacks.</summary>
+    /// <exception cref="DataDirectoryException">No record tells whose log it is.</exception>
+    public (RecoveredState Log, List<SalvageLoss> Losses) Complete(ulong backendIndex)
+    {
+        var commit = Math.Max(Math.Max(_state.Commit, Start.Index), backendIndex);
+        var entries = new List<Entry>();
+        var losses = new List<SalvageLoss>(_skipped);
+        var last = Start;
+        foreach (var entry in _entries)
+        {
+            FillBefore(entry.Index);
+            entries.Add(entry);
+            last = entry.Id;
+        }
+
+        FillBefore(commit + 1);
+        var state = last.Term > _state.Term ? new HardState(last.Term, MemberId.None, commit) : _state;
+        var metadata = _metadata ?? throw new DataDirectoryException(
+            _layout.Wal, "has no sound record of the member's ID", "Restore a backup.");
+        var snapshot = _snapshot;
+        return (
+            new RecoveredState(
+                metadata, snapshot?.Metadata, snapshot is null ? null : () => snapshot.ReadData(_fileSystem),
+                state with { Commit = commit }, entries),
+            losses);
+
+        void FillBefore(ulong index)
+        {
+            if (last.Index + 1 < index)
+            {
+                var kept = index - 1 <= backendIndex ? "; db has the v3 writes among them" : "";
+                losses.Add(new SalvageLoss(_layout.Wal, $"the entries {last.Index + 1} to {index - 1} are dropped{kept}"));
+            }
+
+            while (last.Index + 1 < index)
+            {
+                last = new EntryId(Math.Max(last.Term, 1), last.Index + 1);
+                entries.Add(new Entry { Type = EntryType.Normal, Id = last });
+            }
+        }
+    }
+
+    /// <summary>Writes a log as one new segment, which recovery prefers at once, and then renames the old ones.</summary>
+    public void Replace(RecoveredState log)
+    {
+        var name = new SegmentName(SegmentName.Parse(_segments[^1])!.Value.Sequence + 1, Start.Index); // Only valid names are listed.
+        AtomicFile.Replace(_fileSystem, Path.Combine(_layout.Wal, name.ToString()), file =>
+        {
+            var records = new RecordWriter();
+            records.AddCrc();
+            records.AddMetadata(log.Metadata);
+            records.AddSnapshotMarker(Start, _markerHasMembers ? log.Snapshot : null);
+            foreach (var entry in log.Entries)
+            {
+                records.AddEntry(entry);
+                if (records.Frames.Length >= WriteBytes)
+                {
+                    file.Write(file.Length, records.Frames);
+                    records.Reset(records.Crc);
+                }
+            }
+
+            records.AddState(log.State);
+            file.Write(file.Length, records.Frames);
+        });
+        foreach (var path in _segments.Select(old => Path.Combine(_layout.Wal, old)))
+        {
+            _fileSystem.Rename(path, path + SegmentSet.BrokenSuffix);
+        }
+
+        _fileSystem.SyncDirectory(_layout.Wal);
+    }
+
+    private SnapshotFile? TryOpenSnapshot(string name)
+    {
+        try
+        {
+            return SnapshotFile.Open(_fileSystem, Path.Combine(_layout.Snapshots, name));
+        }
+        catch (IOException failure) when (Damage.Of(failure) is not null)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// A record's checksum continues that of the one before. So after a gap, the first record only yields the checksum for the next.
+    /// </summary>
+    private void ReadSegment(string path)
+    {
+        var bytes = ReadAll(path);
+        var end = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
+        var soundEnd = 0;
+        uint crc = 0;
+        for (var offset = 0; offset < end;)
+        {
+            var rest = bytes.AsSpan(offset);
+            if (rest.Length < FrameHeader.Bytes || !FrameHeader.TryParse(rest, out var frame) || frame.FrameBytes > rest.Length
+                || !RecordLayout.TryParse(rest.Slice(FrameHeader.Bytes, frame.RecordBytes), out var record)
+                || record.Bytes != frame.RecordBytes)
+            {
+                offset++;
+                continue;
+            }
+
+            var data = rest.Slice(FrameHeader.Bytes, record.Bytes)[record.DataStart..];
+            if (offset == 0 ? record.Type == RecordType.Crc : record.Crc == Crc32C.Update(crc, data) && TryAccept(record.Type, data))
+            {
+                Skip(offset);
+                soundEnd = offset + (int)frame.FrameBytes;
+            }
+
+            crc = record.Crc;
+            offset += (int)frame.FrameBytes;
+        }
+
+        Skip(end);
+
+        void Skip(int to)
+        {
+            if (soundEnd < to)
+            {
+                _skipped.Add(new SalvageLoss(path, $"the records between byte {soundEnd} and byte {to} are dropped"));
+            }
+        }
+    }
+
+    private bool TryAccept(RecordType type, ReadOnlySpan<byte> data)
+    {
+        if (RecordValidator.FindProblem(type, data, position: type == RecordType.Metadata ? 1 : 2) is not null)
+        {
+            return false;
+        }
+
+        if (type == RecordType.Metadata)
+        {
+            _metadata = WalMetadataCodec.Decode(data);
+        }
+        else if (type == RecordType.State)
+        {
+            _state = HardStateCodec.Decode(data);
+        }
+        else if (type == RecordType.SnapshotMarker && SnapshotMarkerCodec.Decode(data) == Start)
+        {
+            _markerHasMembers = SnapshotMarkerCodec.HasMembers(data);
+        }
+        else if (type == RecordType.Entry)
+        {
+            var entry = EntryCodec.Decode(data);
+            var kept = _entries.FindLastIndex(earlier => earlier.Index < entry.Index) + 1;
+            _entries.RemoveRange(kept, _entries.Count - kept); // A new leader overwrote the end of the log (Raft §5.3).
+            if (entry.Index > Start.Index)
+            {
+                _entries.Add(entry);
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>What the device cannot read stays zero.</summary>
+    private byte[] ReadAll(string path)
+    {
+        const int PageBytes = 4096;
+        using var file = _fileSystem.Open(path, FileOpenMode.Observe);
+        var bytes = new byte[file.Length];
+        for (var offset = 0; offset < bytes.Length; offset += PageBytes)
+        {
+            try
+            {
+                file.Read(offset, bytes.AsSpan(offset, Math.Min(PageBytes, bytes.Length - offset)));
+            }
+            catch (DiskFailedException failure) when (failure.Error == DiskError.InputOutput)
+            {
+                // The records there are dropped.
+            }
+        }
+
+        return bytes;
+    }
+}

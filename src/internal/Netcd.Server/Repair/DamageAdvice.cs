@@ -1,0 +1,52 @@
+using Netcd.Disk;
+using Netcd.Disk.Checking;
+using Netcd.Disk.Files;
+using Netcd.Server.Options;
+
+namespace Netcd.Server.Repair;
+
+/// <summary>Tells the operator of a member without peers what is damaged, and which commands bring it back.</summary>
+public static class DamageAdvice
+{
+    private const int PlacesMax = 5;
+
+    /// <summary>Names the keys in the damaged file of a member that cannot start, and the remedies. Reads the whole <c>db</c>.</summary>
+    public static string AtStart(Damage damage, MemberOptions options, IFileSystem files)
+    {
+        var places = damage.Part == DamagedPart.Backend && files.FileExists(damage.File) ? BackendCheck.Run(files, damage.File) : [];
+        var keys = places.Take(PlacesMax).Select(place => place.Offset == damage.Offset ? place.DescribeKeys() : $" {place.Describe()}");
+        var more = places.Count > PlacesMax ? $" \"netcdctl verify\" lists all {places.Count} places." : "";
+        return $"{string.Concat(keys)}{more} {Remedies(options)}".TrimStart();
+    }
+
+    /// <summary>Returns the command that saves what is sound in a directory.</summary>
+    public static string SalvageCommand(string dataDirectory, string? walDirectory) =>
+        $"netcdctl repair --salvage --data-dir {Quote(dataDirectory)}{(walDirectory is null ? "" : $" --wal-dir {Quote(walDirectory)}")}";
+
+    internal static string Remedies(MemberOptions options)
+    {
+        var directory = Path.GetFullPath(options.DataDirectory);
+        var salvage = SalvageCommand(directory, options.WalDirectory is { } wal ? Path.GetFullPath(wal) : null);
+        if (options.Archive is not { } archive)
+        {
+            return $"This member has no peers and no --backup-url. To save what is sound, stop it and run: {salvage}";
+        }
+
+        var urls = options.AdvertisePeerUrls
+            ?? [.. options.InitialCluster.Where(member => member.Name == options.Name).SelectMany(static member => member.PeerUrls)];
+        var output = Path.Combine(directory, "restored");
+        var restore = $"netcdctl restore --backup-url {Quote(archive.Url)}"
+            + (archive.KeyFile is "" ? "" : $" --backup-key-file {Quote(archive.KeyFile)}")
+            + (urls.IsEmpty ? "" : $" --initial-cluster {Quote(string.Join(',', urls.Select(url => $"{options.Name}={url}")))}")
+            + $" --output-dir {Quote(output)}";
+        return $"This member has no peers. To restore its backup, stop it and run: {restore} ; then start it with --data-dir "
+            + $"{Quote(Path.Combine(output, urls.IsEmpty ? "default" : options.Name))}"
+            + $"{(options.WalDirectory is null ? "" : " and without --wal-dir")}. To save what is sound instead, run: {salvage}";
+    }
+
+    /// <summary>Quotes an argument for a shell, if it needs that.</summary>
+    private static string Quote(string argument) =>
+        argument.All(static next => char.IsAsciiLetterOrDigit(next) || "/:.,=_-@+".Contains(next) || next == Path.DirectorySeparatorChar)
+            ? argument
+            : OperatingSystem.IsWindows() ? $"\"{argument}\"" : $"'{argument.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+}

@@ -1,0 +1,180 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+
+namespace Netcd.Server.Repair;
+
+/// <summary>Reads the member's files slowly in the background, so that damage in cold data is found while other copies exist.</summary>
+/// <remarks>The driver's ticks start one small job at a time. The public members are thread-safe.</remarks>
+public sealed class Scrubber
+{
+    private const long JobBytes = 1 << 20;
+    private const int DamageMax = 64;
+
+    /// <summary>The first pass after a start, and one after a failure, waits for at least this part of the interval.</summary>
+    private const int IntervalParts = 24;
+
+    /// <summary>With <see cref="JobBytes"/>, at most 10 MiB per second.</summary>
+    private static readonly TimeSpan JobInterval = TimeSpan.FromMilliseconds(95);
+
+    private readonly DataDirectory _directory;
+    private readonly DamageReports _reports;
+    private readonly MemberOptions _options;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly List<Damage> _found = [];
+    private readonly Lock _gate = new();
+    private ScrubStatus _status;
+    private bool _isRequested;
+    private IEnumerator<long>? _pass;
+    private Task _job = Task.CompletedTask;
+    private long _jobStart;
+    private long _waitStart;
+    private TimeSpan? _wait;
+    private volatile bool _isStopped;
+
+    internal Scrubber(MemberId id, DataDirectory directory, DamageReports reports, MemberOptions options, TimeProvider time, ILogger logger)
+    {
+        _directory = directory;
+        _reports = reports;
+        _options = options;
+        _time = time;
+        _logger = logger;
+        _status = new ScrubStatus(IsRunning: false, ReadBytes: 0, directory.Markers.ReadScrubEnd());
+
+        // A start has just read everything. The ID keeps the members' first passes apart.
+        var part = options.ScrubInterval / IntervalParts;
+        var left = options.ScrubInterval - (time.GetUtcNow() - _status.LastEnd);
+        Wait(left > part && left <= options.ScrubInterval ? left : part * (1 + (id.Value % 60 / 60.0)));
+    }
+
+    public ScrubStatus Status
+    {
+        get
+        {
+            using var scope = _gate.EnterScope();
+            return _isRequested ? _status with { IsRunning = true } : _status;
+        }
+    }
+
+    /// <summary>Asks for a pass. One that is running begins again, since it may be past what the caller suspects.</summary>
+    public void Request()
+    {
+        using var scope = _gate.EnterScope();
+        _isRequested = true;
+    }
+
+    /// <summary>Driver thread.</summary>
+    internal void Tick()
+    {
+        if (!_job.IsCompleted)
+        {
+            return;
+        }
+
+        _job.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
+        lock (_gate)
+        {
+            if (_isRequested || (_pass is null && _time.GetElapsedTime(_waitStart) >= _wait))
+            {
+                _isRequested = false;
+                _status = _status with { IsRunning = true, ReadBytes = 0 };
+                _found.Clear();
+                _pass?.Dispose();
+                _pass = Steps().GetEnumerator();
+            }
+        }
+
+        if (_pass is { } pass && _time.GetElapsedTime(_jobStart) >= JobInterval)
+        {
+            _jobStart = _time.GetTimestamp();
+            _job = _options.Threads.Run(() => RunJob(pass));
+        }
+    }
+
+    /// <summary>Call it before the directory is closed.</summary>
+    internal void Stop()
+    {
+        _isStopped = true;
+        _ = _job.ContinueWith(
+            _ => _pass?.Dispose(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+    }
+
+    /// <summary>Defers the call, which may wait for the disk, from the driver to the first job.</summary>
+    private IEnumerable<long> Steps()
+    {
+        foreach (var bytes in _directory.Scrub(Report))
+        {
+            yield return bytes;
+        }
+    }
+
+    private void RunJob(IEnumerator<long> pass)
+    {
+        try
+        {
+            for (var bytes = 0L; bytes < JobBytes && !_isStopped; bytes += pass.Current)
+            {
+                if (!pass.MoveNext())
+                {
+                    Finish();
+                    return;
+                }
+
+                Update(status => status with { ReadBytes = status.ReadBytes + pass.Current });
+            }
+        }
+        catch (IOException failure)
+        {
+            if (!_isStopped)
+            {
+                MemberLog.ScrubFailed(_logger, failure.Message);
+                End(_status with { Failure = failure.Message }, _options.ScrubInterval / IntervalParts);
+            }
+        }
+    }
+
+    private void Report(Damage damage)
+    {
+        if (!_isStopped && _found.Count < DamageMax && !_found.Exists(known => known.File == damage.File && known.Offset == damage.Offset))
+        {
+            _found.Add(_reports.WithKeys(damage));
+            _reports.Report(damage);
+        }
+    }
+
+    private void Finish()
+    {
+        if (_isStopped)
+        {
+            return;
+        }
+
+        var now = _time.GetUtcNow();
+        _directory.Markers.SetScrubEnd(now);
+        MemberLog.ScrubEnded(_logger, _status.ReadBytes, _found.Count);
+        End(_status with { LastEnd = now, Failure = null }, _options.ScrubInterval);
+    }
+
+    private void End(ScrubStatus status, TimeSpan? wait)
+    {
+        _pass?.Dispose();
+        _pass = null;
+        Wait(wait);
+        Update(_ => status with { IsRunning = false, Damage = [.. _found] });
+    }
+
+    private void Wait(TimeSpan? wait)
+    {
+        _waitStart = _time.GetTimestamp();
+        _wait = wait;
+    }
+
+    private void Update(Func<ScrubStatus, ScrubStatus> change)
+    {
+        using var scope = _gate.EnterScope();
+        _status = change(_status);
+    }
+}

@@ -1,0 +1,141 @@
+using Netcd.Disk;
+using Netcd.Disk.Checking;
+using Netcd.Disk.Salvage;
+using Netcd.Server.Options;
+using Netcd.TestKit.Files;
+using static Netcd.Server.Tests.Repair.SingleMember;
+
+namespace Netcd.Server.Tests.Repair;
+
+/// <summary>A member without any other copy keeps all that is sound, and the operator learns what it has dropped.</summary>
+public sealed class SalvageTests
+{
+    private static readonly DataDirectoryOptions Directory = new() { Path = "/data" };
+
+    private readonly MemoryFileSystem _files = new();
+
+    [Fact]
+    public async Task One_bad_value_costs_only_its_key()
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        Flip(_files, Db, "<value 7>");
+        var damaged = _files.ReadAll(Db);
+
+        Assert.Equal(["revision 9 of the key \"k7\" is dropped: the key is gone"], Salvage());
+
+        await AssertKeysAsync(missing: [7]);
+        Assert.Equal(damaged, _files.ReadAll(Db + ".broken"));
+    }
+
+    [Fact]
+    public async Task A_log_that_has_every_write_replaces_the_file()
+    {
+        await FillAndStopAsync(SingleMember.Options with { SnapshotCount = 1000 });
+        Write(_files, Db, offset: 0, new byte[5 * PageBytes]);
+
+        Assert.Empty(Salvage());
+
+        await AssertKeysAsync(missing: []);
+    }
+
+    [Fact]
+    public async Task Without_its_meta_pages_the_file_is_read_from_its_newest_root()
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        Write(_files, Db, offset: 0, new byte[2 * PageBytes]);
+
+        Assert.Empty(Salvage());
+
+        await AssertKeysAsync(missing: []);
+    }
+
+    [Fact]
+    public async Task The_leaves_below_a_lost_branch_are_saved()
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        foreach (var (page, _) in _files.ReadAll(Db).Chunk(PageBytes).Index().Where(static page => page.Item is { Length: > 8 } bytes
+            && page.Index > 1 && BitConverter.ToInt64(bytes) == page.Index && bytes[8] == 1))
+        {
+            Write(_files, Db, page * PageBytes, new byte[PageBytes]);
+        }
+
+        Assert.Contains(Salvage(), static loss => loss.Contains($"{Keys} records were found in other pages", StringComparison.Ordinal));
+
+        await AssertKeysAsync(missing: []);
+    }
+
+    [Fact]
+    public async Task A_dropped_last_revision_is_not_used_again()
+    {
+        await using (var running = await RunningMember.StartAsync(_files, SingleMember.Options with { SnapshotCount = 1 }))
+        {
+            await FillAsync(running);
+            await PutAsync(running, "k3", "<newer>".PadRight(100));
+            for (var i = 0; i < 6; i++)
+            {
+                await running.PutAsync("/other", "1");
+                await PassAsync(running, seconds: 1);
+            }
+        }
+
+        Flip(_files, Db, "<newer>");
+
+        Assert.Equal(
+            [
+                "revision 32 of the key \"k3\" is dropped: the key has the value of revision 5 again",
+                "the history is compacted at revision 32, so that no revision is used twice",
+            ],
+            Salvage());
+
+        await using var restarted = await RunningMember.StartAsync(_files, SingleMember.Options);
+        Assert.Equal((32, ValueOf(3)), (restarted.Member.V3.Store.CurrentRevision, Read(restarted, "k3")));
+    }
+
+    [Fact]
+    public async Task Damage_in_the_log_costs_only_its_entries_and_none_that_db_has()
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        Flip(_files, FileWith(_files, "/data/member/wal", "<value 27>"), "<value 27>");
+        Flip(_files, FileWith(_files, "/data/member/wal", "<v2 old>"), "<v2 old");
+        await Assert.ThrowsAsync<WalCorruptException>(() => RunningMember.StartAsync(_files, SingleMember.Options));
+
+        Assert.Equal(2, Salvage().Count(static loss => loss.StartsWith("the entries", StringComparison.Ordinal)));
+
+        await AssertKeysAsync(missing: []);
+        await using var restarted = await RunningMember.StartAsync(_files, SingleMember.Options);
+        Assert.Null(restarted.Read("/old"));
+    }
+
+    [Fact]
+    public async Task A_whole_directory_and_a_refused_salvage_change_nothing()
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        Assert.Empty(DirectorySalvage.Run(_files, Directory, static _ => { }).Rewritten);
+        Flip(_files, Db, "<value 7>");
+        var names = _files.List("/data/member/snap");
+
+        Assert.Throws<TimeoutException>(() => DirectorySalvage.Run(_files, Directory, static _ => throw new TimeoutException()));
+
+        Assert.Equal(names, _files.List("/data/member/snap"));
+        Assert.Contains("\"k7\"", Assert.Single(BackendCheck.Run(_files, Db)).Describe(), StringComparison.Ordinal);
+    }
+
+    private async Task FillAndStopAsync(MemberOptions options)
+    {
+        await using var running = await RunningMember.StartAsync(_files, options);
+        await FillAsync(running);
+    }
+
+    private string[] Salvage() =>
+        [.. DirectorySalvage.Run(_files, Directory, static _ => { }).Losses.Select(static loss => loss.Description)];
+
+    private async Task AssertKeysAsync(int[] missing)
+    {
+        await using var running = await RunningMember.StartAsync(_files, SingleMember.Options);
+        await PutAsync(running, "next", "1");
+        Assert.Equal(
+            Enumerable.Range(0, Keys).Select(key => missing.Contains(key) ? null : ValueOf(key)),
+            Enumerable.Range(0, Keys).Select(key => Read(running, $"k{key}")));
+        Assert.Equal("<v2 new>", running.Read("/new"));
+    }
+}

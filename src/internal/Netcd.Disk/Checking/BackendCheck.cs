@@ -48,7 +48,7 @@ public static class BackendCheck
     }
 
     /// <summary>Adds to the damage of a node what it holds.</summary>
-    internal static Damage Describe(BoltReader reader, string bucket, Subtree tree, Damage damage)
+    internal static Damage Describe(BoltReader reader, string bucket, BoltSubtree tree, Damage damage)
     {
         if (bucket != BackendSchema.KeyBucket)
         {
@@ -64,12 +64,12 @@ public static class BackendCheck
     }
 
     /// <summary>Returns the first and last revision that a subtree of the keys may have.</summary>
-    internal static (RevisionId First, RevisionId Last) RangeOf(Subtree tree) => (
+    internal static (RevisionId First, RevisionId Last) RangeOf(BoltSubtree tree) => (
         RevisionId.Read(tree.FirstKey, out _) ?? new RevisionId(Main: 1, Sub: 0),
         RevisionId.Read(tree.NextKey, out _)?.Previous ?? new RevisionId(long.MaxValue, Sub: 0));
 
     /// <summary>Lists the records that are damaged in a leaf whose structure is whole. Empty if the node does not tell.</summary>
-    internal static List<(RevisionId Id, byte[]? Key)> FindUnsound(BoltReader reader, Subtree tree)
+    internal static List<(RevisionId Id, byte[]? Key)> FindUnsound(BoltReader reader, BoltSubtree tree)
     {
         var leaf = new NodeReader(reader);
         var (next, last) = RangeOf(tree);

@@ -124,7 +124,7 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
             .Read(reader.FindBucket(name)!.Value); // The name is that of a bucket.
         return new BackendBucket(name, pairs);
 
-        void CopyFrom(Subtree gap)
+        void CopyFrom(BoltSubtree gap)
         {
             var leaf = new NodeReader(reader);
             if (!leaf.TryParse(gap.Root) || !leaf.IsLeaf || leaf.IsIntact) // An intact one is outdated.

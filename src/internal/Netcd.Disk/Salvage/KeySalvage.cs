@@ -18,7 +18,7 @@ internal sealed class KeySalvage
         Comparer<RevisionId>.Create(static (left, right) => (left.Main, left.Sub).CompareTo((right.Main, right.Sub)));
 
     private readonly BoltReader _reader;
-    private readonly List<Subtree> _gaps = [];
+    private readonly List<BoltSubtree> _gaps = [];
     private readonly List<RevisionId> _gapStarts = [];
     private readonly SortedDictionary<RevisionId, Stray> _strays = new(Order);
 
@@ -92,7 +92,7 @@ internal sealed class KeySalvage
         return losses;
     }
 
-    private void Walk(PairVisitor visit, Action<Subtree> onGap)
+    private void Walk(PairVisitor visit, Action<BoltSubtree> onGap)
     {
         if (_reader.FindBucket(BackendSchema.KeyBucket) is { } root)
         {
@@ -145,7 +145,7 @@ internal sealed class KeySalvage
         return newest;
     }
 
-    private SalvageLoss LossOf(Subtree gap, int saved)
+    private SalvageLoss LossOf(BoltSubtree gap, int saved)
     {
         var (first, last) = BackendCheck.RangeOf(gap);
         var range = gap.NextKey is null ? $"from {first.Main} on" : $"{first.Main} to {last.Main}";

@@ -137,7 +137,8 @@ public sealed class ClientApi : IHttpHandler
 
     /// <summary>Returns whether the request is a change with a body that no endpoint reads.</summary>
     private static bool HasUnusedBody(HttpExchange exchange) => exchange.HasUnreadBody
-        && (exchange.Method == RequestMethod.Delete || exchange.Path.SequenceEqual(V2AuthEndpoint.EnablePath));
+        && (exchange.Method == RequestMethod.Delete || exchange.Path.SequenceEqual(V2AuthEndpoint.EnablePath)
+            || exchange.Path.SequenceEqual(ScrubEndpoint.Path));
 
     private async ValueTask DrainBodyAndRouteAsync(HttpExchange exchange)
     {

@@ -13,9 +13,16 @@ public sealed class BackupHistoryMarkers
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
 
+    public BackupHistoryMarkers(IFileSystem fileSystem, DataDirectoryOptions directory)
+        : this(fileSystem, new DirectoryLayout(fileSystem, directory).Member)
+    {
+    }
+
     internal BackupHistoryMarkers(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
 
     public bool Contains(string history) => Marker(Prefix + history).IsSet;
+
+    public IReadOnlyList<string> ListOwn() => [.. List(Prefix).Except(List(ForcedPrefix)).Select(static name => name[Prefix.Length..])];
 
     public void Set(string history, bool isOwn) => Marker(Prefix + history).Set(isOwn);
 

@@ -6,7 +6,7 @@ namespace Netcd.Disk;
 /// <param name="problem">What was expected and what was found.</param>
 public sealed class WalCorruptException(string file, long offset, string problem)
     : IOException($"WAL {file} is damaged at byte {offset}: {problem}. The file was not changed. Restore the data directory " +
-        "from a backup, or remove this member from its cluster and add it again with an empty directory.")
+        "from a backup or, if it has peers, remove this member from its cluster and add it again with an empty directory.")
 {
     public string File { get; } = file;
 

@@ -170,7 +170,7 @@ internal sealed class SharedComponents
     {
         if (Membership.IsAlone)
         {
-            var remedies = DamageAdvice.Remedies(Options);
+            var remedies = DamageAdvice.Remedies(Options, Directory.BackupHistories);
             MemberLog.DamageNeedsOperator(Logger, remedies);
         }
     }

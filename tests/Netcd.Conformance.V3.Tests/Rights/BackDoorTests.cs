@@ -40,6 +40,7 @@ public sealed class BackDoorTests : IDisposable
             [
                 ("POST", "/v2/members", urls), ("POST", "/v2/members?force=true", urls), ("PUT", $"/v2/members/{self["id"]}", urls),
                 ("DELETE", $"/v2/members/{self["id"]}?force=true", null), ("PUT", "/config/local/log", Level),
+                ("GET", "/config/local/scrub", null), ("PUT", "/config/local/scrub", null),
             ])
             {
                 var response = await server.RequestAsync(method, target, credentials, body);
@@ -66,6 +67,7 @@ public sealed class BackDoorTests : IDisposable
         Assert.Equal(201, added.Status);
         Assert.Equal(204, (await server.RequestAsync("DELETE", $"/v2/members/{JsonNode.Parse(added.Body)!["id"]}", token)).Status);
         Assert.Equal(204, (await server.RequestAsync("PUT", "/config/local/log", $"Bearer {token}", Level)).Status);
+        Assert.Equal(200, (await server.RequestAsync("PUT", "/config/local/scrub", token)).Status);
 
         Assert.Equal(200, (await server.RequestAsync("POST", "/v3/auth/disable", Root, "{}")).Status);
         Assert.Equal(401, (await server.RequestAsync("DELETE", "/v2/members/1", Root)).Status);

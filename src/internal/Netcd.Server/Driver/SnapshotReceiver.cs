@@ -133,7 +133,7 @@ internal sealed class SnapshotReceiver(
                 received.Dispose();
                 done.SetException(new IOException(
                     $"its v2 index {v2Index} is behind this member's {keys.CurrentIndex}. If the leader is an etcd 3.6 or later, "
-                    + "it has no v2 data: back up this member's, and start it with --rejoin"));
+                    + "it has no v2 data: back up this member's, move its data directory away, and start it with --rejoin"));
             }
             else if (driver.TryInstallSnapshot(received))
             {

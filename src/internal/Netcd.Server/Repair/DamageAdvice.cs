@@ -16,14 +16,15 @@ public static class DamageAdvice
         var places = damage.Part == DamagedPart.Backend && files.FileExists(damage.File) ? BackendCheck.Run(files, damage.File) : [];
         var keys = places.Take(PlacesMax).Select(place => place.Offset == damage.Offset ? place.DescribeKeys() : $" {place.Describe()}");
         var more = places.Count > PlacesMax ? $" \"netcdctl verify\" lists all {places.Count} places." : "";
-        return $"{string.Concat(keys)}{more} {Remedies(options)}".TrimStart();
+        var histories = new BackupHistoryMarkers(files, new DataDirectoryOptions { Path = options.DataDirectory });
+        return $"{string.Concat(keys)}{more} {Remedies(options, histories)}".TrimStart();
     }
 
     /// <summary>Returns the command that saves what is sound in a directory.</summary>
     public static string SalvageCommand(string dataDirectory, string? walDirectory) =>
         $"netcdctl repair --salvage --data-dir {Quote(dataDirectory)}{(walDirectory is null ? "" : $" --wal-dir {Quote(walDirectory)}")}";
 
-    internal static string Remedies(MemberOptions options)
+    internal static string Remedies(MemberOptions options, BackupHistoryMarkers histories)
     {
         var directory = Path.GetFullPath(options.DataDirectory);
         var salvage = SalvageCommand(directory, options.WalDirectory is { } wal ? Path.GetFullPath(wal) : null);
@@ -35,13 +36,28 @@ public static class DamageAdvice
         var urls = options.AdvertisePeerUrls
             ?? [.. options.InitialCluster.Where(member => member.Name == options.Name).SelectMany(static member => member.PeerUrls)];
         var output = Path.Combine(directory, "restored");
-        var restore = $"netcdctl restore --backup-url {Quote(archive.Url)}"
-            + (archive.KeyFile is "" ? "" : $" --backup-key-file {Quote(archive.KeyFile)}")
+        var source = archive.Url.Contains("://", StringComparison.Ordinal) ? archive.Url : Path.GetFullPath(archive.Url);
+        var restore = $"netcdctl restore --backup-url {Quote(source)}"
+            + HistoryFlag(histories)
+            + (archive.KeyFile is "" ? "" : $" --backup-key-file {Quote(Path.GetFullPath(archive.KeyFile))}")
             + (urls.IsEmpty ? "" : $" --initial-cluster {Quote(string.Join(',', urls.Select(url => $"{options.Name}={url}")))}")
             + $" --output-dir {Quote(output)}";
         return $"This member has no peers. To restore its backup, stop it and run: {restore} ; then start it with --data-dir "
             + $"{Quote(Path.Combine(output, urls.IsEmpty ? "default" : options.Name))}"
             + $"{(options.WalDirectory is null ? "" : " and without --wal-dir")}. To save what is sound instead, run: {salvage}";
+    }
+
+    /// <summary>After an earlier restore, the backup has several histories.</summary>
+    private static string HistoryFlag(BackupHistoryMarkers histories)
+    {
+        try
+        {
+            return histories.ListOwn() is [var own] ? $" --history {Quote(own)}" : "";
+        }
+        catch (IOException)
+        {
+            return ""; // The restore then lists them.
+        }
     }
 
     /// <summary>Quotes an argument for a shell, if it needs that.</summary>

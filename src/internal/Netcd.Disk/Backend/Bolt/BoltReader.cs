@@ -125,7 +125,8 @@ internal sealed class BoltReader
         : throw Malformed(offset: null, $"it refers to page {page}");
 
     public DataDirectoryException Malformed(long? offset, string problem) => DataDirectoryException.BackendDamaged(
-        File.Path, offset, $"is not a whole etcd 3 backend: {problem}", "Restore it from a backup or move it away.");
+        File.Path, offset, $"is not a whole etcd 3 backend: {problem}",
+        "Restore it from a backup or, if there never were v3 keys, move it away.");
 
     private List<Bucket> ReadRoots()
     {

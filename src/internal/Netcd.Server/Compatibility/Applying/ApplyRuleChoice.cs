@@ -37,7 +37,7 @@ internal sealed class ApplyRuleChoice(EtcdReleaseHistory releases, ClusterMember
                 entry,
                 "some releases of etcd apply this request and others reject it, and no etcd runs to say which one this cluster had. "
                     + "Start that etcd on this directory, let it catch up, write one key, and swap again. If the cluster has other "
-                    + "members, you can instead start this one with --rejoin after the leader's next snapshot");
+                    + "members, you can instead move this directory away, and start with --rejoin after the leader's next snapshot");
         }
 
         return RulesOf(release);

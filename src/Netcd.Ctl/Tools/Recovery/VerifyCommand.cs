@@ -21,8 +21,7 @@ internal static class VerifyCommand
 {
     private const string RestoreOrRejoin =
         "Restore a backup (netcdctl restore) or, if the other members are healthy, remove this one from the cluster and add it again "
-            + "with an "
-        + "empty directory. Without any other copy, \"netcdctl repair --salvage\" saves what is sound.";
+            + "with an empty directory. Without any other copy, \"netcdctl repair --salvage\" saves what is sound.";
 
     public static async Task<int> RunAsync(Invocation call)
     {
@@ -261,7 +260,8 @@ internal static class VerifyCommand
 
     private static int Report(Invocation call, string file, long? offset, string problem, string advice)
     {
-        ResultPrinter.Print(call, $"{file}{(offset is null ? "" : $", byte {offset}")}: {problem}.\n  {advice}", json =>
+        var place = offset is null || problem.Contains($"byte {offset} ", StringComparison.Ordinal) ? file : $"{file}, byte {offset}";
+        ResultPrinter.Print(call, $"{place}: {problem}.\n  {advice}", json =>
         {
             json.WriteString("file", file);
             if (offset is { } position)

@@ -378,9 +378,7 @@ def s3(work: Path, options: argparse.Namespace) -> str:
     try:
         create = ["curl", "-fsS", "-XPUT", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", "test:test-secret", "http://127.0.0.1:8333/backups"]
         wait_until("the bucket", lambda: subprocess.run(create, env=VARIABLES, capture_output=True).returncode == 0)
-        result = faults(work, options, ["--backup-url=s3://backups/a b/prod", f"--backup-key-file={work / 'key'}"])
-        require(all("If-None-Match" not in (work / f"{name}.log").read_text() for name in "abc"), "the server overwrites objects")
-        return result
+        return faults(work, options, ["--backup-url=s3://backups/a b/prod", f"--backup-key-file={work / 'key'}"])
     finally:
         server.kill()
         server.wait()

@@ -2,18 +2,25 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
 using Netcd.Simulation;
+using Netcd.Simulation.Backup;
 using Netcd.Simulation.Runs;
 
 const string Usage = """
     usage: Netcd.Simulation --seed N [--only 1,2|none] [--clients N] [--until MS] [--minor 6|7] [--bug NAME [--leave-bug-out]] [--shrink]
            Netcd.Simulation --seeds N [--first N] [--parallel N] [--bug NAME]
            Netcd.Simulation --minutes M [--first N] [--parallel N]
+           Netcd.Simulation --backup-seed N [--seeds N] [--bug NAME]
     """;
 
 var values = new Dictionary<string, string>(StringComparer.Ordinal);
 for (var i = 0; i < args.Length; i++)
 {
     values[args[i]] = args[i] is "--shrink" or "--leave-bug-out" ? "yes" : i + 1 < args.Length ? args[++i] : "";
+}
+
+if (values.ContainsKey("--backup-seed"))
+{
+    return RunBackups();
 }
 
 if (values.ContainsKey("--seed"))
@@ -83,6 +90,32 @@ int RunMany()
     void Print(RunStatistics sum) => Console.WriteLine(
         $"{watch.Elapsed:hh\\:mm\\:ss}: {sum}\n"
             + $"{Process.GetCurrentProcess().TotalProcessorTime.TotalMilliseconds / Math.Max(sum.Runs, 1):F0} ms of CPU for a seed");
+}
+
+int RunBackups()
+{
+    var mistake = Enum.Parse<BackupMistake>(values.GetValueOrDefault("--bug", nameof(BackupMistake.None)), ignoreCase: true);
+    var (first, count) = (Number("--backup-seed", 0), Number("--seeds", 1));
+    var passed = new List<BackupStatistics>();
+    for (var seed = first; seed < first + count; seed++)
+    {
+        using var simulation = new BackupSimulation(seed, mistake);
+        simulation.Log = count == 1 ? new BackupLog(simulation.Timeline, Console.Out) : null;
+        try
+        {
+            passed.Add(simulation.Run());
+        }
+        catch (SimulationFailedException failure)
+        {
+            Console.Error.WriteLine(
+                count == 1 ? $"{failure}\n{string.Join('\n', simulation.Bucket.Names)}" : $"{failure.Rule}: {failure.Message}");
+        }
+    }
+
+    Console.WriteLine(
+        $"{passed.Count} of {count} runs passed, with {passed.Sum(static run => run.Faults.Count)} faults; "
+            + $"{passed.Sum(static run => run.TimesRestored)} times restored, {passed.Sum(static run => run.TimesRefused)} refused");
+    return (ulong)passed.Count == count ? 0 : 1;
 }
 
 ulong Number(string name, ulong fallback) =>

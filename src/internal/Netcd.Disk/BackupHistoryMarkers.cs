@@ -3,12 +3,13 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk;
 
-/// <summary>Records which histories of a continuous backup are this cluster's, as empty files such as <c>backup-5e1f03a7</c>.</summary>
+/// <summary>Records which timeline of a continuous backup is this cluster's, in the names of empty files.</summary>
 /// <remarks>Thread-safe. Every change is durable on return.</remarks>
 public sealed class BackupHistoryMarkers
 {
     private const string Prefix = "backup-";
     private const string ForcedPrefix = "backup-after-";
+    private const string TagPrefix = "backup-tag-";
 
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
@@ -20,11 +21,25 @@ public sealed class BackupHistoryMarkers
 
     internal BackupHistoryMarkers(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
 
+    /// <summary>Whether there is a record such as <c>backup-5e1f03a7</c>, which is all that netcd 0.2.0 knows.</summary>
     public bool Contains(string history) => Marker(Prefix + history).IsSet;
 
-    public IReadOnlyList<string> ListOwn() => [.. List(Prefix).Except(List(ForcedPrefix)).Select(static name => name[Prefix.Length..])];
+    public IReadOnlyList<string> ListOwn() =>
+        [.. List(Prefix).Except(List(ForcedPrefix)).Except(List(TagPrefix)).Select(static name => name[Prefix.Length..])];
 
-    public void Set(string history, bool isOwn) => Marker(Prefix + history).Set(isOwn);
+    /// <summary>Returns the tags. There are two after a crash in <see cref="SetTag"/>.</summary>
+    public IEnumerable<string> ReadTags() => List(TagPrefix).Select(static name => name[TagPrefix.Length..]);
+
+    /// <summary>Replaces the tag and all records.</summary>
+    public void SetTag(string tag, string history)
+    {
+        string[] kept = [TagPrefix + tag, Prefix + history];
+        Array.ForEach(kept, name => Marker(name).Set(value: true));
+        foreach (var name in List(Prefix).Except(kept).Where(static name => !name.StartsWith(ForcedPrefix, StringComparison.Ordinal)))
+        {
+            Marker(name).Set(value: false);
+        }
+    }
 
     /// <summary>Forgets all histories, and records the last entry that another cluster may have too.</summary>
     public void StartAfter(ulong forcedIndex)

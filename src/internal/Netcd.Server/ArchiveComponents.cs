@@ -7,28 +7,46 @@ using Netcd.Server.V3;
 namespace Netcd.Server;
 
 /// <summary>Wires up the continuous backup.</summary>
-internal static class ArchiveComponents
+internal sealed class ArchiveComponents
 {
-    public static Archiver Create(SharedComponents shared, ArchiveStore archive, AppliedTail tail, IFileSystem files)
+    private readonly SharedComponents _shared;
+    private readonly ArchiveStore _archive;
+    private readonly AppliedTail _tail;
+
+    public ArchiveComponents(SharedComponents shared, ArchiveStore archive, AppliedTail tail, IFileSystem files)
     {
-        var (options, wanted) = (shared.Options, shared.Options.Archive!); // There is no store without them.
-        var wal = new DirectoryReader(files, options.ForDirectory(instruments: null));
+        (_shared, _archive, _tail) = (shared, archive, tail);
+        var options = shared.Options.Archive!; // There is no store without them.
+        var threads = shared.Options.Threads;
+        var time = shared.Time;
+        var logger = shared.Logger;
+        var stopping = shared.Lifetime.Stopping;
+        var choice = new WriterChoice(shared.Membership, shared.Progress, shared.Mixed.Prober, shared.Peers);
+        var timeline = new ClusterTimeline(shared.Directory.BackupHistories, shared.Membership, shared.Inquiry, threads, stopping);
+        var judge = new ClaimJudge(
+            archive, options, tail, shared.State.V3Store, timeline, shared.Progress, shared.Proposals, threads, logger, stopping);
+        var wal = new WalBackfill(tail, new DirectoryReader(files, shared.Options.ForDirectory(instruments: null)), threads);
+        var finder = new ChainFinder(archive, tail, wal, timeline, judge, threads, logger);
         var bases = new BaseWriter(
             archive, shared.State, shared.Node, tail, shared.Inbox, shared.Lifetime,
-            abandoned => new BaseUpload(archive, shared.Directory.CreateSpool(), shared.Clock, wanted.UploadInterval, abandoned),
-            shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(options.ElectionTimeout) : 0, shared.Logger);
-        return new Archiver(
-            archive,
-            wanted,
-            tail,
-            new WriterChoice(shared.Membership, shared.Progress, shared.Mixed.Prober, shared.Peers),
-            new ChainFinder(
-                archive, tail, wal, shared.Directory.BackupHistories, shared.Membership.ClusterId, shared.Progress, shared.Proposals,
-                shared.Logger),
-            bases,
-            shared.State.V3Store,
-            shared.Clock,
-            shared.Logger,
-            shared.Lifetime.Stopping);
+            abandoned => new BaseUpload(archive, shared.Directory.CreateSpool(), threads, time, options.UploadInterval, abandoned),
+            shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(shared.Options.ElectionTimeout) : 0, threads, logger);
+        Archiver = new Archiver(
+            archive, options, tail, choice, timeline, finder, judge,
+            new FollowerWatch(options, tail, choice, timeline, finder, judge, threads, time, logger),
+            writer => new ChainUpkeep(writer, archive, options, bases, threads, time, logger), threads, time, logger, stopping);
+    }
+
+    public Archiver Archiver { get; }
+
+    /// <summary>Runs until the member has stopped, and closes the store.</summary>
+    public async Task RunAsync(Task published)
+    {
+        using (_archive)
+        {
+            var clock = _tail.Clock.RunAsync(_shared.Proposals, _shared.Lifetime.Stopping);
+            await Archiver.RunAsync(published);
+            await clock;
+        }
     }
 }

@@ -44,10 +44,10 @@ internal sealed class DriverComponents
         var reads = new ReadIndexBatcher(
             node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.Features.HasReadIndex,
             mayUseLog: () => !membership.Current.Features.AdmitsEtcd36 && !shared.Mixed.V2Gate.IsActive, shared.Delays);
-        Tail = options.Archive is null
+        Tail = options.Archive is not { } archive
             ? null
             : new AppliedTail(
-                state, shared.Mixed.Rules.DefaultAt, start.State.Snapshot,
+                state, shared.Id, new WriteClock(node, shared.Time, archive.NewId()), shared.Mixed.Rules.DefaultAt, start.State.Snapshot,
                 directory.BackupHistories.ReadForcedIndex(), options.Memory.UnsavedBytesMax);
         var applied = new ApplyLoop(
             node, CreateApplier(v3), installer, Snapshots, backend, reads, inFlight, pending, shared.ClockSync, shared.Delays, shared.Clock)

@@ -41,7 +41,7 @@ public sealed class Member : IAsyncDisposable
     private readonly Lazy<PasswordAuthenticator> _passwords;
     private readonly Func<string> _describeShortage;
     private readonly Lazy<Task> _handover;
-    private readonly Archiver? _archiver;
+    private readonly ArchiveComponents? _archive;
 
     private Member(SharedComponents parts, StartupState start, Func<string> describeShortage, ArchiveStore? archive, IFileSystem files)
     {
@@ -65,7 +65,7 @@ public sealed class Member : IAsyncDisposable
         _snapshots = driver.Snapshots;
         _housekeeping = driver.Housekeeping;
         _loop = new DriverLoop(_driver, parts.Inbox, parts.Wal, _housekeeping, OnStopped, OnFailed);
-        _archiver = archive is null ? null : ArchiveComponents.Create(parts, archive, driver.Tail!, files); // The options made a tail.
+        _archive = archive is null ? null : new ArchiveComponents(parts, archive, driver.Tail!, files); // The options made a tail.
         driver.Recover();
         V3.Hashes.RecordsCompactions = true;
         V3.Quota.Start();
@@ -200,7 +200,7 @@ public sealed class Member : IAsyncDisposable
     public Scrubber Scrubber => _parts.Scrubber;
 
     /// <summary>How far the continuous backup is; null without one.</summary>
-    public ArchiveStatus? ArchiveStatus => _archiver?.Status;
+    public ArchiveStatus? ArchiveStatus => _archive?.Archiver.Status;
 
     /// <summary>This member's statistics.</summary>
     public MemberStatistics Statistics { get; }
@@ -226,7 +226,7 @@ public sealed class Member : IAsyncDisposable
         var logger = loggers.CreateLogger("etcdserver");
         var instruments = options.Meter is { } meter ? new MemberInstruments(meter, options.DataDirectory) : null;
         var directoryOptions = options.ForDirectory(instruments?.Disk);
-        var archive = options.Archive is { } wanted ? ArchiveStore.Open(wanted) : null;
+        var archive = options.Archive is { } wanted ? ArchiveStore.Open(wanted, time).ForWriting() : null;
         var directory = DataDirectory.Open(files, directoryOptions, loggers.CreateLogger("wal"));
         IPeerTransport? peers = null;
         try
@@ -291,7 +291,7 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
     /// <remarks>A member whose driver is busy responds after a second, without the members' progress.</remarks>
-    public Task<ClusterStatus> ReadStatusAsync() => _status.ReadAsync();
+    public async Task<ClusterStatus> ReadStatusAsync() => await _status.ReadAsync() with { Backup = BackupAnnouncement };
 
     /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
     public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) =>
@@ -342,7 +342,7 @@ public sealed class Member : IAsyncDisposable
         _parts.Inbox.Stop();
         await ((Task)Completion).ConfigureAwait(
             ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-        await (_archiver?.WaitForStopAsync() ?? Task.CompletedTask);
+        await (_archive?.Archiver.WaitForStopAsync() ?? Task.CompletedTask);
     }
 
     /// <summary>Stops as a crash would, for tests: transfers no leadership, and leaves the log unclosed.</summary>
@@ -375,6 +375,9 @@ public sealed class Member : IAsyncDisposable
         _parts.Pending.Dispose();
         _parts.Lifetime.Dispose();
     }
+
+    /// <inheritdoc cref="ClusterStatus.Backup"/>
+    internal string? BackupAnnouncement => _archive?.Archiver.Announcement;
 
     /// <summary>Whether a snapshot is being written now.</summary>
     internal bool IsSavingSnapshot => _housekeeping.IsSaving;
@@ -420,7 +423,7 @@ public sealed class Member : IAsyncDisposable
         ObserveException(Published);
         ObserveException(WarnIfV3IsOpenAsync());
         ObserveException(monitor.RunAsync());
-        _archiver?.Start();
+        ObserveException(_archive?.RunAsync(Published) ?? Task.CompletedTask);
     }
 
     private async Task WarnIfV3IsOpenAsync()

@@ -59,7 +59,9 @@ public sealed class V3Components
                 shared.Membership, shared.Mixed.Prober, shared.Peers, Store, Hashes.ComputeAsync, peers,
                 async cancellationToken => await shared.Proposals.ConfirmLeadershipAsync(cancellationToken) is null, shared.Logger),
             IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
-        Archived = options.Archive is { } archive ? new ArchivedKeys(options, archive, shared.Membership.ClusterId, Store) : null;
+        Archived = options.Archive is { } archive
+            ? new ArchivedKeys(options, archive, shared.Directory.BackupHistories, Store, shared.Time)
+            : null;
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock);
         Quota = new StorageQuota(shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.Logger);

@@ -11,6 +11,7 @@ using Netcd.Server.Tests.Cluster;
 using Netcd.Store.V2;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Processes;
+using Netcd.TestKit.Time;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Backup;
@@ -18,12 +19,14 @@ namespace Netcd.Server.Tests.Backup;
 /// <summary>A cluster in this process with a continuous backup, whose store a test can break.</summary>
 internal sealed class ArchivedCluster : IAsyncDisposable
 {
+    private static readonly TestClock LateReader = new(new DateTimeOffset(2100, 1, 1, 0, 0, 0, TimeSpan.Zero));
+
     private readonly string _scratch;
     private volatile bool _isDown;
     private int _uploads;
 
     private ArchivedCluster(ArchiveOptions options) =>
-        (Store, _scratch) = (ArchiveStore.Open(options), Path.GetDirectoryName(options.Url)!);
+        (Store, _scratch) = (ArchiveStore.Open(options, LateReader), Path.GetDirectoryName(options.Url)!);
 
     public RunningCluster Cluster { get; private set; } = null!;
 
@@ -50,7 +53,13 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         ArchiveOptions archive, Func<MemberOptions, MemberOptions> adapt, bool isDown, params string[] names)
     {
         var started = new ArchivedCluster(archive) { IsDown = isDown };
-        archive = archive with { UploadInterval = TimeSpan.FromMilliseconds(10), WrapStore = store => new FaultyStore(store, started) };
+        var plain = archive;
+        archive = archive with
+        {
+            Url = "s3://bucket",
+            OpenBucket = _ => new FaultyStore(ObjectStores.Open(plain.Url, plain.OpenBucket), started),
+            UploadInterval = TimeSpan.FromMilliseconds(10),
+        };
         var cluster = started.Cluster = await RunningCluster.BootstrapAsync(
             options => adapt(options with { ServesV3 = true, Archive = archive, SegmentBytes = 500_000 }));
         (cluster.Loggers, cluster.Network.Status) = (started.Log, """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray());
@@ -83,7 +92,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         return string.Join(' ', [
             .. keys.Select(static key => Convert.ToBase64String(key.ReadStored())),
             .. v2.Peek(KeySpaces.Client)!.Value.Children
-                .Select(static node => $"{node.Path}={Encoding.UTF8.GetString(node.Value!)}@{node.ModifiedIndex}"),
+                .Select(static node => $"{node.Path}={Encoding.UTF8.GetString(node.Value ?? [])}@{node.ModifiedIndex}"),
             .. v3.Auth.Users.Keys, $"{v3.Leases.Count} leases", $"compacted at {v3.CompactedRevision}"]);
     }
 
@@ -103,13 +112,20 @@ internal sealed class ArchivedCluster : IAsyncDisposable
     public async Task<string> DescribeAsync() => await Cluster.LeaderAsync() is var leader ? Describe(leader.V2Store, leader.V3.Store) : "";
 
     /// <summary>Waits until the leader's state is the latest moment of some history.</summary>
-    public Task WaitForArchiveAsync() => Poll.UntilAsync(
+    public Task WaitForArchiveAsync() => UntilAsync(
         "the backup has the last write",
-        async () => await Cluster.LeaderAsync() is { ArchiveStatus: { BehindSince: null, LastWrite: not null } } leader
+        () => Cluster.FindLeader() is { Published.IsCompleted: true, ArchiveStatus: { BehindSince: null, LastWrite: not null } } leader
             && TryReadSpans().Any(span =>
-                (span.Last.Revision, span.Last.V2Index) == (leader.V3.Store.CurrentRevision, leader.V2Store.CurrentIndex))
-            ? ""
-            : null,
+                (span.Last.Revision, span.Last.V2Index) == (leader.V3.Store.CurrentRevision, leader.V2Store.CurrentIndex)));
+
+    /// <summary>Advances the clock, which the archiver needs, until its threads have brought a condition about.</summary>
+    public Task UntilAsync(string what, Func<bool> condition) => Poll.UntilAsync(
+        what,
+        async () =>
+        {
+            await Cluster.TickAsync(1);
+            return condition() ? "" : null;
+        },
         () => $"{Cluster.FindLeader()?.ArchiveStatus} {string.Join('\n', TryReadSpans())}\n{Log.All}");
 
     public IReadOnlyList<ArchiveSpan> ReadSpans() => ArchiveSpan.Read(Store, Store.ListBases());

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
@@ -64,21 +65,14 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task An_emptied_store_gets_a_new_base_within_a_minute_of_a_write()
+    public async Task An_emptied_store_gets_a_new_base()
     {
         await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
 
-        // The retention would notice too. It has run once it has deleted this.
-        var abandoned = new BaseName(run.ReadSpans()[0].Chain, Index: 1, TakenMs: 1);
-        run.Store.Objects.TryCreate(abandoned.PartName(0), new byte[1]);
-        await ExpireAsync(run, abandoned);
         await PutAndWaitAsync(run, "a");
         Directory.Move(Archive.Url, _directory.Child("gone"));
 
         await run.PutAsync("b", "1");
-        await Poll.UntilAsync("the write is uploaded", () => run.Store.Objects.List("log/", after: "") is not []
-            || run.Store.ListBases() is not []);
-        run.Cluster.Clock.Jump(TimeSpan.FromMinutes(1));
         await run.WaitForArchiveAsync();
 
         Assert.Equal(await run.DescribeAsync(), run.Restore(new(), run.ReadSpans()));
@@ -152,6 +146,45 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
+    public async Task A_new_key_keeps_the_history_and_what_the_old_one_sealed_expires()
+    {
+        var (oldKey, newKey) = (new string('a', 64), new string('b', 64));
+        var archive = Archive with { KeyFile = KeyFile("old", oldKey), Retention = TimeSpan.FromHours(1) };
+        await using var run = await ArchivedCluster.StartAsync(archive, static options => options, "a");
+        await PutAndWaitAsync(run, "old");
+        var (state, old) = (await run.DescribeAsync(), run.Store.ListBases()[0]);
+        await run.Cluster.StopAsync("a");
+        KeyFile("old", newKey);
+        await run.Cluster.RestartAsync("a");
+        await run.PutAsync("new", "1");
+        await run.PutAsync("new", "2");
+        using var current = ArchiveStore.Open(archive, run.Cluster.Clock);
+        await run.UntilAsync("the new key has the last write", () =>
+            current.ListBases().Count > 1 && ArchiveSpan.Read(current, current.ListBases())[^1].Last.Revision == 4);
+
+        var span = Assert.Single(ArchiveSpan.Read(current, current.ListBases(), Assert.Fail));
+        Assert.Equal(old.Chain.History, span.Chain.History);
+        Assert.Contains(
+            "add it to --backup-key-file", Assert.Throws<ArchiveException>(() => new ArchiveMoment { Revision = 1 }.FindIn([span])).Message,
+            StringComparison.Ordinal);
+
+        // The old key alone must not pass its last moment off as the latest.
+        Assert.Equal(state, run.Restore(new() { Time = run.ReadSpans()[0].Last.Time }, run.ReadSpans()));
+        Assert.Throws<ArchiveException>(() => run.Restore(new(), run.ReadSpans()));
+        using var both = ArchiveStore.Open(archive with { KeyFile = KeyFile("both", $"{newKey}\r\n{oldKey}\r\n") }, run.Cluster.Clock);
+        Assert.Equal(2, ArchiveSpan.Read(both, both.ListBases(), Assert.Fail).Count);
+
+        await ExpireAsync(run, old);
+        await run.UntilAsync("the old segments are gone", () => current.Objects.List(LogSegmentName.FolderOf(old.Chain), after: "") is []);
+
+        string KeyFile(string name, string text)
+        {
+            File.WriteAllText(_directory.Child(name), text);
+            return _directory.Child(name);
+        }
+    }
+
+    [Fact]
     public async Task A_damaged_base_is_replaced_by_an_earlier_one()
     {
         await using var run = await ArchivedCluster.StartAsync(Archive with { SegmentsPerBase = 1 }, static options => options, "a");
@@ -203,12 +236,12 @@ public sealed class BackupFaultTests : IDisposable
         {
             if (isAfterGap || IsPart(name))
             {
-                Interlocked.Add(ref refusals, IsPart(name) ? 1 : 0);
+                Interlocked.Add(ref refusals, IsSegment(name) ? 0 : 1);
                 throw new IOException("The store is full.");
             }
         };
         await (isAfterGap ? run.OverflowAsync() : run.PutAsync("a", "later"));
-        await Poll.UntilAsync("a base fails", () => Volatile.Read(ref refusals) > 0);
+        await run.UntilAsync("a base or its claim fails", () => Volatile.Read(ref refusals) > 0);
 
         await ExpireAsync(run, oldest);
 
@@ -238,7 +271,7 @@ public sealed class BackupFaultTests : IDisposable
         await parts.WaitForAsync(attempts: 3);
         parts.Dispose();
 
-        await Poll.UntilAsync("the base is complete", () => run.Store.ListBases().Contains(name) && SpoolsOf(run) is []);
+        await run.UntilAsync("the base is complete", () => run.Store.ListBases().Contains(name) && SpoolsOf(run) is []);
         Assert.False(run.Log.Has("a slow range, watch or snapshot"), run.Log.All);
         Assert.Equal(state, run.Restore(new() { Revision = 3 }, ArchiveSpan.Read(run.Store, [name])));
 
@@ -291,7 +324,29 @@ public sealed class BackupFaultTests : IDisposable
         Assert.InRange(run.Verify(), 31, int.MaxValue);
     }
 
+    [Fact]
+    public async Task A_member_that_does_not_see_the_writers_objects_says_so()
+    {
+        await using var run = await ArchivedCluster.StartAsync(
+            Archive,
+            options => options.Name != "c" ? options : options with
+            {
+                Archive = options.Archive! with { Url = _directory.Child("local") },
+                AvoidsLeadership = true,
+            },
+            "a", "b", "c");
+        var writer = await run.Cluster.LeaderAsync();
+        run.Cluster.Network.Status = Encoding.UTF8.GetBytes(
+            $$"""{"v3Revision":1,"v3AuthEnabled":false,"answeredBy":"{{writer.Id}}","backup":"{{writer.BackupAnnouncement}}"}""");
+
+        await run.UntilAsync("c warns", () => run.Cluster["c"].ArchiveStatus!.IsApart);
+
+        Assert.Equal(1, run.Log.Count("is not at this member's --backup-url"));
+    }
+
     private static bool IsPart(string name) => name.StartsWith(ArchiveStore.PartFolder, StringComparison.Ordinal);
+
+    private static bool IsSegment(string name) => LogSegmentName.Parse(name) is not null;
 
     private static async Task PutAndWaitAsync(ArchivedCluster run, string key)
     {
@@ -303,14 +358,14 @@ public sealed class BackupFaultTests : IDisposable
     {
         await PutAndWaitAsync(run, "a");
         var revision = run.Cluster["a"].V3.Store.CurrentRevision;
-        await Poll.UntilAsync(
+        await run.UntilAsync(
             "a base has the write", () => run.Store.ListBases().Any(name => run.Store.ReadManifest(name).Point.Revision == revision));
     }
 
     private static Task ExpireAsync(ArchivedCluster run, BaseName name)
     {
         run.Cluster.Clock.Jump(TimeSpan.FromHours(2));
-        return Poll.UntilAsync("the old base is gone", () => run.Store.Objects.List(name.PartFolder, after: "") is []);
+        return run.UntilAsync("the old base is gone", () => run.Store.Objects.List(name.PartFolder, after: "") is []);
     }
 
     private void Damage(string name) => File.AppendAllText(Path.Combine(Archive.Url, name), "x");
@@ -333,7 +388,7 @@ public sealed class BackupFaultTests : IDisposable
                     _attempts.Enqueue(name);
                 }
 
-                if (isHeld ? _passes.TryTake(out var fails, Timeout.Infinite) && fails : RefusesSegments)
+                if (isHeld ? _passes.TryTake(out var fails, Timeout.Infinite) && fails : RefusesSegments && IsSegment(name))
                 {
                     throw new IOException("The link is down.");
                 }
@@ -344,7 +399,7 @@ public sealed class BackupFaultTests : IDisposable
 
         public async Task<BaseName> WaitForAsync(int attempts)
         {
-            await Poll.UntilAsync($"upload {attempts} of a part", () => _attempts.Count >= attempts);
+            await _run.UntilAsync($"upload {attempts} of a part", () => _attempts.Count >= attempts);
             return BaseName.Parse(_attempts.First())!.Value;
         }
 

@@ -4,10 +4,13 @@ namespace Netcd.Server.Tests.Backup;
 
 public sealed class BaseManifestTests
 {
+    private const int Version2Bytes = 9;
+
     [Theory]
     [InlineData(0, 7)]
-    [InlineData(sizeof(long), 0)]
-    public void The_start_of_the_history_may_be_absent(int absentBytes, long startMs)
+    [InlineData(Version2Bytes, 7)]
+    [InlineData(Version2Bytes + sizeof(long), 0)]
+    public void The_fields_of_later_releases_may_be_absent(int absentBytes, long startMs)
     {
         using var bytes = new MemoryStream();
         using var output = new BinaryWriter(bytes);
@@ -17,6 +20,6 @@ public sealed class BaseManifestTests
         manifest.Write(output);
         using var input = new BinaryReader(new MemoryStream(bytes.ToArray()[..^absentBytes]));
 
-        Assert.Equal(manifest with { HistoryStartMs = startMs }, BaseManifest.Read(input));
+        Assert.Equivalent(manifest with { HistoryStartMs = startMs }, BaseManifest.Read(input), strict: true);
     }
 }

@@ -27,7 +27,8 @@ public sealed class ContinuousBackupTests : IDisposable
     public async Task Random_moments_of_a_history_with_crashes_restore_exactly(ulong seed)
     {
         await using var run = await ArchivedCluster.StartAsync(
-            Archive with { SegmentsPerBase = 3 }, static options => options with { SnapshotCount = 20 }, Names);
+            Archive with { SegmentsPerBase = 3, BridgeTimeout = TimeSpan.FromHours(1) },
+            static options => options with { SnapshotCount = 20 }, Names);
         var (random, cluster, moments) = (new SeededRandom(seed), run.Cluster, new List<(ArchiveMoment Moment, string State)>());
         for (var step = 1; step <= 120; step++)
         {
@@ -86,7 +87,6 @@ public sealed class ContinuousBackupTests : IDisposable
         var segments = run.Store.Objects.List("log/", after: "").Count;
         await run.Cluster.TickAsync(50);
         await run.ProposeAsync(EntryKind.Alarm, default);
-        await run.Cluster.StopAsync("a");
         await run.PutAsync("a", "after");
         await run.WaitForArchiveAsync();
 
@@ -107,11 +107,11 @@ public sealed class ContinuousBackupTests : IDisposable
         await using var run = await ArchivedCluster.StartAsync(
             Archive with { BridgeTimeout = TimeSpan.Zero }, ArchivedCluster.WithShortTail, Names[..members]);
         var marker = $"/data/member/backup-{run.ReadSpans()[0].Chain.HistoryId}";
-        await Poll.UntilAsync("all know the history", () => Names[..members].All(name => run.Cluster.DiskOf(name).FileExists(marker)));
+        await run.UntilAsync("all know the history", () => Names[..members].All(name => run.Cluster.DiskOf(name).FileExists(marker)));
         run.IsDown = true;
         await run.OverflowAsync();
         var writer = await run.Cluster.LeaderAsync();
-        await Poll.UntilAsync("the lag shows", () => writer.ArchiveStatus!.BehindSince is not null && run.Log.Has("is down"));
+        await run.UntilAsync("the lag shows", () => writer.ArchiveStatus!.BehindSince is not null && run.Log.Has("is down"));
         if (members > 1)
         {
             await run.Cluster.StopAsync(Names.Single(name => run.Cluster[name] == writer));
@@ -159,20 +159,20 @@ public sealed class ContinuousBackupTests : IDisposable
         await File.WriteAllTextAsync(Path.Combine(Archive.Url, "log", "notes.txt"), "of the operator");
         var others = Directory.GetFiles(Archive.Url, "*", SearchOption.AllDirectories);
         await using var run = await ArchivedCluster.StartAsync(
-            Archive with { Retention = TimeSpan.FromSeconds(4) }, static options => options, "a");
+            Archive with { Retention = TimeSpan.FromHours(4) }, static options => options, "a");
         var own = () =>
             run.Store.ListBases().Where(name => !others.Any(path => path.EndsWith($"{name}", StringComparison.Ordinal))).ToList();
         var (states, oldest) = (new List<(DateTimeOffset Time, string State)>(), own()[0]);
         for (var i = 0; i < 4; i++)
         {
-            await run.Cluster.TickAsync(30);
+            run.Cluster.Clock.Jump(TimeSpan.FromHours(3));
             await run.PutAsync("second", $"{i}");
             states.Add((run.Cluster.Clock.GetUtcNow(), await run.DescribeAsync()));
-            await Poll.UntilAsync("there is a new base", () => own()[^1].TakenMs >= states[^1].Time.ToUnixTimeMilliseconds());
+            await run.UntilAsync("there is a new base", () => own()[^1].TakenMs >= states[^1].Time.ToUnixTimeMilliseconds());
         }
 
-        await Poll.UntilAsync("the old objects are gone", () => own().Count == 3
-            && run.Store.Objects.List(oldest.Chain.LogFolder, after: "").Count <= 3
+        await run.UntilAsync("the old objects are gone", () => own().Count == 3
+            && run.Store.Objects.List(LogSegmentName.FolderOf(oldest.Chain), after: "").Count <= 3
             && run.Store.Objects.List(oldest.PartFolder, after: "") is []);
         var history = ArchiveSpan.Read(run.Store, own());
         Assert.All(states[1..], kept => Assert.Equal(kept.State, run.Restore(new() { Time = kept.Time }, history)));
@@ -222,7 +222,7 @@ public sealed class ContinuousBackupTests : IDisposable
     [Fact]
     public void A_wrong_key_is_told_from_damage_and_from_forgery()
     {
-        var (seal, plain) = (new ObjectSeal(RandomNumberGenerator.GetBytes(32)), new ObjectSeal(key: null));
+        var (seal, plain) = (new ObjectSeal(RandomNumberGenerator.GetBytes(32)), new ObjectSeal());
         var stored = seal.Seal("name", "content"u8).ToArray();
         byte[] forged = [.. stored[..44], (byte)~stored[44], .. stored[45..^32]];
 

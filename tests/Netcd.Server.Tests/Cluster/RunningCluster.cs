@@ -72,6 +72,9 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     public MemoryFileSystem DiskOf(string name) => _nodes[name].Disk;
 
+    /// <summary>Returns the empty disk of a member that has not started yet.</summary>
+    public MemoryFileSystem PrepareDisk(string name) => (_nodes[name] = new Node { Seed = (ulong)_nodes.Count + 1 }).Disk;
+
     public MemberOptions OptionsOf(string name) => _nodes[name].Options ?? throw new InvalidOperationException($"{name} never ran.");
 
     /// <summary>Starts a member on its disk, which is empty the first time.</summary>

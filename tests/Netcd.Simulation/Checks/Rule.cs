@@ -72,6 +72,18 @@ internal enum Rule
     /// <summary>A new leader waits one election timeout before it expires keys.</summary>
     GraceOfNewLeaders,
 
+    /// <summary>The timeline of a cluster restores all its acknowledged writes, and it has no second one.</summary>
+    WritesRestoreFromOneTimeline,
+
+    /// <summary>No timeline of a backup has a write of another cluster, such as a clone.</summary>
+    TimelinesHaveOneCluster,
+
+    /// <summary>A restore to a time has every write before it and none after it, or is refused.</summary>
+    RestoreToATimeHasEarlierWrites,
+
+    /// <summary>No two objects of a backup are uploaded with the same name, whatever the store does about it.</summary>
+    NoObjectOverwritten,
+
     /// <summary>After all faults are healed, members accept writes and converge.</summary>
     Recovery,
 }

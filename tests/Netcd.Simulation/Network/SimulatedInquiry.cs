@@ -14,6 +14,9 @@ internal sealed class SimulatedInquiry(
 {
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(3);
 
+    /// <summary>Whether a member's status has its backup's tag.</summary>
+    public bool TellsBackup { get; init; }
+
     public Task<RemoteCluster?> GetMembersAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         QueryAsync(peerUrl, timeout, InquiryResponses.MembersOf);
 
@@ -28,8 +31,10 @@ internal sealed class SimulatedInquiry(
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(
         peerUrl,
         timeout,
-        static member => Encoding.UTF8.GetBytes(
-            $$"""{"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}"""));
+        member => Encoding.UTF8.GetBytes(
+            (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{") + $$"""
+            "wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}
+            """));
 
     /// <summary>Serves forwarded lease requests as the peer API does.</summary>
     public Task<byte[]?> SendLeaseRequestAsync(

@@ -15,7 +15,8 @@ internal static class ChangesCommand
     public static Task<int> RunAsync(Invocation call)
     {
         var prefix = ArgumentBytes.Encode(call.Argument(index: 0, "a key or a prefix is required"));
-        var (since, until) = (ArchiveFlags.TimeOf(call, "since"), new ArchiveMoment { Time = ArchiveFlags.TimeOf(call, "until") });
+        var since = ArchiveFlags.TimeOf(call, "since");
+        var until = new ArchiveMoment { Time = ArchiveFlags.TimeOf(call, "until"), MayBeEarly = true };
         var isV2 = ArchiveCommands.IsV2(call);
         return ArchiveSession.RunAsync(call, session =>
         {
@@ -30,7 +31,7 @@ internal static class ChangesCommand
                 previous = span.Last;
                 if (!(span.Last.Time < since) && !until.IsBefore(span.First))
                 {
-                    var start = new ArchiveMoment { Time = (since ?? DateTimeOffset.UnixEpoch).AddMilliseconds(-1) };
+                    var start = until with { Time = (since ?? DateTimeOffset.UnixEpoch).AddMilliseconds(-1) };
                     using var replay = session.Replay(span, start, ArchiveSession.ScratchFolder);
                     foreach (var (key, isDeletion) in isV2 ? ReadV2(replay, prefix, until) : ReadV3(replay, prefix, until))
                     {

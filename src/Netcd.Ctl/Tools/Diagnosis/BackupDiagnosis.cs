@@ -13,6 +13,9 @@ internal static class BackupDiagnosis
             { BackupLagSeconds: > LagSecondsMax and var lag } => new(
                 FindingLevel.Fault, $"The backup lacks the writes of the last {lag:0} s",
                 "Check what --backup-url names. The leader's log has the cause, unless a large base is still being saved."),
+            _ when members.Any(static member => member.IsApartFromBackup == true) => new(
+                FindingLevel.Warning, "The members do not share the backup: some cannot see what the writer uploads",
+                "Give all the same bucket, or mount the same directory on all. The backup is lost with the writer's disk."),
             { BackupAgeSeconds: { } age } => new(FindingLevel.Good, $"The backup is current: its last write is {age:0} s old"),
             _ => new(FindingLevel.Warning, "The backup is just starting on the member that writes it", "Check again in a moment."),
         }];

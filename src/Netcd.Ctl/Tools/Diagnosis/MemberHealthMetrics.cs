@@ -71,6 +71,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it writes the continuous backup; null without <c>--backup-url</c>.</summary>
     public bool? IsBackupWriter { get; private init; }
 
+    /// <summary>Whether the backup that another member writes is missing where this one looks for it.</summary>
+    public bool? IsApartFromBackup { get; private init; }
+
     /// <summary>The IDs of the peers of which it refuses a second process; netcd only.</summary>
     public IReadOnlyList<string> DuplicatePeers { get; private init; } = [];
 
@@ -126,6 +129,7 @@ internal sealed record MemberHealthMetrics
             IsLeader = Flag("etcd_server_is_leader"),
             BackupLagSeconds = Number("netcd_backup_lag_seconds"),
             BackupAgeSeconds = Number("netcd_backup_last_write_age_seconds"),
+            IsApartFromBackup = Flag("netcd_backup_is_apart"),
             IsBackupWriter = Flag("netcd_backup_is_writer"),
             DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],

@@ -58,6 +58,12 @@ internal static class ClusterStatusJson
             json.Text(refusal);
         }
 
+        if (status.Backup is { } backup)
+        {
+            json.Raw(",\"backup\":"u8);
+            json.Text(backup);
+        }
+
         json.Raw(",\"members\":["u8);
         var separator = ""u8;
         foreach (var member in status.Members)

@@ -1,7 +1,8 @@
+using Netcd.Disk;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
-using Netcd.Raft;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 
@@ -22,15 +23,17 @@ public sealed class ArchivedKeys
 
     private readonly MemberOptions _options;
     private readonly ArchiveOptions _archive;
-    private readonly ClusterId _cluster;
+    private readonly BackupHistoryMarkers _markers;
+    private readonly TimeProvider _time;
     private readonly MvccReader _store;
     private int _isReading;
 
-    internal ArchivedKeys(MemberOptions options, ArchiveOptions archive, ClusterId cluster, MvccReader store)
+    internal ArchivedKeys(MemberOptions options, ArchiveOptions archive, BackupHistoryMarkers markers, MvccReader store, TimeProvider time)
     {
         _options = options;
         _archive = archive;
-        _cluster = cluster;
+        _markers = markers;
+        _time = time;
         _store = store;
     }
 
@@ -64,7 +67,7 @@ public sealed class ArchivedKeys
     {
         var currentRevision = _store.CurrentRevision;
         using var archive = ArchiveStore.Open(
-            _archive.ForReading(Patience, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)));
+            _archive.ForReading(Patience, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)), _time);
         var span = moment.FindIn(ReadOwnHistory(archive));
         if (moment.Time > span.Last.Time && currentRevision > span.Last.Revision)
         {
@@ -85,13 +88,13 @@ public sealed class ArchivedKeys
         return (replay.Point.Revision, ReadRange(replay.V3Store, range));
     }
 
-    private IReadOnlyList<ArchiveSpan> ReadOwnHistory(ArchiveStore archive) =>
-        archive.ListBases().Where(name => name.Chain.Cluster == _cluster.Value).GroupBy(static name => name.Chain.HistoryId).ToList() switch
-        {
-            [] => throw new ArchiveException("The backup has nothing of this cluster yet."),
-            [var only] => ArchiveSpan.Read(archive, only),
-            _ => throw new ArchiveException($"Several clusters with this ID have written to the backup. {Advice}"),
-        };
+    private IReadOnlyList<ArchiveSpan> ReadOwnHistory(ArchiveStore archive)
+    {
+        var timeline = ClusterTimeline.ReadTag(_markers)?.History;
+        return archive.ListBases().Where(name => name.Chain.History == timeline).ToList() is [_, ..] bases
+            ? ArchiveSpan.Read(archive, bases)
+            : throw new ArchiveException("The backup has nothing of this cluster yet.");
+    }
 
     private List<ArchivedKey> ReadRange(MvccReader store, KeyRange range)
     {

@@ -70,7 +70,7 @@ internal sealed class ApplyLoop(
                 ApplyConfChange(entry, nowNs);
             }
 
-            Tail?.Add(entry, nowNs);
+            Tail?.Add(entry);
             var endedAt = time.GetTimestamp();
             delays.RecordApply(time.GetElapsedTime(startedAt, endedAt));
             startedAt = endedAt;

@@ -467,9 +467,18 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3955, Level = LogLevel.Information, Message = "the backup works again")]
     public static partial void ArchiveRecovered(ILogger logger);
 
-    [LoggerMessage(EventId = 3956, Level = LogLevel.Warning,
-        Message = "the server of --backup-url ignores If-None-Match, so two writers could overwrite each other's objects. Upgrade it")]
-    public static partial void ArchiveOverwrites(ILogger logger);
+    [LoggerMessage(EventId = 3957, Level = LogLevel.Warning,
+        Message = "a copy of this cluster's volumes has written to the backup of history {History}. Its writes there are void now")]
+    public static partial void ArchiveVoided(ILogger logger, string history);
+
+    [LoggerMessage(EventId = 3958, Level = LogLevel.Information,
+        Message = "the backup of history {History} goes on from a new base, as after a change of key: {Reason}")]
+    public static partial void ArchiveNewChain(ILogger logger, string history, string reason);
+
+    [LoggerMessage(EventId = 3959, Level = LogLevel.Warning,
+        Message = "the backup that another member writes is not at this member's --backup-url, so it is lost with that member's disk. "
+            + "Give all members the same bucket, or mount the same directory on all")]
+    public static partial void ArchiveNotShared(ILogger logger);
 
     [LoggerMessage(EventId = 3604, Level = LogLevel.Information, Message = "the cluster has been downgraded to {Target}")]
     public static partial void Downgraded(ILogger logger, string target);

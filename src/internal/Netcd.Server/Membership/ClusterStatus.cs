@@ -35,6 +35,9 @@ public sealed record ClusterStatus
     /// <summary>Whether v2 is in use in a cluster of version 3.6 or later, so that no etcd can be a member.</summary>
     public bool IsWayBackClosed { get; init; }
 
+    /// <summary>The reporting member's tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
+    public string? Backup { get; init; }
+
     /// <summary>Why the reporting member refuses v2 writes, or null.</summary>
     public string? V2Refusal { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Netcd.Disk.Objects;
 
 namespace Netcd.Server.Options;
@@ -15,11 +16,15 @@ public sealed record ArchiveOptions(string Url)
     /// <summary>Opens a bucket. Only the executables can, so that the packages do not depend on the SDKs of clouds.</summary>
     public Func<BucketUrl, IObjectStore> OpenBucket { get; init; } = static _ => throw new IOException("This program has no buckets.");
 
-    /// <summary>Lets a test put faults between the member and the store.</summary>
-    internal Func<IObjectStore, IObjectStore> WrapStore { get; init; } = static store => store;
+    /// <summary>Draws the number of a timeline, a writer or a clock. It is never 0.</summary>
+    internal Func<uint> NewId { get; init; } =
+        static () => Math.Max(1, BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint))));
 
     /// <summary>The least time between two small uploads.</summary>
     internal TimeSpan UploadInterval { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>How often the writer looks for the claims of others.</summary>
+    internal TimeSpan CheckInterval => 2.5 * UploadInterval;
 
     /// <summary>How long a writer that lacks the backup's last write waits for another member to upload the ones after it.</summary>
     internal TimeSpan BridgeTimeout { get; init; } = TimeSpan.FromSeconds(6);

@@ -9,6 +9,9 @@ public sealed record ArchiveMoment
 
     public ulong? V2Index { get; init; }
 
+    /// <summary>Whether a replay may stop before writes that could be older than <see cref="Time"/>, instead of refusing it.</summary>
+    public bool MayBeEarly { get; init; }
+
     public override string ToString() => Time is { } time ? new ArchivePoint { TimeMs = time.ToUnixTimeMilliseconds() }.TimeText
         : Revision is { } revision ? $"revision {revision}"
         : V2Index is { } index ? $"v2 index {index}"
@@ -43,7 +46,8 @@ public sealed record ArchiveMoment
         var count = history.TakeWhile(span => !IsBefore(span.First)).Count();
         if (count == 0)
         {
-            throw new ArchiveException($"The backup does not go back to {this}. It starts at {history[0].First}.");
+            throw new ArchiveException($"The backup does not go back to {this}. It starts at {history[0].First}."
+                + DescribeStart(history[0]));
         }
 
         // After the last write, an idle cluster stays as it is. Before a gap or a damaged object, it is known to have changed.
@@ -51,8 +55,13 @@ public sealed record ArchiveMoment
         var isLater = Revision > found.Last.Revision || (found.Last.V2Index > 0 && V2Index > found.Last.V2Index)
             || ((Time > found.Last.Time || this == new ArchiveMoment()) && (!isLast || found.Damage is not null));
         return !isLater ? found : throw new ArchiveException($"The backup does not have {this}. " + (
-            !isLast ? $"It has a gap between {found.Last} and {history[count].First}."
+            !isLast ? $"It has a gap between {found.Last} and {history[count].First}.{DescribeStart(history[count])}"
             : found.Damage is { } damage ? $"{damage} For the last moment before it, give --at {found.Last.TimeText}."
             : $"It ends at {found.Last}."));
     }
+
+    private static string DescribeStart(ArchiveSpan span) =>
+        span.IsAfterOtherKey ? " Earlier moments have another key: add it to --backup-key-file as a further line."
+        : span.Clocks.Doubts(span.First.Id.Index) ? " The clock of its first writes may be wrong: give --revision or --v2-index."
+        : "";
 }

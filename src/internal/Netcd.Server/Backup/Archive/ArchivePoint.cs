@@ -16,6 +16,8 @@ public readonly record struct ArchivePoint(EntryId Id, ulong RequestId, long Tim
     /// <summary>The time, as <c>--at</c> takes it.</summary>
     public string TimeText => Time.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
+    internal EntryMark Mark => new(Id, RequestId);
+
     public override string ToString() => $"{TimeText} (revision {Revision}{(V2Index == 0 ? "" : $", v2 index {V2Index}")})";
 
     internal static ArchivePoint Read(BinaryReader input) => new(

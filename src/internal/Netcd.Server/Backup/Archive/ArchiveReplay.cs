@@ -20,6 +20,9 @@ public sealed class ArchiveReplay : IDisposable
     private readonly BaseName _base;
     private readonly LogReplay _replay;
     private readonly Action<long> _onRead;
+    private readonly SegmentPath _segments;
+    private readonly EntryMark _baseMark;
+    private Stack<LogSegmentName> _path = [];
     private ChainHead _head;
     private LogSegment? _segment;
     private Task<LogSegment>? _nextSegment;
@@ -29,7 +32,11 @@ public sealed class ArchiveReplay : IDisposable
     private ArchiveReplay(ArchiveStore archive, ArchiveSpan span, BaseName name, string near, Action<long> onRead)
     {
         var manifest = archive.ReadManifest(name);
-        (_archive, _span, _base, _onRead, _head, Point) = (archive, span, name, onRead, manifest.Head, manifest.Point);
+        (_archive, _span, _base, _onRead) = (archive, span, name, onRead);
+        _segments = new SegmentPath(archive, span.Chain);
+        _baseMark = manifest.Point.Mark;
+        _head = manifest.Head;
+        Point = span.Clocks.Correct(manifest.Point);
         _replay = LogReplay.Open(near, ReadParts(0, manifest.V2Parts), WriteBackend, manifest.LeaseTtlSecondsMin);
         _replay.State.Cluster.LearnersMax = int.MaxValue; // A change that the cluster has rejected is not archived.
 
@@ -110,15 +117,22 @@ public sealed class ArchiveReplay : IDisposable
     }
 
     /// <summary>Applies the next write, unless the stores have a moment already. Returns false then, and at the end of the span.</summary>
+    /// <exception cref="ArchiveException">The next write may have been made before or after that time.</exception>
     public bool MoveNext(ArchiveMoment until)
     {
-        if (V3Store.CurrentRevision >= until.Revision || V2Store.CurrentIndex >= until.V2Index || FindNext(until) is not { } next
-            || next.Point.Time > until.Time)
+        if (V3Store.CurrentRevision >= until.Revision || V2Store.CurrentIndex >= until.V2Index || FindNext(until) is not { } stored)
         {
             return false;
         }
 
-        _replay.Apply(next.Entry, next.DefaultRules, next.Point.TimeMs * NanosecondsPerMs);
+        var next = _span.Clocks.Correct(stored);
+        if (next.Point.Time > until.Time)
+        {
+            RequireLater(next, until);
+            return false;
+        }
+
+        _replay.Apply(next.Entry, next.DefaultRules, stored.Point.TimeMs * NanosecondsPerMs);
         (Point, _last) = (next.Point, next.Entry);
         _position++;
         if (IsVerifying)
@@ -145,7 +159,7 @@ public sealed class ArchiveReplay : IDisposable
         {
             try
             {
-                if (moment.Follows(archive.ReadManifest(name).Point))
+                if (moment.Follows(span.Clocks.Correct(archive.ReadManifest(name).Point)))
                 {
                     return new ArchiveReplay(archive, span, name, near, onRead);
                 }
@@ -157,6 +171,20 @@ public sealed class ArchiveReplay : IDisposable
         }
 
         return new ArchiveReplay(archive, span, span.Bases[0], near, onRead);
+    }
+
+    private void RequireLater(ArchivedEntry next, ArchiveMoment until)
+    {
+        var known = Point with { TimeMs = Math.Max(Point.TimeMs, next.EarliestMs) };
+        if (until.Time > known.Time && !until.MayBeEarly)
+        {
+            var cause = _span.Clocks.Doubts(next.Entry.Index)
+                ? "were timed by a clock that may be wrong"
+                : "were uploaded by a member that applied them late, as after a restart";
+            throw new ArchiveException(
+                $"The backup cannot tell which writes came before {until}: those between {known.TimeText} and {next.Point.TimeText} "
+                    + $"{cause}. Give one of these two times, or --revision or --v2-index; \"netcdctl archive changes\" lists the writes.");
+        }
     }
 
     /// <summary>The moment before a damaged segment does not need it.</summary>
@@ -180,9 +208,15 @@ public sealed class ArchiveReplay : IDisposable
         {
             for (; _position < _segment?.Entries.Count; _position++)
             {
-                if (_segment.Entries[_position] is var next && next.Entry.Index > _base.Index)
+                var next = _segment.Entries[_position];
+                if (next.Entry.Index > Math.Max(_base.Index, Point.Id.Index))
                 {
                     return next;
+                }
+
+                if (next.Entry.Index == _baseMark.Index && next.Point.Mark != _baseMark)
+                {
+                    throw new ArchiveException($"The backup's object {_base.ManifestName} has another cluster's writes.");
                 }
             }
 
@@ -191,20 +225,47 @@ public sealed class ArchiveReplay : IDisposable
                 return null;
             }
 
-            var segment = _nextSegment?.GetAwaiter().GetResult() ?? _archive.ReadSegment(_span.Chain, _head.NextIndex);
-            if ((segment.Previous.Id, segment.Previous.RequestId) != (_head.Last.Id, _head.Last.RequestId)
-                || segment.Head.NextIndex <= _head.NextIndex)
-            {
-                throw new ArchiveException($"The backup's object {_span.Chain.SegmentName(_head.NextIndex)} does not follow {_head.Last}.");
-            }
-
-            _onRead(segment.Head.LogBytes - _head.LogBytes);
-            (_segment, _position, _head) = (segment, 0, segment.Head);
-            _nextSegment = _head.Last.Id.Index < _span.Last.Id.Index
-                ? ReadAhead(() => _archive.ReadSegment(_span.Chain, segment.Head.NextIndex))
-                : null;
+            ReadNextSegment();
         }
     }
+
+    private void ReadNextSegment()
+    {
+        if (_path.Count == 0)
+        {
+            _path = _segments.Find(_head.Last.Id.Index, FindNextStop());
+        }
+
+        if (!_path.TryPeek(out var name) || name.First > _head.NextIndex)
+        {
+            throw Missing();
+        }
+
+        var segment = _nextSegment?.GetAwaiter().GetResult() ?? _archive.ReadSegment(name);
+        if (segment.Head.NextIndex <= _head.NextIndex)
+        {
+            throw Missing(); // A name of version 1 does not say where its segment ends.
+        }
+
+        if (!segment.Continues(_head.Last.Mark))
+        {
+            throw new ArchiveException($"The backup's object {name} does not follow {_head.Last}.");
+        }
+
+        _onRead(segment.Entries.Sum(static entry => entry.Bytes));
+        _path.Pop();
+        _segment = segment;
+        _position = 0;
+        _head = segment.Head;
+        _nextSegment = _path.TryPeek(out var next) ? ReadAhead(() => _archive.ReadSegment(next)) : null;
+
+        ArchiveException Missing() => new($"The backup's segment with index {_head.NextIndex} of chain {_span.Chain} is missing.");
+    }
+
+    /// <summary>Returns the head of the next base, or the span's end. So a replay lists only the segments between two bases.</summary>
+    private ChainHead FindNextStop() => _span.Bases.Where(name => name.Index > Math.Max(_base.Index, _head.Last.Id.Index))
+        .Select(name => _archive.FindUsable([name], onFault: static _ => { })?.Manifest.Head)
+        .FirstOrDefault(head => head?.NextIndex > _head.NextIndex) ?? _span.End;
 
     private IEnumerable<ReadOnlyMemory<byte>> ReadParts(int first, int end)
     {

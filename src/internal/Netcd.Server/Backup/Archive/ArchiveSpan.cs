@@ -14,36 +14,79 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
     /// <summary>The fault of an object with later writes, if there is one.</summary>
     public string? Damage { get; private init; }
 
+    /// <summary>Whether the chain before it has a key that the reader lacks.</summary>
+    public bool IsAfterOtherKey { get; private init; }
+
+    /// <summary>Where its segments end.</summary>
+    internal ChainHead End { get; private init; } = new(Last, Segments: 0, LogBytes: 0);
+
+    /// <summary>The clocks of its whole timeline.</summary>
+    internal TimelineClocks Clocks { get; private init; } = new([], nowMs: 0);
+
     /// <summary>Reads the spans of an archive, oldest first. A damaged object takes only the moments that need it.</summary>
     /// <param name="archive">The archive.</param>
     /// <param name="bases">Those of its bases to consider.</param>
-    /// <param name="onFault">Gets the fault of each object that was skipped.</param>
+    /// <param name="onFault">Gets the fault of each object that was skipped. A key that a later chain has replaced is none.</param>
     /// <exception cref="ArchiveException">No base can be used, as with a wrong key.</exception>
     public static IReadOnlyList<ArchiveSpan> Read(ArchiveStore archive, IEnumerable<BaseName> bases, Action<string>? onFault = null)
     {
-        var (spans, faults) = (new List<ArchiveSpan>(), new List<string>());
-        foreach (var chain in bases.GroupBy(static name => name.Chain))
-        {
-            if (ReadChain(archive, [.. chain], faults.Add) is { } span)
-            {
-                spans.Add(span);
-            }
-            else if (spans.Count > 0)
-            {
-                spans[^1] = spans[^1] with { Damage = faults[^1] };
-            }
-        }
-
+        var faults = new List<ArchiveException>();
+        var spans = bases.GroupBy(static name => name.Chain.History).SelectMany(timeline => ReadTimeline(archive, timeline, faults))
+            .OrderBy(static span => span.Chain.StartMs).ToList();
         if (spans.Count == 0 && faults.Count > 0)
         {
-            throw new ArchiveException(faults[0]);
+            throw new ArchiveException(faults[0].Message);
         }
 
-        faults.Distinct().ToList().ForEach(fault => onFault?.Invoke(fault));
+        foreach (var fault in faults.Select(static fault => fault.Message).Distinct())
+        {
+            onFault?.Invoke(fault);
+        }
+
         return spans;
     }
 
-    private static ArchiveSpan? ReadChain(ArchiveStore archive, BaseName[] bases, Action<string> onFault)
+    private static IEnumerable<ArchiveSpan> ReadTimeline(ArchiveStore archive, IEnumerable<BaseName> bases, List<ArchiveException> faults)
+    {
+        var spans = new List<ArchiveSpan>();
+        var skipped = new List<ArchiveException>(); // The faults of the chains since the last that could be read.
+        foreach (var chain in bases.GroupBy(static name => name.Chain))
+        {
+            var found = new List<ArchiveException>();
+            if (ReadChain(archive, [.. chain], found.Add) is not { } span)
+            {
+                skipped.AddRange(found);
+                continue;
+            }
+
+            var isAfterOtherKey = skipped.RemoveAll(static fault => fault.HasOtherKey) > 0;
+            ReportSkipped();
+            faults.AddRange(found);
+
+            // A deposed leader may finish the first base of a chain that its successor never needed.
+            if (spans is not [.., var previous] || previous.Last.Id.Index <= span.Last.Id.Index)
+            {
+                spans.Add(span with { IsAfterOtherKey = isAfterOtherKey });
+            }
+        }
+
+        ReportSkipped();
+        var clocks = new TimelineClocks([.. spans.SelectMany(static span => span.End.Clocks)], archive.NowMs);
+        return spans.Select(span => span with { First = clocks.Correct(span.First), Last = clocks.Correct(span.Last), Clocks = clocks });
+
+        void ReportSkipped()
+        {
+            if (spans.Count > 0 && skipped.Count > 0)
+            {
+                spans[^1] = spans[^1] with { Damage = skipped[^1].Message };
+            }
+
+            faults.AddRange(skipped);
+            skipped.Clear();
+        }
+    }
+
+    private static ArchiveSpan? ReadChain(ArchiveStore archive, BaseName[] bases, Action<ArchiveException> onFault)
     {
         if (archive.FindUsable(bases, onFault) is not var (oldest, first))
         {
@@ -52,19 +95,22 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
 
         var later = bases[(Array.IndexOf(bases, oldest) + 1)..];
         var newest = archive.FindUsable(Enumerable.Reverse(later), onFault)?.Manifest ?? first;
-        var ((last, _, _), damage) = archive.ReadHead(oldest.Chain, newest.Head);
+        var (end, damage) = archive.ReadHead(oldest.Chain, newest.Head);
         if (damage is not null)
         {
-            onFault(damage);
+            onFault(new ArchiveException(damage));
         }
 
         // A base may be complete before the segments that lead to it.
+        var lastIndex = end.Last.Id.Index;
         var reached = later.Where(name =>
-            name.Index <= last.Id.Index || archive.FindUsable([name], onFault)?.Manifest.Point.Id.Index <= last.Id.Index);
-        return new ArchiveSpan([oldest, .. reached], first.Point, last.Id.Index > first.Point.Id.Index ? last : first.Point)
+            name.Index <= lastIndex || archive.FindUsable([name], onFault)?.Manifest.Point.Id.Index <= lastIndex);
+        var hasSegments = lastIndex > first.Point.Id.Index;
+        return new ArchiveSpan([oldest, .. reached], first.Point, hasSegments ? end.Last : first.Point)
         {
             Damage = damage,
             HistoryStart = DateTimeOffset.FromUnixTimeMilliseconds(first.HistoryStartMs),
+            End = hasSegments ? end : first.Head,
         };
     }
 }

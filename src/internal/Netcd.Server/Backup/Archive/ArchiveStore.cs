@@ -3,65 +3,120 @@ using Netcd.Server.Options;
 
 namespace Netcd.Server.Backup.Archive;
 
-/// <summary>The manifests, parts and segments in an object store. Thread-safe. Every call blocks.</summary>
+/// <summary>The manifests, parts, segments and claims in an object store. Thread-safe. Every call blocks.</summary>
 public sealed class ArchiveStore : IDisposable
 {
     internal const string BaseFolder = "bases/";
     internal const string PartFolder = "parts/";
     internal const string LogFolder = "log/";
+    internal const string ClaimFolder = "writers/";
+
+    /// <summary>Two writers of one cluster cut the log differently, so the end may have a lower number than a base's head.</summary>
+    private const int NumberMargin = 100;
 
     private readonly ObjectSeal _seal;
+    private readonly TimeProvider _clock;
 
-    private ArchiveStore(IObjectStore objects, ObjectSeal seal) => (Objects, _seal) = (objects, seal);
+    private ArchiveStore(IObjectStore objects, ObjectSeal seal, TimeProvider clock) => (Objects, _seal, _clock) = (objects, seal, clock);
 
     internal IObjectStore Objects { get; }
 
+    /// <summary>The reader's time. No write can be later.</summary>
+    internal long NowMs => _clock.GetUtcNow().ToUnixTimeMilliseconds();
+
     /// <summary>Reads the key and the settings, and does not access the store.</summary>
     /// <exception cref="IOException">One of them is invalid.</exception>
-    public static ArchiveStore Open(ArchiveOptions options)
+    public static ArchiveStore Open(ArchiveOptions options) => Open(options, TimeProvider.System);
+
+    /// <summary>Lists the complete bases, in the order of their chains' starts and then of their indexes. A clone's are left out.</summary>
+    public IReadOnlyList<BaseName> ListBases()
     {
-        var seal = new ObjectSeal(options.KeyFile.Length > 0 ? ObjectSeal.ReadKey(options.KeyFile) : null);
-        return ObjectStores.FindProblem(options.Url) is { } problem
-            ? throw new IOException($"--backup-url is invalid: {problem}")
-            : new ArchiveStore(options.WrapStore(ObjectStores.Open(options.Url, options.OpenBucket)), seal);
+        var bases = ListAllBases();
+        var voids = bases.Count == 0 ? [] : ListClaims(ClaimFolder).Where(static claim => claim.IsVoid).ToList();
+        return [.. bases.Where(name => !IsVoid(name))];
+
+        // A writer's bases have at least the entry of its claim, so few manifests are read.
+        bool IsVoid(BaseName name) =>
+            voids.FindAll(claim => claim.History == name.Chain.History && claim.Latest.Index <= name.Index) is [_, ..] suspects
+            && FindUsable([name], onFault: static _ => { }) is var (_, manifest)
+            && suspects.Exists(claim => claim.Writer == manifest.Writer);
     }
 
-    /// <summary>Lists the complete bases, in the order of their chains' starts and then of their indexes.</summary>
-    public IReadOnlyList<BaseName> ListBases() =>
+    public void Dispose() => Objects.Dispose();
+
+    /// <inheritdoc cref="Open(ArchiveOptions)"/>
+    internal static ArchiveStore Open(ArchiveOptions options, TimeProvider clock)
+    {
+        var seal = new ObjectSeal(options.KeyFile.Length > 0 ? ObjectSeal.ReadKeys(options.KeyFile) : []);
+        return ObjectStores.FindProblem(options.Url) is { } problem
+            ? throw new IOException($"--backup-url is invalid: {problem}")
+            : new ArchiveStore(ObjectStores.Open(options.Url, options.OpenBucket), seal, clock);
+    }
+
+    /// <summary>Returns this store without the old keys. A writer then continues no chain of theirs, so each chain has one key.</summary>
+    internal ArchiveStore ForWriting() => new(Objects, _seal.WithoutOldKeys(), _clock);
+
+    internal IReadOnlyList<BaseName> ListAllBases() =>
     [
         .. Objects.List(BaseFolder, after: "").Select(BaseName.Parse).OfType<BaseName>()
             .OrderBy(static name => (name.Chain.StartMs, name.Index, name.TakenMs)),
     ];
 
-    public void Dispose() => Objects.Dispose();
+    internal List<WriterClaim> ListClaims(string folder) =>
+        [.. Objects.List(folder, after: "").Select(WriterClaim.Parse).OfType<WriterClaim>()];
+
+    internal HashSet<uint> ListVoidWriters(ChainName chain) =>
+    [
+        .. ListClaims(WriterClaim.FolderOf(chain.Cluster, chain.History)).Where(static claim => claim.IsVoid)
+            .Select(static claim => claim.Writer),
+    ];
+
+    internal List<LogSegmentName> ListSegments(string folder, string after) =>
+        [.. Objects.List(folder, after).Select(LogSegmentName.Parse).OfType<LogSegmentName>()];
+
+    internal List<LogSegmentName> ListVersion1Segments(ChainName chain, ulong afterIndex) =>
+        ListSegments(LogSegmentName.Version1FolderOf(chain), $"{LogSegmentName.OfVersion1(chain, afterIndex)}");
+
+    internal void Create(WriterClaim claim) => Objects.TryCreate($"{claim}", Seal($"{claim}", content: []));
 
     internal BaseManifest ReadManifest(BaseName name) => Decode(name.ManifestName, BaseManifest.Read);
 
-    internal LogSegment ReadSegment(ChainName chain, ulong firstIndex) => Decode(chain.SegmentName(firstIndex), LogSegment.Read);
+    internal LogSegment ReadSegment(LogSegmentName name) => Decode($"{name}", input => LogSegment.Read(input, name.IsVersion1));
 
     /// <summary>Finds the end of a chain, from a point that it is known to have.</summary>
-    /// <returns>The end of the newest segment that can be used, and the fault of the one after it, if any.</returns>
+    /// <returns>The end of the segment that reaches furthest and can be used, and the fault of one that goes beyond it, if any.</returns>
     internal (ChainHead Head, string? Damage) ReadHead(ChainName chain, ChainHead known)
     {
-        string? damage = null;
-        var names = Objects.List(chain.LogFolder, after: chain.SegmentName(known.Last.Id.Index));
-        foreach (var (_, index) in names.Select(ChainName.ParseSegment).OfType<(ChainName, ulong)>().Reverse())
+        var after = LogSegmentName.PrefixOf(chain, Math.Max(0, known.Segments - NumberMargin));
+        var names = ListSegments(LogSegmentName.FolderOf(chain), after);
+        var version1 = ListVersion1Segments(chain, known.Last.Id.Index);
+        var voidWriters = ListVoidWriters(chain);
+        var head = known;
+        var faults = new List<(LogSegmentName Name, string Message)>();
+        Advance(names.Where(name => name.Last > known.Last.Id.Index && !voidWriters.Contains(name.Writer)));
+        Advance(version1);
+        return (head, faults.FindLast(fault => fault.Name.Last > head.Last.Id.Index).Message);
+
+        void Advance(IEnumerable<LogSegmentName> candidates)
         {
-            try
+            foreach (var name in candidates.OrderByDescending(static name => name.Last))
             {
-                return (ReadSegment(chain, index).Head, damage);
-            }
-            catch (ArchiveException unusable)
-            {
-                damage = unusable.Message;
+                try
+                {
+                    var found = ReadSegment(name).Head;
+                    head = found.Last.Id.Index > head.Last.Id.Index ? found : head;
+                    return;
+                }
+                catch (ArchiveException unusable)
+                {
+                    faults.Add((name, unusable.Message));
+                }
             }
         }
-
-        return (known, damage);
     }
 
     /// <summary>Returns the first of some bases whose manifest can be used, and reports the faults of those before it.</summary>
-    internal (BaseName Name, BaseManifest Manifest)? FindUsable(IEnumerable<BaseName> bases, Action<string> onFault)
+    internal (BaseName Name, BaseManifest Manifest)? FindUsable(IEnumerable<BaseName> bases, Action<ArchiveException> onFault)
     {
         foreach (var name in bases)
         {
@@ -71,7 +126,7 @@ public sealed class ArchiveStore : IDisposable
             }
             catch (ArchiveException unusable)
             {
-                onFault(unusable.Message);
+                onFault(unusable);
             }
         }
 

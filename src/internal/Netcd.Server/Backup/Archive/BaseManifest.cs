@@ -12,9 +12,18 @@ namespace Netcd.Server.Backup.Archive;
 internal sealed record BaseManifest(
     ArchivePoint Point, ChainHead Head, int V2Parts, int Parts, long Bytes, long LeaseTtlSecondsMin, ulong StateHash, long HistoryStartMs)
 {
-    public static BaseManifest Read(BinaryReader input) => new(
-        ArchivePoint.Read(input), ChainHead.Read(input), input.ReadInt32(), input.ReadInt32(), input.ReadInt64(), input.ReadInt64(),
-        input.ReadUInt64(), input.BaseStream.Position < input.BaseStream.Length ? input.ReadInt64() : 0);
+    /// <summary>Its writer; 0 for netcd 0.2.0, which ignores this field and those after it.</summary>
+    public uint Writer { get; init; }
+
+    public static BaseManifest Read(BinaryReader input)
+    {
+        var manifest = new BaseManifest(
+            ArchivePoint.Read(input), ChainHead.Read(input), input.ReadInt32(), input.ReadInt32(), input.ReadInt64(), input.ReadInt64(),
+            input.ReadUInt64(), HasMore() ? input.ReadInt64() : 0);
+        return HasMore() ? manifest with { Writer = input.ReadUInt32(), Head = manifest.Head.ReadExtension(input) } : manifest;
+
+        bool HasMore() => input.BaseStream.Position < input.BaseStream.Length;
+    }
 
     public void Write(BinaryWriter output)
     {
@@ -26,5 +35,7 @@ internal sealed record BaseManifest(
         output.Write(LeaseTtlSecondsMin);
         output.Write(StateHash);
         output.Write(HistoryStartMs);
+        output.Write(Writer);
+        Head.WriteExtension(output);
     }
 }

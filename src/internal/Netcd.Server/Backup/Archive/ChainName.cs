@@ -11,18 +11,7 @@ public readonly record struct ChainName(ulong Cluster, uint History, long StartM
     /// <summary>What users call the history.</summary>
     public string HistoryId => $"{History:x8}";
 
-    internal string LogFolder => $"{ArchiveStore.LogFolder}{this}/";
-
     public override string ToString() => $"{Cluster:x16}-{History:x8}-{StartMs:x16}";
-
-    internal string SegmentName(ulong firstIndex) => $"{LogFolder}{firstIndex:x16}";
-
-    /// <summary>Parses the name of a segment. Returns null for any other.</summary>
-    internal static (ChainName Chain, ulong FirstIndex)? ParseSegment(string name) =>
-        ReadNumbers(name) is [var cluster, var history, var start, var index]
-            && new ChainName(cluster, (uint)history, (long)start) is var chain && chain.SegmentName(index) == name
-            ? (chain, index)
-            : null;
 
     /// <summary>Returns the hexadecimal numbers in a name. The caller formats them again to see whether it is one of ours.</summary>
     internal static ulong[] ReadNumbers(string name) =>

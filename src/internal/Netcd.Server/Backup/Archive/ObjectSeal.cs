@@ -7,11 +7,12 @@ using Netcd.Disk.Objects;
 namespace Netcd.Server.Backup.Archive;
 
 /// <summary>Compresses, encrypts and checksums the objects of an archive (docs/formats/archive.md). Thread-safe.</summary>
-/// <param name="key">Null for no encryption.</param>
-internal sealed class ObjectSeal(byte[]? key)
+/// <param name="keys">The first seals, and each opens. None for no encryption.</param>
+internal sealed class ObjectSeal(params byte[][] keys)
 {
     private const byte Version = 1;
     private const int KeyBytes = 32;
+    private const int KeysMax = 16;
     private const int TagBytes = 16;
     private const int NonceBytes = 12;
     private const int HeaderBytes = 44;
@@ -22,19 +23,24 @@ internal sealed class ObjectSeal(byte[]? key)
     private static readonly Range SaltAt = 16..40;
     private static readonly Range LengthAt = 40..HeaderBytes;
 
-    private readonly byte[] _keyId = key is null ? new byte[8] : HMACSHA256.HashData(key, "netcd archive key ID"u8)[..8];
+    private readonly byte[][] _keyIds = keys.Length == 0
+        ? [new byte[8]]
+        : [.. keys.Select(static key => HMACSHA256.HashData(key, "netcd archive key ID"u8)[..8])];
 
     private static ReadOnlySpan<byte> Magic => "netcdar"u8;
 
+    /// <summary>Reads the current key, and after it those that it has replaced.</summary>
     /// <exception cref="IOException">The file cannot be read, or has no key.</exception>
-    public static byte[] ReadKey(string path)
+    public static byte[][] ReadKeys(string path)
     {
         try
         {
             using var reader = new StreamReader(path);
-            var buffer = new char[8 * KeyBytes];
-            var text = buffer.AsSpan(0, reader.ReadBlock(buffer)).Trim();
-            return text.Length == 2 * KeyBytes ? Convert.FromHexString(text) : throw new FormatException();
+            var buffer = new char[8 * KeyBytes * KeysMax];
+            var words = new string(buffer, 0, reader.ReadBlock(buffer)).Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
+            return words.Length is > 0 and <= KeysMax && words.All(static word => word.Length == 2 * KeyBytes)
+                ? [.. words.Select(Convert.FromHexString)]
+                : throw new FormatException();
         }
         catch (FormatException)
         {
@@ -46,6 +52,9 @@ internal sealed class ObjectSeal(byte[]? key)
         }
     }
 
+    /// <summary>Returns a seal that opens only what it would seal.</summary>
+    public ObjectSeal WithoutOldKeys() => new([.. keys.Take(1)]);
+
     public ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content)
     {
         var room = BrotliEncoder.GetMaxCompressedLength(content.Length);
@@ -53,7 +62,7 @@ internal sealed class ObjectSeal(byte[]? key)
         var header = stored.AsSpan(0, HeaderBytes);
         Magic.CopyTo(header);
         header[Magic.Length] = Version;
-        _keyId.CopyTo(header[KeyIdAt]);
+        _keyIds[0].CopyTo(header[KeyIdAt]);
         RandomNumberGenerator.Fill(header[SaltAt]);
         BinaryPrimitives.WriteInt32LittleEndian(header[LengthAt], content.Length);
         if (content.Length > IObjectStore.ObjectBytesMax / 2
@@ -63,7 +72,7 @@ internal sealed class ObjectSeal(byte[]? key)
         }
 
         var end = HeaderBytes + bytes;
-        if (key is not null)
+        if (keys is [var key, ..])
         {
             using var cipher = CipherOf(key, name, header);
             var body = stored.AsSpan(HeaderBytes, bytes);
@@ -91,19 +100,21 @@ internal sealed class ObjectSeal(byte[]? key)
             throw Error($"has format version {header[Magic.Length]}, which this program does not know. Upgrade it");
         }
 
-        if (!header[KeyIdAt].SequenceEqual(_keyId))
+        var position = Array.FindIndex(_keyIds, id => stored.AsSpan(KeyIdAt).SequenceEqual(id));
+        if (position < 0)
         {
-            throw Error(key is null ? "is encrypted: give --backup-key-file"
+            var problem = keys.Length == 0 ? "is encrypted: give --backup-key-file"
                 : header[KeyIdAt].ContainsAnyExcept((byte)0) ? "is intact, but has another key than that of --backup-key-file"
-                : "is not encrypted, so the key cannot vouch for it. If you trust it, leave out --backup-key-file");
+                : "is not encrypted, so the key cannot vouch for it. If you trust it, leave out --backup-key-file";
+            throw new ArchiveException(Error(problem).Message) { HasOtherKey = true };
         }
 
         var body = stored.AsSpan(HeaderBytes..end);
-        if (key is not null)
+        if (keys.Length > 0)
         {
             try
             {
-                using var cipher = CipherOf(key, name, header);
+                using var cipher = CipherOf(keys[position], name, header);
                 cipher.Decrypt(new byte[NonceBytes], body[..^TagBytes], body[^TagBytes..], body[..^TagBytes], header);
                 body = body[..^TagBytes];
             }

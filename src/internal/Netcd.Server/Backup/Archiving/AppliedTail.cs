@@ -1,5 +1,7 @@
 using Netcd.Mvcc.Commands;
+using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Compatibility.Versions;
@@ -14,14 +16,17 @@ namespace Netcd.Server.Backup.Archiving;
 /// before the member forced a new cluster: a clone shares those with its original, so they prove nothing about a backup.
 /// </remarks>
 /// <param name="state">The stores. Only the driver reads them.</param>
+/// <param name="self">This member.</param>
+/// <param name="clock">Times the writes.</param>
 /// <param name="defaultRulesAt">Returns the rules that the member adds to an entry.</param>
 /// <param name="start">The entry after which the member starts to apply.</param>
 /// <param name="forcedIndex">The end of the log when the member last forced a new cluster; 0 if it never has.</param>
 /// <param name="bytesMax">The limit.</param>
 internal sealed class AppliedTail(
-    AppliedState state, Func<ulong, ApplyRules> defaultRulesAt, EntryId start, ulong forcedIndex, long bytesMax)
+    AppliedState state, MemberId self, WriteClock clock, Func<ulong, ApplyRules> defaultRulesAt, EntryId start, ulong forcedIndex,
+    long bytesMax)
 {
-    private const long NanosecondsPerMs = 1_000_000;
+    private const long SegmentBytesMax = 4 * 1024 * 1024;
 
     private readonly Lock _gate = new();
     private readonly List<ArchivedEntry?> _entries = []; // Null before _first.
@@ -29,6 +34,9 @@ internal sealed class AppliedTail(
     private long _bytes;
     private EntryId _start = start;
     private ulong _v2Index = state.V2Store.CurrentIndex;
+    private volatile bool _isMember = state.Cluster.View.Members.ContainsKey(self);
+
+    public WriteClock Clock => clock;
 
     /// <summary>The last entry that a clone may share with its original.</summary>
     public ulong InheritedIndex => forcedIndex;
@@ -48,17 +56,17 @@ internal sealed class AppliedTail(
     }
 
     /// <summary>The last write; null if it has none.</summary>
-    public ArchivePoint? Last
+    public ArchivedEntry? Last
     {
         get
         {
             using var scope = _gate.EnterScope();
-            return _entries is [.., { } last] ? last.Point : null;
+            return _entries is [.., { } last] ? last : null;
         }
     }
 
     /// <summary>Keeps an entry that was just applied, unless it cannot have changed anything. Driver thread only.</summary>
-    public void Add(Entry entry, long nowNs)
+    public void Add(Entry entry)
     {
         if (entry.Index <= InheritedIndex)
         {
@@ -74,16 +82,25 @@ internal sealed class AppliedTail(
         }
 
         _v2Index = v2Index;
+        var (earliestMs, latestMs, clockId) = clock.Read(entry);
         var point = new ArchivePoint(
-            entry.Id, requestId, nowNs / NanosecondsPerMs,
+            entry.Id, requestId, latestMs,
             Revision: entry.Index < state.ConsistentIndex ? 0 : state.V3Store.CurrentRevision, // After a restart, db is ahead.
             V2Index: IsV2IndexShared ? v2Index : 0);
-        var added = new ArchivedEntry(entry, point, defaultRulesAt(entry.Index));
+        var added = new ArchivedEntry(entry, point, defaultRulesAt(entry.Index)) { EarliestMs = earliestMs, Clock = clockId };
         using var scope = _gate.EnterScope();
         _entries.Add(added);
-        for (_bytes += added.Bytes; _bytes > bytesMax && _first < _entries.Count - 1; _entries[_first++] = null)
+        _bytes += added.Bytes;
+        if (entry.Type != EntryType.Normal)
         {
-            (_bytes, _start) = (_bytes - At(_first).Bytes, At(_first).Entry.Id);
+            _isMember = state.Cluster.View.Members.ContainsKey(self);
+        }
+
+        while (_bytes > bytesMax && _first < _entries.Count - 1)
+        {
+            _bytes -= At(_first).Bytes;
+            _start = At(_first).Entry.Id;
+            _entries[_first++] = null;
         }
 
         if (_first > _entries.Count / 2)
@@ -98,10 +115,14 @@ internal sealed class AppliedTail(
     {
         using var scope = _gate.EnterScope();
         _entries.Clear();
-        (_first, _bytes, _start, _v2Index) = (0, 0, last, state.V2Store.CurrentIndex);
+        _first = 0;
+        _bytes = 0;
+        _start = last;
+        _v2Index = state.V2Store.CurrentIndex;
+        _isMember = state.Cluster.View.Members.ContainsKey(self);
     }
 
-    /// <summary>Adds older entries from the WAL, which end at <see cref="Start"/>. They have no times, and get the next one.</summary>
+    /// <summary>Adds older entries from the WAL, which end at <see cref="Start"/>. They were made before the next one.</summary>
     public void Prepend(IReadOnlyList<Entry> older)
     {
         var writes = older.Select(static entry => (Entry: entry, Class: Classify(entry)))
@@ -113,38 +134,78 @@ internal sealed class AppliedTail(
             return;
         }
 
-        var timeMs = At(_first).Point.TimeMs;
-        ArchivedEntry[] added =
-        [
-            .. writes.Select(found => new ArchivedEntry(
-                found.Entry, new ArchivePoint(found.Entry.Id, found.Class.RequestId, timeMs, Revision: 0, V2Index: 0),
-                defaultRulesAt(found.Entry.Index))),
-        ];
-        _entries.InsertRange(_first, added);
-        (_bytes, _start) = (_bytes + added.Sum(static entry => entry.Bytes), new EntryId(Term: 0, older[0].Index - 1));
-    }
-
-    /// <summary>Whether the entry of a point is in this member's log. Null if it is older than <see cref="Start"/>.</summary>
-    public bool? Contains(ArchivePoint point)
-    {
-        using var scope = _gate.EnterScope();
-        return point.Id.Index <= _start.Index ? null
-            : FindAfter(point.Id.Index - 1) is var at && at < _entries.Count
-                && (At(at).Point.Id, At(at).Point.RequestId) == (point.Id, point.RequestId);
-    }
-
-    /// <summary>Returns the writes after an index, until they reach a size. Null if the first ones were dropped.</summary>
-    public List<ArchivedEntry>? ReadAfter(ulong index, long bytes)
-    {
-        using var scope = _gate.EnterScope();
-        var found = new List<ArchivedEntry>();
-        for (var at = FindAfter(index); at < _entries.Count && bytes > 0; bytes -= At(at++).Bytes)
+        var next = At(_first);
+        var added = writes.ConvertAll(found => new ArchivedEntry(
+            found.Entry, new ArchivePoint(found.Entry.Id, found.Class.RequestId, next.Point.TimeMs, Revision: 0, V2Index: 0),
+            defaultRulesAt(found.Entry.Index))
         {
-            found.Add(At(at));
+            EarliestMs = 0,
+            Clock = next.Clock,
+            MayBeNoWrite = !found.Class.IsV3Write,
+        });
+        _entries.InsertRange(_first, added);
+        _bytes += added.Sum(static entry => entry.Bytes);
+        _start = new EntryId(Term: 0, older[0].Index - 1);
+    }
+
+    /// <summary>Whether a write is in this member's log. Null if it is older than <see cref="Start"/>.</summary>
+    public bool? Contains(EntryMark mark)
+    {
+        using var scope = _gate.EnterScope();
+        if (mark.Index <= _start.Index)
+        {
+            return null;
         }
 
-        return index < _start.Index ? null : found;
+        var at = FindAfter(mark.Index - 1);
+        return at < _entries.Count && At(at).Point.Mark == mark;
     }
+
+    /// <summary>Whether this member had joined by an index. The entries before that may be those of a clone's original.</summary>
+    public bool WasMemberAt(ulong index)
+    {
+        using var scope = _gate.EnterScope();
+        return _isMember && index > _start.Index && !_entries.Skip(FindAfter(index)).Any(later => AddsSelf(later!.Entry)); // See At.
+
+        bool AddsSelf(Entry entry) => entry.Type != EntryType.Normal
+            && ConfChangeCodec.Decode(entry.Data.Span) is { Type: ConfChangeType.AddMember or ConfChangeType.AddLearner } change
+            && change.Member == self;
+    }
+
+    public bool HasAllAfter(ulong index) => index >= Start.Index;
+
+    /// <summary>Returns the first write after an index that it still has; null if there is none.</summary>
+    public ArchivePoint? FindFirstAfter(ulong index)
+    {
+        using var scope = _gate.EnterScope();
+        var at = FindAfter(index);
+        return at < _entries.Count ? At(at).Point : null;
+    }
+
+    /// <summary>Returns the writes after an index, as many as fit in a segment. Null if the first ones were dropped.</summary>
+    /// <remarks>The last is one that every member has in its tail, so that any can go on from it.</remarks>
+    public List<ArchivedEntry>? ReadSegmentAfter(ulong index)
+    {
+        using var scope = _gate.EnterScope();
+        if (index < _start.Index)
+        {
+            return null;
+        }
+
+        var found = new List<ArchivedEntry>();
+        var room = SegmentBytes;
+        for (var at = FindAfter(index); at < _entries.Count && (room > 0 || found[^1].MayBeNoWrite); at++)
+        {
+            found.Add(At(at));
+            room -= At(at).Bytes;
+        }
+
+        return found;
+    }
+
+    public bool FillsSegment(List<ArchivedEntry> entries) => entries.Sum(static entry => entry.Bytes) >= SegmentBytes;
+
+    private long SegmentBytes => Math.Min(SegmentBytesMax, bytesMax / 4);
 
     /// <summary>etcd 3.6 makes the store anew for each snapshot, so the members agree on its index only while v2 is in use.</summary>
     private bool IsV2IndexShared => !state.Cluster.View.Features.HasStorageVersion || V2WayBack.IsClosed(state.V2Store);

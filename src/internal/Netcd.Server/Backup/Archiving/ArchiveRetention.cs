@@ -2,58 +2,72 @@ using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Deletes the objects of one history that no kept moment needs. It leaves other histories and unknown names.</summary>
-internal static class ArchiveRetention
+/// <summary>Deletes the objects of one timeline that no kept moment needs, under whichever key. It blocks.</summary>
+/// <param name="archive">The archive.</param>
+/// <param name="chain">The chain that is being written.</param>
+/// <param name="held">For how long the member has had that chain.</param>
+/// <param name="cancellationToken">Ends the work early, which leaves every kept moment whole.</param>
+internal sealed class ArchiveRetention(ArchiveStore archive, OpenChain chain, TimeSpan held, CancellationToken cancellationToken)
 {
+    public static readonly TimeSpan Interval = TimeSpan.FromHours(1);
+
     /// <summary>After this time, no former writer still works on a base. This member runs one job at a time.</summary>
     private const long AbandonedAfterMs = 24 * 3600 * 1000;
 
-    /// <param name="archive">The archive.</param>
-    /// <param name="current">The chain that is being written.</param>
-    /// <param name="isOwn">Returns whether a chain is known to be this cluster's.</param>
-    /// <param name="oldestMs">The oldest moment to keep.</param>
-    /// <param name="nowMs">The current time.</param>
-    /// <param name="cancellationToken">Ends the work early, which leaves every kept moment whole.</param>
-    /// <returns>Whether the current chain has a base.</returns>
-    public static bool Run(
-        ArchiveStore archive, ChainName current, Func<ChainName, bool> isOwn, long oldestMs, long nowMs,
-        CancellationToken cancellationToken)
+    private readonly ChainName _current = chain.Name;
+
+    /// <summary>A clock that has jumped ahead must not expire the backup, so only time that the member has seen pass counts.</summary>
+    private readonly long _nowMs = Math.Min(archive.NowMs, chain.FromMs + (long)held.TotalMilliseconds);
+
+    /// <param name="retention">How far back moments are kept.</param>
+    /// <param name="ownIndex">The latest write in the member's claim; 0 if it has none.</param>
+    public void Run(TimeSpan retention, ulong ownIndex)
     {
-        var all = archive.ListBases();
-        var own = all.Where(name => IsOfHistory(name.Chain) && name.Chain.StartMs <= current.StartMs).ToList();
+        var oldestMs = _nowMs - (long)retention.TotalMilliseconds;
+        var listed = archive.ListAllBases().Where(name => IsOfTimeline(name.Chain)).ToList();
+        var all = archive.ListBases().Where(name => IsOfTimeline(name.Chain)).ToList();
+        var own = all.FindAll(name => name.Chain.StartMs <= _current.StartMs);
         if (own.Count == 0)
         {
-            return false;
+            return;
         }
 
-        var expired = own[..Math.Max(0, own.FindLastIndex(name => name.TakenMs <= oldestMs))].ToHashSet();
-        var (oldest, kept) = (own[expired.Count], all.Except(expired).ToHashSet());
-        var firstIndex = archive.ReadManifest(oldest).Head.NextIndex;
-        var keptChains = kept.Select(static name => name.Chain).Append(current).ToHashSet();
+        // A base of a wrong clock may seem old or yet to come. Neither decides about the bases before it.
+        var notKept = own.TakeWhile(name => name.TakenMs <= oldestMs || name.TakenMs > archive.NowMs).ToList();
+        var oldest = own[Math.Max(0, notKept.FindLastIndex(name => name.TakenMs <= oldestMs))];
+        var expired = own[..own.IndexOf(oldest)].Concat(listed.Except(all)).ToHashSet();
+        var kept = all.Except(expired).ToHashSet();
+        var keptChains = kept.Select(static name => name.Chain).Append(_current).ToHashSet();
+        var manifest = archive.FindUsable([oldest], onFault: static _ => { })?.Manifest;
+        var firstIndex = manifest?.Head.NextIndex ?? 0;
 
         // Manifests go first, so that no listed base lacks an object.
-        Delete(expired.Select(static name => name.ManifestName));
+        Delete(listed.Where(expired.Contains).Select(static name => name.ManifestName));
         Delete(archive.Objects.List(ArchiveStore.PartFolder, after: "").Where(part => BaseName.Parse(part) is { } name
-            && !kept.Contains(name) && (expired.Contains(name) || IsAbandoned(name.Chain, name.TakenMs))));
-        Delete(archive.Objects.List(ArchiveStore.LogFolder, after: "").Where(name => ChainName.ParseSegment(name) is var (chain, index)
-            && (chain == oldest.Chain ? index < firstIndex
-                : !keptChains.Contains(chain)
-                    && ((IsOfHistory(chain) && chain.StartMs < oldest.Chain.StartMs) || IsAbandoned(chain, chain.StartMs)))));
-        return own[^1].Chain == current;
+            && IsOfTimeline(name.Chain) && !kept.Contains(name) && (expired.Contains(name) || IsAbandoned(name.TakenMs))));
+        Delete(archive.ListSegments(ArchiveStore.LogFolder, after: "").Where(IsExpired).Select(static name => $"{name}"));
 
-        bool IsOfHistory(ChainName chain) => (chain.Cluster, chain.History) == (current.Cluster, current.History);
+        // The writers of kept bases keep their claims. A void stays for ever: its clone may write again.
+        var claims = archive.ListClaims(WriterClaim.FolderOf(_current.Cluster, _current.History));
+        var claimedIndex = Math.Min(ownIndex, claims.Find(other => other.Writer == manifest?.Writer).Latest.Index);
+        Delete(claims.Where(other => !other.IsVoid && other.Latest.Index < claimedIndex).Select(static other => $"{other}"));
 
-        // The first base of a history may never have been finished.
-        bool IsAbandoned(ChainName chain, long startMs) => nowMs - startMs > AbandonedAfterMs
-            && (IsOfHistory(chain) || (!all.Any(name => name.Chain.History == chain.History) && isOwn(chain)));
+        bool IsExpired(LogSegmentName name) => name.Chain == oldest.Chain
+            ? name.Last < firstIndex
+            : IsOfTimeline(name.Chain) && !keptChains.Contains(name.Chain)
+                && (name.Chain.StartMs < oldest.Chain.StartMs || IsAbandoned(name.Chain.StartMs));
+    }
 
-        void Delete(IEnumerable<string> names)
+    private bool IsOfTimeline(ChainName other) => other.Cluster == _current.Cluster && other.History == _current.History;
+
+    private bool IsAbandoned(long startMs) => _nowMs - startMs > AbandonedAfterMs;
+
+    private void Delete(IEnumerable<string> names)
+    {
+        foreach (var name in names)
         {
-            foreach (var name in names)
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                archive.Objects.Delete(name);
-            }
+            cancellationToken.ThrowIfCancellationRequested();
+            archive.Objects.Delete(name);
         }
     }
 }

@@ -5,4 +5,16 @@ namespace Netcd.Server.Backup.Archiving;
 /// <param name="LastWrite">When the last write in it was applied; null before the first base.</param>
 /// <param name="BehindSince">When the oldest write that it lacks was applied; null if it has all.</param>
 /// <param name="Gaps">The gaps that this member has found since its start.</param>
-public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, DateTimeOffset? BehindSince, long Gaps);
+public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, DateTimeOffset? BehindSince, long Gaps)
+{
+    public ArchiverState State { get; init; }
+
+    /// <summary>The time on the clock of the other two.</summary>
+    public DateTimeOffset Now { get; init; }
+
+    /// <summary>Whether this member has found that the writer uses another directory or bucket.</summary>
+    public bool IsApart { get; init; }
+
+    /// <summary>The claim with which this member writes; 0 if it has none.</summary>
+    internal uint Writer { get; init; }
+}

@@ -1,384 +1,325 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
-using Netcd.Mvcc;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Writes the continuous backup (decision 60): segments on its own thread, bases and deletions on a second one.</summary>
-/// <remarks>The member never waits for it, except briefly at a stop. Its pauses are in real time, like the store.</remarks>
+/// <summary>Writes the continuous backup (decision 60), as a machine with the states of <see cref="ArchiverState"/>.</summary>
+/// <remarks>It takes one step at a time, and has no thread or clock of its own. The member waits for it only briefly, at a stop.</remarks>
 internal sealed class Archiver(
     ArchiveStore archive,
     ArchiveOptions options,
     AppliedTail tail,
     WriterChoice choice,
+    ClusterTimeline timeline,
     ChainFinder finder,
-    BaseWriter bases,
-    MvccReader store,
-    TimeProvider clock,
+    ClaimJudge judge,
+    FollowerWatch watch,
+    Func<ChainWriter, ChainUpkeep> startUpkeep,
+    IMemberThreads threads,
+    TimeProvider time,
     ILogger logger,
     CancellationToken stopping)
 {
-    private const long SegmentBytesMax = 4 * 1024 * 1024;
+    /// <summary>The checks after which a writer may delete. An original has voided the claim of its copy by then.</summary>
+    private const int TrialChecks = 3;
 
-    /// <summary>A base is due when the log after the last is as large as that, and as this.</summary>
-    private const long LogBytesPerBaseMin = 256 * 1024 * 1024;
-
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan BaseAgeMax = TimeSpan.FromDays(1);
-    private static readonly TimeSpan RetentionInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan BaseCheckInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan LookPauseMax = TimeSpan.FromMinutes(1);
 
+    private readonly Deadline _log = new(time);
     private Task _running = Task.CompletedTask;
-    private OpenChain? _chain;
-    private (Task<Action> Result, CancellationTokenSource Abandon, bool IsBase)? _job;
-    private long _uploadedAt;
-    private (long? At, bool IsWanted) _baseCheck;
-    private long _jobFailedAt;
-    private long? _loggedAt;
-    private (long At, TimeSpan Pause) _lastLook;
-    private (ulong Term, bool HasWrite, long? Since) _bridge;
-    private long? _searchingSince;
-    private long _retainedMs;
-    private ulong _searchedIndex;
-    private DateTimeOffset? _behindSince;
-    private long _gaps;
+    private Search? _search;
+    private Session? _session;
+    private bool _isFailing;
     private volatile ArchiveStatus _status = new(IsWriter: false, LastWrite: null, BehindSince: null, Gaps: 0);
 
     /// <summary>Any thread. It stays true while a call to the store hangs: what that call uploads counts as missing.</summary>
-    public ArchiveStatus Status => _status with { IsWriter = choice.IsChosen };
+    public ArchiveStatus Status => _status with { IsWriter = choice.IsChosen, Now = time.GetUtcNow() };
 
-    private long SegmentBytes => Math.Min(SegmentBytesMax, tail.BytesMax / 4);
+    /// <summary>What the member tells its peers: its tag, and its claim while it writes. Any thread.</summary>
+    public string Announcement => timeline.Tag is { } tag ? $"{tag}-{_status.Writer:x8}" : "";
 
-    private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
+    private ArchiverState State => _session is { } session
+        ? session.Chain.Base is null ? ArchiverState.UploadingBase : ArchiverState.Appending
+        : _search is null ? ArchiverState.Following : ArchiverState.Searching;
 
-    public void Start() => _running = StartThread(() =>
+    /// <summary>Runs until the member stops, and until the job that it then abandons has ended.</summary>
+    /// <param name="published">Completes when the member has applied a write of its own.</param>
+    public async Task RunAsync(Task published)
     {
-        Run();
-        return true;
-    });
+        _running = StepUntilStoppedAsync(published);
+        await _running;
+        var job = _session?.Upkeep.Job ?? Task.CompletedTask;
+        Enter(search: null);
+        await job.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     /// <summary>Gives the last writes of a stopped member a moment to reach the store.</summary>
-    public Task WaitForStopAsync() => Task.WhenAny(_running, Task.Delay(StopWaitMax));
+    public async Task WaitForStopAsync() => await _running.WaitAsync(StopWaitMax, time)
+        .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
 
-    private static Task<T> StartThread<T>(Func<T> work) =>
-        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-
-    private void Run()
+    private async Task StepUntilStoppedAsync(Task published)
     {
-        using var wake = new ManualResetEventSlim();
-        using var registration = stopping.Register(wake.Set);
         for (var isLast = false; !isLast;)
         {
             isLast = stopping.IsCancellationRequested;
-            var pause = TimeSpan.Zero;
+            var pause = StepInterval;
             try
             {
-                while (Step(isLast))
+                while (await StepAsync(published.IsCompletedSuccessfully, isLast))
                 {
                     // More is waiting.
                 }
             }
-            catch (Exception failure) // The top of a thread. Whatever it is, the member must go on.
+            catch (Exception failure) // The top of a task. Whatever it is, the member must go on.
             {
                 Report(failure);
-                pause = options.UploadInterval / 2;
+                pause += options.UploadInterval / 2;
             }
 
-            wake.Wait(PollInterval + pause, CancellationToken.None);
+            PublishStatus();
+            await Task.Delay(pause, time, stopping)
+                .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        Task job = _job?.Result ?? Task.CompletedTask;
-        Close();
-        job.ContinueWith(_ => archive.Dispose(), TaskScheduler.Default);
     }
 
     /// <summary>Does the next piece of work. Returns whether to go on at once.</summary>
-    private bool Step(bool isLast)
+    private async Task<bool> StepAsync(bool isPublished, bool isLast)
     {
-        var isChosen = choice.IsChosen;
+        if (isPublished && judge.OwnIndex is null)
+        {
+            judge.OwnIndex = tail.Last?.Entry.Index ?? tail.Start.Index;
+            Enter(search: null); // An earlier claim would not tell this member from a copy.
+        }
+
+        var isChosen = choice.IsChosen && judge.OwnIndex is not null;
         if (!isChosen && !choice.IsLeaderless)
         {
-            Close();
-            (_behindSince, _searchingSince) = (null, null);
-            PublishStatus(pending: null);
-            if (!isLast)
+            Enter(search: null);
+        }
+        else if (State == ArchiverState.Following)
+        {
+            Enter(new Search(time));
+        }
+
+        // Without a leader, and at a stop, a member only appends the writes that it has.
+        var mayDecide = isChosen && !isLast;
+        PublishStatus();
+        switch (State)
+        {
+            case ArchiverState.Following:
+                await (isLast || choice.IsChosen ? Task.CompletedTask : watch.StepAsync());
+                return false;
+            case ArchiverState.Searching:
+                return await SearchAsync(_search!, mayDecide); // The state says that it is set.
+            case ArchiverState.UploadingBase or ArchiverState.Appending:
+                return await WriteAsync(_session!, mayDecide, isLast); // The same.
+            default:
+                throw new UnreachableException($"{State} has no step.");
+        }
+    }
+
+    private async Task<bool> SearchAsync(Search search, bool mayDecide)
+    {
+        // Without a leader, one search for each new write is enough.
+        if (tail.Last?.Entry.Index is not { } lastIndex || (!mayDecide && lastIndex == search.Index))
+        {
+            return false;
+        }
+
+        var tag = timeline.Tag;
+        var isPatient = search.WaitsSince is not { } since || time.GetElapsedTime(since) < options.BridgeTimeout;
+        var chain = await (mayDecide ? finder.FindAsync(isPatient && choice.HasPeers) : finder.FindContinuableAsync());
+        if (chain is not null && (mayDecide || chain.From.Index < lastIndex) && await ClaimAsync(search, chain, mayDecide) is { } writer)
+        {
+            Enter(search: null);
+            _session = new Session(writer, startUpkeep(writer), time);
+            _session.Check.Set(options.CheckInterval);
+            if (chain.Base is not null)
             {
-                LookForHistory();
-                BridgeForNewWriter();
+                MemberLog.ArchiveContinued(logger, chain.Name.HistoryId, chain.From.Index);
             }
 
+            return true;
+        }
+
+        var hasNewTag = timeline.Tag != tag;
+        search.Index = lastIndex;
+        search.WaitsSince = mayDecide && !hasNewTag ? search.WaitsSince ?? time.GetTimestamp() : null;
+        return hasNewTag;
+    }
+
+    /// <summary>A store that refuses even the claim may be full, so the retention runs all the same.</summary>
+    private async Task<ChainWriter?> ClaimAsync(Search search, OpenChain chain, bool mayDecide)
+    {
+        try
+        {
+            return await judge.ClaimAsync(chain, mayDecide);
+        }
+        catch (IOException failure) when (mayDecide && search.Age >= TrialChecks * options.CheckInterval && search.Retention.IsDue)
+        {
+            Report(failure);
+            search.Retention.Set(ArchiveRetention.Interval);
+            var retention = new ArchiveRetention(archive, chain, search.Age, stopping);
+            await threads.Run(() => retention.Run(options.Retention, ownIndex: 0));
+            return null;
+        }
+    }
+
+    private async Task<bool> WriteAsync(Session session, bool mayDecide, bool isLast)
+    {
+        if (await session.Upkeep.FinishJobAsync())
+        {
+            _status = _status with { Gaps = _status.Gaps + 1 };
+        }
+
+        if (mayDecide && session.Check.IsDue && !await CheckAsync(session))
+        {
+            Enter(new Search(time));
             return false;
         }
 
-        FinishJob();
-        if ((_chain ?? Open(mayStart: isChosen && !isLast)) is not { } chain)
+        var headIndex = session.Chain.Head.Last.Id.Index;
+        var canGoOn = tail.HasAllAfter(headIndex);
+        if (mayDecide)
+        {
+            session.Upkeep.StartJob(mayStartBase: canGoOn, mayDelete: session.Checks >= TrialChecks);
+        }
+
+        // A first base and a deletion may finish. Otherwise a store that is slower than the clients would never get either.
+        if (!canGoOn && !session.Upkeep.IsNeeded)
+        {
+            Enter(new Search(time));
+        }
+
+        if (tail.ReadSegmentAfter(headIndex) is not [_, ..] entries || !(isLast || session.Upload.IsDue || tail.FillsSegment(entries)))
         {
             return false;
         }
 
-        var first = tail.ReadAfter(chain.Head.Last.Id.Index, bytes: 1);
-        if (isChosen && !isLast)
+        PublishStatus();
+        var startedAt = time.GetTimestamp();
+        await threads.Run(() => session.Writer.Append(entries));
+        session.Upload.Set(options.UploadInterval - time.GetElapsedTime(startedAt));
+        if (_isFailing && State == ArchiverState.Appending && !session.Upkeep.HasFailed)
         {
-            CheckBase(chain);
-            StartJob(chain, mayStartBase: first is not null);
+            _isFailing = false;
+            _log.Set(TimeSpan.Zero);
+            MemberLog.ArchiveRecovered(logger);
         }
 
-        if (first is null)
-        {
-            // A first base and a deletion may finish. Otherwise a store that is slower than the clients would never get either.
-            if (_job is not { } job || (job.IsBase && chain.Base is not null))
-            {
-                Close();
-            }
-
-            return false;
-        }
-
-        PublishStatus(first.FirstOrDefault()?.Point.Time);
-        var isDue = isLast || Stopwatch.GetElapsedTime(_uploadedAt) >= options.UploadInterval;
-        if (first.Count == 0 || tail.ReadAfter(chain.Head.Last.Id.Index, SegmentBytes) is not { } entries
-            || !(isDue || entries.Sum(static entry => entry.Bytes) >= SegmentBytes))
-        {
-            return false;
-        }
-
-        Append(chain, entries);
         return true;
     }
 
-    /// <summary>A member that does not write learns which history is its cluster's, while its log can still prove that.</summary>
-    private void LookForHistory()
+    /// <summary>Returns whether the chain is still this member's to write. An emptied store takes segments without an error.</summary>
+    private async Task<bool> CheckAsync(Session session)
     {
-        if (finder.KnowsHistory || Stopwatch.GetElapsedTime(_lastLook.At) < _lastLook.Pause)
+        session.Check.Set(options.CheckInterval); // A listing that fails must not keep the segments back.
+        var claim = session.Writer.Claim;
+        var claims = await judge.ListAsync(claim.History);
+        if (!claims.Contains(claim))
         {
-            return;
+            Report(new ArchiveException($"its object {claim} was deleted."));
+            return false;
         }
 
-        var pause = _lastLook.Pause + options.UploadInterval;
-        _lastLook = (Stopwatch.GetTimestamp(), pause < LookPauseMax ? pause : LookPauseMax);
-        try
+        if (!await judge.JudgeAsync(claims, mayDecide: true, claim))
         {
-            finder.Find(mayStart: false, awaitsBridge: false, NowMs, stopping);
+            return false;
         }
-        catch (IOException)
+
+        session.Checks++;
+        if (!session.BaseCheck.IsDue || session.Chain.Base is not var (name, _))
         {
-            // The writer reports a store that fails.
+            return true;
         }
+
+        // A former writer may have finished a newer chain.
+        var newest = await finder.FindNewestAsync(claim.History);
+        session.BaseCheck.Set(BaseCheckInterval);
+        if (newest is not { } found || found.StartMs < name.Chain.StartMs)
+        {
+            Report(new ArchiveException($"its base {name.ManifestName} was deleted."));
+        }
+
+        return newest == name.Chain;
     }
 
-    /// <summary>A new leader lacks the writes before a snapshot that it has just received, so the others upload those.</summary>
-    /// <remarks>They look after each election and after its first write, and leave the leader time to do it itself.</remarks>
-    private void BridgeForNewWriter()
+    /// <summary>Gives up the claim, if there is one, and starts to search or to follow.</summary>
+    private void Enter(Search? search)
     {
-        var (term, last) = (choice.Term, tail.Last?.Id ?? default);
-        if ((term, last.Term == term) != (_bridge.Term, _bridge.HasWrite))
-        {
-            _bridge = (term, last.Term == term, _bridge.Since ?? Stopwatch.GetTimestamp());
-        }
-
-        if (_bridge.Since is not { } since || Stopwatch.GetElapsedTime(since) < 1.5 * options.UploadInterval)
-        {
-            return;
-        }
-
-        try
-        {
-            _chain = finder.FindStalled();
-            while (_chain is { } chain && chain.Head.Last.Id.Index < last.Index
-                && tail.ReadAfter(chain.Head.Last.Id.Index, SegmentBytes) is [_, ..] entries)
-            {
-                Append(chain, entries);
-            }
-
-            _bridge.Since = null;
-        }
-        catch (IOException)
-        {
-            _bridge.Since = Stopwatch.GetTimestamp(); // The writer reports a store that fails.
-        }
-
-        Close();
-    }
-
-    private OpenChain? Open(bool mayStart)
-    {
-        PublishStatus(pending: null);
-
-        // Without a leader, one search for each new write is enough.
-        if (tail.Last is not { } last || (!mayStart && last.Id.Index == _searchedIndex))
-        {
-            return null;
-        }
-
-        var isPatient = _searchingSince is not { } since || Stopwatch.GetElapsedTime(since) < options.BridgeTimeout;
-        _chain = finder.Find(mayStart, awaitsBridge: isPatient && choice.HasPeers, NowMs, stopping);
-        _searchingSince = _chain is null && mayStart ? _searchingSince ?? Stopwatch.GetTimestamp() : null;
-        _searchedIndex = last.Id.Index;
-        if (_chain is { Base: not null } found)
-        {
-            MemberLog.ArchiveContinued(logger, found.Name.HistoryId, found.Head.Last.Id.Index);
-        }
-
-        return _chain;
-    }
-
-    private void Append(OpenChain chain, List<ArchivedEntry> entries)
-    {
-        var (previous, bytes) = (chain.Head, entries.Sum(static entry => entry.Bytes));
-        var timeMs = previous.Last.TimeMs;
-        for (var i = 0; i < entries.Count; i++)
-        {
-            timeMs = Math.Max(timeMs, entries[i].Point.TimeMs); // The last writer's clock may have been ahead.
-            var (entry, point, rules) = entries[i];
-            entries[i] = new ArchivedEntry(PasswordScrubber.Scrub(entry), point with { TimeMs = timeMs }, rules);
-        }
-
-        var head = new ChainHead(entries[^1].Point, previous.Segments + 1, previous.LogBytes + bytes);
-        var segment = new LogSegment(head, previous.Last, StateHashes.OfChanges(store, previous.Last, head.Last), entries);
-        var startedAt = Stopwatch.GetTimestamp();
-        var name = chain.Name.SegmentName(previous.NextIndex);
-        if (!archive.Objects.TryCreate(name, archive.Seal(name, bytes, segment.Write)))
-        {
-            // Another writer was first, or the response to an earlier attempt was lost.
-            (head, var damage) = archive.ReadHead(chain.Name, previous);
-            if (damage is not null || head == previous || tail.Contains(head.Last) != true)
-            {
-                Close();
-                return;
-            }
-        }
-
-        (chain.Head, _uploadedAt, _baseCheck.IsWanted) = (head, startedAt, true);
-        if (_loggedAt is not null && chain.Base is not null && _jobFailedAt == 0)
-        {
-            _loggedAt = null;
-            MemberLog.ArchiveRecovered(logger);
-        }
-    }
-
-    /// <summary>An emptied store still takes segments, which restore nothing. Only an upload is followed by a check.</summary>
-    private void CheckBase(OpenChain chain)
-    {
-        if (!_baseCheck.IsWanted || chain.Base is not var (name, _)
-            || (_baseCheck.At is { } at && clock.GetElapsedTime(at) < BaseCheckInterval))
-        {
-            return;
-        }
-
-        _baseCheck.At = clock.GetTimestamp(); // A read that fails must not keep the segments back.
-        var isMissing = archive.Objects.Read(name.ManifestName) is null;
-        _baseCheck.IsWanted = false;
-        if (isMissing)
-        {
-            Close();
-            PublishStatus(pending: null);
-            throw new ArchiveException($"its base {name.ManifestName} was deleted.");
-        }
-    }
-
-    /// <summary>Starts a base or a deletion if one is due. A job returns what this thread must do with its result.</summary>
-    private void StartJob(OpenChain chain, bool mayStartBase)
-    {
-        var retryDelay = options.UploadInterval * (chain.Base is null ? 1 : 30);
-        if (_job is not null || (_jobFailedAt != 0 && Stopwatch.GetElapsedTime(_jobFailedAt) < retryDelay))
-        {
-            return;
-        }
-
-        var (head, nowMs) = (chain.Head, NowMs);
-        var isRetentionDue = nowMs - _retainedMs >= RetentionInterval.TotalMilliseconds;
-
-        // The retention goes first, since a base may fail because the store is full. Only the first base of a chain is more urgent.
-        if (mayStartBase && IsBaseDue(chain, nowMs) && (!isRetentionDue || (chain.Base is null && _jobFailedAt == 0)))
-        {
-            Start(isBase: true, abandoned =>
-            {
-                var saved = bases.Write(chain, head, nowMs, abandoned);
-                return () => OnBaseSaved(chain, saved);
-            });
-        }
-        else if (isRetentionDue)
-        {
-            var oldestMs = nowMs - (long)options.Retention.TotalMilliseconds;
-            _retainedMs = nowMs;
-            var hadBase = chain.Base is not null;
-            Start(isBase: false, abandoned =>
-            {
-                var hasBase = ArchiveRetention.Run(archive, chain.Name, finder.IsOwn, oldestMs, nowMs, abandoned);
-                return hadBase && !hasBase ? Close : static () => { }; // Someone has emptied the store.
-            });
-        }
-
-        void Start(bool isBase, Func<CancellationToken, Action> job)
-        {
-            var abandon = new CancellationTokenSource();
-            _job = (StartThread(() => job(abandon.Token)), abandon, isBase);
-        }
-    }
-
-    private bool IsBaseDue(OpenChain chain, long nowMs) => chain.Base is not var (name, manifest)
-        || (chain.Head.Last.Id.Index > name.Index
-            && (chain.Head.Segments - manifest.Head.Segments >= options.SegmentsPerBase
-                || chain.Head.LogBytes - manifest.Head.LogBytes >= Math.Max(LogBytesPerBaseMin, manifest.Bytes)
-                || nowMs - name.TakenMs >= Math.Min(BaseAgeMax.TotalMilliseconds, options.Retention.TotalMilliseconds / 2)));
-
-    private void FinishJob()
-    {
-        if (_job is not ({ IsCompleted: true } result, var abandon, _))
-        {
-            return;
-        }
-
-        abandon.Dispose();
-        (_job, _jobFailedAt) = (null, result.IsFaulted ? Stopwatch.GetTimestamp() : 0);
-        if (result.Exception is { } failure)
-        {
-            Report(failure.InnerExceptions[0]);
-        }
-        else
-        {
-            result.Result(); // It is complete.
-        }
-    }
-
-    private void OnBaseSaved(OpenChain chain, (BaseName Name, BaseManifest Manifest) saved)
-    {
-        if (chain is { Base: null, Gap: var (from, reason) })
-        {
-            _gaps++;
-            MemberLog.ArchiveGap(logger, $"{from}", $"{saved.Manifest.Point}", reason);
-        }
-
-        (chain.Base, _retainedMs) = (saved, 0);
-    }
-
-    private void Close()
-    {
-        _job?.Abandon.Cancel();
-        _job?.Result.ContinueWith(static ended => ended.Exception, TaskScheduler.Default); // Nobody else observes it.
-        (_chain, _job) = (null, null);
+        _session?.Upkeep.Dispose();
+        _session = null;
+        _search = search;
     }
 
     /// <summary>Without a base nothing can be restored, so the backup stays behind until there is one.</summary>
-    private void PublishStatus(DateTimeOffset? pending)
+    private void PublishStatus()
     {
-        var isRestorable = _chain?.Base is not null;
-        _behindSince = isRestorable ? pending : _behindSince ?? (choice.IsChosen ? clock.GetUtcNow() : null);
-        _status = new ArchiveStatus(IsWriter: false, isRestorable ? _chain?.Head.Last.Time : _status.LastWrite, _behindSince, _gaps);
+        var status = _status with
+        {
+            State = State,
+            Writer = _session?.Writer.Claim.Writer ?? 0,
+            IsApart = State == ArchiverState.Following && watch.IsApart,
+        };
+        if (State == ArchiverState.Appending && _session?.Chain.Head.Last is { } last && tail.HasAllAfter(last.Id.Index))
+        {
+            _status = status with { LastWrite = last.Time, BehindSince = tail.FindFirstAfter(last.Id.Index)?.Time };
+        }
+        else
+        {
+            _status = status with { BehindSince = choice.IsChosen ? status.BehindSince ?? time.GetUtcNow() : null };
+        }
     }
 
     private void Report(Exception failure)
     {
-        if (!stopping.IsCancellationRequested && (_loggedAt is not { } at || Stopwatch.GetElapsedTime(at) >= LogInterval))
+        _isFailing = true;
+        if (!stopping.IsCancellationRequested && _log.IsDue)
         {
-            _loggedAt = Stopwatch.GetTimestamp();
+            _log.Set(LogInterval);
             MemberLog.ArchiveFailed(logger, $"{failure.Message.TrimEnd('.')}.");
         }
+    }
+
+    /// <summary>The data of <see cref="ArchiverState.Searching"/>.</summary>
+    private sealed class Search(TimeProvider time)
+    {
+        private readonly long _startedAt = time.GetTimestamp();
+
+        public TimeSpan Age => time.GetElapsedTime(_startedAt);
+
+        public Deadline Retention { get; } = new(time);
+
+        /// <summary>The member's last write at the last attempt.</summary>
+        public ulong Index { get; set; }
+
+        /// <summary>Since when it waits for its peers.</summary>
+        public long? WaitsSince { get; set; }
+    }
+
+    /// <summary>The data of the two states in which the member has a claim.</summary>
+    private sealed class Session(ChainWriter writer, ChainUpkeep upkeep, TimeProvider time)
+    {
+        public ChainWriter Writer => writer;
+
+        public ChainUpkeep Upkeep => upkeep;
+
+        public OpenChain Chain => writer.Chain;
+
+        public Deadline Upload { get; } = new(time);
+
+        public Deadline Check { get; } = new(time);
+
+        public Deadline BaseCheck { get; } = new(time);
+
+        /// <summary>The checks that have found nothing against the claim.</summary>
+        public int Checks { get; set; }
     }
 }

@@ -1,47 +1,65 @@
 using Netcd.Disk.Objects;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Uploads the objects of one base. Disposing of it before <see cref="Finish"/> deletes them: the store may be full.</summary>
+/// <summary>Uploads the objects of one base. Disposing of it before the manifest deletes them: the store may be full.</summary>
 /// <remarks>
-/// A member keeps compacted values only briefly for a reader. So after a minute, the remaining parts go to the local disk first, and
-/// their upload may take any time.
+/// A member keeps compacted values only briefly for a reader. So after a minute or a failure, the remaining parts go to the local disk
+/// first, and their upload may take any time.
 /// </remarks>
 internal sealed class BaseUpload(
-    ArchiveStore archive, SpoolFile spool, TimeProvider clock, TimeSpan firstRetryDelay, CancellationToken cancellationToken) : IDisposable
+    ArchiveStore archive, SpoolFile spool, IMemberThreads threads, TimeProvider time, TimeSpan firstRetryDelay,
+    CancellationToken cancellationToken) : IAsyncDisposable
 {
     private const int AttemptsMax = 6;
 
     private static readonly TimeSpan DirectTimeMax = TimeSpan.FromMinutes(1);
 
-    private readonly long _startedAt = clock.GetTimestamp();
+    private readonly long _startedAt = time.GetTimestamp();
     private readonly List<string> _uploaded = [];
+    private bool _hasFailed;
     private bool _isKept;
 
+    /// <summary>Uploads a part, or lets it wait. It blocks.</summary>
     public void Add(string name, ReadOnlySpan<byte> content)
     {
         cancellationToken.ThrowIfCancellationRequested();
         var stored = archive.Seal(name, content);
-        if (clock.GetElapsedTime(_startedAt) < DirectTimeMax || !spool.TryAdd(name, stored.Span))
+        if ((_hasFailed || time.GetElapsedTime(_startedAt) >= DirectTimeMax) && spool.TryAdd(name, stored.Span))
+        {
+            return;
+        }
+
+        try
         {
             Upload(name, stored);
+        }
+        catch (IOException) when (_uploaded.Count > 0) // A short outage must not cost the earlier parts.
+        {
+            _hasFailed = true;
+            if (!spool.TryAdd(name, stored.Span))
+            {
+                throw;
+            }
         }
     }
 
     /// <summary>Uploads the parts that wait, and then the manifest.</summary>
-    public void Finish(string name, ReadOnlyMemory<byte> manifest)
+    public async Task FinishAsync(string name, ReadOnlyMemory<byte> manifest)
     {
-        while (spool.Take() is var (part, stored))
+        while (await threads.CallAsync(spool.Take) is var (part, stored))
         {
-            Upload(part, stored);
+            await UploadAsync(part, stored);
         }
 
+        cancellationToken.ThrowIfCancellationRequested();
         _isKept = true; // Even a failed upload may create the manifest.
-        Upload(name, manifest);
+        await UploadAsync(name, manifest);
     }
 
-    public void Dispose()
+    public async ValueTask DisposeAsync() => await threads.Run(() =>
     {
         spool.Dispose();
         try
@@ -55,23 +73,28 @@ internal sealed class BaseUpload(
         {
             // The retention removes them later.
         }
-    }
+    });
 
-    private void Upload(string name, ReadOnlyMemory<byte> stored)
+    private async Task UploadAsync(string name, ReadOnlyMemory<byte> stored)
     {
         for (var attempt = 1; ; attempt++)
         {
             cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                archive.Objects.TryCreate(name, stored); // If it exists, the response to an earlier attempt was lost.
-                _uploaded.Add(name);
+                await threads.Run(() => Upload(name, stored));
                 return;
             }
-            catch (IOException) when (_uploaded.Count > 0 && attempt < AttemptsMax) // A short outage must not cost the earlier parts.
+            catch (IOException) when (attempt < AttemptsMax)
             {
-                cancellationToken.WaitHandle.WaitOne(firstRetryDelay * (1 << (attempt - 1)));
+                await Task.Delay(firstRetryDelay * (1 << (attempt - 1)), time, cancellationToken);
             }
         }
+    }
+
+    private void Upload(string name, ReadOnlyMemory<byte> stored)
+    {
+        archive.Objects.TryCreate(name, stored); // If it exists, the response to an earlier attempt was lost.
+        _uploaded.Add(name);
     }
 }

@@ -1,179 +1,161 @@
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Netcd.Disk;
-using Netcd.Disk.Reading;
-using Netcd.Raft;
-using Netcd.Raft.Log;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
-using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Decides where a member goes on: in the chain that ends with an entry of its own log, or else in a new one.</summary>
-/// <remarks>
-/// Cluster IDs repeat, so only such an entry proves that a history is this cluster's. The member records each proof on its disk, for the
-/// day when the history's last entry is older than its log.
-/// </remarks>
+/// <summary>Decides where a member goes on: at the end of its cluster's timeline if its log has that, or else in a new chain.</summary>
 internal sealed class ChainFinder(
-    ArchiveStore archive, AppliedTail tail, DirectoryReader wal, BackupHistoryMarkers histories, ClusterId cluster, RaftProgress progress,
-    Proposer proposals, ILogger logger)
+    ArchiveStore archive, AppliedTail tail, WalBackfill wal, ClusterTimeline timeline, ClaimJudge judge, IMemberThreads threads,
+    ILogger logger)
 {
-    /// <summary>The newest histories with this cluster's ID that are examined.</summary>
-    private const int HistoriesMax = 8;
+    /// <summary>The newest timelines with this cluster's ID that a member without a tag examines.</summary>
+    private const int TimelinesMax = 8;
 
-    /// <summary>The history that this member has started last, while it has no base.</summary>
-    private uint? _unfinished;
-
-    /// <summary>Whether the member has found its cluster's history in the archive since its start.</summary>
-    public bool KnowsHistory { get; private set; }
-
-    /// <summary>Whether a chain is known to be this cluster's. Any thread.</summary>
-    public bool IsOwn(ChainName chain) => chain.Cluster == cluster.Value && histories.Contains(chain.HistoryId);
-
-    /// <summary>Returns null if the member cannot tell yet, or would need a new chain and may not start one.</summary>
-    /// <param name="mayStart">Whether it may start a chain.</param>
-    /// <param name="awaitsBridge">Whether to return null, too, while a chain ends before this member's log.</param>
-    /// <param name="nowMs">The current time.</param>
-    /// <param name="cancellationToken">Ends the wait for the leader.</param>
-    public OpenChain? Find(bool mayStart, bool awaitsBridge, long nowMs, CancellationToken cancellationToken)
+    /// <summary>Returns the chain that this member can continue as it is. It decides nothing, so it needs no leader.</summary>
+    public async Task<OpenChain?> FindContinuableAsync()
     {
-        var reasons = new List<string>();
-        var chains = ReadNewestChains(reasons);
-        if (chains.Find(found => tail.Contains(found.Chain.Head.Last) == true) is ({ } own, var damage))
-        {
-            Record(own.Name, isOwn: true);
-            if (damage is null)
-            {
-                return own;
-            }
-        }
-
-        KnowsHistory |= chains is [var (newest, _), ..] && IsOwn(newest.Name);
-
-        // After this barrier, the member has applied all that its cluster could have archived before the listing.
-        return mayStart && proposals.ConfirmLeadershipAsync(cancellationToken).AsTask().GetAwaiter().GetResult() is null
-            && tail.Last is { } last
-            ? ContinueOrStart(chains, reasons, last, awaitsBridge, nowMs)
-            : null;
-    }
-
-    /// <summary>Returns the chain that this member could continue, if no writer has done so in this term.</summary>
-    public OpenChain? FindStalled() => ReadNewestChains([]).Find(found => found is ({ Head.Last: var end }, Damage: null)
-        && end.Id.Term < progress.Term && (tail.Contains(end) ?? ReadFromWal(end)) == true).Chain;
-
-    private List<(OpenChain Chain, string? Damage)> ReadNewestChains(List<string> reasons)
-    {
-        var chains = new List<(OpenChain, string?)>();
-        foreach (var history in archive.ListBases().Where(name => name.Chain.Cluster == cluster.Value).Reverse()
-            .GroupBy(static name => name.Chain.History).Take(HistoriesMax))
-        {
-            _unfinished = _unfinished == history.Key ? null : _unfinished;
-            if (archive.FindUsable(history, reasons.Add) is var (name, manifest))
-            {
-                var (head, damage) = archive.ReadHead(name.Chain, manifest.Head);
-                chains.Add((new OpenChain(name.Chain, manifest.HistoryStartMs, head) { Base = (name, manifest) }, damage));
-            }
-        }
-
-        return chains;
-    }
-
-    private OpenChain? ContinueOrStart(
-        List<(OpenChain Chain, string? Damage)> chains, List<string> reasons, ArchivePoint last, bool awaitsBridge, long nowMs)
-    {
-        var isAnyTooOld = false;
-        (OpenChain Chain, string? Damage)? broken = null;
-        foreach (var (chain, damage) in chains)
-        {
-            var end = chain.Head.Last;
-            var isInLog = end.Id.Term > progress.Term ? false : tail.Contains(end) ?? ReadFromWal(end);
-            isAnyTooOld |= isInLog is null;
-            if (isInLog is { } isOwn)
-            {
-                Record(chain.Name, isOwn);
-            }
-
-            if (isInLog == true && damage is null)
-            {
-                return chain;
-            }
-
-            if (IsOwn(chain.Name))
-            {
-                broken ??= (chain, damage);
-            }
-            else
-            {
-                reasons.Add($"history {chain.Name.HistoryId} has writes that this "
-                    + (isInLog is null ? "member does not know. It may be another cluster's." : "cluster has not made."));
-            }
-        }
-
-        if (isAnyTooOld && awaitsBridge)
+        if (timeline.Tag is not { } tag
+            || await ReadEndAsync(tag.History) is not { Chain: { } chain, Fault: null }
+            || await wal.ContainsAsync(chain.From) != true)
         {
             return null;
         }
 
-        if (broken is null && reasons is [var reason, ..])
+        return await judge.JudgeAsync(await judge.ListAsync(tag.History), mayDecide: false, incumbent: null) ? chain : null;
+    }
+
+    /// <summary>Returns the chain for the cluster's chosen writer, or null if it must search again.</summary>
+    /// <param name="isPatient">Whether it still waits for its peers: for their tags, or for the writes that it lacks.</param>
+    public async Task<OpenChain?> FindAsync(bool isPatient)
+    {
+        var survey = await timeline.AskPeersAsync();
+        if (timeline.Tag is not { } tag)
         {
-            MemberLog.ArchiveNotContinued(logger, reason);
+            await ChooseTimelineAsync(survey, isPatient);
+            return null;
         }
 
-        var previous = broken?.Chain;
-        var history = previous?.Name.History ?? (_unfinished ??= BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint))));
-        var name = new ChainName(cluster.Value, history, Math.Max(nowMs, (previous?.Name.StartMs ?? 0) + 1));
-        histories.Set(name.HistoryId, isOwn: true);
-        return new OpenChain(name, previous?.HistoryStartMs ?? name.StartMs, new ChainHead(last, Segments: 0, LogBytes: 0))
+        // A claim precedes its segments, so the second listing has the writer of whatever the first has found.
+        var end = await ReadEndAsync(tag.History);
+        var claims = await judge.ListAsync(tag.History);
+        if (!await judge.JudgeAsync(claims, mayDecide: true, incumbent: null) || !await judge.CatchUpAsync() || tail.Last is not { } last)
         {
-            Gap = previous is null ? null : (previous.Head.Last, broken?.Damage ?? "This member no longer has those writes."),
+            return null;
+        }
+
+        if (end is null)
+        {
+            // Once a majority has the tag, no later leader begins a second timeline.
+            return survey.IsSpread || !isPatient ? Start(tag, last, end: null, claims) : null;
+        }
+
+        if (end.Chain is not { } chain)
+        {
+            MemberLog.ArchiveNewChain(logger, tag.HistoryId, end.Fault!.Message); // An end without a chain has a fault.
+            return Start(tag, last, end, claims);
+        }
+
+        // A base that was under way when someone emptied the store lacks parts, or the segments after it.
+        if (chain.Base is ({ } name, { Writer: not 0 and var writer }) && !claims.Exists(claim => claim.Writer == writer))
+        {
+            end = end with { Fault = new ArchiveException($"Objects were deleted while {name.ManifestName} was written.") };
+        }
+
+        switch (await wal.ContainsAsync(chain.From))
+        {
+            case false:
+                await judge.LeaveAsync("it has writes that this cluster has not made.");
+                return null;
+            case true when end.Fault is null:
+                return chain;
+            case null when isPatient:
+                return null;
+            default:
+                return Start(tag, last, end, claims);
+        }
+    }
+
+    /// <summary>
+    /// Takes a timeline that no peer could tell, as beside etcd or netcd 0.2.0: one that this directory has a record of, or that has an
+    /// entry from this member's own time in the cluster.
+    /// </summary>
+    /// <returns>The timelines that it has passed over, and whether their last entry is in its log.</returns>
+    public async Task<List<(string HistoryId, bool? IsInLog)>> AdoptAsync()
+    {
+        var others = new List<(string, bool?)>();
+        foreach (var bases in (await ListTimelinesAsync()).Take(TimelinesMax))
+        {
+            var end = await threads.CallAsync(() => TimelineEnd.Read(archive, bases));
+            var mark = end.Chain?.From ?? NewestOf(await judge.ListAsync(end.Name.History));
+            var isInLog = await wal.ContainsAsync(mark);
+            if (isInLog != false && (timeline.HasRecordOf(end.Name.HistoryId) || (isInLog == true && tail.WasMemberAt(mark.Index))))
+            {
+                await timeline.TakeAsync(new TimelineTag(end.Name.History, Term: 0, mark.Index));
+                break;
+            }
+
+            others.Add((end.Name.HistoryId, isInLog));
+        }
+
+        return others;
+    }
+
+    /// <summary>Returns the newest chain of a timeline that has a base; null if there is none.</summary>
+    public async Task<ChainName?> FindNewestAsync(uint history) => (await ListBasesAsync(history))?[^1].Chain;
+
+    private static EntryMark NewestOf(List<WriterClaim> claims) => claims
+        .Where(claim => !claims.Contains(claim with { IsVoid = true })).Select(static claim => claim.Latest).DefaultIfEmpty()
+        .MaxBy(static mark => mark.Index);
+
+    private async Task ChooseTimelineAsync(TimelineSurvey survey, bool isPatient)
+    {
+        if (!await judge.CatchUpAsync())
+        {
+            return;
+        }
+
+        // A peer may yet upload an entry that proves one of them.
+        var others = await AdoptAsync();
+        if (timeline.Tag is not null || (isPatient && (!survey.HasQuorum || others.Exists(static other => other.IsInLog != false))))
+        {
+            return;
+        }
+
+        if (others is [var (history, isInLog), ..])
+        {
+            var verdict = isInLog == false ? "cluster has not made." : "member does not know. It may be another cluster's.";
+            MemberLog.ArchiveNotContinued(logger, $"history {history} has writes that this {verdict}");
+        }
+
+        await judge.BeginTimelineAsync();
+    }
+
+    private OpenChain Start(TimelineTag tag, ArchivedEntry last, TimelineEnd? end, List<WriterClaim> claims)
+    {
+        var previous = end?.Chain;
+        var name = new ChainName(timeline.Cluster, tag.History, Math.Max(archive.NowMs, (end?.Name.StartMs ?? 0) + 1));
+        var head = new ChainHead(last.Point, Segments: 0, LogBytes: 0) { Clocks = ClockRun.Add([], last) };
+        return new OpenChain(name, previous?.HistoryStartMs ?? end?.Name.StartMs ?? name.StartMs, head)
+        {
+            From = previous?.From ?? NewestOf(claims),
+            FromMs = previous?.FromMs ?? last.Point.TimeMs,
+            Gap = previous is null ? null : (previous.Head.Last, end?.Fault?.Message ?? "This member no longer has those writes."),
         };
     }
 
-    private void Record(ChainName chain, bool isOwn)
-    {
-        histories.Set(chain.HistoryId, isOwn);
-        KnowsHistory |= isOwn;
-    }
+    private async Task<TimelineEnd?> ReadEndAsync(uint history) =>
+        await ListBasesAsync(history) is { } bases ? await threads.CallAsync(() => TimelineEnd.Read(archive, bases)) : null;
 
-    /// <summary>Extends the tail back to a point. A restart applies only what follows the snapshot, but the WAL has more.</summary>
-    private bool? ReadFromWal(ArchivePoint point)
-    {
-        var (first, end, entries, room) = (point.Id.Index, tail.Start, new List<Entry>(), tail.FreeBytes);
-        if (first <= tail.InheritedIndex || room < tail.BytesMax / 4)
-        {
-            return null; // The tail would not take them, or the next writes would push them out again.
-        }
+    private async Task<List<BaseName>?> ListBasesAsync(uint history) =>
+        (await ListTimelinesAsync()).Find(bases => bases[0].Chain.History == history);
 
-        try
-        {
-            foreach (var entry in wal.ReadRecords().Select(static record => record.Entry).OfType<Entry>())
-            {
-                // An entry replaces those from its index on.
-                var kept = (int)Math.Min(entry.Index - Math.Min(entry.Index, first), (ulong)entries.Count);
-                entries.RemoveRange(kept, entries.Count - kept);
-                if (entry.Index == first + (ulong)kept && entry.Index <= end.Index)
-                {
-                    entries.Add(entry);
-                    if ((room -= ArchivedEntry.BytesOf(entry)) < 0)
-                    {
-                        return null;
-                    }
-                }
-            }
-        }
-        catch (IOException)
-        {
-            return null; // A segment was purged meanwhile.
-        }
-
-        // A log that has a committed entry also has the committed ones before it (Raft §5.3).
-        if (entries is [.., var last] && last.Id == end)
-        {
-            tail.Prepend(entries);
-        }
-
-        return tail.Contains(point);
-    }
+    /// <summary>Returns the bases of each timeline with this cluster's ID, the newest timeline first.</summary>
+    private async Task<List<List<BaseName>>> ListTimelinesAsync() =>
+    [
+        .. (await threads.CallAsync(archive.ListBases)).Where(name => name.Chain.Cluster == timeline.Cluster)
+            .GroupBy(static name => name.Chain.History).Select(static bases => bases.ToList())
+            .OrderByDescending(static bases => bases[^1].Chain.StartMs),
+    ];
 }

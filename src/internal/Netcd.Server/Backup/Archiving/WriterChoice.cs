@@ -6,7 +6,7 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Chooses the member that writes the archive. Two may briefly think so; the store lets only one create each segment.</summary>
+/// <summary>Chooses the member that writes the archive. Two may briefly think so, and then both upload the same writes.</summary>
 internal sealed class WriterChoice(ClusterMembership membership, RaftProgress progress, PeerProber peers, IPeerTransport transport)
 {
     /// <summary>Whether no leader is known. Any member may then append the writes that it has.</summary>

@@ -1,0 +1,131 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
+
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>Writes the bases of one writer's chain and deletes what has expired, one job at a time, beside the segments.</summary>
+internal sealed class ChainUpkeep : IDisposable
+{
+    /// <summary>A base is due when the log after the last is as large as that, and as this.</summary>
+    private const long LogBytesPerBaseMin = 256 * 1024 * 1024;
+
+    private const int LaterBaseRetryFactor = 30;
+
+    private static readonly TimeSpan BaseAgeMax = TimeSpan.FromDays(1);
+
+    private readonly ChainWriter _writer;
+    private readonly ArchiveStore _archive;
+    private readonly ArchiveOptions _options;
+    private readonly BaseWriter _bases;
+    private readonly IMemberThreads _threads;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly CancellationTokenSource _abandon = new();
+    private readonly long _startedAt;
+    private readonly Deadline _retry;
+    private readonly Deadline _retention;
+    private Task<(BaseName Name, BaseManifest Manifest)>? _base;
+    private Task? _deletion;
+
+    public ChainUpkeep(
+        ChainWriter writer, ArchiveStore archive, ArchiveOptions options, BaseWriter bases, IMemberThreads threads, TimeProvider time,
+        ILogger logger)
+    {
+        (_writer, _archive, _options, _bases, _threads, _time, _logger) = (writer, archive, options, bases, threads, time, logger);
+        _startedAt = time.GetTimestamp();
+        _retry = new Deadline(time);
+        _retention = new Deadline(time);
+    }
+
+    /// <summary>Whether the last job has failed.</summary>
+    public bool HasFailed { get; private set; }
+
+    /// <summary>Whether it runs a job that is of use even if the chain ends here: a first base, or a deletion.</summary>
+    public bool IsNeeded => _deletion is not null || (_base is not null && Chain.Base is null);
+
+    /// <summary>The job that runs, or a completed task.</summary>
+    public Task Job => _base ?? _deletion ?? Task.CompletedTask;
+
+    private OpenChain Chain => _writer.Chain;
+
+    /// <summary>Starts a job if one is due.</summary>
+    /// <param name="mayStartBase">Whether the chain can go on.</param>
+    /// <param name="mayDelete">Whether the writer has held the timeline for so long that an original would have objected.</param>
+    public void StartJob(bool mayStartBase, bool mayDelete)
+    {
+        if (_base is not null || _deletion is not null || !_retry.IsDue)
+        {
+            return;
+        }
+
+        // The retention goes first, since a base may fail because the store is full. Only the first base of a chain is more urgent.
+        var nowMs = _archive.NowMs;
+        var isRetentionDue = mayDelete && _retention.IsDue;
+        if (mayStartBase && IsBaseDue(nowMs) && (!isRetentionDue || (Chain.Base is null && !HasFailed)))
+        {
+            _base = _bases.WriteAsync(Chain, _writer.Claim.Writer, nowMs, _abandon.Token);
+        }
+        else if (isRetentionDue)
+        {
+            var retention = new ArchiveRetention(_archive, Chain, _time.GetElapsedTime(_startedAt), _abandon.Token);
+            _retention.Set(ArchiveRetention.Interval);
+            _deletion = _threads.Run(() => retention.Run(_options.Retention, _writer.Claim.Latest.Index));
+        }
+    }
+
+    /// <summary>Takes the result of a job that has ended, and throws its failure. Returns whether a base has ended a gap.</summary>
+    public async Task<bool> FinishJobAsync()
+    {
+        var (job, saving) = (Job, _base);
+        if (!job.IsCompleted || (_base is null && _deletion is null))
+        {
+            return false;
+        }
+
+        _base = null;
+        _deletion = null;
+        HasFailed = !job.IsCompletedSuccessfully;
+        if (HasFailed)
+        {
+            _retry.Set(_options.UploadInterval * (Chain.Base is null ? 1 : LaterBaseRetryFactor));
+        }
+
+        await job;
+        return saving is not null && OnBaseSaved(await saving);
+    }
+
+    /// <summary>Abandons the job.</summary>
+    public void Dispose()
+    {
+        _abandon.Cancel();
+        Job.ContinueWith(
+            ended =>
+            {
+                _abandon.Dispose();
+                return ended.Exception; // Nobody else observes it.
+            },
+            CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+    }
+
+    private bool OnBaseSaved((BaseName Name, BaseManifest Manifest) saved)
+    {
+        var gap = Chain.Base is null ? Chain.Gap : null;
+        Chain.Base = saved;
+        _retention.Set(TimeSpan.Zero);
+        if (gap is var (from, reason))
+        {
+            MemberLog.ArchiveGap(_logger, $"{from}", $"{saved.Manifest.Point}", reason);
+        }
+
+        return gap is not null;
+    }
+
+    private bool IsBaseDue(long nowMs) => Chain.Base is not var (name, manifest)
+        || (Chain.Head.Last.Id.Index > name.Index
+            && (Chain.Head.Segments - manifest.Head.Segments >= _options.SegmentsPerBase
+                || Chain.Head.LogBytes - manifest.Head.LogBytes >= Math.Max(LogBytesPerBaseMin, manifest.Bytes)
+                || Math.Abs(nowMs - name.TakenMs) >= Math.Min(BaseAgeMax.TotalMilliseconds, _options.Retention.TotalMilliseconds / 2)));
+}

@@ -1,0 +1,51 @@
+using Netcd.Mvcc;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>Appends segments to a chain under one claim. Its names are its own, so it needs no conditional write. It blocks.</summary>
+internal sealed class ChainWriter(ArchiveStore archive, MvccReader store, OpenChain chain, WriterClaim claim)
+{
+    /// <summary>A segment whose upload has failed. It may exist all the same, so the next attempt has the same bytes.</summary>
+    private (string Name, ReadOnlyMemory<byte> Stored, ChainHead Head)? _unconfirmed;
+
+    public OpenChain Chain => chain;
+
+    public WriterClaim Claim => claim;
+
+    /// <summary>Uploads the writes after the head, or else repeats the upload that has failed.</summary>
+    public void Append(List<ArchivedEntry> entries)
+    {
+        var (name, stored, head) = _unconfirmed ??= Seal(entries);
+        archive.Objects.TryCreate(name, stored);
+        chain.Head = head;
+        _unconfirmed = null;
+    }
+
+    private (string, ReadOnlyMemory<byte>, ChainHead) Seal(List<ArchivedEntry> entries)
+    {
+        var previous = chain.Head;
+        var head = previous;
+        var timeMs = previous.Last.TimeMs;
+        for (var i = 0; i < entries.Count; i++)
+        {
+            var entry = entries[i].NotBefore(timeMs);
+            entries[i] = entry with { Entry = PasswordScrubber.Scrub(entry.Entry) };
+            timeMs = entry.Point.TimeMs;
+            if (i == 0 || i == entries.Count - 1 || entry.Clock != entries[i - 1].Clock || entry.Clock != entries[i + 1].Clock)
+            {
+                head = head with { Clocks = head.ClocksWith(entry) };
+            }
+        }
+
+        var bytes = entries.Sum(static entry => entry.Bytes);
+        head = new ChainHead(entries[^1].Point, previous.Segments + 1, previous.LogBytes + bytes)
+        {
+            Writer = claim.Writer,
+            Clocks = head.Clocks,
+        };
+        var segment = new LogSegment(head, previous.Last, StateHashes.OfChanges(store, previous.Last, head.Last), entries);
+        var name = new LogSegmentName(chain.Name, head.Segments, previous.NextIndex, head.Last.Id.Index, claim.Writer, previous.Writer);
+        return ($"{name}", archive.Seal($"{name}", bytes, segment.Write), head);
+    }
+}

@@ -1,0 +1,81 @@
+using Netcd.Disk;
+using Netcd.Server.Cluster;
+using Netcd.Server.Scheduling;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>The timeline that this member's cluster writes. The member keeps its tag on disk, and the members tell it each other.</summary>
+/// <remarks>A forced or restored cluster has no tag, and no peer that could tell it the original's.</remarks>
+internal sealed class ClusterTimeline(
+    BackupHistoryMarkers markers, ClusterMembership membership, IClusterInquiry inquiry, IMemberThreads threads, CancellationToken stopping)
+{
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private TimelineTag? _tag = ReadTag(markers);
+
+    public ulong Cluster => membership.ClusterId.Value;
+
+    /// <summary>Null until the member has begun a timeline, or has learned of one. Any thread.</summary>
+    public TimelineTag? Tag
+    {
+        get
+        {
+            using var scope = _gate.EnterScope();
+            return _tag;
+        }
+    }
+
+    /// <summary>Returns the tag that a directory has; null if it has none.</summary>
+    public static TimelineTag? ReadTag(BackupHistoryMarkers markers) => markers.ReadTags().Select(TimelineTag.Parse).OfType<TimelineTag>()
+        .Aggregate((TimelineTag?)null, static (newest, tag) => tag.Replaces(newest) ? tag : newest);
+
+    /// <summary>Whether this directory has a record that a timeline is its cluster's. netcd 0.2.0 keeps nothing else.</summary>
+    public bool HasRecordOf(string historyId) => markers.Contains(historyId);
+
+    /// <summary>Makes a tag this member's, durably. A member that has stopped no longer owns its directory.</summary>
+    public async Task TakeAsync(TimelineTag tag)
+    {
+        stopping.ThrowIfCancellationRequested();
+        await threads.Run(() => markers.SetTag($"{tag}", tag.HistoryId));
+        using var scope = _gate.EnterScope();
+        _tag = tag;
+    }
+
+    /// <summary>Asks all peers, and takes the newest of their tags.</summary>
+    public async Task<TimelineSurvey> AskPeersAsync()
+    {
+        var peers = membership.Current.Members.Remove(membership.Id).Values.Where(static peer => peer.PeerUrls.Length > 0).ToList();
+        var calls = peers.ConvertAll(peer => inquiry.GetStatusAsync(peer.PeerUrls[0], PeerTimeout, stopping));
+        var responses = new List<(TimelineTag? Tag, uint Writer)?>();
+        foreach (var (peer, call) in peers.Zip(calls))
+        {
+            if (await call is { } status)
+            {
+                responses.Add(TimelineTag.ReadStatus(status, peer.Id));
+            }
+        }
+
+        foreach (var response in responses)
+        {
+            if (response?.Tag is { } told && told.Replaces(Tag))
+            {
+                await TakeAsync(told);
+            }
+        }
+
+        var othersInQuorum = (peers.Count + 1) / 2;
+        var tag = Tag;
+        return new TimelineSurvey(
+            HasQuorum: responses.Count >= othersInQuorum,
+            IsSpread: responses.Count(response => response is null || response.Value.Tag == tag) >= othersInQuorum,
+            Writer: responses.Find(response => response is { Writer: not 0 } && response.Value.Tag == tag)?.Writer ?? 0);
+    }
+}
+
+/// <summary>What the members have said of the timeline.</summary>
+/// <param name="HasQuorum">Whether a majority has responded.</param>
+/// <param name="IsSpread">Whether a majority has this member's tag, or cannot have one.</param>
+/// <param name="Writer">The claim with which a peer writes the timeline now; 0 if none does.</param>
+internal sealed record TimelineSurvey(bool HasQuorum, bool IsSpread, uint Writer);

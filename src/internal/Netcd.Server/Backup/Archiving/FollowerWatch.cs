@@ -1,0 +1,117 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
+
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>While another member writes, this learns the tag, checks that it sees that writer, and uploads what that lacks.</summary>
+/// <remarks>It looks soon after each election and after the term's first write, and then ever more rarely.</remarks>
+internal sealed class FollowerWatch(
+    ArchiveOptions options, AppliedTail tail, WriterChoice choice, ClusterTimeline timeline, ChainFinder finder, ClaimJudge judge,
+    IMemberThreads threads, TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan LookPauseMax = TimeSpan.FromMinutes(1);
+
+    private readonly Deadline _ask = new(time);
+    private readonly Deadline _look = new(time);
+    private readonly Deadline _bridge = new(time);
+    private (ulong Term, bool HasWrite) _election;
+    private TimeSpan _lookPause;
+    private bool _isBridged;
+    private uint _writer;
+    private long? _unseenSince;
+
+    /// <summary>Whether the writer's objects do not appear in what this member's <c>--backup-url</c> names.</summary>
+    public bool IsApart { get; private set; }
+
+    /// <summary>The time that a new writer gets to go on by itself.</summary>
+    private TimeSpan BridgeDelay => 1.5 * options.UploadInterval;
+
+    public async Task StepAsync()
+    {
+        var election = (choice.Term, HasWrite: tail.Last?.Entry.Term == choice.Term);
+        if (election != _election)
+        {
+            _election = election;
+            _isBridged = false;
+            _bridge.Set(BridgeDelay);
+            _lookPause = options.UploadInterval;
+            _look.Set(_lookPause);
+        }
+
+        try
+        {
+            if (_ask.IsDue)
+            {
+                _ask.Set(timeline.Tag is null ? options.UploadInterval / 4 : options.CheckInterval);
+                _writer = (await timeline.AskPeersAsync()).Writer;
+            }
+
+            if (_look.IsDue)
+            {
+                _lookPause = 2 * _lookPause < LookPauseMax ? 2 * _lookPause : LookPauseMax;
+                _look.Set(_lookPause);
+                await LookAsync();
+            }
+
+            if (!_isBridged && _bridge.IsDue && judge.OwnIndex is not null)
+            {
+                _bridge.Set(BridgeDelay);
+                await BridgeAsync();
+                _isBridged = timeline.Tag is not null;
+            }
+        }
+        catch (IOException)
+        {
+            // The writer reports a store that fails.
+        }
+    }
+
+    private async Task LookAsync()
+    {
+        if (timeline.Tag is not { } tag)
+        {
+            await finder.AdoptAsync();
+            return;
+        }
+
+        if (_writer == 0)
+        {
+            return;
+        }
+
+        var writer = _writer;
+        if ((await judge.ListAsync(tag.History)).Exists(claim => claim.Writer == writer))
+        {
+            _unseenSince = null;
+            IsApart = false;
+            return;
+        }
+
+        // A store that was emptied lacks the claim too, until the writer notices.
+        _unseenSince ??= time.GetTimestamp();
+        _look.Set(options.CheckInterval);
+        if (!IsApart && time.GetElapsedTime(_unseenSince.Value) >= 2 * options.CheckInterval)
+        {
+            IsApart = true;
+            MemberLog.ArchiveNotShared(logger);
+        }
+    }
+
+    /// <summary>A new leader lacks the writes before a snapshot that it has just received, so the others upload those.</summary>
+    private async Task BridgeAsync()
+    {
+        if (tail.Last is not { } last || await finder.FindContinuableAsync() is not { } chain
+            || chain.From.Id.Term >= choice.Term || chain.From.Index >= last.Entry.Index
+            || await judge.ClaimAsync(chain, mayDecide: false) is not { } writer)
+        {
+            return;
+        }
+
+        while (chain.Head.Last.Id.Index < last.Entry.Index && tail.ReadSegmentAfter(chain.Head.Last.Id.Index) is [_, ..] entries)
+        {
+            await threads.Run(() => writer.Append(entries));
+        }
+    }
+}

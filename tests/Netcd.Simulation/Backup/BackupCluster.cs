@@ -1,0 +1,154 @@
+using System.Collections.Immutable;
+using System.Text;
+using Netcd.Mvcc.Commands;
+using Netcd.Mvcc.Requests;
+using Netcd.Raft.Roles;
+using Netcd.Server;
+using Netcd.Server.Backup.Archiving;
+using Netcd.Server.Entries;
+using Netcd.Server.Memory;
+using Netcd.Server.Options;
+using Netcd.Server.Proposals;
+using Netcd.Simulation.Bugs;
+using Netcd.Simulation.Network;
+using Netcd.Simulation.Running;
+using Netcd.Store.V2;
+using Netcd.TestKit.Files;
+using Netcd.Wire;
+
+namespace Netcd.Simulation.Backup;
+
+/// <summary>A cluster on a network of its own, and its client. Each write has a key of its own, so a restore shows whose it is.</summary>
+internal sealed class BackupCluster
+{
+    private static readonly TimeSpan WritePauseMax = TimeSpan.FromMilliseconds(600);
+    private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(12);
+
+    private readonly BackupSimulation _run;
+    private readonly SimulationRandom _random;
+
+    /// <param name="run">The simulation.</param>
+    /// <param name="archive">Its backup's settings.</param>
+    /// <param name="original">The cluster that it is a clone of; null for the first.</param>
+    public BackupCluster(BackupSimulation run, ArchiveOptions archive, BackupCluster? original)
+    {
+        _run = run;
+        _random = run.Random.Fork();
+        Name = $"c{run.Clusters.Count}";
+        Archive = archive;
+        Network = new HostNetwork(run.Timeline, run.Random.Fork(), new PlantedBug(), run.Trace);
+        StartedAt = run.Timeline.Now;
+        PossibleKeys = [.. original?.PossibleKeys ?? []];
+        HasRemovedMembers = original?.HasRemovedMembers ?? false;
+        run.Clusters.Add(this);
+        run.Timeline.After(TimeSpan.Zero, KeepWriting);
+    }
+
+    public string Name { get; }
+
+    public TimeSpan StartedAt { get; }
+
+    public HostNetwork Network { get; }
+
+    /// <summary>The settings of each member's next start.</summary>
+    public ArchiveOptions Archive { get; set; }
+
+    public List<BackupHost> Hosts { get; } = [];
+
+    /// <summary>The writes of its own client.</summary>
+    public List<BackupWrite> Writes { get; } = [];
+
+    /// <summary>The keys that its client has sent, and those that its original's had sent when it was cloned.</summary>
+    public HashSet<string> PossibleKeys { get; }
+
+    public bool HasRemovedMembers { get; set; }
+
+    /// <summary>Whether a clock was behind. If that timed a timeline's first writes, nothing contradicts it.</summary>
+    public bool HadClockBehind { get; set; }
+
+    /// <summary>Whether it is one side of a copy that the original may not have noticed. The copy is its successor then.</summary>
+    public bool MayLoseTimeline { get; set; }
+
+    public BackupHost? Leader => Hosts.Where(static host => host.Member?.Progress.Role == RaftRole.Leader)
+        .MaxBy(static host => host.Member!.Progress.Term);
+
+    /// <summary>The timeline that its leader writes.</summary>
+    public uint? Timeline => TimelineTag.Parse(Leader?.Member!.BackupAnnouncement ?? "")?.History;
+
+    public bool IsBackupCurrent => Leader?.Member!.ArchiveStatus is { State: ArchiverState.Appending, BehindSince: null };
+
+    public BackupHost AddHost(string name, MemoryFileSystem files, Func<MemberOptions, MemberOptions> adapt)
+    {
+        var host = new BackupHost(_run, this, adapt(new MemberOptions
+        {
+            Name = name,
+            DataDirectory = "/data",
+            InitialCluster = [new InitialMember(name, [Host.UrlOf(name)])],
+            AdvertiseClientUrls = [$"http://{name}:2379"],
+            AdvertisePeerUrls = [Host.UrlOf(name)],
+            ServesV3 = true,
+            SnapshotCount = _run.SnapshotCount,
+            SnapshotCatchUpEntries = 5,
+            Memory = new MemoryBudget(1024 * MemoryBudget.MiB),
+            SegmentBytes = 16_384,
+        }), files);
+        Hosts.Add(host);
+        _run.Timeline.After(TimeSpan.Zero, host.Start);
+        return host;
+    }
+
+    /// <summary>Returns the members in the form of --initial-cluster.</summary>
+    public ImmutableArray<InitialMember> ListMembers() =>
+    [
+        .. (Hosts.Select(static host => host.Member).MaxBy(static member => member?.Progress.AppliedIndex)?.Cluster.Members.Values ?? [])
+            .Select(static row => new InitialMember(new Uri(row.PeerUrls[0]).Host, row.PeerUrls)),
+    ];
+
+    /// <summary>Sends a write of either API to a host.</summary>
+    public void Write(BackupHost? host)
+    {
+        if (host is not { Member: { } member, Process: { } process })
+        {
+            return;
+        }
+
+        var write = new BackupWrite($"{Name}-{Writes.Count}", _run.Timeline.Now);
+        var isV3 = _random.Percent(50);
+        Writes.Add(write);
+        PossibleKeys.Add(write.Key);
+        process.Spawn(async () =>
+        {
+            if (await ProposeAsync(member, write.Key, isV3) is ProposalResult.V2Applied or ProposalResult.V3Applied)
+            {
+                write.AcknowledgedAt = _run.Timeline.Now;
+            }
+        });
+    }
+
+    private static ValueTask<ProposalResult> ProposeAsync(Member member, string key, bool isV3)
+    {
+        if (!isV3)
+        {
+            var command = new V2Command { Method = V2Method.Put, Path = KeyPath.Parse($"/1/{key}"), Value = "x"u8.ToArray() };
+            return member.Proposals.ProposeAsync(command, CancellationToken.None);
+        }
+
+        var entry = EntryEnvelope.Decode(V3CommandCodec.Encode(new PutRequest { Key = Encoding.UTF8.GetBytes(key) }, header: default));
+        return member.Proposals.ProposeRequestAsync(entry.Kind, entry.Body, int.MaxValue, CancellationToken.None);
+    }
+
+    private void KeepWriting()
+    {
+        if (!_run.IsQuiet)
+        {
+            Write(_random.Pick(Hosts));
+            _run.Timeline.After(_random.Between(TimeSpan.Zero, _random.Percent(3) ? IdleMax : WritePauseMax), KeepWriting);
+        }
+    }
+}
+
+/// <summary>A write as its client has seen it, in true time.</summary>
+internal sealed record BackupWrite(string Key, TimeSpan SentAt)
+{
+    public TimeSpan? AcknowledgedAt { get; set; }
+}

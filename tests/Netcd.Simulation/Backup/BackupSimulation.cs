@@ -1,0 +1,186 @@
+using System.Collections.Immutable;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Options;
+using Netcd.Simulation.Checks;
+using Netcd.Simulation.Running;
+using Netcd.TestKit.Files;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Simulation.Backup;
+
+/// <summary>A deterministic run of a cluster and its clones, which all have the same <c>--backup-url</c>.</summary>
+internal sealed class BackupSimulation : IDisposable
+{
+    private const string Url = "s3://bucket";
+
+    private static readonly TimeSpan RecoveryTimeMax = TimeSpan.FromMinutes(3);
+
+    /// <summary>A writer looks once a minute whether a former one has finished a newer chain.</summary>
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(75);
+
+    private readonly ulong _seed;
+    private readonly TemporaryDirectory _scratch = new();
+    private readonly BackupFaults _faults;
+    private readonly List<string> _keys = [];
+
+    public BackupSimulation(ulong seed, BackupMistake mistake)
+    {
+        _seed = seed;
+        Mistake = mistake;
+        Random = new SimulationRandom(seed);
+        TrueClock = new HostClock(Timeline, skew: TimeSpan.Zero, driftPpm: 0);
+        Bucket = new SimulatedBucket(Timeline, Random.Fork(), mistake);
+        SnapshotCount = Random.Percent(30) ? 100_000UL : (ulong)(10 + Random.Below(40));
+        _faults = new BackupFaults(this, Random.Fork());
+    }
+
+    public BackupMistake Mistake { get; }
+
+    public SimulationRandom Random { get; }
+
+    public Timeline Timeline { get; } = new();
+
+    public RunTrace Trace { get; } = new();
+
+    public HostClock TrueClock { get; }
+
+    public SimulatedBucket Bucket { get; }
+
+    public ulong SnapshotCount { get; }
+
+    public List<BackupCluster> Clusters { get; } = [];
+
+    /// <summary>The cluster that was first seen with each timeline.</summary>
+    public Dictionary<uint, BackupCluster> Founders { get; } = [];
+
+    /// <summary>Prints what the archivers log, if it is set.</summary>
+    public BackupLog? Log { get; set; }
+
+    public bool IsQuiet { get; private set; }
+
+    /// <summary>When the clients have stopped.</summary>
+    public TimeSpan QuietSince { get; private set; }
+
+    /// <summary>A real folder, for keys and for what a restore writes.</summary>
+    public string Scratch => _scratch.Path;
+
+    /// <summary>A file with every key of the run.</summary>
+    public string AllKeys => _scratch.Child("all.key");
+
+    /// <exception cref="SimulationFailedException">An invariant was violated. The message has the command that repeats the run.</exception>
+    public BackupStatistics Run()
+    {
+        try
+        {
+            Bootstrap();
+            _faults.Start(count: 3 + Random.Below(8));
+            RunUntil(() => _faults.IsDone, TimeSpan.FromHours(1), "the faults to end");
+            Settle();
+            var checks = new BackupChecks(this, Random.Fork());
+            checks.Run();
+            return new BackupStatistics(
+                [.. _faults.Injected.Select(static injected => injected.Fault)], checks.TimesRestored, checks.TimesRefused,
+                $"{Trace.Hash:x16} {string.Join(' ', Bucket.Names)}");
+        }
+#pragma warning disable CA1031 // Whatever it is, the seed that found it must be named.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            var faults = _faults.Injected.Select(static one => $"\n  {one.At.TotalSeconds:F3} s: {one.Fault} {one.Target}");
+            throw new SimulationFailedException(
+                failure is SimulationFailedException { Rule: var rule } ? rule : Rule.MembersRun,
+                $"{failure.Message}\nat {Timeline.Now.TotalSeconds:F3} s of\n  dotnet run --project tests/Netcd.Simulation -c Release -- "
+                    + $"--backup-seed {_seed}{(Mistake == BackupMistake.None ? "" : $" --bug {Mistake}")}{string.Concat(faults)}",
+                failure);
+        }
+    }
+
+    /// <summary>Returns the file of a new key.</summary>
+    public string CreateKey()
+    {
+        var path = _scratch.Child($"{_keys.Count}.key");
+        _keys.Add($"{_keys.Count + 1:x64}");
+        File.WriteAllText(path, _keys[^1]);
+        File.WriteAllLines(AllKeys, _keys);
+        return path;
+    }
+
+    /// <summary>Opens the backup as <c>netcdctl</c> would, on a machine with the true time.</summary>
+    public ArchiveStore OpenStore(string keyFile) => ArchiveStore.Open(
+        new ArchiveOptions(Url) { KeyFile = keyFile, OpenBucket = _ => Bucket.Connect(static _ => { }) },
+        new ReaderClock(TrueClock.UtcNow));
+
+    public void Dispose() => _scratch.Dispose();
+
+    private void Bootstrap()
+    {
+        var archive = new ArchiveOptions(Url)
+        {
+            KeyFile = CreateKey(),
+            SegmentsPerBase = Random.Percent(50) ? 10_000 : 4 + Random.Below(10),
+            Retention = Random.Percent(25) ? TimeSpan.FromSeconds(30) : TimeSpan.FromDays(7),
+        };
+        var cluster = new BackupCluster(this, archive, original: null);
+        ImmutableArray<InitialMember> members =
+            [.. Enumerable.Range(0, Random.Percent(40) ? 1 : 3).Select(static n => new InitialMember($"n{n}", [Host.UrlOf($"n{n}")]))];
+        foreach (var member in members)
+        {
+            cluster.AddHost(member.Name, new MemoryFileSystem(), options => options with { InitialCluster = members });
+        }
+
+        Observe();
+    }
+
+    private void Observe()
+    {
+        Bucket.CheckNoOverwrite();
+        foreach (var cluster in Clusters)
+        {
+            if (cluster.Timeline is { } timeline)
+            {
+                Founders.TryAdd(timeline, cluster);
+            }
+        }
+
+        Timeline.After(TimeSpan.FromMilliseconds(500), Observe);
+    }
+
+    /// <summary>Each cluster takes a last write, and must then say that its backup is current.</summary>
+    private void Settle()
+    {
+        IsQuiet = true;
+        QuietSince = Timeline.Now;
+        Clusters.ForEach(static cluster => cluster.Hosts.ForEach(static host => host.Start()));
+        RunUntil(() => Clusters.TrueForAll(static cluster => cluster.IsBackupCurrent), RecoveryTimeMax, "current backups");
+        Clusters.ForEach(static cluster => cluster.Write(cluster.Leader));
+        var settledAt = Timeline.Now + SettlingTime;
+        RunUntil(
+            () => Timeline.Now > settledAt && Clusters.TrueForAll(static cluster => cluster.IsBackupCurrent), RecoveryTimeMax,
+            "the last writes in the backups");
+        Bucket.CheckNoOverwrite();
+    }
+
+    private void RunUntil(Func<bool> condition, TimeSpan timeMax, string what)
+    {
+        for (var deadline = Timeline.Now + timeMax; !condition(); Timeline.Step())
+        {
+            if (Timeline.Now > deadline)
+            {
+                var states = Clusters.Select(static cluster => $"\n  {cluster.Name}: {cluster.Leader?.Member?.ArchiveStatus}");
+                throw new SimulationFailedException(Rule.Recovery, $"waited in vain for {what}{string.Concat(states)}");
+            }
+        }
+    }
+
+    private sealed class ReaderClock(DateTimeOffset now) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => now;
+    }
+}
+
+/// <summary>What a run has done.</summary>
+/// <param name="Faults">The faults that it has injected.</param>
+/// <param name="TimesRestored">The times that a restore has reached.</param>
+/// <param name="TimesRefused">The times that a restore has refused.</param>
+/// <param name="Trace">Differs if anything in two runs does.</param>
+internal sealed record BackupStatistics(IReadOnlyList<BackupFault> Faults, int TimesRestored, int TimesRefused, string Trace);

@@ -1,0 +1,56 @@
+using Netcd.Simulation.Checks;
+using Netcd.TestKit;
+using Xunit.Abstractions;
+
+namespace Netcd.Simulation.Backup;
+
+public sealed class BackupSimulationTests(ITestOutputHelper output)
+{
+    private const ulong SeedsPerMistakeMax = 300;
+
+    [Fact]
+    [Trait("Takes", "Long")]
+    public void The_backup_keeps_its_invariants()
+    {
+        var runs = Enumerable.Range(1, Math.Max(20, LongRun.Inputs(inFull: 60, inLongRun: 3000)))
+            .Select(static seed => Run((ulong)seed, BackupMistake.None)).ToList();
+
+        // A reader that refuses every time would keep them too.
+        Assert.True(runs.Sum(static run => run.TimesRestored) > runs.Sum(static run => run.TimesRefused));
+        Assert.Equal(Enum.GetValues<BackupFault>(), runs.SelectMany(static run => run.Faults).Distinct().Order());
+    }
+
+    [Fact]
+    public void A_seed_always_produces_the_same_backup() =>
+        Assert.Equal(Run(seed: 1, BackupMistake.None).Trace, Run(seed: 1, BackupMistake.None).Trace);
+
+    [Theory]
+    [Trait("Runs", "Release")]
+    [InlineData(nameof(BackupMistake.LoseSegment), nameof(Rule.WritesRestoreFromOneTimeline))]
+    [InlineData(nameof(BackupMistake.ShareNames), nameof(Rule.NoObjectOverwritten))]
+    [InlineData(nameof(BackupMistake.SpareCopies), nameof(Rule.TimelinesHaveOneCluster))]
+    [InlineData(nameof(BackupMistake.KeepTagWhenForced), nameof(Rule.TimelinesHaveOneCluster))]
+    [InlineData(nameof(BackupMistake.ForgetTag), nameof(Rule.WritesRestoreFromOneTimeline))]
+    [InlineData(nameof(BackupMistake.TrustLateTimes), nameof(Rule.RestoreToATimeHasEarlierWrites))]
+    public void A_planted_mistake_is_found(string mistake, string rule)
+    {
+        for (ulong seed = 1; seed <= SeedsPerMistakeMax; seed++)
+        {
+            if (Record.Exception(() => Run(seed, Enum.Parse<BackupMistake>(mistake))) is SimulationFailedException failure
+                && $"{failure.Rule}" == rule)
+            {
+                output.WriteLine(failure.Message);
+                Run(seed, BackupMistake.None);
+                return;
+            }
+        }
+
+        Assert.Fail($"{SeedsPerMistakeMax} seeds did not find {mistake} by {rule}");
+    }
+
+    private static BackupStatistics Run(ulong seed, BackupMistake mistake)
+    {
+        using var simulation = new BackupSimulation(seed, mistake);
+        return simulation.Run();
+    }
+}

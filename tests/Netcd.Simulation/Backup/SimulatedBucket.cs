@@ -1,0 +1,111 @@
+using Netcd.Disk.Objects;
+using Netcd.Server.Backup.Archive;
+using Netcd.Simulation.Checks;
+using Netcd.Simulation.Running;
+
+namespace Netcd.Simulation.Backup;
+
+/// <summary>The object store of all clusters of a run. It may fail, be slow, lose responses and ignore conditions.</summary>
+internal sealed class SimulatedBucket(Timeline timeline, SimulationRandom random, BackupMistake mistake)
+{
+    private static readonly TimeSpan LateUploadMax = TimeSpan.FromSeconds(8);
+
+    private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
+    private readonly bool _ignoresConditions = random.Percent(50);
+    private string? _overwritten;
+
+    /// <summary>The share of calls that fail. A failed upload may create its object all the same, at once or later.</summary>
+    public int FailurePercent { get; set; }
+
+    public TimeSpan LatencyMax { get; set; }
+
+    /// <summary>When it was last emptied; null if never.</summary>
+    public TimeSpan? EmptiedAt { get; private set; }
+
+    public IEnumerable<string> Names => _objects.Keys;
+
+    public void Empty()
+    {
+        _objects.Clear();
+        EmptiedAt = timeline.Now;
+    }
+
+    /// <summary>An archiver survives any exception, so the run asks.</summary>
+    public void CheckNoOverwrite()
+    {
+        if (_overwritten is not null)
+        {
+            throw new SimulationFailedException(Rule.NoObjectOverwritten, $"two different objects were uploaded as {_overwritten}");
+        }
+    }
+
+    /// <summary>Returns the store as one process has it.</summary>
+    /// <param name="wait">Gets the time that each call takes.</param>
+    public IObjectStore Connect(Action<TimeSpan> wait) => new Connection(this, wait);
+
+    private bool Put(string name, byte[] content)
+    {
+        var exists = _objects.TryGetValue(name, out var stored);
+        if (exists && !content.AsSpan().SequenceEqual(stored))
+        {
+            _overwritten ??= name;
+        }
+
+        var isLost = (mistake == BackupMistake.LoseSegment && LogSegmentName.Parse(name) is not null && random.Percent(5))
+            || (mistake == BackupMistake.SpareCopies && WriterClaim.Parse(name) is { IsVoid: true });
+        if (!isLost && (!exists || _ignoresConditions))
+        {
+            _objects[name] = content;
+        }
+
+        return !exists || _ignoresConditions;
+    }
+
+    private bool Create(string name, byte[] content, Action<TimeSpan> wait)
+    {
+        if (random.Percent(FailurePercent))
+        {
+            if (random.Percent(40))
+            {
+                timeline.After(random.Between(TimeSpan.Zero, LateUploadMax), () => Put(name, content));
+            }
+
+            throw new IOException("The store does not respond.");
+        }
+
+        if (LatencyMax == TimeSpan.Zero)
+        {
+            return Put(name, content);
+        }
+
+        var latency = random.Between(TimeSpan.Zero, LatencyMax);
+        timeline.After(random.Between(TimeSpan.Zero, latency), () => Put(name, content));
+        wait(latency);
+        return true;
+    }
+
+    private SortedDictionary<string, byte[]> Reach(Action<TimeSpan> wait)
+    {
+        wait(random.Between(TimeSpan.Zero, LatencyMax / 4));
+        return random.Percent(FailurePercent) ? throw new IOException("The store does not respond.") : _objects;
+    }
+
+    private sealed class Connection(SimulatedBucket bucket, Action<TimeSpan> wait) : IObjectStore
+    {
+        public bool TryCreate(string name, ReadOnlyMemory<byte> content) => bucket.Create(name, content.ToArray(), wait);
+
+        public byte[]? Read(string name) => bucket.Reach(wait).GetValueOrDefault(name)?.ToArray();
+
+        public IReadOnlyList<string> List(string folder, string after) =>
+        [
+            .. bucket.Reach(wait).Keys
+                .Where(name => name.StartsWith(folder, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0),
+        ];
+
+        public void Delete(string name) => bucket.Reach(wait).Remove(name);
+
+        public void Dispose()
+        {
+        }
+    }
+}

@@ -33,7 +33,7 @@ internal sealed class ArchiveComponents
             shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(shared.Options.ElectionTimeout) : 0, threads, logger);
         Archiver = new Archiver(
             archive, options, tail, choice, timeline, finder, judge,
-            new FollowerWatch(options, tail, choice, timeline, finder, judge, threads, time, logger),
+            new FollowerWatch(options, tail, choice, timeline, finder, judge, threads, time, logger, stopping),
             writer => new ChainUpkeep(writer, archive, options, bases, threads, time, logger), threads, time, logger, stopping);
     }
 

@@ -4,12 +4,14 @@ using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Raft.Roles;
 using Netcd.Server;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Entries;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Simulation.Bugs;
+using Netcd.Simulation.Checks;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
 using Netcd.Store.V2;
@@ -26,6 +28,7 @@ internal sealed class BackupCluster
 
     private readonly BackupSimulation _run;
     private readonly SimulationRandom _random;
+    private string? _intrusion;
 
     /// <param name="run">The simulation.</param>
     /// <param name="archive">Its backup's settings.</param>
@@ -69,6 +72,9 @@ internal sealed class BackupCluster
     /// <summary>Whether it is one side of a copy that the original may not have noticed. The copy is its successor then.</summary>
     public bool MayLoseTimeline { get; set; }
 
+    /// <summary>The timeline of its original, if that must keep it. This cluster may never add to it, however briefly.</summary>
+    public uint? OriginalTimeline { get; init; }
+
     public BackupHost? Leader => Hosts.Where(static host => host.Member?.Progress.Role == RaftRole.Leader)
         .MaxBy(static host => host.Member!.Progress.Term);
 
@@ -95,6 +101,24 @@ internal sealed class BackupCluster
         Hosts.Add(host);
         _run.Timeline.After(TimeSpan.Zero, host.Start);
         return host;
+    }
+
+    public void OnUpload(string name)
+    {
+        var chain = LogSegmentName.Parse(name)?.Chain ?? BaseName.Parse(name)?.Chain;
+        if (chain is { Cluster: not 0, History: var history } && history == OriginalTimeline)
+        {
+            _intrusion ??= name;
+        }
+    }
+
+    /// <summary>An archiver survives any exception, so the run asks.</summary>
+    public void CheckNoIntrusion()
+    {
+        if (_intrusion is not null)
+        {
+            throw new SimulationFailedException(Rule.TimelinesHaveOneCluster, $"{Name} has uploaded {_intrusion} for its original");
+        }
     }
 
     /// <summary>Returns the members in the form of --initial-cluster.</summary>

@@ -217,11 +217,20 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
             return;
         }
 
-        var clone = new BackupCluster(run, original.Archive, original) { MayLoseTimeline = !isNoticed };
+        var clone = new BackupCluster(run, original.Archive, original)
+        {
+            MayLoseTimeline = !isNoticed,
+            OriginalTimeline = isNoticed ? original.Timeline : null,
+        };
         original.MayLoseTimeline |= !isNoticed;
         foreach (var host in original.Hosts.Where(static host => !host.IsRemoved))
         {
             clone.AddHost(host.Options.Name, host.CopyFiles(), _ => host.Options);
+        }
+
+        if (random.Percent(50))
+        {
+            After(Draw(PauseMax), () => Inject(BackupFault.CrashOfAll, clone));
         }
     }
 

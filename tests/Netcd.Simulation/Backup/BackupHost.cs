@@ -80,7 +80,7 @@ internal sealed class BackupHost(BackupSimulation run, BackupCluster cluster, Me
         var time = new ProcessClock(run.Timeline, Clock, process);
         var threads = new WaitingThreads(process, time);
         var tags = PlantMistakeInFiles();
-        var archive = cluster.Archive with { OpenBucket = _ => run.Bucket.Connect(threads.Wait), NewId = NewId };
+        var archive = cluster.Archive with { OpenBucket = _ => run.Bucket.Connect(threads.Wait, cluster.OnUpload), NewId = NewId };
         try
         {
             Member = await Member.StartAsync(

@@ -107,7 +107,7 @@ internal sealed class BackupSimulation : IDisposable
 
     /// <summary>Opens the backup as <c>netcdctl</c> would, on a machine with the true time.</summary>
     public ArchiveStore OpenStore(string keyFile) => ArchiveStore.Open(
-        new ArchiveOptions(Url) { KeyFile = keyFile, OpenBucket = _ => Bucket.Connect(static _ => { }) },
+        new ArchiveOptions(Url) { KeyFile = keyFile, OpenBucket = _ => Bucket.Connect(static _ => { }, static _ => { }) },
         new ReaderClock(TrueClock.UtcNow));
 
     public void Dispose() => _scratch.Dispose();
@@ -136,6 +136,7 @@ internal sealed class BackupSimulation : IDisposable
         Bucket.CheckNoOverwrite();
         foreach (var cluster in Clusters)
         {
+            cluster.CheckNoIntrusion();
             if (cluster.Timeline is { } timeline)
             {
                 Founders.TryAdd(timeline, cluster);

@@ -41,7 +41,8 @@ internal sealed class SimulatedBucket(Timeline timeline, SimulationRandom random
 
     /// <summary>Returns the store as one process has it.</summary>
     /// <param name="wait">Gets the time that each call takes.</param>
-    public IObjectStore Connect(Action<TimeSpan> wait) => new Connection(this, wait);
+    /// <param name="onUpload">Gets the name of each upload as it begins.</param>
+    public IObjectStore Connect(Action<TimeSpan> wait, Action<string> onUpload) => new Connection(this, wait, onUpload);
 
     private bool Put(string name, byte[] content)
     {
@@ -90,9 +91,13 @@ internal sealed class SimulatedBucket(Timeline timeline, SimulationRandom random
         return random.Percent(FailurePercent) ? throw new IOException("The store does not respond.") : _objects;
     }
 
-    private sealed class Connection(SimulatedBucket bucket, Action<TimeSpan> wait) : IObjectStore
+    private sealed class Connection(SimulatedBucket bucket, Action<TimeSpan> wait, Action<string> onUpload) : IObjectStore
     {
-        public bool TryCreate(string name, ReadOnlyMemory<byte> content) => bucket.Create(name, content.ToArray(), wait);
+        public bool TryCreate(string name, ReadOnlyMemory<byte> content)
+        {
+            onUpload(name);
+            return bucket.Create(name, content.ToArray(), wait);
+        }
 
         public byte[]? Read(string name) => bucket.Reach(wait).GetValueOrDefault(name)?.ToArray();
 

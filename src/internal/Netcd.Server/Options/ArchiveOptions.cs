@@ -26,6 +26,9 @@ public sealed record ArchiveOptions(string Url)
     /// <summary>How often the writer looks for the claims of others.</summary>
     internal TimeSpan CheckInterval => 2.5 * UploadInterval;
 
+    /// <summary>How long a claim is on trial: until an original has looked, and has voided it.</summary>
+    internal TimeSpan TrialTime => CheckInterval + UploadInterval;
+
     /// <summary>How long a writer that lacks the backup's last write waits for another member to upload the ones after it.</summary>
     internal TimeSpan BridgeTimeout { get; init; } = TimeSpan.FromSeconds(6);
 

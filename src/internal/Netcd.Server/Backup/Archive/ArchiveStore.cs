@@ -58,7 +58,7 @@ public sealed class ArchiveStore : IDisposable
 
     internal IReadOnlyList<BaseName> ListAllBases() =>
     [
-        .. Objects.List(BaseFolder, after: "").Select(BaseName.Parse).OfType<BaseName>()
+        .. Objects.List(BaseFolder, after: "").Select(BaseName.Parse).OfType<BaseName>().Where(static name => !VersionMarker.Is(name))
             .OrderBy(static name => (name.Chain.StartMs, name.Index, name.TakenMs)),
     ];
 

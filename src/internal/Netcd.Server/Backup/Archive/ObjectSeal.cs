@@ -52,6 +52,13 @@ internal sealed class ObjectSeal(params byte[][] keys)
         }
     }
 
+    /// <summary>Returns an object that has only a version of the envelope. Its bytes are the same for every writer.</summary>
+    public static byte[] SealVersion(string name, byte version)
+    {
+        byte[] header = [.. Magic, version, .. new byte[HeaderBytes - Magic.Length - 1]];
+        return [.. header, .. ChecksumOf(name, header)];
+    }
+
     /// <summary>Returns a seal that opens only what it would seal.</summary>
     public ObjectSeal WithoutOldKeys() => new([.. keys.Take(1)]);
 

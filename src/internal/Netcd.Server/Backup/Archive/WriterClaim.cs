@@ -11,26 +11,38 @@ namespace Netcd.Server.Backup.Archive;
 internal readonly record struct WriterClaim(ulong Cluster, uint History, uint Writer, EntryMark From, EntryMark Latest)
 {
     private const string VoidSuffix = ".void";
+    private const string ReleasedSuffix = ".released";
 
     /// <summary>Whether this object says that the writer belongs to a clone. Readers then ignore all that it has written.</summary>
     public bool IsVoid { get; init; }
 
+    /// <summary>Whether this object says that the writer has stopped, and was its cluster's only member.</summary>
+    public bool IsReleased { get; init; }
+
     public static string FolderOf(ulong cluster, uint history) => $"{ArchiveStore.ClaimFolder}{cluster:x16}-{history:x8}/";
+
+    /// <summary>Leaves out the objects of void writers.</summary>
+    public static IEnumerable<WriterClaim> Valid(List<WriterClaim> claims) =>
+        claims.Where(claim => !claims.Exists(other => other.IsVoid && other.Writer == claim.Writer));
 
     /// <summary>Returns null for the name of anything else.</summary>
     public static WriterClaim? Parse(string name)
     {
-        var isVoid = name.EndsWith(VoidSuffix, StringComparison.Ordinal);
-        if (ChainName.ReadNumbers(isVoid ? name[..^VoidSuffix.Length] : name) is not { Length: 9 } numbers)
+        if (ChainName.ReadNumbers(name.Split('.')[0]) is not { Length: 9 } numbers)
         {
             return null;
         }
 
-        var parsed = new WriterClaim(numbers[0], (uint)numbers[1], (uint)numbers[2], MarkAt(3), MarkAt(6)) { IsVoid = isVoid };
+        var parsed = new WriterClaim(numbers[0], (uint)numbers[1], (uint)numbers[2], MarkAt(3), MarkAt(6))
+        {
+            IsVoid = name.EndsWith(VoidSuffix, StringComparison.Ordinal),
+            IsReleased = name.EndsWith(ReleasedSuffix, StringComparison.Ordinal),
+        };
         return parsed.ToString() == name ? parsed : null;
 
         EntryMark MarkAt(int at) => new(new EntryId(numbers[at], numbers[at + 1]), numbers[at + 2]);
     }
 
-    public override string ToString() => $"{FolderOf(Cluster, History)}{Writer:x8}-{From}-{Latest}{(IsVoid ? VoidSuffix : "")}";
+    public override string ToString() =>
+        $"{FolderOf(Cluster, History)}{Writer:x8}-{From}-{Latest}{(IsVoid ? VoidSuffix : IsReleased ? ReleasedSuffix : "")}";
 }

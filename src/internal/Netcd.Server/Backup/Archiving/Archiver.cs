@@ -24,8 +24,8 @@ internal sealed class Archiver(
     ILogger logger,
     CancellationToken stopping)
 {
-    /// <summary>The checks after which a writer may delete. An original has voided the claim of its copy by then.</summary>
-    private const int TrialChecks = 3;
+    /// <summary>The checks after which a writer may delete. Even a slow original has voided the claim of its copy by then.</summary>
+    private const int ChecksBeforeDeletion = 3;
 
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromSeconds(2);
@@ -42,7 +42,7 @@ internal sealed class Archiver(
     /// <summary>Any thread. It stays true while a call to the store hangs: what that call uploads counts as missing.</summary>
     public ArchiveStatus Status => _status with { IsWriter = choice.IsChosen, Now = time.GetUtcNow() };
 
-    /// <summary>What the member tells its peers: its tag, and its claim while it writes. Any thread.</summary>
+    /// <summary>What the member tells its peers: its tag, and its claim once that is confirmed. Any thread.</summary>
     public string Announcement => timeline.Tag is { } tag ? $"{tag}-{_status.Writer:x8}" : "";
 
     private ArchiverState State => _session is { } session
@@ -75,6 +75,11 @@ internal sealed class Archiver(
                 while (await StepAsync(published.IsCompletedSuccessfully, isLast))
                 {
                     // More is waiting.
+                }
+
+                if (isLast && !choice.HasPeers && timeline.IsConfirmed && _session is { } session)
+                {
+                    await judge.ReleaseAsync(session.Writer.Claim);
                 }
             }
             catch (Exception failure) // The top of a task. Whatever it is, the member must go on.
@@ -134,13 +139,14 @@ internal sealed class Archiver(
         }
 
         var tag = timeline.Tag;
-        var isPatient = search.WaitsSince is not { } since || time.GetElapsedTime(since) < options.BridgeTimeout;
-        var chain = await (mayDecide ? finder.FindAsync(isPatient && choice.HasPeers) : finder.FindContinuableAsync());
+        var timeout = options.BridgeTimeout + (tag is null || timeline.IsConfirmed ? TimeSpan.Zero : options.TrialTime);
+        var mayWait = search.WaitsSince is not { } since || time.GetElapsedTime(since) < timeout;
+        var chain = await (mayDecide ? finder.FindAsync(mayWait && choice.HasPeers) : finder.FindContinuableAsync());
         if (chain is not null && (mayDecide || chain.From.Index < lastIndex) && await ClaimAsync(search, chain, mayDecide) is { } writer)
         {
             Enter(search: null);
             _session = new Session(writer, startUpkeep(writer), time);
-            _session.Check.Set(options.CheckInterval);
+            _session.Check.Set(writer.IsOnTrial ? options.TrialTime : options.CheckInterval);
             if (chain.Base is not null)
             {
                 MemberLog.ArchiveContinued(logger, chain.Name.HistoryId, chain.From.Index);
@@ -162,7 +168,8 @@ internal sealed class Archiver(
         {
             return await judge.ClaimAsync(chain, mayDecide);
         }
-        catch (IOException failure) when (mayDecide && search.Age >= TrialChecks * options.CheckInterval && search.Retention.IsDue)
+        catch (IOException failure) when (mayDecide && search.Retention.IsDue
+            && search.Age >= ChecksBeforeDeletion * options.CheckInterval)
         {
             Report(failure);
             search.Retention.Set(ArchiveRetention.Interval);
@@ -179,9 +186,16 @@ internal sealed class Archiver(
             _status = _status with { Gaps = _status.Gaps + 1 };
         }
 
-        if (mayDecide && session.Check.IsDue && !await CheckAsync(session))
+        // A claim from before the member's first write does not tell it from a copy, so it covers no later write.
+        var isOutgrown = judge.OwnIndex is null && tail.Last?.Entry.Index > session.Writer.Claim.Latest.Index;
+        if (isOutgrown || ((mayDecide || session.Writer.IsOnTrial) && session.Check.IsDue && !await CheckAsync(session, mayDecide)))
         {
             Enter(new Search(time));
+            return false;
+        }
+
+        if (session.Writer.IsOnTrial)
+        {
             return false;
         }
 
@@ -189,7 +203,7 @@ internal sealed class Archiver(
         var canGoOn = tail.HasAllAfter(headIndex);
         if (mayDecide)
         {
-            session.Upkeep.StartJob(mayStartBase: canGoOn, mayDelete: session.Checks >= TrialChecks);
+            session.Upkeep.StartJob(mayStartBase: canGoOn, mayDelete: session.Checks >= ChecksBeforeDeletion);
         }
 
         // A first base and a deletion may finish. Otherwise a store that is slower than the clients would never get either.
@@ -218,7 +232,7 @@ internal sealed class Archiver(
     }
 
     /// <summary>Returns whether the chain is still this member's to write. An emptied store takes segments without an error.</summary>
-    private async Task<bool> CheckAsync(Session session)
+    private async Task<bool> CheckAsync(Session session, bool mayDecide)
     {
         session.Check.Set(options.CheckInterval); // A listing that fails must not keep the segments back.
         var claim = session.Writer.Claim;
@@ -229,11 +243,12 @@ internal sealed class Archiver(
             return false;
         }
 
-        if (!await judge.JudgeAsync(claims, mayDecide: true, claim))
+        if (!await judge.JudgeAsync(claims, mayDecide, claim))
         {
             return false;
         }
 
+        judge.EndTrial(session.Writer);
         session.Checks++;
         if (!session.BaseCheck.IsDue || session.Chain.Base is not var (name, _))
         {
@@ -265,7 +280,7 @@ internal sealed class Archiver(
         var status = _status with
         {
             State = State,
-            Writer = _session?.Writer.Claim.Writer ?? 0,
+            Writer = timeline.IsConfirmed ? _session?.Writer.Claim.Writer ?? 0 : 0,
             IsApart = State == ArchiverState.Following && watch.IsApart,
         };
         if (State == ArchiverState.Appending && _session?.Chain.Head.Last is { } last && tail.HasAllAfter(last.Id.Index))

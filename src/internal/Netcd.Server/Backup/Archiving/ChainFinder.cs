@@ -27,13 +27,13 @@ internal sealed class ChainFinder(
     }
 
     /// <summary>Returns the chain for the cluster's chosen writer, or null if it must search again.</summary>
-    /// <param name="isPatient">Whether it still waits for its peers: for their tags, or for the writes that it lacks.</param>
-    public async Task<OpenChain?> FindAsync(bool isPatient)
+    /// <param name="mayWait">Whether it still waits for its peers: for their tags, or for the writes that it lacks.</param>
+    public async Task<OpenChain?> FindAsync(bool mayWait)
     {
         var survey = await timeline.AskPeersAsync();
         if (timeline.Tag is not { } tag)
         {
-            await ChooseTimelineAsync(survey, isPatient);
+            await ChooseTimelineAsync(survey, mayWait);
             return null;
         }
 
@@ -48,7 +48,7 @@ internal sealed class ChainFinder(
         if (end is null)
         {
             // Once a majority has the tag, no later leader begins a second timeline.
-            return survey.IsSpread || !isPatient ? Start(tag, last, end: null, claims) : null;
+            return survey.IsSpread || !mayWait ? Start(tag, last, end: null, claims) : null;
         }
 
         if (end.Chain is not { } chain)
@@ -70,7 +70,7 @@ internal sealed class ChainFinder(
                 return null;
             case true when end.Fault is null:
                 return chain;
-            case null when isPatient:
+            case null when mayWait:
                 return null;
             default:
                 return Start(tag, last, end, claims);
@@ -105,11 +105,10 @@ internal sealed class ChainFinder(
     /// <summary>Returns the newest chain of a timeline that has a base; null if there is none.</summary>
     public async Task<ChainName?> FindNewestAsync(uint history) => (await ListBasesAsync(history))?[^1].Chain;
 
-    private static EntryMark NewestOf(List<WriterClaim> claims) => claims
-        .Where(claim => !claims.Contains(claim with { IsVoid = true })).Select(static claim => claim.Latest).DefaultIfEmpty()
-        .MaxBy(static mark => mark.Index);
+    private static EntryMark NewestOf(List<WriterClaim> claims) =>
+        WriterClaim.Valid(claims).Select(static claim => claim.Latest).DefaultIfEmpty().MaxBy(static mark => mark.Index);
 
-    private async Task ChooseTimelineAsync(TimelineSurvey survey, bool isPatient)
+    private async Task ChooseTimelineAsync(TimelineSurvey survey, bool mayWait)
     {
         if (!await judge.CatchUpAsync())
         {
@@ -118,7 +117,7 @@ internal sealed class ChainFinder(
 
         // A peer may yet upload an entry that proves one of them.
         var others = await AdoptAsync();
-        if (timeline.Tag is not null || (isPatient && (!survey.HasQuorum || others.Exists(static other => other.IsInLog != false))))
+        if (timeline.Tag is not null || (mayWait && (!survey.HasQuorum || others.Exists(static other => other.IsInLog != false))))
         {
             return;
         }

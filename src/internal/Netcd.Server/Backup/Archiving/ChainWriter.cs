@@ -13,6 +13,9 @@ internal sealed class ChainWriter(ArchiveStore archive, MvccReader store, OpenCh
 
     public WriterClaim Claim => claim;
 
+    /// <summary>Whether an original may yet void the claim. Nothing is uploaded until then.</summary>
+    public bool IsOnTrial { get; set; } = true;
+
     /// <summary>Uploads the writes after the head, or else repeats the upload that has failed.</summary>
     public void Append(List<ArchivedEntry> entries)
     {

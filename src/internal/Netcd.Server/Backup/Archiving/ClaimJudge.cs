@@ -12,7 +12,8 @@ namespace Netcd.Server.Backup.Archiving;
 /// <summary>Makes this member's claims, and judges those of others. It tells a cluster from a copy of its volumes.</summary>
 /// <remarks>
 /// A copy has the tag too. But each start writes an entry, so the claim of a copy names an entry that the original lacks. The original
-/// voids such a claim, and the copy then begins a timeline of its own.
+/// voids such a claim, and the copy then begins a timeline of its own. Until the original has had time for that, the claim is on trial,
+/// and its writer uploads nothing.
 /// </remarks>
 internal sealed class ClaimJudge(
     ArchiveStore archive, ArchiveOptions options, AppliedTail tail, MvccReader store, ClusterTimeline timeline, RaftProgress progress,
@@ -29,10 +30,31 @@ internal sealed class ClaimJudge(
         var latest = tail.Last?.Point.Mark ?? chain.From;
         var claim = new WriterClaim(chain.Name.Cluster, chain.Name.History, options.NewId(), chain.From, latest);
         await threads.Run(() => archive.Create(claim));
-        return await JudgeAsync(await ListAsync(claim.History), mayDecide, incumbent: null)
-            ? new ChainWriter(archive, store, chain, claim)
-            : null;
+        var claims = await ListAsync(claim.History);
+        if (!await JudgeAsync(claims, mayDecide, incumbent: null))
+        {
+            return null;
+        }
+
+        await threads.Run(() => VersionMarker.Create(archive, claim.History));
+        var writer = new ChainWriter(archive, store, chain, claim);
+        if (timeline.IsConfirmed || !HasPredecessor(claim, claims))
+        {
+            EndTrial(writer);
+        }
+
+        return writer;
     }
+
+    /// <summary>Lets a writer upload, since no original has objected.</summary>
+    public void EndTrial(ChainWriter writer)
+    {
+        writer.IsOnTrial = false;
+        timeline.IsConfirmed |= writer.Claim.Latest.Index >= OwnIndex; // An original cannot tell an earlier claim from its own.
+    }
+
+    /// <summary>Records that the cluster has stopped, so that its next start needs no trial.</summary>
+    public Task ReleaseAsync(WriterClaim claim) => threads.Run(() => archive.Create(claim with { IsReleased = true }));
 
     public Task<List<WriterClaim>> ListAsync(uint history) =>
         threads.CallAsync(() => archive.ListClaims(WriterClaim.FolderOf(timeline.Cluster, history)));
@@ -76,7 +98,7 @@ internal sealed class ClaimJudge(
         return foreign.Count == 0 || incumbent is not null; // A search may have read the head of the copy.
 
         List<WriterClaim> FindForeign() =>
-            claims.FindAll(claim => !voidWriters.Contains(claim.Writer) && tail.Contains(claim.Latest) == false);
+            claims.FindAll(claim => !claim.IsReleased && !voidWriters.Contains(claim.Writer) && tail.Contains(claim.Latest) == false);
 
         bool IsCopyOfThisProcess(WriterClaim claim) => claim.From.Index >= OwnIndex && tail.Contains(claim.From) == true;
 
@@ -98,5 +120,12 @@ internal sealed class ClaimJudge(
         var old = timeline.Tag ?? default;
         return timeline.TakeAsync(new TimelineTag(
             options.NewId(), Math.Max(progress.Term, old.Term), Math.Max(progress.AppliedIndex, old.Index + 1)));
+    }
+
+    /// <summary>Whether the last writer before a claim may still be running.</summary>
+    private static bool HasPredecessor(WriterClaim own, List<WriterClaim> claims)
+    {
+        var others = WriterClaim.Valid(claims).Where(claim => claim.Writer != own.Writer).ToList();
+        return others.Count > 0 && !others.MaxBy(static claim => (claim.Latest.Index, claim.IsReleased)).IsReleased;
     }
 }

@@ -27,6 +27,9 @@ internal sealed class ClusterTimeline(
         }
     }
 
+    /// <summary>Whether this process is known to be no copy of a cluster that still writes the timeline.</summary>
+    public bool IsConfirmed { get; set; }
+
     /// <summary>Returns the tag that a directory has; null if it has none.</summary>
     public static TimelineTag? ReadTag(BackupHistoryMarkers markers) => markers.ReadTags().Select(TimelineTag.Parse).OfType<TimelineTag>()
         .Aggregate((TimelineTag?)null, static (newest, tag) => tag.Replaces(newest) ? tag : newest);
@@ -67,15 +70,17 @@ internal sealed class ClusterTimeline(
 
         var othersInQuorum = (peers.Count + 1) / 2;
         var tag = Tag;
+        var writer = responses.Find(response => response is { Writer: not 0 } && response.Value.Tag == tag)?.Writer ?? 0;
+        IsConfirmed |= writer != 0;
         return new TimelineSurvey(
             HasQuorum: responses.Count >= othersInQuorum,
             IsSpread: responses.Count(response => response is null || response.Value.Tag == tag) >= othersInQuorum,
-            Writer: responses.Find(response => response is { Writer: not 0 } && response.Value.Tag == tag)?.Writer ?? 0);
+            writer);
     }
 }
 
 /// <summary>What the members have said of the timeline.</summary>
 /// <param name="HasQuorum">Whether a majority has responded.</param>
 /// <param name="IsSpread">Whether a majority has this member's tag, or cannot have one.</param>
-/// <param name="Writer">The claim with which a peer writes the timeline now; 0 if none does.</param>
+/// <param name="Writer">The claim with which a confirmed peer writes the timeline now; 0 if none does.</param>
 internal sealed record TimelineSurvey(bool HasQuorum, bool IsSpread, uint Writer);

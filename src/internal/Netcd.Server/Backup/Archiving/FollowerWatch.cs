@@ -9,7 +9,7 @@ namespace Netcd.Server.Backup.Archiving;
 /// <remarks>It looks soon after each election and after the term's first write, and then ever more rarely.</remarks>
 internal sealed class FollowerWatch(
     ArchiveOptions options, AppliedTail tail, WriterChoice choice, ClusterTimeline timeline, ChainFinder finder, ClaimJudge judge,
-    IMemberThreads threads, TimeProvider time, ILogger logger)
+    IMemberThreads threads, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
     private static readonly TimeSpan LookPauseMax = TimeSpan.FromMinutes(1);
 
@@ -107,6 +107,15 @@ internal sealed class FollowerWatch(
             || await judge.ClaimAsync(chain, mayDecide: false) is not { } writer)
         {
             return;
+        }
+
+        if (writer.IsOnTrial)
+        {
+            await Task.Delay(options.TrialTime, time, stopping);
+            if (!await judge.JudgeAsync(await judge.ListAsync(writer.Claim.History), mayDecide: false, writer.Claim))
+            {
+                return;
+            }
         }
 
         while (chain.Head.Last.Id.Index < last.Entry.Index && tail.ReadSegmentAfter(chain.Head.Last.Id.Index) is [_, ..] entries)

@@ -11,7 +11,7 @@ namespace Netcd.StatefulSets;
 internal static class BackupFounding
 {
     /// <summary>After it, the pod logs the failure and begins anew.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Creates the data directory from the backup. Does nothing if there is none, and none was asked for.</summary>
     /// <returns>Null, or why the cluster must not be founded yet.</returns>
@@ -47,7 +47,7 @@ internal static class BackupFounding
         string? objection;
         try
         {
-            using var store = ArchiveStore.Open(archive.ForReading(Patience, static (_, time) => Thread.Sleep(time)));
+            using var store = ArchiveStore.Open(archive.ForReading(RetryTimeout, static (_, time) => Thread.Sleep(time)));
             objection = findObjection(store);
         }
         catch (Exception failure) when (DataCopy.IsDataError(failure))

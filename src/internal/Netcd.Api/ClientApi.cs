@@ -57,6 +57,7 @@ public sealed class ClientApi : IHttpHandler
         var basic = new BasicAuthenticator(new FailedLoginLogger(member.Clock, logger));
         var access = new V2Authorizer(member, options.ClientCertAuth, basic);
         var guard = new V3AuthGuard(member, access, basic, options);
+        var rootPages = new RootPageGuard(member, access, guard);
         _keys = new V2KeysEndpoint(member, access, guard, clusterId, keysMetrics);
         _members = new V2MembersEndpoint(member, guard, clusterId, logger);
         _auth = new V2AuthEndpoint(member, access, guard, clusterId, logger);
@@ -68,7 +69,7 @@ public sealed class ClientApi : IHttpHandler
             ("/health"u8.ToArray(), health.HandleAsync),
             ("/version"u8.ToArray(), Sync(new VersionEndpoint(member, isForPeers: false).Handle)),
             (ClusterStatusEndpoint.Path.ToArray(), new ClusterStatusEndpoint(member).HandleAsync),
-            (ClientsEndpoint.Path.ToArray(), new ClientsEndpoint(member, access, guard).HandleAsync),
+            (ClientsEndpoint.Path.ToArray(), new ClientsEndpoint(member, rootPages).HandleAsync),
             ("/v2/machines"u8.ToArray(), Sync(new MachinesEndpoint(member).Handle)),
             ("/v2/stats/self"u8.ToArray(), Sync(stats.HandleSelf)),
             ("/v2/stats/leader"u8.ToArray(), Sync(stats.HandleLeader)),
@@ -79,7 +80,7 @@ public sealed class ClientApi : IHttpHandler
             (ScrubEndpoint.Path.ToArray(), new ScrubEndpoint(member, access, guard).HandleAsync),
             (V2AuthEndpoint.EnablePath.ToArray(), _auth.HandleEnableAsync),
             .. options.HasConsole
-                ? [(BackupKeysEndpoint.Path.ToArray(), new BackupKeysEndpoint(member, access, guard).HandleAsync)]
+                ? [(BackupKeysEndpoint.Path.ToArray(), new BackupKeysEndpoint(member, rootPages).HandleAsync)]
                 : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),
             .. options is { IsDiscoveryService: true, ServesV2: true }
                 ? [("/new"u8.ToArray(), new DiscoveryTokenEndpoint(member).HandleAsync)]

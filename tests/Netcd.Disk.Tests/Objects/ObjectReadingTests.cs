@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using Netcd.Disk.Objects;
 using Netcd.Disk.Objects.Reading;
@@ -8,50 +7,6 @@ namespace Netcd.Disk.Tests.Objects;
 public sealed class ObjectReadingTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
-
-    [Theory]
-    [InlineData(1_000_000, 64)]
-    [InlineData(1000, 10)] // Ten objects of 100 bytes.
-    public void Reads_in_order_are_under_way_together_up_to_a_limit(long bytesMax, int expected)
-    {
-        var names = Segments(200, static i => i);
-        using var waiting = new SemaphoreSlim(0);
-        using var released = new ManualResetEventSlim();
-        var inner = new ListStore(names);
-        inner.BeforeRead = name =>
-        {
-            if (string.CompareOrdinal(name, names[9]) > 0)
-            {
-                waiting.Release();
-                released.Wait();
-            }
-        };
-        using var store = new PrefetchingObjectStore(inner, bytesMax);
-
-        names[..10].ForEach(name => Assert.Equal(name, Encoding.UTF8.GetString(store.Read(name)!)));
-
-        Assert.All(Enumerable.Range(0, expected), _ => Assert.True(waiting.Wait(Deadline)));
-        Assert.Equal(10 + expected, inner.Reads.Count);
-        released.Set();
-        names[10..].ForEach(name => Assert.Equal(name, Encoding.UTF8.GetString(store.Read(name)!)));
-        Assert.Equal(names, inner.Reads.Order(StringComparer.Ordinal));
-    }
-
-    [Fact]
-    public void Reads_in_any_order_get_their_own_object_or_failure()
-    {
-        var names = Segments(300, static i => i);
-        var inner = new ListStore(names) { BeforeRead = name => _ = name == names[20] ? throw new IOException("refused") : 0 };
-        using var store = new PrefetchingObjectStore(inner, bytesMax: 1000);
-
-        foreach (var number in (int[])[5, 7, 6, 8, 15, 16, 17, 18, 19, 21, 200, 201, 3, 4, 4, 299, 0])
-        {
-            Assert.Equal(names[number], Encoding.UTF8.GetString(store.Read(names[number])!));
-        }
-
-        Assert.Null(store.Read("log/chain/none"));
-        Assert.Throws<IOException>(() => store.Read(names[20]));
-    }
 
     [Theory]
     [InlineData(0)]
@@ -65,11 +20,21 @@ public sealed class ObjectReadingTests
         foreach (var names in indexes.Select(index => Segments(count, index)).Append([.. Enumerable.Range(0, count).Select(Irregular)]))
         {
             names.Sort(StringComparer.Ordinal);
-            using var store = new PatientObjectStore(new ListStore(names), TimeSpan.Zero, static (_, _) => { });
+            using var store = new RetryingObjectStore(new ListStore(names), TimeSpan.Zero, static (_, _) => { });
             Assert.Equal(names, store.List("log/", after: ""));
         }
 
         static string Irregular(int number) => $"log/{(char)('a' + (number % 26))}-{number}";
+    }
+
+    [Fact]
+    public void A_full_page_takes_one_request()
+    {
+        var requests = 0;
+        var inner = new ListStore(Segments(1000, static i => i)) { BeforeScan = _ => Interlocked.Increment(ref requests) };
+        using var store = new RetryingObjectStore(inner, TimeSpan.Zero, static (_, _) => { });
+
+        Assert.Equal((1000, 1), (store.List("log/", after: "").Count, requests));
     }
 
     [Fact]
@@ -81,7 +46,7 @@ public sealed class ObjectReadingTests
         {
             BeforeScan = after => Assert.True(started.Signal() || after.Length == 0 || started.Wait(Deadline)),
         };
-        using var store = new PatientObjectStore(inner, TimeSpan.Zero, static (_, _) => { });
+        using var store = new RetryingObjectStore(inner, TimeSpan.Zero, static (_, _) => { });
 
         Assert.Equal(names, store.List("log/", after: ""));
     }
@@ -99,7 +64,7 @@ public sealed class ObjectReadingTests
             BeforeRead = name =>
                 _ = waited.TotalSeconds < outageSeconds ? throw new StoreUnavailableException(name, hasResponded, null) : 0,
         };
-        using var store = new PatientObjectStore(inner, TimeSpan.FromMinutes(10), (_, time) => waited += time);
+        using var store = new RetryingObjectStore(inner, TimeSpan.FromMinutes(10), (_, time) => waited += time);
 
         Assert.Equal(succeeds, Record.Exception(() => store.Read("a")) is null);
         Assert.InRange(waited.TotalSeconds, 0, hasResponded ? Math.Min(outageSeconds, 600) + 8 : 0);
@@ -109,7 +74,7 @@ public sealed class ObjectReadingTests
     public void A_listing_goes_on_after_a_lost_connection()
     {
         var names = Segments(10, static i => i);
-        using var store = new PatientObjectStore(new ListStore(names) { NamesPerConnection = 3 }, Deadline, static (_, _) => { });
+        using var store = new RetryingObjectStore(new ListStore(names) { NamesPerConnection = 3 }, Deadline, static (_, _) => { });
 
         Assert.Equal(names, store.List("log/", after: ""));
     }
@@ -120,9 +85,7 @@ public sealed class ObjectReadingTests
     /// <summary>Each object has its name as its content.</summary>
     private sealed class ListStore(List<string> names) : IObjectStore
     {
-        public ConcurrentQueue<string> Reads { get; } = new();
-
-        public Action<string>? BeforeRead { get; set; }
+        public Action<string>? BeforeRead { get; init; }
 
         public Action<string>? BeforeScan { get; init; }
 
@@ -130,7 +93,6 @@ public sealed class ObjectReadingTests
 
         public byte[]? Read(string name)
         {
-            Reads.Enqueue(name);
             BeforeRead?.Invoke(name);
             return names.Contains(name) ? Encoding.UTF8.GetBytes(name) : null;
         }

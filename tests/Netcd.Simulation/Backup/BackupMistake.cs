@@ -14,6 +14,9 @@ internal enum BackupMistake
     /// <summary>A cluster does not void the claim of its copy.</summary>
     SpareCopies,
 
+    /// <summary>Every earlier writer counts as stopped, so a copy uploads without a trial.</summary>
+    SkipTrial,
+
     /// <summary><c>--force-new-cluster</c> keeps the tag.</summary>
     KeepTagWhenForced,
 

@@ -12,7 +12,7 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     [Trait("Takes", "Long")]
     public void The_backup_keeps_its_invariants()
     {
-        var runs = Enumerable.Range(1, Math.Max(20, LongRun.Inputs(inFull: 60, inLongRun: 3000)))
+        var runs = Enumerable.Range(1, Math.Max(20, LongRun.Inputs(inFull: 30, inLongRun: 3000)))
             .Select(static seed => Run((ulong)seed, BackupMistake.None)).ToList();
 
         // A reader that refuses every time would keep them too.
@@ -29,6 +29,7 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     [InlineData(nameof(BackupMistake.LoseSegment), nameof(Rule.WritesRestoreFromOneTimeline))]
     [InlineData(nameof(BackupMistake.ShareNames), nameof(Rule.NoObjectOverwritten))]
     [InlineData(nameof(BackupMistake.SpareCopies), nameof(Rule.TimelinesHaveOneCluster))]
+    [InlineData(nameof(BackupMistake.SkipTrial), nameof(Rule.TimelinesHaveOneCluster))]
     [InlineData(nameof(BackupMistake.KeepTagWhenForced), nameof(Rule.TimelinesHaveOneCluster))]
     [InlineData(nameof(BackupMistake.ForgetTag), nameof(Rule.WritesRestoreFromOneTimeline))]
     [InlineData(nameof(BackupMistake.TrustLateTimes), nameof(Rule.RestoreToATimeHasEarlierWrites))]

@@ -59,6 +59,11 @@ internal sealed class SimulatedBucket(Timeline timeline, SimulationRandom random
             _objects[name] = content;
         }
 
+        if (mistake == BackupMistake.SkipTrial && WriterClaim.Parse(name) is { IsVoid: false } claim)
+        {
+            _objects.TryAdd($"{claim with { IsReleased = true }}", content);
+        }
+
         return !exists || _ignoresConditions;
     }
 

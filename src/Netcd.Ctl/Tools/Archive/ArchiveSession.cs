@@ -11,7 +11,7 @@ namespace Netcd.Ctl.Tools.Archive;
 internal sealed class ArchiveSession : IDisposable
 {
     /// <summary>How long a request waits for a store that is unavailable.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Invocation _call;
     private readonly ArchiveProgress _progress;
@@ -55,7 +55,7 @@ internal sealed class ArchiveSession : IDisposable
                     bucket.IsAzure ? new AzureObjectStore(bucket, call.Variable) : new S3ObjectStore(bucket, call.Variable),
             };
             var progress = new ArchiveProgress(call.Console, call.Clock);
-            using var session = new ArchiveSession(call, ArchiveStore.Open(options.ForReading(Patience, progress.Pause)), progress);
+            using var session = new ArchiveSession(call, ArchiveStore.Open(options.ForReading(RetryTimeout, progress.Pause)), progress);
             return await run(session);
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))

@@ -6,7 +6,6 @@ using Netcd.Api.Errors;
 using Netcd.Api.V2.Auth;
 using Netcd.Http;
 using Netcd.Http.Forms;
-using Netcd.Http.Responses;
 using Netcd.Server;
 using Netcd.Server.Backup;
 
@@ -14,7 +13,7 @@ namespace Netcd.Api.Backup;
 
 /// <summary>Serves <c>/netcd/backup/keys</c> to the console: the v3 keys of a past time. It is for root.</summary>
 /// <remarks>The query has <c>at</c> in Unix seconds, and <c>key</c> and <c>range_end</c> in Base64. A netcd extension.</remarks>
-internal sealed class BackupKeysEndpoint(Member member, V2Authorizer v2, V3AuthGuard v3)
+internal sealed class BackupKeysEndpoint(Member member, RootPageGuard guard)
 {
     private const int FlushBytes = 256 * 1024;
 
@@ -22,18 +21,12 @@ internal sealed class BackupKeysEndpoint(Member member, V2Authorizer v2, V3AuthG
 
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
-        if (exchange.Method != RequestMethod.Get)
+        if (!await guard.AdmitAsync(exchange))
         {
-            TextPage.MethodNotAllowed(exchange, "GET"u8);
             return;
         }
 
-        var decision = await (member.V3.IsAuthEnabled ? v3.CheckLocalChangeAsync(exchange) : v2.CheckRootAsync(exchange));
-        if (decision != AccessDecision.Granted)
-        {
-            V2AuthResponse.WriteDenied(exchange, decision);
-        }
-        else if (member.V3.Archived is not { } archived)
+        if (member.V3.Archived is not { } archived)
         {
             JsonErrorResponse.Write(exchange, statusCode: 404, "This member has no --backup-url.");
         }

@@ -2,7 +2,6 @@ using System.Buffers;
 using Netcd.Api.V2.Auth;
 using Netcd.GoText;
 using Netcd.Http;
-using Netcd.Http.Responses;
 using Netcd.Server;
 using Netcd.Server.Admission;
 
@@ -10,22 +9,14 @@ namespace Netcd.Api.Clients;
 
 /// <summary>Serves <c>/netcd/clients</c>: what each client of this member has used. It shows names and keys, so it is for root.</summary>
 /// <remarks>A netcd extension; etcd returns 404.</remarks>
-internal sealed class ClientsEndpoint(Member member, V2Authorizer v2, V3AuthGuard v3)
+internal sealed class ClientsEndpoint(Member member, RootPageGuard guard)
 {
     public static ReadOnlySpan<byte> Path => "/netcd/clients"u8;
 
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
-        if (exchange.Method != RequestMethod.Get)
+        if (!await guard.AdmitAsync(exchange))
         {
-            TextPage.MethodNotAllowed(exchange, "GET"u8);
-            return;
-        }
-
-        var decision = await (member.V3.IsAuthEnabled ? v3.CheckLocalChangeAsync(exchange) : v2.CheckRootAsync(exchange));
-        if (decision != AccessDecision.Granted)
-        {
-            V2AuthResponse.WriteDenied(exchange, decision);
             return;
         }
 

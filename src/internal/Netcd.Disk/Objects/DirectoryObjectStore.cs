@@ -67,6 +67,9 @@ internal sealed class DirectoryObjectStore(string root) : IObjectStore
                 .Order(StringComparer.Ordinal),
         ]);
 
+    public IEnumerable<ListedObject> Scan(string folder, string after) => List(folder, after)
+        .Select(name => new ListedObject(name, new FileInfo(Path.Combine(root, name)) is { Exists: true } file ? file.Length : 0));
+
     public void Delete(string name) => Guard(() =>
     {
         var path = Path.Combine(root, name);

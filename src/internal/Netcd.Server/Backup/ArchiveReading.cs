@@ -4,18 +4,17 @@ using Netcd.Server.Options;
 
 namespace Netcd.Server.Backup;
 
-/// <summary>Sets up a backup's bucket for those who restore from it.</summary>
+/// <summary>Sets up a backup for those who restore from it.</summary>
 public static class ArchiveReading
 {
-    /// <summary>Returns options whose bucket is read ahead, and waited for.</summary>
+    /// <summary>Returns options with which objects are read ahead, and requests to a bucket are retried.</summary>
     /// <param name="options">Where the backup is.</param>
-    /// <param name="patience">How long a request waits for a store that is unavailable.</param>
+    /// <param name="retryTimeout">How long a request waits for a store that is unavailable.</param>
     /// <param name="pause">Blocks for a time after a failure. Several threads call it.</param>
-    public static ArchiveOptions ForReading(this ArchiveOptions options, TimeSpan patience, Action<IOException, TimeSpan> pause) =>
+    public static ArchiveOptions ForReading(this ArchiveOptions options, TimeSpan retryTimeout, Action<IOException, TimeSpan> pause) =>
         options with
         {
-            OpenBucket = url => new PrefetchingObjectStore(
-                new PatientObjectStore(options.OpenBucket(url), patience, pause),
-                bytesMax: Math.Min(64 * MemoryBudget.MiB, MemoryBudget.OfThisProcess.LimitBytes / 32)),
+            OpenBucket = url => new RetryingObjectStore(options.OpenBucket(url), retryTimeout, pause),
+            ReadAheadBytes = Math.Min(64 * MemoryBudget.MiB, MemoryBudget.OfThisProcess.LimitBytes / 32),
         };
 }

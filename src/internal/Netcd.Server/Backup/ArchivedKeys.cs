@@ -19,7 +19,7 @@ public sealed class ArchivedKeys
     /// <summary>The index of tiny keys takes several times their size in the backup.</summary>
     private const int MemoryPerByte = 4;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(20);
 
     private readonly MemberOptions _options;
     private readonly ArchiveOptions _archive;
@@ -67,7 +67,7 @@ public sealed class ArchivedKeys
     {
         var currentRevision = _store.CurrentRevision;
         using var archive = ArchiveStore.Open(
-            _archive.ForReading(Patience, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)), _time);
+            _archive.ForReading(RetryTimeout, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)), _time);
         var span = moment.FindIn(ReadOwnHistory(archive));
         if (moment.Time > span.Last.Time && currentRevision > span.Last.Revision)
         {

@@ -468,7 +468,7 @@ internal static partial class MemberLog
     public static partial void ArchiveRecovered(ILogger logger);
 
     [LoggerMessage(EventId = 3957, Level = LogLevel.Warning,
-        Message = "a copy of this cluster's volumes has written to the backup of history {History}. Its writes there are void now")]
+        Message = "a copy of this cluster's volumes has claimed the backup of history {History}. That claim is void now")]
     public static partial void ArchiveVoided(ILogger logger, string history);
 
     [LoggerMessage(EventId = 3958, Level = LogLevel.Information,

@@ -16,6 +16,9 @@ public sealed record ArchiveOptions(string Url)
     /// <summary>Opens a bucket. Only the executables can, so that the packages do not depend on the SDKs of clouds.</summary>
     public Func<BucketUrl, IObjectStore> OpenBucket { get; init; } = static _ => throw new IOException("This program has no buckets.");
 
+    /// <summary>The memory for objects that a replay reads ahead; 0 to read one after another, on the caller's thread.</summary>
+    internal long ReadAheadBytes { get; init; }
+
     /// <summary>Draws the number of a timeline, a writer or a clock. It is never 0.</summary>
     internal Func<uint> NewId { get; init; } =
         static () => Math.Max(1, BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint))));

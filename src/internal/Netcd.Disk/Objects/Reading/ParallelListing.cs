@@ -16,12 +16,12 @@ internal static class ParallelListing
 
     /// <param name="scan">Lists the names after one.</param>
     /// <param name="after">Only later names are listed.</param>
-    public static List<string> Of(Func<string, IEnumerable<ListedObject>> scan, string after)
+    public static List<ListedObject> Of(Func<string, IEnumerable<ListedObject>> scan, string after)
     {
-        List<string> names = [.. scan(after).Take(PageNames).Select(static found => found.Name)];
-        for (var isComplete = names.Count < PageNames; !isComplete;)
+        var names = scan(after).Take(PageNames + 1).ToList(); // A folder of segments has exactly one page.
+        for (var isComplete = names.Count <= PageNames; !isComplete;)
         {
-            var starts = GuessStarts(names[^PageNames], names[^1]);
+            var starts = GuessStarts(names[^PageNames].Name, names[^1].Name);
             var ranges = starts.Select((start, i) => Task.Factory.StartNew(
                 () => ListRange(scan(start), end: starts.ElementAtOrDefault(i + 1)),
                 CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)).ToList();
@@ -34,22 +34,22 @@ internal static class ParallelListing
             }
         }
 
-        names.Sort(StringComparer.Ordinal);
+        names.Sort(static (left, right) => string.CompareOrdinal(left.Name, right.Name));
         return names;
     }
 
     /// <summary>Lists up to and including a name. Without one, it lists a page.</summary>
-    private static (List<string> Names, bool IsLast) ListRange(IEnumerable<ListedObject> listing, string? end)
+    private static (List<ListedObject> Names, bool IsLast) ListRange(IEnumerable<ListedObject> listing, string? end)
     {
-        var names = new List<string>();
-        foreach (var (name, _) in listing)
+        var names = new List<ListedObject>();
+        foreach (var found in listing)
         {
-            if (end is not null && string.CompareOrdinal(name, end) > 0)
+            if (end is not null && string.CompareOrdinal(found.Name, end) > 0)
             {
                 return (names, IsLast: false);
             }
 
-            names.Add(name);
+            names.Add(found);
             if (end is null && names.Count == PageNames)
             {
                 return (names, IsLast: false);

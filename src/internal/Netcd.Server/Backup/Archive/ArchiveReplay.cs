@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Disk.Objects;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Raft.Log;
@@ -12,9 +13,6 @@ public sealed class ArchiveReplay : IDisposable
 {
     private const long NanosecondsPerMs = 1_000_000;
 
-    /// <summary>The parts that are downloaded and unpacked while one is written.</summary>
-    private const int PartsAhead = 2;
-
     private readonly ArchiveStore _archive;
     private readonly ArchiveSpan _span;
     private readonly BaseName _base;
@@ -25,7 +23,7 @@ public sealed class ArchiveReplay : IDisposable
     private Stack<LogSegmentName> _path = [];
     private ChainHead _head;
     private LogSegment? _segment;
-    private Task<LogSegment>? _nextSegment;
+    private ReadAhead? _ahead;
     private int _position;
     private Entry? _last;
 
@@ -148,7 +146,11 @@ public sealed class ArchiveReplay : IDisposable
         ? V3Data.None with { StorageVersion = StorageVersion }
         : new V3Data(_replay.FreezeBuckets(), Entries: []) { StorageVersion = StorageVersion };
 
-    public void Dispose() => _replay.Dispose();
+    public void Dispose()
+    {
+        _ahead?.Dispose();
+        _replay.Dispose();
+    }
 
     private Version? StorageVersion => _replay.State.Cluster.View is { Features.HasStorageVersion: true } view ? view.ParsedVersion : null;
 
@@ -234,6 +236,8 @@ public sealed class ArchiveReplay : IDisposable
         if (_path.Count == 0)
         {
             _path = _segments.Find(_head.Last.Id.Index, FindNextStop());
+            _ahead?.Dispose();
+            _ahead = new ReadAhead(_archive, _path.Select(_segments.ObjectOf));
         }
 
         if (!_path.TryPeek(out var name) || name.First > _head.NextIndex)
@@ -241,7 +245,7 @@ public sealed class ArchiveReplay : IDisposable
             throw Missing();
         }
 
-        var segment = _nextSegment?.GetAwaiter().GetResult() ?? _archive.ReadSegment(name);
+        var segment = ArchiveStore.DecodeSegment(name, _ahead!.Read(_segments.ObjectOf(name).Name)); // Each path has one.
         if (segment.Head.NextIndex <= _head.NextIndex)
         {
             throw Missing(); // A name of version 1 does not say where its segment ends.
@@ -257,7 +261,6 @@ public sealed class ArchiveReplay : IDisposable
         _segment = segment;
         _position = 0;
         _head = segment.Head;
-        _nextSegment = _path.TryPeek(out var next) ? ReadAhead(() => _archive.ReadSegment(next)) : null;
 
         ArchiveException Missing() => new($"The backup's segment with index {_head.NextIndex} of chain {_span.Chain} is missing.");
     }
@@ -269,24 +272,14 @@ public sealed class ArchiveReplay : IDisposable
 
     private IEnumerable<ReadOnlyMemory<byte>> ReadParts(int first, int end)
     {
-        var ahead = new Queue<Task<byte[]>>();
-        for (var number = first; number < end || ahead.Count > 0;)
+        var names = Enumerable.Range(first, end - first).Select(_base.PartName).ToList();
+        using var ahead = new ReadAhead(_archive, names.Select(static name => new ListedObject(name, BaseManifest.PartBytes)));
+        foreach (var part in names.Select(ahead.Read))
         {
-            while (number < end && ahead.Count <= PartsAhead)
-            {
-                var name = _base.PartName(number++);
-                ahead.Enqueue(ReadAhead(() => _archive.Read(name)));
-            }
-
-            var part = ahead.Dequeue().GetAwaiter().GetResult();
             _onRead(part.Length);
             yield return part;
         }
     }
-
-    /// <summary>Each read gets a thread of its own, so the replay may block on it.</summary>
-    private static Task<T> ReadAhead<T>(Func<T> read) =>
-        Task.Factory.StartNew(read, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private void Compare(ArchivePoint recorded, LogSegment segment)
     {

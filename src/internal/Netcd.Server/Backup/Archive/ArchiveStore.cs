@@ -21,6 +21,9 @@ public sealed class ArchiveStore : IDisposable
 
     internal IObjectStore Objects { get; }
 
+    /// <inheritdoc cref="ArchiveOptions.ReadAheadBytes"/>
+    internal long ReadAheadBytes { get; private init; }
+
     /// <summary>The reader's time. No write can be later.</summary>
     internal long NowMs => _clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -50,7 +53,7 @@ public sealed class ArchiveStore : IDisposable
         var seal = new ObjectSeal(options.KeyFile.Length > 0 ? ObjectSeal.ReadKeys(options.KeyFile) : []);
         return ObjectStores.FindProblem(options.Url) is { } problem
             ? throw new IOException($"--backup-url is invalid: {problem}")
-            : new ArchiveStore(ObjectStores.Open(options.Url, options.OpenBucket), seal, clock);
+            : new ArchiveStore(ObjectStores.Open(options.Url, options.OpenBucket), seal, clock) { ReadAheadBytes = options.ReadAheadBytes };
     }
 
     /// <summary>Returns this store without the old keys. A writer then continues no chain of theirs, so each chain has one key.</summary>
@@ -74,14 +77,14 @@ public sealed class ArchiveStore : IDisposable
     internal List<LogSegmentName> ListSegments(string folder, string after) =>
         [.. Objects.List(folder, after).Select(LogSegmentName.Parse).OfType<LogSegmentName>()];
 
-    internal List<LogSegmentName> ListVersion1Segments(ChainName chain, ulong afterIndex) =>
-        ListSegments(LogSegmentName.Version1FolderOf(chain), $"{LogSegmentName.OfVersion1(chain, afterIndex)}");
-
     internal void Create(WriterClaim claim) => Objects.TryCreate($"{claim}", Seal($"{claim}", content: []));
 
-    internal BaseManifest ReadManifest(BaseName name) => Decode(name.ManifestName, BaseManifest.Read);
+    internal BaseManifest ReadManifest(BaseName name) => Decode(name.ManifestName, Read(name.ManifestName), BaseManifest.Read);
 
-    internal LogSegment ReadSegment(LogSegmentName name) => Decode($"{name}", input => LogSegment.Read(input, name.IsVersion1));
+    internal LogSegment ReadSegment(LogSegmentName name) => DecodeSegment(name, Read($"{name}"));
+
+    internal static LogSegment DecodeSegment(LogSegmentName name, byte[] content) =>
+        Decode($"{name}", content, input => LogSegment.Read(input, name.IsVersion1));
 
     /// <summary>Finds the end of a chain, from a point that it is known to have.</summary>
     /// <returns>The end of the segment that reaches furthest and can be used, and the fault of one that goes beyond it, if any.</returns>
@@ -89,7 +92,7 @@ public sealed class ArchiveStore : IDisposable
     {
         var after = LogSegmentName.PrefixOf(chain, Math.Max(0, known.Segments - NumberMargin));
         var names = ListSegments(LogSegmentName.FolderOf(chain), after);
-        var version1 = ListVersion1Segments(chain, known.Last.Id.Index);
+        var version1 = ListSegments(LogSegmentName.Version1FolderOf(chain), $"{LogSegmentName.OfVersion1(chain, known.Last.Id.Index)}");
         var voidWriters = ListVoidWriters(chain);
         var head = known;
         var faults = new List<(LogSegmentName Name, string Message)>();
@@ -134,8 +137,12 @@ public sealed class ArchiveStore : IDisposable
     }
 
     /// <exception cref="ArchiveException">The object is missing or damaged, or the key does not fit.</exception>
-    internal byte[] Read(string name) =>
-        _seal.Open(name, Objects.Read(name) ?? throw new ArchiveException($"The backup's object {name} is missing."));
+    internal byte[] Read(string name) => Unseal(name, ReadStored(name));
+
+    internal byte[] ReadStored(string name) => Objects.Read(name) ?? throw new ArchiveException($"The backup's object {name} is missing.");
+
+    /// <inheritdoc cref="ObjectSeal.Open"/>
+    internal byte[] Unseal(string name, byte[] stored) => _seal.Open(name, stored);
 
     /// <summary>Returns an object as it is stored.</summary>
     internal ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content) => _seal.Seal(name, content);
@@ -148,9 +155,9 @@ public sealed class ArchiveStore : IDisposable
         return Seal(name, content.GetBuffer().AsSpan(0, (int)content.Length));
     }
 
-    private T Decode<T>(string name, Func<BinaryReader, T> read)
+    private static T Decode<T>(string name, byte[] content, Func<BinaryReader, T> read)
     {
-        using var input = new BinaryReader(new MemoryStream(Read(name)));
+        using var input = new BinaryReader(new MemoryStream(content));
         try
         {
             return read(input);

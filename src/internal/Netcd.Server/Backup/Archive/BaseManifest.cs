@@ -12,6 +12,9 @@ namespace Netcd.Server.Backup.Archive;
 internal sealed record BaseManifest(
     ArchivePoint Point, ChainHead Head, int V2Parts, int Parts, long Bytes, long LeaseTtlSecondsMin, ulong StateHash, long HistoryStartMs)
 {
+    /// <summary>The size of a part's content, unless one value is larger.</summary>
+    public const int PartBytes = 4 * 1024 * 1024;
+
     /// <summary>Its writer; 0 for netcd 0.2.0, which ignores this field and those after it.</summary>
     public uint Writer { get; init; }
 

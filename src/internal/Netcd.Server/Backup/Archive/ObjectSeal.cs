@@ -59,6 +59,11 @@ internal sealed class ObjectSeal(params byte[][] keys)
         return [.. header, .. ChecksumOf(name, header)];
     }
 
+    /// <summary>Returns the size of an object's content, as its unchecked header gives it.</summary>
+    public static int ReadContentBytes(byte[] stored) => stored.Length < HeaderBytes
+        ? 0
+        : Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(stored.AsSpan(LengthAt)), 0, IObjectStore.ObjectBytesMax);
+
     /// <summary>Returns a seal that opens only what it would seal.</summary>
     public ObjectSeal WithoutOldKeys() => new([.. keys.Take(1)]);
 
@@ -132,7 +137,7 @@ internal sealed class ObjectSeal(params byte[][] keys)
         }
 
         var length = BinaryPrimitives.ReadInt32LittleEndian(header[LengthAt]);
-        var content = GC.AllocateUninitializedArray<byte>(Math.Clamp(length, 0, IObjectStore.ObjectBytesMax));
+        var content = GC.AllocateUninitializedArray<byte>(ReadContentBytes(stored));
         return BrotliDecoder.TryDecompress(body, content, out var bytes) && bytes == length ? content : throw Error("cannot be unpacked");
 
         ArchiveException Error(string problem) => new($"The backup's object {name} {problem}.");

@@ -1,3 +1,5 @@
+using Netcd.Disk.Objects;
+
 namespace Netcd.Server.Backup.Archive;
 
 /// <summary>Finds the segments that lead to a head, from their names alone. Those of other writers may lie beside them.</summary>
@@ -5,6 +7,7 @@ namespace Netcd.Server.Backup.Archive;
 internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
 {
     private readonly Dictionary<long, ILookup<long, LogSegmentName>> _folders = [];
+    private readonly Dictionary<LogSegmentName, ListedObject> _listed = [];
     private HashSet<uint>? _voidWriters;
     private ulong[]? _version1;
     private ulong _version1After;
@@ -32,6 +35,9 @@ internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
         return path;
     }
 
+    /// <summary>Returns the object of a segment that <see cref="Find"/> has returned.</summary>
+    public ListedObject ObjectOf(LogSegmentName name) => _listed[name];
+
     /// <summary>netcd 0.2.0 names no parent. It may have gone on from the head of a base that a later release wrote.</summary>
     private LogSegmentName? FindExact(long number, ulong last, uint writer) =>
         WithNumber(number).Where(name => name.Last == last && (writer == 0 || name.Writer == writer))
@@ -54,7 +60,8 @@ internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
     {
         if (_version1 is null || after < _version1After)
         {
-            _version1 = [.. archive.ListVersion1Segments(chain, after).Select(static name => name.First)];
+            var names = List(LogSegmentName.Version1FolderOf(chain), $"{LogSegmentName.OfVersion1(chain, after)}");
+            _version1 = [.. names.Select(static name => name.First).Order()];
             _version1After = after;
         }
 
@@ -69,11 +76,23 @@ internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
         if (!_folders.TryGetValue(key, out var folder))
         {
             _voidWriters ??= archive.ListVoidWriters(chain);
-            folder = archive.ListSegments(LogSegmentName.FolderOf(chain, number), after: "")
+            folder = List(LogSegmentName.FolderOf(chain, number), after: "")
                 .Where(name => !_voidWriters.Contains(name.Writer)).ToLookup(static name => name.Number);
             _folders.Add(key, folder);
         }
 
         return folder[number];
+    }
+
+    private IEnumerable<LogSegmentName> List(string folder, string after)
+    {
+        foreach (var found in archive.Objects.Scan(folder, after))
+        {
+            if (LogSegmentName.Parse(found.Name) is { } name)
+            {
+                _listed[name] = found;
+                yield return name;
+            }
+        }
     }
 }

@@ -6,8 +6,8 @@ namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>Uploads the objects of one base. Disposing of it before the manifest deletes them: the store may be full.</summary>
 /// <remarks>
-/// A member keeps compacted values only briefly for a reader. So after a minute or a failure, the remaining parts go to the local disk
-/// first, and their upload may take any time.
+/// A member keeps compacted values only briefly for a reader. So after a minute or a failure, or once a compaction waits, the remaining
+/// parts go to the local disk first, and their upload may take any time.
 /// </remarks>
 internal sealed class BaseUpload(
     ArchiveStore archive, SpoolFile spool, IMemberThreads threads, TimeProvider time, TimeSpan firstRetryDelay,
@@ -23,11 +23,14 @@ internal sealed class BaseUpload(
     private bool _isKept;
 
     /// <summary>Uploads a part, or lets it wait. It blocks.</summary>
-    public void Add(string name, ReadOnlySpan<byte> content)
+    /// <param name="name">Its name.</param>
+    /// <param name="content">Its content.</param>
+    /// <param name="isUrgent">Whether a compaction waits for the base's values.</param>
+    public void Add(string name, ReadOnlySpan<byte> content, bool isUrgent)
     {
         cancellationToken.ThrowIfCancellationRequested();
         var stored = archive.Seal(name, content);
-        if ((_hasFailed || time.GetElapsedTime(_startedAt) >= DirectTimeMax) && spool.TryAdd(name, stored.Span))
+        if ((isUrgent || _hasFailed || time.GetElapsedTime(_startedAt) >= DirectTimeMax) && spool.TryAdd(name, stored.Span))
         {
             return;
         }

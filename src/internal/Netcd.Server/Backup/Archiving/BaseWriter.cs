@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Mvcc.Persistence;
+using Netcd.Mvcc.Values;
 using Netcd.Raft;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Logging;
@@ -17,8 +18,6 @@ internal sealed class BaseWriter(
     ArchiveStore archive, AppliedState state, RaftNode node, AppliedTail tail, DriverInbox inbox, MemberLifetime lifetime,
     Func<CancellationToken, BaseUpload> startUpload, long leaseTtlSecondsMin, IMemberThreads threads, ILogger logger)
 {
-    private const int PartBytes = 4 * 1024 * 1024;
-
     /// <param name="chain">The chain to add the base to.</param>
     /// <param name="writer">The claim of its writer.</param>
     /// <param name="nowMs">The current time.</param>
@@ -45,19 +44,19 @@ internal sealed class BaseWriter(
         inbox.Post(() => captured = Capture());
         await lifetime.DrainInboxAsync();
         var image = captured ?? throw new IOException("the member has not caught up with its own files yet.");
-        return await threads.CallAsync(() => AddParts(upload, chain, head, image, nowMs, cancellationToken));
+        return await threads.CallAsync(() => AddParts(upload, hold, chain, head, image, nowMs, cancellationToken));
     }
 
     private (BaseName, BaseManifest) AddParts(
-        BaseUpload upload, OpenChain chain, ChainHead head, Image image, long nowMs, CancellationToken cancellationToken)
+        BaseUpload upload, ValueHold hold, OpenChain chain, ChainHead head, Image image, long nowMs, CancellationToken cancellationToken)
     {
         var last = image.Last.NotBefore(head.Last.TimeMs);
         var name = new BaseName(chain.Name, image.Index, nowMs);
         var parts = 0;
         var bytes = 0L;
-        var output = new ChunkWriter(PartBytes, part =>
+        var output = new ChunkWriter(BaseManifest.PartBytes, part =>
         {
-            upload.Add(name.PartName(parts++), part.Span);
+            upload.Add(name.PartName(parts++), part.Span, isUrgent: hold.IsAwaited);
             bytes += part.Length;
         });
         image.State.WriteTo(output);

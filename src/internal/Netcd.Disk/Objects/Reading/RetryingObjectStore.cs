@@ -1,11 +1,11 @@
 namespace Netcd.Disk.Objects.Reading;
 
-/// <summary>Repeats the reads of a store that is unavailable for a while, so that a restore need not begin anew. Thread-safe.</summary>
+/// <summary>Retries the reads of a store that is unavailable for a while, so that a restore need not begin anew. Thread-safe.</summary>
 /// <remarks>It does not wait for a store that has never responded: that is a wrong address.</remarks>
 /// <param name="store">The store, which it owns.</param>
-/// <param name="patience">How long the pauses of one request may be in all.</param>
+/// <param name="timeout">How long the pauses of one request may be in all.</param>
 /// <param name="pause">Blocks for a time after a failure.</param>
-public sealed class PatientObjectStore(IObjectStore store, TimeSpan patience, Action<IOException, TimeSpan> pause) : IObjectStore
+public sealed class RetryingObjectStore(IObjectStore store, TimeSpan timeout, Action<IOException, TimeSpan> pause) : IObjectStore
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(8);
@@ -15,17 +15,27 @@ public sealed class PatientObjectStore(IObjectStore store, TimeSpan patience, Ac
 
     public bool TryCreate(string name, ReadOnlyMemory<byte> content) => store.TryCreate(name, content);
 
-    public byte[]? Read(string name) => Repeat(() => store.Read(name));
+    public byte[]? Read(string name) => Retry(() => store.Read(name));
 
-    public IReadOnlyList<string> List(string folder, string after) => ParallelListing.Of(start => Scan(folder, start), after);
+    public IReadOnlyList<string> List(string folder, string after) => [.. Scan(folder, after).Select(static found => found.Name)];
+
+    public IEnumerable<ListedObject> Scan(string folder, string after) => ParallelListing.Of(start => ScanRange(folder, start), after);
+
+    public void Delete(string name) => store.Delete(name);
+
+    public void Dispose()
+    {
+        _isDisposed = true;
+        store.Dispose();
+    }
 
     /// <summary>After a failure, it continues where it was.</summary>
-    public IEnumerable<ListedObject> Scan(string folder, string after)
+    private IEnumerable<ListedObject> ScanRange(string folder, string after)
     {
         IEnumerator<ListedObject>? listing = null;
         try
         {
-            while (Repeat(Next) is { } found)
+            while (Retry(Next) is { } found)
             {
                 after = found.Name;
                 yield return found;
@@ -52,15 +62,7 @@ public sealed class PatientObjectStore(IObjectStore store, TimeSpan patience, Ac
         }
     }
 
-    public void Delete(string name) => store.Delete(name);
-
-    public void Dispose()
-    {
-        _isDisposed = true;
-        store.Dispose();
-    }
-
-    private T Repeat<T>(Func<T> request)
+    private T Retry<T>(Func<T> request)
     {
         var waited = TimeSpan.Zero;
         while (true)
@@ -71,7 +73,7 @@ public sealed class PatientObjectStore(IObjectStore store, TimeSpan patience, Ac
                 _hasResponded = true;
                 return result;
             }
-            catch (StoreUnavailableException failure) when ((failure.HasResponded || _hasResponded) && waited < patience && !_isDisposed)
+            catch (StoreUnavailableException failure) when ((failure.HasResponded || _hasResponded) && waited < timeout && !_isDisposed)
             {
                 // The jitter keeps parallel requests from returning all at once.
                 var longest = TimeSpan.FromTicks(Math.Clamp(waited.Ticks, PauseMin.Ticks, PauseMax.Ticks));

@@ -1,14 +1,14 @@
-namespace Netcd.Disk.Objects.Reading;
+namespace Netcd.Server.Backup.Archive;
 
 /// <summary>Runs downloads in order, on threads that it starts when all others are busy. They would block the pool.</summary>
 internal sealed class DownloadThreads(int threadsMax) : IDisposable
 {
-    private readonly Queue<Download> _queue = new();
+    private readonly Queue<Action> _queue = new();
     private int _threads;
     private int _idleThreads;
     private bool _isDisposed;
 
-    public void Start(Download download)
+    public void Start(Action download)
     {
         lock (_queue)
         {
@@ -36,11 +36,18 @@ internal sealed class DownloadThreads(int threadsMax) : IDisposable
     {
         while (WaitForNext() is { } download)
         {
-            download.Prefetch();
+            try
+            {
+                download();
+            }
+            catch (Exception)
+            {
+                // The top of a thread. The reader gets the failure too, and an object that nobody needs may fail.
+            }
         }
     }
 
-    private Download? WaitForNext()
+    private Action? WaitForNext()
     {
         lock (_queue)
         {

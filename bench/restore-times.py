@@ -32,6 +32,7 @@ MEMBER_URL, PEER_URL = f"http://127.0.0.1:{MEMBER_PORT}", f"http://127.0.0.1:{PE
 PAGE_NAMES = 1000
 SPEEDUP = 1000
 DEADLINE_SECONDS = 1800
+HEADER = "| command | s | processor s | requests | most at once |\n| --- | ---: | ---: | ---: | ---: |"
 
 # Nothing may lead to a real account.
 VARIABLES = {name: value for name, value in os.environ.items() if name == "PATH" or name.startswith("DOTNET_")} | {
@@ -48,6 +49,8 @@ class Bucket:
         self.sizes = {str(path.relative_to(folder)): path.stat().st_size for path in folder.rglob("*") if path.is_file()}
         self._names = sorted(self.sizes)
         self.requests = 0
+        self.most_waiting = 0
+        self._waiting = 0
         loop = asyncio.new_event_loop()
         loop.run_until_complete(asyncio.start_server(self._serve, "127.0.0.1", BUCKET_PORT, backlog=256))
         threading.Thread(target=loop.run_forever, daemon=True).start()
@@ -57,7 +60,10 @@ class Bucket:
             while True:
                 url = urlsplit((await reader.readuntil(b"\r\n\r\n")).split()[1].decode())
                 self.requests += 1
+                self._waiting += 1
+                self.most_waiting = max(self.most_waiting, self._waiting)
                 await asyncio.sleep(self._delay_seconds)
+                self._waiting -= 1
                 status, body = self._read(url.path.removeprefix("/bucket").lstrip("/"), dict(parse_qsl(url.query)))
                 writer.write(b"HTTP/1.1 %d -\r\nContent-Length: %d\r\n\r\n%s" % (status, len(body), body))
                 await writer.drain()
@@ -129,10 +135,11 @@ def netcdctl(*arguments: object) -> str:
 
 def report(what: str, bucket: Bucket, output: Path, *arguments: object) -> None:
     began, requests, before = time.monotonic(), bucket.requests, resource.getrusage(resource.RUSAGE_CHILDREN)
+    bucket.most_waiting = 0
     netcdctl(*arguments)
     seconds, after = time.monotonic() - began, resource.getrusage(resource.RUSAGE_CHILDREN)
     processor = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
-    print(f"| {what} | {seconds:.1f} | {processor:.1f} | {bucket.requests - requests:,} |", flush=True)
+    print(f"| {what} | {seconds:.1f} | {processor:.1f} | {bucket.requests - requests:,} | {bucket.most_waiting} |", flush=True)
     shutil.rmtree(output, ignore_errors=True)
 
 
@@ -160,7 +167,7 @@ def day(work: Path, options: argparse.Namespace) -> None:
     bucket, output = Bucket(work / "backup", options.delay_ms / 1000), work / "out"
     span: Any = json.loads(netcdctl("-o", "json", "archive", "list", "--backup-url=s3://bucket").splitlines()[-1])
     print(f"{len(bucket.sizes):,} objects, {sum(bucket.sizes.values()) / 1e6:.0f} MB, {span['bases']} bases")
-    print("| command | s | processor s | requests |\n| --- | ---: | ---: | ---: |")
+    print(HEADER)
     first, last = span["from"]["revision"], span["to"]["revision"]
     for step in range(1, options.points + 1):
         revision = first + (last - first) * step // options.points
@@ -177,7 +184,7 @@ def large(work: Path, options: argparse.Namespace) -> None:
             member.wait_for_backup()
             netcdctl("--endpoints", MEMBER_URL, "snapshot", "save", work / "saved.db")
     bucket, output = Bucket(work / "backup", options.delay_ms / 1000), work / "out"
-    print("| command | s | processor s | requests |\n| --- | ---: | ---: | ---: |")
+    print(HEADER)
     report("restore", bucket, output, *restore_arguments(output))
     report("snapshot restore", bucket, output, "snapshot", "restore", work / "saved.db", "--data-dir", output)
 
@@ -187,7 +194,7 @@ def main() -> None:
     parser.add_argument("workload", choices=["day", "large"])
     parser.add_argument("--delay-ms", type=float, default=30)
     parser.add_argument("--segments", type=int, default=43_200)
-    parser.add_argument("--points", type=int, default=13, help="the moments to restore, evenly spread")
+    parser.add_argument("--points", type=int, default=13, help="the points in time to restore, evenly spread")
     parser.add_argument("--megabytes", type=int, default=2000)
     parser.add_argument("--keep", type=Path, help="a folder that keeps the backup for the next run")
     options = parser.parse_args()

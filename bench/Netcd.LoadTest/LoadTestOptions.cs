@@ -21,7 +21,7 @@ internal sealed record LoadTestOptions
           --heap N           heap limit of netcd in MiB (default: none)
           --mb N             MB of values in "v3scale" (default 2000)
           --value N          bytes of each value in "v3scale" and "v3trickle" (default 4000)
-          --steps NAMES      steps of "v3scale", separated by commas (default restart,serve,join,shrink,restore)
+          --steps NAMES      steps of "v3scale", separated by commas (default restart,serve,join,shrink,restore; also scrub)
           --ctl COMMAND      restores the snapshots of "v3scale" (default: etcdutl of Debian's 3.5)
         """;
 
@@ -55,7 +55,7 @@ internal sealed record LoadTestOptions
 
     public int ValueBytes { get; init; } = 4000;
 
-    public string[] Steps { get; init; } = ScaleWorkload.Steps;
+    public string[] Steps { get; init; } = ScaleWorkload.DefaultSteps;
 
     /// <summary>The command that has <c>snapshot restore</c>, or null for etcdutl.</summary>
     public string? Ctl { get; init; }

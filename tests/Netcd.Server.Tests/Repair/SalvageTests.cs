@@ -1,6 +1,8 @@
 using Netcd.Disk;
 using Netcd.Disk.Checking;
 using Netcd.Disk.Salvage;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
 using Netcd.Server.Options;
 using Netcd.TestKit.Files;
 using static Netcd.Server.Tests.Repair.SingleMember;
@@ -10,6 +12,8 @@ namespace Netcd.Server.Tests.Repair;
 /// <summary>A member without any other copy keeps all that is sound, and the operator learns what it has dropped.</summary>
 public sealed class SalvageTests
 {
+    private const string Wal = "/data/member/wal";
+
     private static readonly DataDirectoryOptions Directory = new() { Path = "/data" };
 
     private readonly MemoryFileSystem _files = new();
@@ -19,12 +23,75 @@ public sealed class SalvageTests
     {
         await FillAndStopAsync(SingleMember.Options);
         Flip(_files, Db, "<value 7>");
+        Flip(_files, FileWith(_files, Wal, "<value 7>"), "<value 7>");
         var damaged = _files.ReadAll(Db);
 
         Assert.Equal(["revision 9 of the key \"k7\" is dropped: the key is gone"], Salvage());
 
         await AssertKeysAsync(missing: [7]);
         Assert.Equal(damaged, _files.ReadAll(Db + ".broken"));
+    }
+
+    [Theory]
+    [InlineData("<value 17>")]
+    [InlineData("\n\u0003k1")] // The last byte of the keys k10 to k19.
+    public async Task A_bad_value_or_key_is_mended_from_an_old_segment(string before)
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        Flip(_files, Db, before);
+
+        Assert.Empty(Salvage());
+
+        await AssertKeysAsync(missing: []);
+    }
+
+    [Fact]
+    public async Task Without_any_root_the_keys_are_saved_and_the_loss_of_the_users_is_named()
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        Zero(_files, Db, "authUsers");
+
+        Assert.Contains(Salvage(), static loss => loss.Contains("AUTHENTICATION MAY BE OFF", StringComparison.Ordinal));
+
+        await AssertKeysAsync(missing: []);
+    }
+
+    [Fact]
+    public async Task Without_the_file_the_v2_keys_and_the_writes_after_the_snapshot_are_saved()
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        _files.DeleteFile(Db);
+
+        Assert.StartsWith("the v3 keys up to entry", Salvage()[0], StringComparison.Ordinal);
+
+        await using var running = await RunningMember.StartAsync(_files, SingleMember.Options);
+        await PutAsync(running, "next", "1");
+        Assert.Equal((null, ValueOf(29), "<v2 new>"), (Read(running, "k0"), Read(running, "k29"), running.Read("/new")));
+        Assert.True(running.Member.V3.Store.CurrentRevision > Keys + 2);
+    }
+
+    [Fact]
+    public async Task A_log_without_its_first_page_gets_its_member_from_db()
+    {
+        await FillAndStopAsync(SingleMember.Options with { SnapshotCount = 1000, SegmentBytes = 1 << 20 });
+        Write(_files, FileWith(_files, Wal, "<value 0>"), offset: 0, new byte[PageBytes]);
+
+        Assert.Contains(Salvage(), static loss => loss.StartsWith("the cluster's ID is lost", StringComparison.Ordinal));
+
+        await AssertKeysAsync(missing: []);
+    }
+
+    [Fact]
+    public async Task A_damaged_snapshot_is_set_aside_and_the_log_replaces_it()
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        var snapshot = FileWith(_files, "/data/member/snap", "CurrentIndex");
+        Flip(_files, snapshot, "CurrentIndex");
+
+        Assert.Empty(Salvage());
+
+        Assert.False(_files.FileExists(snapshot));
+        await AssertKeysAsync(missing: []);
     }
 
     [Fact]
@@ -79,13 +146,14 @@ public sealed class SalvageTests
         }
 
         Flip(_files, Db, "<newer>");
+        Flip(_files, FileWith(_files, Wal, "<newer>"), "<newer>");
 
         Assert.Equal(
             [
                 "revision 32 of the key \"k3\" is dropped: the key has the value of revision 5 again",
                 "the history is compacted at revision 32, so that no revision is used twice",
             ],
-            Salvage());
+            Salvage().Where(static loss => !loss.StartsWith("the records between", StringComparison.Ordinal)));
 
         await using var restarted = await RunningMember.StartAsync(_files, SingleMember.Options);
         Assert.Equal((32, ValueOf(3)), (restarted.Member.V3.Store.CurrentRevision, Read(restarted, "k3")));
@@ -95,11 +163,16 @@ public sealed class SalvageTests
     public async Task Damage_in_the_log_costs_only_its_entries_and_none_that_db_has()
     {
         await FillAndStopAsync(SingleMember.Options);
-        Flip(_files, FileWith(_files, "/data/member/wal", "<value 27>"), "<value 27>");
-        Flip(_files, FileWith(_files, "/data/member/wal", "<v2 old>"), "<v2 old");
+        Flip(_files, FileWith(_files, Wal, "<value 27>"), "<value 27>");
+        Flip(_files, FileWith(_files, Wal, "<v2 old>"), "<v2 old");
         await Assert.ThrowsAsync<WalCorruptException>(() => RunningMember.StartAsync(_files, SingleMember.Options));
 
-        Assert.Equal(2, Salvage().Count(static loss => loss.StartsWith("the entries", StringComparison.Ordinal)));
+        Assert.Collection(
+            Salvage(),
+            static loss => Assert.EndsWith("the first looks like a v3 Put of the key \"k27\"", loss, StringComparison.Ordinal),
+            static loss => Assert.EndsWith("the first looks like a v2 request for the key \"/old\"", loss, StringComparison.Ordinal),
+            static loss => Assert.Matches(@"^entry \d+ is dropped: v2 writes there are lost, and db has the v3 writes", loss),
+            static loss => Assert.Matches(@"^entry \d+ is dropped", loss));
 
         await AssertKeysAsync(missing: []);
         await using var restarted = await RunningMember.StartAsync(_files, SingleMember.Options);
@@ -110,15 +183,17 @@ public sealed class SalvageTests
     public async Task A_whole_directory_and_a_refused_salvage_change_nothing()
     {
         await FillAndStopAsync(SingleMember.Options);
-        Assert.Empty(DirectorySalvage.Run(_files, Directory, static _ => { }).Rewritten);
+        Assert.Empty(DirectorySalvage.Run(_files, Directory, ClusterOf, static _ => { }).Repaired);
         Flip(_files, Db, "<value 7>");
         var names = _files.List("/data/member/snap");
 
-        Assert.Throws<TimeoutException>(() => DirectorySalvage.Run(_files, Directory, static _ => throw new TimeoutException()));
+        Assert.Throws<TimeoutException>(() => DirectorySalvage.Run(_files, Directory, ClusterOf, static _ => throw new TimeoutException()));
 
         Assert.Equal(names, _files.List("/data/member/snap"));
         Assert.Contains("\"k7\"", Assert.Single(BackendCheck.Run(_files, Db)).Describe(), StringComparison.Ordinal);
     }
+
+    private static ClusterId ClusterOf(MemberId founder) => IdentityHash.OfCluster([founder]);
 
     private async Task FillAndStopAsync(MemberOptions options)
     {
@@ -127,7 +202,7 @@ public sealed class SalvageTests
     }
 
     private string[] Salvage() =>
-        [.. DirectorySalvage.Run(_files, Directory, static _ => { }).Losses.Select(static loss => loss.Description)];
+        [.. DirectorySalvage.Run(_files, Directory, ClusterOf, static _ => { }).Losses.Select(static loss => loss.Description)];
 
     private async Task AssertKeysAsync(int[] missing)
     {

@@ -8,6 +8,11 @@ internal static class RepairCommand
 {
     public static Task<int> RunAsync(Invocation call)
     {
+        if (call.Flags.Switch("without-peers") && !call.Flags.Switch("salvage"))
+        {
+            throw new CommandException(ExitCode.BadArguments, "Error:  --without-peers has no effect without --salvage");
+        }
+
         var options = SourceDirectory.Of(call);
         try
         {
@@ -19,7 +24,8 @@ internal static class RepairCommand
             var reader = SourceDirectory.ReaderOf(call.Console, options);
             if (reader.Read().Torn is null)
             {
-                PrintResult($"The log in {options.Path} has no torn write. Nothing was changed.", isRepaired: false);
+                var others = call.Flags.Switch("salvage") ? " No file is damaged." : " For other damage, add --salvage.";
+                PrintResult($"The log in {options.Path} has no torn write. Nothing was changed.{others}", isRepaired: false);
                 return Task.FromResult(ExitCode.Success);
             }
 
@@ -32,7 +38,8 @@ internal static class RepairCommand
         }
         catch (IOException problem)
         {
-            throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {problem.Message}");
+            var advice = Damage.Of(problem) is null || call.Flags.Switch("salvage") ? "" : " To save what is sound, add --salvage.";
+            throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {problem.Message}{advice}");
         }
 
         void PrintResult(string line, bool isRepaired) => ResultPrinter.Print(call, line, json =>

@@ -3,6 +3,7 @@ using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Reading;
 using Netcd.Disk.Salvage;
+using Netcd.Server.Cluster;
 using Netcd.Server.Startup;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -11,12 +12,14 @@ namespace Netcd.Ctl.Tools.Recovery;
 internal static class SalvageCommand
 {
     /// <returns>False if no file is damaged.</returns>
-    /// <exception cref="IOException">The directory is in use, or too little of it is sound.</exception>
+    /// <exception cref="IOException">The directory is in use.</exception>
     public static bool Run(Invocation call, DataDirectoryOptions options)
     {
         var hasPeers = false;
-        var (rewritten, losses) = DirectorySalvage.Run(SourceDirectory.Files, options, log => hasPeers = Approve(call, options, log));
-        if (rewritten.Count == 0)
+        var (repaired, losses) = DirectorySalvage.Run(
+            SourceDirectory.Files, options, static founder => IdentityHash.OfCluster([founder]),
+            log => hasPeers = Approve(call, options, log));
+        if (repaired.Count == 0)
         {
             return false;
         }
@@ -34,14 +37,14 @@ internal static class SalvageCommand
             });
         }
 
-        var result = $"Rewrote {string.Join(" and ", rewritten)}{(losses.Count == 0 ? " without a loss" : "")}. "
+        var result = $"Repaired {string.Join(" and ", repaired)}{(losses.Count == 0 ? " without a loss" : "")}. "
             + $"The old files are kept as *.broken. {options.Path} is ready to start{(hasPeers ? " with --force-new-cluster" : "")}."
             + (losses.Count == 0 ? "" : " Restart the clients that cache keys.");
         ResultPrinter.Print(call, result, json =>
         {
             json.WriteString("directory", options.Path);
             json.WriteBoolean("repaired", value: true);
-            json.WriteTexts("rewritten", rewritten);
+            json.WriteTexts("files", repaired);
             json.WriteNumber("losses", losses.Count);
         });
         return true;
@@ -49,10 +52,10 @@ internal static class SalvageCommand
 
     /// <summary>A member that has dropped data must not meet its peers again: it would differ from them.</summary>
     /// <returns>Whether the member has peers.</returns>
-    private static bool Approve(Invocation call, DataDirectoryOptions options, RecoveredState log)
+    private static bool Approve(Invocation call, DataDirectoryOptions options, RecoveredState? log)
     {
-        var membership = StoredMembership.Of(log);
-        if (membership.Self is null)
+        var membership = log is null ? null : StoredMembership.Of(log);
+        if (membership?.Self is null)
         {
             var backend = new DirectoryReader(SourceDirectory.Files, options).Backend;
             throw Refusal("the sound part of the log does not have the member itself. Restore a backup. If db is whole, this saves the v3 "

@@ -24,6 +24,11 @@ public interface IFileSystem
 
     void DeleteFile(string path);
 
+    /// <summary>Gives a file the owner and permissions of another, as far as this user may. A tool may run as root.</summary>
+    void CopyAccess(string original, string path)
+    {
+    }
+
     /// <summary>
     /// Holds a file open before it is deleted or replaced, so that freeing it does not stall the WAL. Returns null if that is
     /// unnecessary.

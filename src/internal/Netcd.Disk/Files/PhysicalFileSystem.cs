@@ -42,6 +42,8 @@ public sealed class PhysicalFileSystem : IFileSystem
 
     public void DeleteFile(string path) => SystemErrors.Guard(path, "delete", Files.Delete);
 
+    public void CopyAccess(string original, string path) => SystemErrors.Guard(path, "open", () => Files.TryCopyAccess(original, path));
+
     public RetiredFile? Retire(string path) => RetiredFile.TryOpen(path);
 
     public IDisposable? TryLockDirectory(string path) => SystemErrors.Guard(path, "open", () => Files.TryLockDirectory(path));

@@ -38,13 +38,13 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             .Select(name => Path.Combine(_layout.Snapshots, name)),
     ];
 
-    private MemberMarkers Markers => new(fileSystem, _layout.Member);
-
-    private string[] SegmentFiles =>
+    internal string[] SegmentFiles =>
     [
         .. fileSystem.List(_layout.Wal).Where(name => SegmentName.Parse(name) is not null)
             .Select(name => Path.Combine(_layout.Wal, name)),
     ];
+
+    private MemberMarkers Markers => new(fileSystem, _layout.Member);
 
     /// <summary>Reads the state that a member would recover, which includes everything acknowledged before the call.</summary>
     /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>

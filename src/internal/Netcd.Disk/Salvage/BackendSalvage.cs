@@ -1,10 +1,12 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Checking;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Salvage;
@@ -18,6 +20,8 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
     /// <summary>Only the last few commits can still have all their pages.</summary>
     private const int CommitsMax = 3;
 
+    private const string MembersBucket = "members";
+
     /// <summary>Stands for a file whose data is all in the log.</summary>
     public static readonly BackendSalvage Empty = new([], Index: 0, []);
 
@@ -25,22 +29,23 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
     /// <param name="file">The file, which must stay open while the buckets are read.</param>
     /// <param name="logStart">The entry after which the log begins.</param>
     /// <param name="isLogWhole">Whether the log has every entry after that.</param>
-    /// <exception cref="DataDirectoryException">No commit has a sound root.</exception>
-    public static BackendSalvage Read(IFile file, ulong logStart, bool isLogWhole)
+    /// <param name="puts">Mends damaged records.</param>
+    public static BackendSalvage Read(IFile file, ulong logStart, bool isLogWhole, LoggedPuts puts)
     {
         var commits = FindCommits(file);
-        var whole = commits.Take(CommitsMax).FirstOrDefault(commit => isLogWhole && commit.Index >= logStart && IsWhole(commit.Reader));
-        var (reader, index) = whole.Reader is not null ? whole
-            : commits is [var last, ..] ? last
-            : throw new DataDirectoryException(
-                file.Path, "has no sound root, which alone tells its users and its place in the log", "Restore a backup.");
+        if (commits.Count == 0)
+        {
+            return ReadWithoutRoot(file, logStart, puts);
+        }
 
+        var (reader, index) = commits.Take(CommitsMax)
+            .FirstOrDefault(commit => isLogWhole && commit.Index >= logStart && IsWhole(commit.Reader), commits[0]);
         var losses = new List<SalvageLoss>();
         var small = reader.Buckets.Except([BackendSchema.KeyBucket]).Select(name => Copy(reader, name, losses)).ToList();
         var meta = reader.ReadBucket(BackendSchema.MetaBucket).Pairs
             .ToDictionary(static pair => Encoding.Latin1.GetString(pair.Key), static pair => pair.Value);
         var compacted = BinaryPrimitives.TryReadInt64BigEndian(meta.GetValueOrDefault(BackendSchema.CompactionKey), out var at) ? at : -1;
-        var keys = new KeySalvage(reader);
+        var keys = new KeySalvage(reader, hasRoot: true, puts);
         losses.AddRange(keys.ListLosses(compacted));
         if (index < logStart)
         {
@@ -52,23 +57,69 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
         var reached = keys.HasOpenEnd || index < logStart ? Math.Max(known, 1) + (long)Math.Max(index, logStart) : keys.LastDropped;
         if (reached > known)
         {
-            var revision = new RevisionKey(reached, Sub: 0, IsTombstone: false).WriteTo(new byte[RevisionKey.BytesMax]).ToArray();
-            meta[BackendSchema.CompactionKey] = meta[BackendSchema.FinishedCompactionKey] = revision;
-            losses.Add(new SalvageLoss(file.Path, $"the history is compacted at revision {reached}, so that no revision is used twice"));
+            losses.Add(Compact(file.Path, meta, reached));
         }
 
         index = Math.Max(index, logStart);
         var hasUsers = small.Exists(static bucket => bucket is { Name: "authUsers", Pairs.Count: > 0 });
         SetMarker(meta, index, hasUsersOfEtcd: hasUsers && !reader.IsFromNetcd);
         small.RemoveAll(static bucket => bucket.Name == BackendSchema.MetaBucket);
-        small.Add(new BackendBucket(BackendSchema.MetaBucket, [.. meta.Select(pair => (Encoding.Latin1.GetBytes(pair.Key), pair.Value))]));
+        small.Add(MetaBucketOf(meta));
         return new BackendSalvage([.. small.Select(BucketSource.Of), new BucketSource(BackendSchema.KeyBucket, keys.Read)], index, losses);
     }
+
+    /// <summary>Stands for a file that is gone. The log still has the writes after its start.</summary>
+    public static BackendSalvage Missing(string path, ulong logStart) =>
+        OfKeysAlone(path, static _ => { }, lastRevision: 1, logStart, [new(path, $"the v3 keys up to entry {logStart} are lost")]);
+
+    /// <summary>Returns the only member that a file lists, with its JSON; null if it lists none or several, or cannot tell.</summary>
+    public static (MemberId Id, byte[] Json)? FindSoleMember(IFile file)
+    {
+        var members = FindCommits(file) is [var (last, _), ..] && last.FindBucket(MembersBucket) is not null
+            ? Copy(last, MembersBucket, losses: []).Pairs
+            : [];
+        return members is [var (key, json)] && ulong.TryParse(key, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
+            ? (new MemberId(id), json)
+            : null;
+    }
+
+    /// <summary>Only a root tells the users, the leases, the last compaction and the place in the log.</summary>
+    private static BackendSalvage ReadWithoutRoot(IFile file, ulong logStart, LoggedPuts puts)
+    {
+        var keys = new KeySalvage(new BoltReader(file, GuessMeta(file)), hasRoot: false, puts);
+        var losses = keys.ListLosses(compacted: -1);
+        losses.Add(new SalvageLoss(
+            file.Path, $"it has no sound root, so deleted keys may be back, and the entries after {logStart} may be applied twice"));
+        return OfKeysAlone(file.Path, keys.Read, Math.Max(keys.LastSaved, 1), logStart, losses);
+    }
+
+    private static BackendSalvage OfKeysAlone(
+        string path, Action<PairVisitor> readKeys, long lastRevision, ulong logStart, List<SalvageLoss> losses)
+    {
+        var meta = new Dictionary<string, byte[]>();
+        losses.Add(new SalvageLoss(path, $"the leases, users and roles up to entry {logStart} are lost: v3 AUTHENTICATION MAY BE OFF"));
+        losses.Add(Compact(path, meta, lastRevision + (long)logStart));
+        SetMarker(meta, logStart, hasUsersOfEtcd: false);
+        return new([BucketSource.Of(MetaBucketOf(meta)), new BucketSource(BackendSchema.KeyBucket, readKeys)], logStart, losses);
+    }
+
+    private static SalvageLoss Compact(string path, Dictionary<string, byte[]> meta, long revision)
+    {
+        var key = new RevisionKey(revision, Sub: 0, IsTombstone: false).WriteTo(new byte[RevisionKey.BytesMax]).ToArray();
+        meta[BackendSchema.CompactionKey] = meta[BackendSchema.FinishedCompactionKey] = key;
+        return new SalvageLoss(path, $"the history is compacted at revision {revision}, so that no revision is used twice");
+    }
+
+    private static BackendBucket MetaBucketOf(Dictionary<string, byte[]> meta) =>
+        new(BackendSchema.MetaBucket, [.. meta.Select(static pair => (Encoding.Latin1.GetBytes(pair.Key), pair.Value))]);
+
+    private static BoltMeta GuessMeta(IFile file) =>
+        new(BoltLayout.PageBytes, RootPage: 0, (ulong)(file.Length / BoltLayout.PageBytes), Transaction: 0);
 
     /// <summary>Lists the commit of the meta page, and then those whose roots are still in the file, newest first.</summary>
     private static List<(BoltReader Reader, ulong Index)> FindCommits(IFile file)
     {
-        var meta = new BoltMeta(BoltLayout.PageBytes, RootPage: 0, (ulong)(file.Length / BoltLayout.PageBytes), Transaction: 0);
+        var meta = GuessMeta(file);
         var commits = new List<(BoltReader Reader, ulong Index)>();
         TryAdd(() =>
         {

@@ -6,6 +6,9 @@ using Netcd.Disk.Checking;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Disk.Segments;
+using Netcd.Disk.Snapshots;
+using Netcd.Raft;
+using Netcd.Raft.Log;
 
 namespace Netcd.Disk.Salvage;
 
@@ -16,35 +19,31 @@ public static class DirectorySalvage
 
     /// <param name="fileSystem">The file system.</param>
     /// <param name="options">The directory.</param>
-    /// <param name="approve">Gets the log as it will be, before anything is changed. It throws to refuse.</param>
-    /// <returns>The files that were rewritten, and what they lack.</returns>
-    /// <exception cref="IOException">The directory is in use, or too little of it is sound.</exception>
-    public static (IReadOnlyList<string> Rewritten, IReadOnlyList<SalvageLoss> Losses) Run(
-        IFileSystem fileSystem, DataDirectoryOptions options, Action<RecoveredState> approve)
+    /// <param name="clusterOf">Returns the ID of the cluster that a member founds alone, for a log that has lost it.</param>
+    /// <param name="approve">Gets the log as it will be, or null if none can be made, before any change. It throws to refuse.</param>
+    /// <returns>The files that were rewritten or set aside, and what the directory now lacks.</returns>
+    /// <exception cref="IOException">The directory is in use.</exception>
+    public static (IReadOnlyList<string> Repaired, IReadOnlyList<SalvageLoss> Losses) Run(
+        IFileSystem fileSystem, DataDirectoryOptions options, Func<MemberId, ClusterId> clusterOf, Action<RecoveredState?> approve)
     {
         var layout = new DirectoryLayout(fileSystem, options);
         var reader = new DirectoryReader(fileSystem, options);
         using var directoryLock = Lock(fileSystem, layout);
         FinishReplacing(fileSystem, reader.Backend);
 
-        var log = TryReadLog(reader);
+        var log = UnlessDamaged(() => reader.Read().Content);
         var wal = log is null ? new WalSalvage(fileSystem, layout) : null;
-        var start = wal?.Start.Index ?? log?.Snapshot?.Id.Index ?? 0;
-        var rewritten = new List<string>();
+        var repaired = new List<string>();
         var losses = new List<SalvageLoss>();
         using (var file = fileSystem.FileExists(reader.Backend) ? fileSystem.Open(reader.Backend, FileOpenMode.Observe) : null)
         {
-            var summary = file is null ? BackendSummary.Missing : TrySummarize(fileSystem, file);
-            var hadData = summary is not { HasV3Data: false } || new MemberMarkers(fileSystem, layout.Member).HadV3Data.IsSet;
-            var backend = summary is not null && !(hadData && (summary.Index ?? 0) < start) ? null
-                : file is null ? throw DataDirectoryException.BackendLost(reader.Backend)
-                : log is { Snapshot: null } && FindIndex(file) <= log.LastIndex ? BackendSalvage.Empty
-                : BackendSalvage.Read(file, start, isLogWhole: log is not null);
-            var index = backend?.Index ?? (hadData ? summary?.Index : null) ?? 0;
+            var (backend, index) = ReadBackend(fileSystem, layout, reader, file, log, wal?.Start ?? log?.Snapshot?.Id ?? EntryId.Zero);
             if (log is null || index > log.LastIndex)
             {
                 wal ??= new WalSalvage(fileSystem, layout);
-                (log, losses) = wal.Complete(index);
+                var completed = wal.Complete(index, file is null ? null : BackendSalvage.FindSoleMember(file), clusterOf);
+                log = completed?.Log;
+                losses.AddRange(completed?.Losses ?? []);
             }
 
             if (backend is not null || wal is not null)
@@ -52,27 +51,56 @@ public static class DirectorySalvage
                 approve(log);
             }
 
+            Invariant.Holds(log is not null);
             if (backend is not null)
             {
                 BackendCheckpoint.Write(fileSystem, reader.Backend + NewSuffix, backend.Buckets, backend.Index);
+                fileSystem.CopyAccess(file?.Path ?? reader.SegmentFiles[^1], reader.Backend + NewSuffix);
                 losses.AddRange(backend.Losses);
-                rewritten.Add(reader.Backend);
+                repaired.Add(reader.Backend);
             }
         }
 
-        if (rewritten.Count > 0)
+        if (repaired.Count > 0 && fileSystem.FileExists(reader.Backend))
         {
             fileSystem.Rename(reader.Backend, reader.Backend + SegmentSet.BrokenSuffix);
-            FinishReplacing(fileSystem, reader.Backend);
         }
 
+        FinishReplacing(fileSystem, reader.Backend);
         if (wal is not null)
         {
-            wal.Replace(log);
-            rewritten.Add(layout.Wal);
+            wal.Replace(log!); // Checked above.
+            repaired.Add(layout.Wal);
         }
 
-        return (rewritten, losses);
+        foreach (var path in reader.SnapshotFiles.Where(path => UnlessDamaged(() => reader.ReadSnapshot(path)) is null))
+        {
+            fileSystem.Rename(path, path + SegmentSet.BrokenSuffix);
+            fileSystem.SyncDirectory(layout.Snapshots);
+            repaired.Add(path);
+        }
+
+        return (repaired, losses);
+    }
+
+    /// <summary>Returns the content of a new <c>db</c>, or null if the old one will do; and the last entry that it includes.</summary>
+    private static (BackendSalvage? Salvage, ulong Index) ReadBackend(
+        IFileSystem fileSystem, DirectoryLayout layout, DirectoryReader reader, IFile? file, RecoveredState? log, EntryId start)
+    {
+        var summary = file is null ? BackendSummary.Missing : TrySummarize(fileSystem, file);
+        var hadData = summary is not { HasV3Data: false } || new MemberMarkers(fileSystem, layout.Member).HadV3Data.IsSet;
+        if (summary is not null && !(hadData && (summary.Index ?? 0) < start.Index))
+        {
+            return (null, hadData ? summary.Index ?? 0 : 0);
+        }
+
+        // A restored member's log also begins at 1, but only db has its keys. It has a snapshot, sound or not.
+        var hadSnapshot = fileSystem.List(layout.Snapshots)
+            .Any(static name => name.Contains(SnapshotName.Suffix, StringComparison.Ordinal));
+        var salvage = file is null ? BackendSalvage.Missing(reader.Backend, start.Index)
+            : !hadSnapshot && FindIndex(file) <= log?.LastIndex ? BackendSalvage.Empty
+            : BackendSalvage.Read(file, start.Index, isLogWhole: log is not null, new LoggedPuts(fileSystem, reader.SegmentFiles));
+        return (salvage, salvage.Index);
     }
 
     /// <summary>netcd locks the directory, and both servers lock their newest segment.</summary>
@@ -93,8 +121,6 @@ public static class DirectorySalvage
             fileSystem.SyncDirectory(Path.GetDirectoryName(backend)!); // A file path always has a directory.
         }
     }
-
-    private static RecoveredState? TryReadLog(DirectoryReader reader) => UnlessDamaged(() => reader.Read().Content);
 
     /// <summary>Returns null if any part of the file is damaged.</summary>
     private static BackendSummary? TrySummarize(IFileSystem fileSystem, IFile file) => UnlessDamaged(() =>

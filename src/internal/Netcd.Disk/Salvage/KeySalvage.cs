@@ -3,6 +3,7 @@ using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Checking;
+using Netcd.Disk.Segments;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Salvage;
@@ -14,23 +15,33 @@ namespace Netcd.Disk.Salvage;
 /// </remarks>
 internal sealed class KeySalvage
 {
+    /// <summary>Each costs a search of the whole log.</summary>
+    private const int MendedMax = 256;
+
     private static readonly Comparer<RevisionId> Order =
         Comparer<RevisionId>.Create(static (left, right) => (left.Main, left.Sub).CompareTo((right.Main, right.Sub)));
 
     private readonly BoltReader _reader;
+    private readonly bool _hasRoot;
     private readonly List<BoltSubtree> _gaps = [];
     private readonly List<RevisionId> _gapStarts = [];
     private readonly SortedDictionary<RevisionId, Stray> _strays = new(Order);
 
-    public KeySalvage(BoltReader reader)
+    /// <param name="reader">The commit.</param>
+    /// <param name="hasRoot">If false, the whole bucket is one gap.</param>
+    /// <param name="log">Mends damaged records.</param>
+    public KeySalvage(BoltReader reader, bool hasRoot, LoggedPuts log)
     {
         _reader = reader;
+        _hasRoot = hasRoot;
         Walk(static (_, _) => { }, _gaps.Add);
         _gapStarts.AddRange(_gaps.Select(static gap => BackendCheck.RangeOf(gap).First));
         foreach (var leaf in _gaps.Count > 0 ? PageSearch.FindLeaves(reader) : [])
         {
             AddStrays(leaf);
         }
+
+        AddMended(log);
     }
 
     /// <summary>The newest revision that is saved; 0 for none. Known after <see cref="ListLosses"/>.</summary>
@@ -52,7 +63,13 @@ internal sealed class KeySalvage
         {
             for (var last = BackendCheck.RangeOf(gap).Last; hasStray && !last.IsBefore(strays.Current.Key); hasStray = strays.MoveNext())
             {
-                var (offset, element, _) = strays.Current.Value;
+                var (offset, element, _, mended) = strays.Current.Value;
+                if (mended is var (revision, record))
+                {
+                    visit(revision, record);
+                    continue;
+                }
+
                 if (leaf.Offset != offset && !(leaf.TryParse(new NodePlace(offset, Sum: null, IsInline: false)) && leaf.IsSound(element)))
                 {
                     throw _reader.Malformed(offset, $"the page at byte {offset} reads differently each time");
@@ -94,7 +111,11 @@ internal sealed class KeySalvage
 
     private void Walk(PairVisitor visit, Action<BoltSubtree> onGap)
     {
-        if (_reader.FindBucket(BackendSchema.KeyBucket) is { } root)
+        if (!_hasRoot)
+        {
+            onGap(new BoltSubtree(new NodePlace(Offset: 0, Sum: null, IsInline: false), FirstKey: [], NextKey: null));
+        }
+        else if (_reader.FindBucket(BackendSchema.KeyBucket) is { } root)
         {
             new BoltTreeWalker(_reader, visit) { OnDamage = (gap, _) => onGap(gap) }.Read(root);
         }
@@ -106,12 +127,38 @@ internal sealed class KeySalvage
         {
             if (RevisionId.Read(leaf.KeyAt(i), out _) is { } id && GapOf(id) >= 0 && leaf.IsSound(i))
             {
-                var stray = new Stray(leaf.Offset, i, IsInTree: !leaf.IsIntact && leaf.Offset == _gaps[GapOf(id)].Root.Offset);
+                var isInTree = !leaf.IsIntact && leaf.Offset == _gaps[GapOf(id)].Root.Offset;
+                var stray = new Stray(leaf.Offset, i, isInTree, Mended: null);
                 if (!_strays.TryAdd(id, stray) && stray.IsInTree)
                 {
                     _strays[id] = stray;
                 }
             }
+        }
+    }
+
+    private void AddMended(LoggedPuts log)
+    {
+        var leaf = new NodeReader(_reader);
+        var damaged = new List<(RevisionId Id, byte[] Revision, byte[] Record, Func<byte[], bool> IsSound)>();
+        foreach (var _ in _gaps.Where(gap => leaf.TryParse(gap.Root) && leaf.IsLeaf))
+        {
+            for (var i = 0; i < leaf.Count && damaged.Count < MendedMax; i++)
+            {
+                var revision = leaf.KeyAt(i).ToArray();
+                if (!leaf.IsSound(i) && leaf.PairSumAt(i) is { } sum && RevisionId.Read(revision, out var _) is { } id && GapOf(id) >= 0)
+                {
+                    damaged.Add((id, revision, [.. leaf.ValueAt(i)], IsSound));
+
+                    bool IsSound(byte[] record) => NodeChecksum.OfPair(revision, Crc32C.Update(0, record)) == sum;
+                }
+            }
+        }
+
+        log.Mend(damaged.Select(static next => (next.Record, next.IsSound)));
+        foreach (var (id, revision, record, _) in damaged.Where(static next => next.IsSound(next.Record)))
+        {
+            _strays[id] = new Stray(Offset: 0, Element: 0, IsInTree: true, (revision, record));
         }
     }
 
@@ -150,7 +197,8 @@ internal sealed class KeySalvage
         var (first, last) = BackendCheck.RangeOf(gap);
         var range = gap.NextKey is null ? $"from {first.Main} on" : $"{first.Main} to {last.Main}";
         return Loss(
-            $"of the revisions {range}, {saved} records were found in other pages. Any others are dropped, and their keys are unknown",
+            saved == 0 ? $"the revisions {range} are dropped, and their keys are unknown"
+            : $"of the revisions {range}, {saved} records were found in other pages. Any others are dropped, and their keys are unknown",
             key: null);
     }
 
@@ -173,7 +221,7 @@ internal sealed class KeySalvage
     private SalvageLoss Loss(string description, byte[]? key) => new(_reader.File.Path, description) { Key = key };
 
     /// <summary>A sound record in a gap. It is in the tree if it lies in the damaged leaf itself.</summary>
-    private readonly record struct Stray(long Offset, int Element, bool IsInTree);
+    private readonly record struct Stray(long Offset, int Element, bool IsInTree, (byte[] Revision, byte[] Record)? Mended);
 
     private sealed record Record(RevisionId Id, bool IsTombstone);
 }

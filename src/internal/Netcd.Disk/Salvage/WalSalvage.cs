@@ -1,9 +1,11 @@
+using System.Buffers;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
 
 namespace Netcd.Disk.Salvage;
@@ -12,6 +14,9 @@ namespace Netcd.Disk.Salvage;
 internal sealed class WalSalvage
 {
     private const int WriteBytes = 1 << 20;
+
+    /// <summary>The empty entries of a gap are in memory.</summary>
+    private const ulong GapEntriesMax = 10_000_000;
 
     private readonly IFileSystem _fileSystem;
     private readonly DirectoryLayout _layout;
@@ -38,13 +43,35 @@ internal sealed class WalSalvage
     public EntryId Start => _snapshot?.Metadata.Id ?? EntryId.Zero;
 
     /// <summary>Returns the log without gaps, up to an entry that <c>db</c> includes at least, and what it lacks.</summary>
-    /// <exception cref="DataDirectoryException">No record tells whose log it is.</exception>
-    public (RecoveredState Log, List<SalvageLoss> Losses) Complete(ulong backendIndex)
+    /// <param name="backendIndex">That entry.</param>
+    /// <param name="sole">The only member that <c>db</c> lists. It replaces what the first records said.</param>
+    /// <param name="clusterOf">Returns the ID of the cluster that a member founds alone.</param>
+    /// <returns>Null if nothing tells whose log it is, or if too much of it is lost.</returns>
+    public (RecoveredState Log, List<SalvageLoss> Losses)? Complete(
+        ulong backendIndex, (MemberId Id, byte[] Json)? sole, Func<MemberId, ClusterId> clusterOf)
     {
         var commit = Math.Max(Math.Max(_state.Commit, Start.Index), backendIndex);
+        var self = _metadata?.Member ?? sole?.Id ?? (_snapshot?.Metadata is { Voters: [var voter], Learners: [] } ? voter : null);
+        if (self is not { } member || commit - Start.Index > (ulong)_entries.Count + GapEntriesMax)
+        {
+            return null;
+        }
+
         var entries = new List<Entry>();
         var losses = new List<SalvageLoss>(_skipped);
+        var metadata = _metadata ?? new WalMetadata(member, clusterOf(member));
+        if (_metadata is null)
+        {
+            losses.Add(new SalvageLoss(_layout.Wal, $"the cluster's ID is lost, and is now {metadata.Cluster}"));
+        }
+
         var last = Start;
+        if (_snapshot is null && _entries is not [{ Index: 1 }, ..] && sole is var (id, json) && id == member)
+        {
+            entries.Add(AdditionOf(id, json));
+            last = entries[0].Id;
+        }
+
         foreach (var entry in _entries)
         {
             FillBefore(entry.Index);
@@ -54,8 +81,6 @@ internal sealed class WalSalvage
 
         FillBefore(commit + 1);
         var state = last.Term > _state.Term ? new HardState(last.Term, MemberId.None, commit) : _state;
-        var metadata = _metadata ?? throw new DataDirectoryException(
-            _layout.Wal, "has no sound record of the member's ID", "Restore a backup.");
         var snapshot = _snapshot;
         return (
             new RecoveredState(
@@ -67,8 +92,10 @@ internal sealed class WalSalvage
         {
             if (last.Index + 1 < index)
             {
-                var kept = index - 1 <= backendIndex ? "; db has the v3 writes among them" : "";
-                losses.Add(new SalvageLoss(_layout.Wal, $"the entries {last.Index + 1} to {index - 1} are dropped{kept}"));
+                var gap = last.Index + 2 == index ? $"entry {index - 1} is" : $"the entries {last.Index + 1} to {index - 1} are";
+                var effect = index - 1 <= backendIndex ? "v2 writes there are lost, and db has the v3 writes"
+                    : "the writes there are lost, so later ones may get other revisions and results";
+                losses.Add(new SalvageLoss(_layout.Wal, $"{gap} dropped: {effect}"));
             }
 
             while (last.Index + 1 < index)
@@ -85,6 +112,7 @@ internal sealed class WalSalvage
         var name = new SegmentName(SegmentName.Parse(_segments[^1])!.Value.Sequence + 1, Start.Index); // Only valid names are listed.
         AtomicFile.Replace(_fileSystem, Path.Combine(_layout.Wal, name.ToString()), file =>
         {
+            _fileSystem.CopyAccess(Path.Combine(_layout.Wal, _segments[^1]), file.Path);
             var records = new RecordWriter();
             records.AddCrc();
             records.AddMetadata(log.Metadata);
@@ -110,6 +138,34 @@ internal sealed class WalSalvage
         _fileSystem.SyncDirectory(_layout.Wal);
     }
 
+    /// <summary>Reads a segment. What the device cannot read stays zero.</summary>
+    public static byte[] ReadAll(IFileSystem fileSystem, string path)
+    {
+        const int PageBytes = 4096;
+        using var file = fileSystem.Open(path, FileOpenMode.Observe);
+        var bytes = new byte[file.Length];
+        for (var offset = 0; offset < bytes.Length; offset += PageBytes)
+        {
+            try
+            {
+                file.Read(offset, bytes.AsSpan(offset, Math.Min(PageBytes, bytes.Length - offset)));
+            }
+            catch (DiskFailedException failure) when (failure.Error == DiskError.InputOutput)
+            {
+                // The records there are dropped.
+            }
+        }
+
+        return bytes;
+    }
+
+    private static Entry AdditionOf(MemberId member, byte[] json)
+    {
+        var data = new ArrayBufferWriter<byte>();
+        ConfChangeCodec.Encode(data, new ConfChange { Type = ConfChangeType.AddMember, Member = member, Context = json });
+        return new Entry { Type = EntryType.ConfChange, Id = new EntryId(Term: 1, Index: 1), Data = data.WrittenMemory };
+    }
+
     private SnapshotFile? TryOpenSnapshot(string name)
     {
         try
@@ -127,10 +183,11 @@ internal sealed class WalSalvage
     /// </summary>
     private void ReadSegment(string path)
     {
-        var bytes = ReadAll(path);
+        var bytes = ReadAll(_fileSystem, path);
         var end = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
         var soundEnd = 0;
         uint crc = 0;
+        string? guess = null;
         for (var offset = 0; offset < end;)
         {
             var rest = bytes.AsSpan(offset);
@@ -148,6 +205,10 @@ internal sealed class WalSalvage
                 Skip(offset);
                 soundEnd = offset + (int)frame.FrameBytes;
             }
+            else if (offset == soundEnd && record.Type == RecordType.Entry)
+            {
+                guess = DamagedEntry.Describe(data);
+            }
 
             crc = record.Crc;
             offset += (int)frame.FrameBytes;
@@ -159,7 +220,9 @@ internal sealed class WalSalvage
         {
             if (soundEnd < to)
             {
-                _skipped.Add(new SalvageLoss(path, $"the records between byte {soundEnd} and byte {to} are dropped"));
+                var first = guess is null ? "" : $"; the first looks like {guess}";
+                _skipped.Add(new SalvageLoss(path, $"the records between byte {soundEnd} and byte {to} are dropped{first}"));
+                guess = null;
             }
         }
     }
@@ -195,26 +258,5 @@ internal sealed class WalSalvage
         }
 
         return true;
-    }
-
-    /// <summary>What the device cannot read stays zero.</summary>
-    private byte[] ReadAll(string path)
-    {
-        const int PageBytes = 4096;
-        using var file = _fileSystem.Open(path, FileOpenMode.Observe);
-        var bytes = new byte[file.Length];
-        for (var offset = 0; offset < bytes.Length; offset += PageBytes)
-        {
-            try
-            {
-                file.Read(offset, bytes.AsSpan(offset, Math.Min(PageBytes, bytes.Length - offset)));
-            }
-            catch (DiskFailedException failure) when (failure.Error == DiskError.InputOutput)
-            {
-                // The records there are dropped.
-            }
-        }
-
-        return bytes;
     }
 }

@@ -8,9 +8,12 @@ namespace Netcd.LoadTest.Workloads.V3.Scale;
 /// <summary>Measures what a large store costs. Loading it takes long, so all steps share one load.</summary>
 internal sealed class ScaleWorkload(LoadTestOptions options) : BenchWorkload("v3scale")
 {
-    public static readonly string[] Steps = [Restart, Serve, Join, Shrink, Restore];
+    public static readonly string[] DefaultSteps = [Restart, Serve, Join, Shrink, Restore];
 
-    private const string Restart = "restart", Serve = "serve", Join = "join", Shrink = "shrink", Restore = "restore";
+    /// <summary>The scrub is slow on purpose, and etcd has none, so it runs only if it is named.</summary>
+    public static readonly string[] Steps = [.. DefaultSteps, Scrub];
+
+    private const string Restart = "restart", Serve = "serve", Join = "join", Shrink = "shrink", Restore = "restore", Scrub = "scrub";
     private const double ShrunkFactor = 1.5;
 
     /// <summary>A compaction is over when neither the file nor its used part has lost a megabyte for this long.</summary>
@@ -44,6 +47,7 @@ internal sealed class ScaleWorkload(LoadTestOptions options) : BenchWorkload("v3
         (string Name, Action Run)[] steps =
         [
             (Restart, () => MeasureRestarts(store)),
+            (Scrub, () => new ScrubStep(store).Run()),
             (Serve, () => new ServingStep(store, options.Duration).Run()),
             (Join, () => JoiningStep.Run(store)),
             (Restore, () => Save(store, snapshot)),

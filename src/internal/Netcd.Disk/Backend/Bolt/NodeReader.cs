@@ -84,11 +84,15 @@ internal sealed class NodeReader(BoltReader reader)
     public uint ValueCrcAt(int element) => _elements[element].ValueCrc;
 
     /// <summary>Returns whether a pair of a leaf is as it was written, even if the leaf is not intact.</summary>
-    public bool IsSound(int element)
+    public bool IsSound(int element) => IsIntact || PairSumAt(element) == NodeChecksum.OfPair(KeyAt(element), ValueCrcAt(element));
+
+    /// <summary>Returns the sum that a leaf stores for a pair; null if it has none.</summary>
+    public uint? PairSumAt(int element)
     {
         var at = _sumsStart + (element * NodeChecksum.Bytes);
-        return IsIntact || (HasChecksum && at + NodeChecksum.Bytes <= Pages * reader.PageBytes
-            && BinaryPrimitives.ReadUInt32LittleEndian(Node[at..]) == NodeChecksum.OfPair(KeyAt(element), ValueCrcAt(element)));
+        return HasChecksum && at + NodeChecksum.Bytes <= Pages * reader.PageBytes
+            ? BinaryPrimitives.ReadUInt32LittleEndian(Node[at..])
+            : null;
     }
 
     /// <summary>Returns the child of a branch, or the root of a bucket in a leaf.</summary>

@@ -1,0 +1,107 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Tests.Differential;
+using Netcd.Platform;
+using Netcd.TestKit.Processes;
+using static Netcd.Ctl.Tests.BothApisFixture;
+
+namespace Netcd.Ctl.Tests.Recovery;
+
+/// <summary>Follows an operator from <c>scrub</c> to the commands that a damaged member prints.</summary>
+public sealed class DamagedMemberTests : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    private string Data => _directory.Child("data");
+
+    private string Db => Path.Combine(Data, "member", "snap", "db");
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task Scrub_names_the_damaged_key_and_both_printed_remedies_bring_it_back()
+    {
+        var backup = _directory.Child("backup");
+        string log;
+        using (var member = await TestMember.StartNetcdAsync(Data, "--backup-url", backup, "--enable-v2=false"))
+        {
+            await member.PutAsync("key", "<precious>");
+            await Poll.UntilAsync("db has the value", () => OffsetsOf(Db, "<precious>").Count > 0);
+            Assert.Contains("no pass has ended yet", (await member.RunAsync("scrub")).Output, StringComparison.Ordinal);
+            var sound = await member.RunAsync("scrub", "--now");
+            Assert.True(sound.ExitCode == 0 && sound.Output.Contains("the last pass ended at 2", StringComparison.Ordinal), $"{sound}");
+            await Poll.UntilAsync("the backup has the value", async () =>
+                (await RunAsync($"restore --backup-url {backup} --revision 2 --output-file {_directory.Child("probe")}")).ExitCode == 0
+                    ? ""
+                    : null, () => member.Server.Log);
+
+            Flip(Db, "<precious>");
+            var damaged = await member.RunAsync("--output", "json", "scrub", "--now");
+
+            Assert.Equal(5, damaged.ExitCode);
+            using var report = JsonDocument.Parse(damaged.Output);
+            Assert.Matches($"^{Regex.Escape(Db)}, byte \\d+: .* the key \"key\"", report.RootElement.GetProperty("damage")[0].GetString());
+            await Poll.UntilAsync("the log has the remedies", () => member.Server.Log.Contains("--salvage", StringComparison.Ordinal));
+            await member.Server.KillAsync();
+            log = member.Server.Log;
+        }
+
+        var advice = Regex.Match(log, @"netcdctl (restore .*--history .*) ; then start it with --data-dir (\S+)\. .*netcdctl (repair .*)");
+        Assert.True(advice.Success, log);
+        Assert.Equal(0, (await RunAsync(advice.Groups[1].Value)).ExitCode);
+        Assert.Contains($"Repaired {Db} without a loss", (await RunAsync(advice.Groups[3].Value)).Output, StringComparison.Ordinal);
+        foreach (var directory in (string[])[advice.Groups[2].Value, Data])
+        {
+            using var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, directory);
+            Assert.Equal("=<precious>", await etcd.ListAsync("key"));
+        }
+    }
+
+    [Fact]
+    public async Task A_member_with_peers_is_salvaged_only_if_they_are_given_up()
+    {
+        using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))
+        {
+            await etcd.V2.Keys.SetAsync("/lost", "<lost>");
+            await etcd.PutAsync("key", "kept");
+            var peer = $"http://127.0.0.1:{FreePorts.Take()}";
+            await etcd.V3.Members.AddAsync(new MemberAddRequest { PeerURLs = { peer }, IsLearner = true });
+            await etcd.PutAsync("key", "newer");
+            Assert.Contains("is locked", (await RunAsync($"repair --salvage --data-dir {Data}")).Errors, StringComparison.Ordinal);
+            await etcd.Server.StopAsync();
+        }
+
+        var wal = Path.Combine(Data, "member", "wal");
+        var segment = Directory.GetFiles(wal, "*.wal").Single();
+        Flip(segment, "<lost>");
+
+        var refused = await RunAsync($"repair --salvage --data-dir {Data}");
+        Assert.True(refused.ExitCode == 5 && refused.Errors.Contains("add --without-peers", StringComparison.Ordinal), $"{refused}");
+        Assert.Equal([segment], Directory.GetFiles(wal, "*.wal*"));
+
+        var salvaged = await RunAsync($"repair --salvage --without-peers --data-dir {Data}");
+        Assert.Matches("(?s)a v2 request for the key \"/lost\".* is ready to start with --force-new-cluster", salvaged.Output);
+        using var forced = await TestMember.StartNetcdAsync(Data, "--force-new-cluster");
+        Assert.Equal("=newer", await forced.ListAsync("key"));
+        Assert.Single((await forced.V3.Members.ListAsync(new MemberListRequest())).Members);
+    }
+
+    private static Task<CtlResult> RunAsync(string line) => Netcdctl.RunAsync("netcdctl", line.Trim().Split(' '), input: "");
+
+    /// <summary>Searches the first megabyte, also of a file that a member has locked.</summary>
+    private static List<int> OffsetsOf(string path, string text)
+    {
+        using var file = SystemFiles.Current.OpenUnlocked(path, FileAccess.Read);
+        var bytes = new byte[1 << 20];
+        var content = Encoding.Latin1.GetString(bytes, 0, RandomAccess.Read(file, bytes, fileOffset: 0));
+        return [.. Regex.Matches(content, Regex.Escape(text)).Select(static match => match.Index)];
+    }
+
+    private static void Flip(string path, string text)
+    {
+        using var file = SystemFiles.Current.OpenUnlocked(path, FileAccess.Write);
+        OffsetsOf(path, text).ForEach(offset => RandomAccess.Write(file, "!"u8, offset + 1));
+    }
+}

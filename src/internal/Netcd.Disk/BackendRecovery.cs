@@ -36,7 +36,7 @@ internal sealed class BackendRecovery(BackendFile backend, MemberMarkers markers
         {
             throw DataDirectoryException.BackendDamaged(
                 backend.FilePath, offset: null, "is missing or older than the snapshot beside it, and had v3 keys or users",
-                "Restore it from a backup or, to continue without them, start once with --allow-v3-keys. "
+                "Restore it from a backup or, to continue without them, run \"netcdctl repair --salvage\". "
                     + "A member of a cluster would then differ from the others: move its data directory away, and start it with --rejoin.");
         }
 

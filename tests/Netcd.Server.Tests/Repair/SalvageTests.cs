@@ -25,10 +25,13 @@ public sealed class SalvageTests
         Flip(_files, Db, "<value 7>");
         Flip(_files, FileWith(_files, Wal, "<value 7>"), "<value 7>");
         var damaged = _files.ReadAll(Db);
+        var histories = new BackupHistoryMarkers(_files, Directory);
+        histories.Set("5e1f03a7", isOwn: true);
 
         Assert.Equal(["revision 9 of the key \"k7\" is dropped: the key is gone"], Salvage());
 
         await AssertKeysAsync(missing: [7]);
+        Assert.Empty(histories.ListOwn()); // The backup has the key, so the member must not continue it.
         Assert.Equal(damaged, _files.ReadAll(Db + ".broken"));
     }
 
@@ -82,13 +85,13 @@ public sealed class SalvageTests
     }
 
     [Fact]
-    public async Task A_damaged_snapshot_is_set_aside_and_the_log_replaces_it()
+    public async Task A_damaged_snapshot_that_the_log_cannot_replace_costs_no_v3_key()
     {
         await FillAndStopAsync(SingleMember.Options);
         var snapshot = FileWith(_files, "/data/member/snap", "CurrentIndex");
         Flip(_files, snapshot, "CurrentIndex");
 
-        Assert.Empty(Salvage());
+        Assert.Matches(@"^the entries 2 to \d+ are dropped: v2 writes there are lost", Assert.Single(Salvage()));
 
         Assert.False(_files.FileExists(snapshot));
         await AssertKeysAsync(missing: []);

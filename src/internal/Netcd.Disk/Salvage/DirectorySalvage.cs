@@ -61,6 +61,13 @@ public static class DirectorySalvage
             }
         }
 
+        var histories = new BackupHistoryMarkers(fileSystem, layout.Member);
+        if (losses.Count > 0 && histories.ListOwn().Count > 0)
+        {
+            // The same entries no longer give the state that the backup has.
+            histories.StartAfter(log!.LastIndex); // Checked above.
+        }
+
         if (repaired.Count > 0 && fileSystem.FileExists(reader.Backend))
         {
             fileSystem.Rename(reader.Backend, reader.Backend + SegmentSet.BrokenSuffix);

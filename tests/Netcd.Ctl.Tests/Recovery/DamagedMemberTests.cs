@@ -70,6 +70,7 @@ public sealed class DamagedMemberTests : IDisposable
             await etcd.V3.Members.AddAsync(new MemberAddRequest { PeerURLs = { peer }, IsLearner = true });
             await etcd.PutAsync("key", "newer");
             Assert.Contains("is locked", (await RunAsync($"repair --salvage --data-dir {Data}")).Errors, StringComparison.Ordinal);
+            Assert.Contains("no report", (await etcd.RunAsync("scrub")).Output, StringComparison.Ordinal);
             await etcd.Server.StopAsync();
         }
 
@@ -86,6 +87,14 @@ public sealed class DamagedMemberTests : IDisposable
         using var forced = await TestMember.StartNetcdAsync(Data, "--force-new-cluster");
         Assert.Equal("=newer", await forced.ListAsync("key"));
         Assert.Single((await forced.V3.Members.ListAsync(new MemberListRequest())).Members);
+    }
+
+    [Fact]
+    public async Task Scrub_says_if_no_member_responds()
+    {
+        var result = await Netcdctl.RunAtAsync($"http://127.0.0.1:{FreePorts.Take()}", "--no-sync", "scrub");
+
+        Assert.True(result.ExitCode == 4 && result.Errors.Contains("Error: ", StringComparison.Ordinal), $"{result}");
     }
 
     private static Task<CtlResult> RunAsync(string line) => Netcdctl.RunAsync("netcdctl", line.Trim().Split(' '), input: "");

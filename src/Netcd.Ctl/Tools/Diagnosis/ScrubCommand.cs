@@ -25,7 +25,7 @@ internal static class ScrubCommand
     private static async Task<int> RunAsync(Invocation call)
     {
         using var cluster = await V2Session.OpenAsync(call);
-        var members = await ListAsync(cluster);
+        var members = await ListAsync(call, cluster);
         var results = await Task.WhenAll(members.Select(member => AskAsync(cluster.Options, member, call.Flags.Switch("now"))));
         foreach (var (member, (report, problem)) in members.Zip(results))
         {
@@ -35,20 +35,16 @@ internal static class ScrubCommand
         return results.All(static result => result.Report is { Damage: [], Failure: null }) ? ExitCode.Success : ExitCode.ClusterNotHealthy;
     }
 
-    private static async Task<IReadOnlyList<ClusterMember>> ListAsync(V2Session cluster)
+    private static async Task<IReadOnlyList<ClusterMember>> ListAsync(Invocation call, V2Session cluster)
     {
         try
         {
             return await cluster.Client.Members.ListAsync();
         }
-        catch (NetcdException problem) when (GrpcPort.IsHttpMissing(problem))
+        catch (NetcdException problem)
         {
-            if (await V3MemberList.ReadAsync(cluster.Options) is not { } seed)
-            {
-                throw;
-            }
-
-            return seed.Members;
+            var seed = GrpcPort.IsHttpMissing(problem) ? await V3MemberList.ReadAsync(cluster.Options) : null;
+            return seed?.Members ?? throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
         }
     }
 

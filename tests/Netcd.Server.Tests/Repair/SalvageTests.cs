@@ -26,7 +26,7 @@ public sealed class SalvageTests
         Flip(_files, FileWith(_files, Wal, "<value 7>"), "<value 7>");
         var damaged = _files.ReadAll(Db);
         var histories = new BackupHistoryMarkers(_files, Directory);
-        histories.Set("5e1f03a7", isOwn: true);
+        histories.SetTag("tag", history: "5e1f03a7");
 
         Assert.Equal(["revision 9 of the key \"k7\" is dropped: the key is gone"], Salvage());
 

@@ -37,6 +37,19 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
         expectedElections: 1);
 
     [Fact]
+    public void A_leader_whose_disk_slows_down_gradually_hands_over() => Run(
+        (simulation, leader) =>
+        {
+            for (var step = 1; step <= 8; step++)
+            {
+                var syncMax = VerySlowSync * step * step / 64;
+                simulation.Timeline.After(TimeSpan.FromMilliseconds(150 * step), () => leader.DiskSettings.SlowDown(syncMax));
+            }
+        },
+        after: TimeSpan.FromSeconds(3.8),
+        expectedElections: 1);
+
+    [Fact]
     public void A_leader_whose_disk_costs_nothing_stays() => Run(
         (_, leader) => leader.DiskSettings.SlowDown(SlowSync / 6), after: TimeSpan.FromSeconds(3.8), expectedElections: 0);
 

@@ -79,7 +79,7 @@ internal sealed class DriverComponents
                 failures.Tick,
                 () => ticks.Observe(node),
                 node.Tick,
-                .. CreateBackgroundJobs(members, v3),
+                .. CreateBackgroundJobs(members, v3, backend),
                 reads.Tick,
                 inFlight.Tick,
             ],
@@ -140,7 +140,7 @@ internal sealed class DriverComponents
         _shared.Clock);
 
     /// <summary>What runs at each tick, on the leader and on followers.</summary>
-    private List<Action> CreateBackgroundJobs(MembershipComponents members, V3Components v3)
+    private List<Action> CreateBackgroundJobs(MembershipComponents members, V3Components v3, BackendCommitter? backend)
     {
         var wayBack = new WayBackKeeper(
             _shared.Node, _shared.State.V2Store, _shared.Mixed.V2Gate, () => Snapshots.Barrier.IsSaved, _shared.Clock, _shared.Logger);
@@ -153,7 +153,7 @@ internal sealed class DriverComponents
             () => members.Promoter.Observe(_shared.Node),
             wayBack.Tick,
             _shared.Writes.Tick,
-            _shared.Disk.Tick,
+            () => _shared.Disk.Tick(backend),
             _shared.Scrubber.Tick,
         ];
         if (_shared.Options.AvoidsLeadership)

@@ -178,7 +178,7 @@ public sealed class Member : IAsyncDisposable
         _ => ProposalResult.BackendFailed,
     };
 
-    /// <summary>Whether a write or a sync of the WAL has not returned for a request timeout. Writes are rejected until it does.</summary>
+    /// <summary>Whether a write or a sync has not returned for a request timeout. Writes are rejected until it does.</summary>
     public bool IsDiskStalled => _parts.Disk.IsStalled;
 
     /// <summary>Whether the member takes no more entries until its disk has caught up.</summary>

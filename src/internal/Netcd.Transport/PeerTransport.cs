@@ -12,6 +12,11 @@ namespace Netcd.Transport;
 /// <summary>The peer transport over HTTP, compatible with etcd's rafthttp. Thread-safe.</summary>
 public sealed class PeerTransport : IPeerTransport
 {
+    /// <summary>The caller's thread sends so many entries by itself. For more, it pays to wake the writers, which batch them.</summary>
+    private const int DirectEntriesMax = 8;
+
+    private const int DirectEntryBytesMax = 8 * 1024;
+
     private readonly PeerHttp _http;
     private readonly PeerSet _peers;
 
@@ -55,6 +60,7 @@ public sealed class PeerTransport : IPeerTransport
     public void Send(IReadOnlyList<Message> messages)
     {
         ArgumentNullException.ThrowIfNull(messages);
+        var hasFewEntries = HasFewEntries(messages);
         foreach (var message in messages)
         {
             if (_peers.Find(message.To) is { } peer)
@@ -64,7 +70,7 @@ public sealed class PeerTransport : IPeerTransport
                     Statistics.Sent.Record(MessageSize.BytesOf(message));
                 }
 
-                peer.Send(message);
+                peer.Send(message, isDirect: hasFewEntries || message.Entries.Count == 0);
             }
             else
             {
@@ -85,5 +91,23 @@ public sealed class PeerTransport : IPeerTransport
     {
         await _peers.StopAsync();
         _http.Dispose();
+    }
+
+    private static bool HasFewEntries(IReadOnlyList<Message> messages)
+    {
+        var count = 0;
+        for (var i = 0; i < messages.Count; i++)
+        {
+            var entries = messages[i].Entries;
+            for (var j = 0; j < entries.Count; j++)
+            {
+                if (++count > DirectEntriesMax || entries[j].Data.Length > DirectEntryBytesMax)
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
     }
 }

@@ -151,7 +151,7 @@ public class SnapshotTransferTests
         Assert.False(read.IsCompleted); // The read has its index and waits for the store to reach it.
         var applied = lagging.Progress.AppliedIndex;
         var (syncs, early) = (0, 0);
-        cluster.DiskOf(lagging.Statistics.Self.Name).Syncing = () =>
+        cluster.DiskOf(lagging.Statistics.Self.Name).Syncing = _ =>
         {
             syncs++;
             var isOld = RunningCluster.Read(lagging, "/last") is null;

@@ -5,6 +5,7 @@ using Netcd.Store.V2;
 using Netcd.Store.V2.Watching;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;
+using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Faults;
 
@@ -95,6 +96,34 @@ public sealed class StalledDiskTests
         }
 
         await cluster.TickUntilAsync(() => RunningCluster.Read(follower, "/a") == $"15{value}", "the follower has caught up");
+    }
+
+    [Fact]
+    public async Task A_leader_whose_db_hangs_beside_a_healthy_WAL_ends_its_watches_and_hands_over()
+    {
+        var memory = new MemoryBudget(16 * MemoryBudget.MiB);
+        await using var cluster = await RunningCluster.BootstrapAsync(
+            options => options with { ServesV3 = true, Memory = options.Name == "a" ? memory : options.Memory }, "a", "b", "c");
+        await cluster.PublishedAsync();
+        var stalled = cluster["a"];
+        if (await cluster.LeaderAsync() is var leader && leader != stalled)
+        {
+            await cluster.TickUntilDoneAsync(leader.TransferLeadershipAsync(stalled.Id));
+        }
+
+        using (new SyncStall(cluster.DiskOf("a"), suffix: "/db"))
+        {
+            var put = V3ReplicationTests.Put("k", new string('x', (int)memory.UnsavedBytesMax));
+            var proposal = stalled.Proposals.ProposeRequestAsync(EntryKind.Put, put, int.MaxValue, default).AsTask();
+            Assert.IsType<ProposalResult.V3Applied>(await cluster.TickUntilDoneAsync(proposal));
+            await TickUntilStalledAsync(stalled, () => cluster.Clock.Advance(TimeSpan.FromMilliseconds(100)), [.. cluster.Members]);
+
+            await Poll.UntilAsync("its watches end", () => stalled.FallingBehind.IsCancellationRequested);
+            cluster.Clock.Advance(TimeSpan.FromMilliseconds(100));
+            await Poll.UntilAsync("another member leads", () => cluster.FindLeader() is { } next && next != stalled);
+        }
+
+        await cluster.TickUntilAsync(() => !stalled.IsDiskStalled, "the disk responds");
     }
 
     private static async Task<(Member Follower, MemoryFileSystem Disk)> FindFollowerAsync(RunningCluster cluster)

@@ -45,7 +45,7 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
 
     public void Sync()
     {
-        fileSystem.CountSync();
+        fileSystem.CountSync(Path);
         Action sync = fileSystem.DeferredSyncs is { } deferred ? () => deferred.Add(node.BeginSync()) : node.Sync;
         fileSystem.Mutate("sync", Path, offset: null, sync, onFailure: node.FailSync);
     }

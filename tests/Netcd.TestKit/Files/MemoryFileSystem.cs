@@ -27,7 +27,7 @@ public sealed class MemoryFileSystem : IFileSystem
     public int Syncs => Volatile.Read(ref _syncs);
 
     /// <summary>Called at each file sync, on the syncing thread.</summary>
-    public Action? Syncing { get; set; }
+    public Action<string>? Syncing { get; set; }
 
     /// <summary>While set, a file sync has no effect until the action that it adds here is called. For a single thread.</summary>
     public List<Action>? DeferredSyncs { get; set; }
@@ -126,10 +126,10 @@ public sealed class MemoryFileSystem : IFileSystem
         }
     }
 
-    internal void CountSync()
+    internal void CountSync(string path)
     {
         Interlocked.Increment(ref _syncs);
-        Syncing?.Invoke();
+        Syncing?.Invoke(path);
     }
 
     public IFile Open(string path, FileOpenMode use)

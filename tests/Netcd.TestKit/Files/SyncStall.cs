@@ -1,15 +1,18 @@
 namespace Netcd.TestKit.Files;
 
-/// <summary>Blocks every file sync of a disk until it is disposed of.</summary>
+/// <summary>Blocks the syncs of a disk, or of the files whose path ends with a suffix, until it is disposed of.</summary>
 public sealed class SyncStall : IDisposable
 {
     private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new();
 
-    public SyncStall(MemoryFileSystem disk) => disk.Syncing = () =>
+    public SyncStall(MemoryFileSystem disk, string suffix = "") => disk.Syncing = path =>
     {
-        _begun.TrySetResult();
-        _ended.Task.Wait();
+        if (path.EndsWith(suffix, StringComparison.Ordinal))
+        {
+            _begun.TrySetResult();
+            _ended.Task.Wait();
+        }
     };
 
     /// <summary>Completes when a thread is blocked.</summary>

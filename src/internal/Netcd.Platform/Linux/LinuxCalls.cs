@@ -39,6 +39,9 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int SetVariable(string name, string value, int overwrite);
 
+    [LibraryImport("libc", EntryPoint = "syscall")]
+    public static partial nint Futex(nint systemCall, ref int word, nint operation, nint value, ReadOnlySpan<nint> timeout);
+
     /// <summary>The start of struct statx, which is the same on all architectures.</summary>
     [StructLayout(LayoutKind.Sequential, Size = 256)]
     public struct FileStatus

@@ -4,12 +4,13 @@ using Netcd.Raft;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Snapshots;
 using Netcd.Server.Storage;
 using Netcd.Store.V2;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>Bounds what waits for the WAL's disk, in bytes and in time. The driver updates it, and any thread may read it.</summary>
+/// <summary>Bounds what waits for the disk, in bytes and in time. The driver updates it, and any thread may read it.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "Its token source has no timer, and callers may hold its token after a stop.")]
 internal sealed class DiskWatchdog(RaftNode node, WalQueue wal, V2Store v2Store, MemberOptions options, ILogger logger)
 {
@@ -29,7 +30,7 @@ internal sealed class DiskWatchdog(RaftNode node, WalQueue wal, V2Store v2Store,
         set => _isFull = value;
     }
 
-    /// <summary>Whether a write or a sync has not returned for a request timeout.</summary>
+    /// <summary>Whether a write or a sync of the WAL, or a commit to <c>db</c>, has held the member up for a request timeout.</summary>
     public bool IsStalled => _isOverdue && !_isFull;
 
     /// <summary>Whether something has waited for a request timeout, for whatever reason.</summary>
@@ -47,16 +48,17 @@ internal sealed class DiskWatchdog(RaftNode node, WalQueue wal, V2Store v2Store,
     /// <summary>Canceled while the member takes no entries and the others may go on, so that its watches would miss events.</summary>
     public CancellationToken FallingBehind => _fallingBehind.Token;
 
-    public void Tick()
+    /// <param name="backend">Null if the member keeps no v3 data.</param>
+    public void Tick(BackendCommitter? backend)
     {
         Volatile.Write(ref _waitedTicks, wal.Tick());
-        _isOverdue = _waitedTicks >= _ticksMax;
+        _isOverdue = _waitedTicks >= _ticksMax || backend?.TicksAtLimit >= _ticksMax;
         if (IsStalled != _hasLoggedStall)
         {
             LogChange();
         }
 
-        if (_isOverdue && !node.Configuration.IsSoleVoter(node.Id))
+        if ((_isOverdue || backend is { Failure: not null, IsFarBehind: true }) && !node.Configuration.IsSoleVoter(node.Id))
         {
             EndWatches();
         }
@@ -69,9 +71,13 @@ internal sealed class DiskWatchdog(RaftNode node, WalQueue wal, V2Store v2Store,
     private void LogChange()
     {
         _hasLoggedStall = IsStalled;
-        if (IsStalled)
+        if (IsStalled && _waitedTicks >= _ticksMax)
         {
-            MemberLog.DiskStalled(logger, options.WalDirectory ?? options.DataDirectory, (long)Waited.TotalSeconds);
+            MemberLog.DiskStalled(logger, "the WAL", options.WalDirectory ?? options.DataDirectory, (long)Waited.TotalSeconds);
+        }
+        else if (IsStalled)
+        {
+            MemberLog.DiskStalled(logger, "db", options.DataDirectory, (long)options.RequestTimeout.TotalSeconds);
         }
         else if (!_isFull)
         {

@@ -59,17 +59,24 @@ internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberO
             _lagging.Enqueue((next.Write, next.QueuedAt, time.GetElapsedTime(next.QueuedAt)));
         }
 
-        if (!_lagging.TryPeek(out var oldest) || node.Role != RaftRole.Leader)
+        if (!isTick || node.Role != RaftRole.Leader || node.IsTransferringLeadership)
         {
             return;
         }
 
-        var waited = time.GetElapsedTime(oldest.QueuedAt);
-        var isSlow = !disk.IsFull && waited >= Factor * oldest.QuorumTook
-            && (disk.Waited >= options.ElectionTimeout / 2 || disk.IsAtByteLimit);
-        if (isTick && !node.IsTransferringLeadership && (disk.IsOverdue || (isSlow && !IsPaused)))
+        if (_lagging.TryPeek(out var oldest))
         {
-            HandOver(waited, oldest.QuorumTook);
+            var waited = time.GetElapsedTime(oldest.QueuedAt);
+            var isSlow = !disk.IsFull && waited >= Factor * oldest.QuorumTook
+                && (disk.Waited >= options.ElectionTimeout / 2 || disk.IsAtByteLimit);
+            if (disk.IsOverdue || (isSlow && !IsPaused))
+            {
+                HandOver(waited, oldest.QuorumTook);
+            }
+        }
+        else if (disk.IsStalled && node.SyncedByFollowers >= node.CommitIndex && _unsynced.Count == 0)
+        {
+            HandOver(options.RequestTimeout, TimeSpan.Zero); // What hangs has no entries: a commit index, a snapshot's mark or db.
         }
     }
 

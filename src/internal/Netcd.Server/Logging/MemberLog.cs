@@ -411,9 +411,9 @@ internal static partial class MemberLog
     public static partial void SlowDisk(ILogger logger, long ownMs, long quorumMs, MemberId successor);
 
     [LoggerMessage(EventId = 3910, Level = LogLevel.Error,
-        Message = "this member's disk hangs: a write or sync of the WAL in {Directory} has waited for {Seconds} s. Until the disk "
+        Message = "this member's disk hangs: a write or sync of {File} in {Directory} has waited for {Seconds} s. Until the disk "
             + "responds, the member refuses writes, is not ready, and in a cluster ends its watches. Check that disk and the kernel's log")]
-    public static partial void DiskStalled(ILogger logger, string directory, long seconds);
+    public static partial void DiskStalled(ILogger logger, string file, string directory, long seconds);
 
     [LoggerMessage(EventId = 3911, Level = LogLevel.Information, Message = "this member's disk responds again")]
     public static partial void DiskResponds(ILogger logger);

@@ -1,3 +1,5 @@
+using Netcd.Platform;
+
 namespace Netcd.Server.Scheduling;
 
 /// <summary>Runs the driver, the WAL's write and its sync on three threads, so that none of the jobs waits for another.</summary>
@@ -10,12 +12,12 @@ internal sealed class DriverThreads
     private const int DriverJob = 0;
     private const int NoJob = -1;
 
-    private readonly object _gate = new();
+    private readonly Lock _gate = new();
     private readonly IDriverLoop _driver;
     private readonly IJob[] _jobs; // In the order in which a write passes them.
     private readonly bool[] _isRunning;
-    private int _idleCount;
-    private bool _isWaking;
+    private readonly List<ThreadSignal> _idle = []; // The thread that ran last is woken first: its caches are warm.
+    private ThreadSignal? _waking;
 
     private DriverThreads(IDriverLoop driver)
     {
@@ -36,58 +38,73 @@ internal sealed class DriverThreads
 
     private void OnWork()
     {
+        ThreadSignal? woken;
         lock (_gate)
         {
-            if (!_isRunning[DriverJob]) // Otherwise its thread looks for work afterwards.
-            {
-                WakeOne();
-            }
+            woken = _isRunning[DriverJob] ? null : ChooseToWake(); // The driver's thread looks for work afterwards.
         }
+
+        woken?.Wake();
     }
 
     private void Work()
     {
-        for (var job = TakeNext(NoJob); job != NoJob; job = TakeNext(job))
+        var signal = ThreadSignal.Create();
+        var job = NoJob;
+        while (TryTakeNext(ref job, signal, out var timeoutMs))
         {
-            _jobs[job].Run();
-            _jobs[job].Complete();
+            if (job == NoJob)
+            {
+                signal.Wait(timeoutMs);
+            }
+            else
+            {
+                _jobs[job].Run();
+                _jobs[job].Complete();
+            }
         }
     }
 
-    /// <summary>Waits for a job that is due, and marks it as running. Returns <see cref="NoJob"/> once the member has stopped.</summary>
-    private int TakeNext(int finished)
+    /// <summary>Marks a job that is due as running, or else this thread as idle. Returns false once the member has stopped.</summary>
+    /// <param name="job">The job that this thread has finished, and then the one that it takes.</param>
+    /// <param name="signal">Wakes this thread.</param>
+    /// <param name="timeoutMs">How long an idle thread may sleep.</param>
+    private bool TryTakeNext(ref int job, ThreadSignal signal, out int timeoutMs)
     {
+        ThreadSignal? woken = null;
         lock (_gate)
         {
-            if (finished != NoJob)
+            if (job == NoJob)
             {
-                _isRunning[finished] = false;
+                _idle.Remove(signal);
+                _waking = _waking == signal ? null : _waking;
+            }
+            else
+            {
+                _isRunning[job] = false;
             }
 
-            for (var first = finished + 1; !_driver.IsFinished; first = DriverJob)
+            timeoutMs = _driver.PollTick();
+            if (_driver.IsFinished)
             {
-                var timeoutMs = _driver.PollTick();
-                var job = FindDue(first);
-                if (job != NoJob)
-                {
-                    _isRunning[job] = true;
-                    if (job != DriverJob && FindDue(DriverJob) != NoJob)
-                    {
-                        WakeOne();
-                    }
-
-                    return job;
-                }
-
-                _idleCount++;
-                Monitor.Wait(_gate, timeoutMs);
-                _idleCount--;
-                _isWaking = false;
+                _idle.ForEach(static idle => idle.Wake());
+                return false;
             }
 
-            Monitor.PulseAll(_gate);
-            return NoJob;
+            job = FindDue(job + 1);
+            if (job == NoJob)
+            {
+                _idle.Add(signal);
+            }
+            else
+            {
+                _isRunning[job] = true;
+                woken = job != DriverJob && FindDue(DriverJob) != NoJob ? ChooseToWake() : null;
+            }
         }
+
+        woken?.Wake();
+        return true;
     }
 
     /// <summary>Searches in a circle, so that no job starves another.</summary>
@@ -105,12 +122,6 @@ internal sealed class DriverThreads
         return NoJob;
     }
 
-    private void WakeOne()
-    {
-        if (_idleCount > 0 && !_isWaking)
-        {
-            _isWaking = true;
-            Monitor.Pulse(_gate);
-        }
-    }
+    /// <summary>Returns null if a thread is already waking up, or none is idle.</summary>
+    private ThreadSignal? ChooseToWake() => _waking is null && _idle is [.., var last] ? _waking = last : null;
 }

@@ -61,6 +61,9 @@ internal sealed class BackendCommitter
     /// <summary>Whether so much is unsaved that a follower should take no more entries.</summary>
     public bool IsFarBehind => _state.V3Store.ReadSize().UnsavedBytes > 2 * _options.Memory.UnsavedBytesMax;
 
+    /// <summary>For how many ticks the running commit has kept so much unsaved that the member pushes back.</summary>
+    public long TicksAtLimit { get; private set; }
+
     /// <summary>Records that a v3 entry was applied.</summary>
     public void OnV3Entry(ulong index)
     {
@@ -85,9 +88,11 @@ internal sealed class BackendCommitter
     {
         if (!_running.IsCompleted)
         {
+            TicksAtLimit += isTick && _state.V3Store.ReadSize().UnsavedBytes > _options.Memory.UnsavedBytesMax ? 1 : 0;
             return false;
         }
 
+        TicksAtLimit = 0;
         if (!_running.GetAwaiter().GetResult()) // It is complete. This rethrows any unhandled failure.
         {
             (_running, _failedAt, _isRetrying) = (Task.FromResult(true), _time.GetTimestamp(), true);

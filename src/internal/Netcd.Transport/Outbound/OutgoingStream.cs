@@ -44,12 +44,9 @@ internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
     public bool IsClosed => _isClosed;
 
     /// <summary>Enqueues a message. Returns false if the queue is full or closed.</summary>
-    /// <remarks>
-    /// Fast path: if the stream is idle, the caller's thread sends a message without entries directly, which is cheaper than waking the
-    /// writer.
-    /// </remarks>
-    public bool TryQueue(Message message) =>
-        (message.Entries.Count == 0 && TrySend(message)) || _queue.Writer.TryWrite(message);
+    /// <param name="message">The message.</param>
+    /// <param name="isDirect">Whether the caller's thread sends it if the stream is idle, instead of waking the writer.</param>
+    public bool TryQueue(Message message, bool isDirect) => (isDirect && TrySend(message)) || _queue.Writer.TryWrite(message);
 
     /// <summary>Makes <see cref="RunAsync"/> complete soon. Queued messages are lost.</summary>
     public void Close()

@@ -42,7 +42,7 @@ internal sealed class Peer : IAsyncDisposable
     public void Update(IReadOnlyList<string> peerUrls) => _contact.Urls.Replace(peerUrls);
 
     /// <summary>Sends the message on the best available route. Drops it if that route's queue is full.</summary>
-    public void Send(Message message)
+    public void Send(Message message, bool isDirect)
     {
         if (_contact.IsExcluded)
         {
@@ -50,7 +50,7 @@ internal sealed class Peer : IAsyncDisposable
         }
 
         var slot = message.Type == MessageType.Append && _appends.IsAttached ? _appends : _messages;
-        var isQueued = slot.IsAttached ? slot.TryQueue(message) : _pipeline.TryQueue(message);
+        var isQueued = slot.IsAttached ? slot.TryQueue(message, isDirect) : _pipeline.TryQueue(message);
         if (!isQueued)
         {
             _contact.ReportDropped(slot.IsAttached ? slot.Source : Pipeline.Source);

@@ -17,7 +17,7 @@ internal sealed class StreamSlot(PeerContext contact, StreamKind kind)
     public bool IsAttached => _stream is { IsClosed: false };
 
     /// <summary>Enqueues a message. Returns false if there is no stream or its queue is full.</summary>
-    public bool TryQueue(Message message) => _stream is { } stream && stream.TryQueue(message);
+    public bool TryQueue(Message message, bool isDirect) => _stream is { } stream && stream.TryQueue(message, isDirect);
 
     /// <summary>Replaces the current stream with a new one and writes to it until it closes.</summary>
     public async Task ServeAsync(HttpExchange exchange)

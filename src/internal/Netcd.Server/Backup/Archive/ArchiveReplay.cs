@@ -23,7 +23,7 @@ public sealed class ArchiveReplay : IDisposable
     private Stack<LogSegmentName> _path = [];
     private ChainHead _head;
     private LogSegment? _segment;
-    private ReadAhead? _ahead;
+    private ObjectReadAhead? _ahead;
     private int _position;
     private Entry? _last;
 
@@ -237,7 +237,7 @@ public sealed class ArchiveReplay : IDisposable
         {
             _path = _segments.Find(_head.Last.Id.Index, FindNextStop());
             _ahead?.Dispose();
-            _ahead = new ReadAhead(_archive, _path.Select(_segments.ObjectOf));
+            _ahead = new ObjectReadAhead(_archive, _path.Select(_segments.ObjectOf));
         }
 
         if (!_path.TryPeek(out var name) || name.First > _head.NextIndex)
@@ -273,7 +273,7 @@ public sealed class ArchiveReplay : IDisposable
     private IEnumerable<ReadOnlyMemory<byte>> ReadParts(int first, int end)
     {
         var names = Enumerable.Range(first, end - first).Select(_base.PartName).ToList();
-        using var ahead = new ReadAhead(_archive, names.Select(static name => new ListedObject(name, BaseManifest.PartBytes)));
+        using var ahead = new ObjectReadAhead(_archive, names.Select(static name => new ListedObject(name, BaseManifest.PartBytes)));
         foreach (var part in names.Select(ahead.Read))
         {
             _onRead(part.Length);

@@ -6,7 +6,7 @@ using Netcd.Server.Options;
 
 namespace Netcd.Server.Tests.Backup;
 
-public sealed class ReadAheadTests
+public sealed class ObjectReadAheadTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
     private static readonly List<string> Names = [.. Enumerable.Range(0, 200).Select(static number => $"{number:d3}")];
@@ -30,7 +30,7 @@ public sealed class ReadAheadTests
                 released.Wait();
             }
         });
-        using var ahead = new ReadAhead(archive, Names.Select(static name => new ListedObject(name, Bytes: 100)));
+        using var ahead = new ObjectReadAhead(archive, Names.Select(static name => new ListedObject(name, Bytes: 100)));
 
         ahead.Read(Names[0]);
 
@@ -45,7 +45,7 @@ public sealed class ReadAheadTests
     public void A_failure_reaches_only_the_reader_of_its_object()
     {
         using var archive = Open(1_000_000, static name => _ = name == Names[20] ? throw new IOException("refused") : 0);
-        using var ahead = new ReadAhead(archive, Names.Select(static name => new ListedObject(name, Bytes: 100)));
+        using var ahead = new ObjectReadAhead(archive, Names.Select(static name => new ListedObject(name, Bytes: 100)));
 
         Names[..20].ForEach(name => ahead.Read(name));
 

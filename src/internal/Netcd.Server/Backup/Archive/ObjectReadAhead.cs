@@ -5,7 +5,7 @@ namespace Netcd.Server.Backup.Archive;
 /// <summary>Downloads and unpacks the next objects of a list while one reader takes them in order.</summary>
 /// <param name="archive">The archive. Half of its <see cref="ArchiveStore.ReadAheadBytes"/> are for downloads, half for content.</param>
 /// <param name="objects">The objects, with their sizes in the store.</param>
-internal sealed class ReadAhead(ArchiveStore archive, IEnumerable<ListedObject> objects) : IDisposable
+internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedObject> objects) : IDisposable
 {
     /// <summary>At 30 ms each, these are 2,000 requests a second. S3 allows 5,500 for a prefix.</summary>
     private const int ObjectsMax = 64;

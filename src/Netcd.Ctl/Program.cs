@@ -3,6 +3,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Certificates;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Migration;
 using Netcd.Ctl.Tools.Recovery;
@@ -29,6 +30,7 @@ internal static class Program
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
         ScrubCommand.Command,
         DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, ArchiveCommands.Undo, V2HealthCommand.EndpointGroup,
+        CertCommands.Group,
     ];
 
     private static async Task<int> Main(string[] args)

@@ -7,7 +7,9 @@ internal sealed record Command(string Name, string Usage)
     public string Arguments { get; init; } = "";
 
     /// <summary>The maximum number of arguments. etcdctl ignores extra arguments, so the commands shared with it do too.</summary>
-    public int ArgumentsMax => IsEtcdctlCommand ? int.MaxValue : Arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
+    public int ArgumentsMax => IsEtcdctlCommand || Arguments.EndsWith("...]", StringComparison.Ordinal)
+        ? int.MaxValue
+        : Arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
 
     public string Description { get; init; } = "";
 

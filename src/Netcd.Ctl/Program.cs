@@ -28,9 +28,8 @@ internal static class Program
         RecoveryCommands.Backup, V2HealthCommand.Command, .. V2KeyCommands.All, .. V2WatchCommands.All,
         V2MemberCommands.Group, V2UserCommands.Group, V2RoleCommands.Group, V2AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
-        ScrubCommand.Command,
         DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, ArchiveCommands.Undo, V2HealthCommand.EndpointGroup,
-        CertCommands.Group,
+        ScrubCommand.Command, CertCommands.Group,
     ];
 
     private static async Task<int> Main(string[] args)
@@ -62,6 +61,9 @@ internal static class Program
         }
     }
 
+    /// <summary>Returns the table of the v2 commands and netcdctl's own.</summary>
+    internal static Command[] V2Commands(string name) => [.. Commands, CompletionCommand.ForV2(() => AllCommands(name))];
+
     private static async Task<int> DispatchAsync(
         string name, IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
     {
@@ -70,14 +72,16 @@ internal static class Program
             return await new V3CommandLineTool(V3Commands.Etcdutl()).RunAsync(arguments, console, variables);
         }
 
-        Command[] v2 = [.. Commands, CompletionCommand.ForV2(() => AllCommands(name))];
+        var v2 = V2Commands(name);
+        var map = name == "netcdctl" ? new CommandMap(v2) : null;
         var v3 = V3Commands.Etcdctl(name, () => AllCommands(name));
         var (command, isV3, notice) = new ApiSelector(v2, v3).Select(arguments, variables);
         if (isV3)
         {
             try
             {
-                return await new V3CommandLineTool(v3) { IsGuessed = notice is not null }.RunAsync(arguments, console, variables);
+                var v3Tool = new V3CommandLineTool(v3) { IsGuessed = notice is not null, Map = map };
+                return await v3Tool.RunAsync(arguments, console, variables);
             }
             catch (V2MeantException meant)
             {
@@ -95,7 +99,7 @@ internal static class Program
         var tool = new CommandLineTool(name, version, v2, GlobalFlags.All, GlobalFlags.Extra)
         {
             Aliases = isOwn ? FlagAliases.OfOwnCommands : ParsedFlags.NoAliases,
-            V3Commands = v3.Subcommands,
+            Map = map,
             Notice = notice,
         };
         try

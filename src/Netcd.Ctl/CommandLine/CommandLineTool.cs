@@ -23,8 +23,8 @@ internal sealed class CommandLineTool(
     /// <summary>Further names of global flags.</summary>
     public IReadOnlyDictionary<string, string> Aliases { get; init; } = ParsedFlags.NoAliases;
 
-    /// <summary>The commands of the v3 table, which netcdctl's help lists too.</summary>
-    public IReadOnlyList<Command> V3Commands { get; init; } = [];
+    /// <summary>The program's help; null for that of etcdctl.</summary>
+    public CommandMap? Map { get; init; }
 
     /// <summary>What to say about the choice of the v2 API.</summary>
     public V2Notice? Notice { get; init; }
@@ -191,14 +191,11 @@ internal sealed class CommandLineTool(
     private Command AsListed(Command command) =>
         IsEtcdctl ? command : command with { Flags = [.. command.Flags, .. command.ExtraFlags] };
 
-    private string ProgramPage()
-    {
-        var listed = commands.Where(command => command.IsEtcdctlCommand || !IsEtcdctl);
-        var v3Only = V3Commands.Where(v3 => !IsEtcdctl && v3.Name != "help" && commands.All(v2 => v2.Name != v3.Name))
-            .Select(v3 => v3 with { Usage = $"v3: {v3.Usage}" });
-        return HelpPages.OfProgram(
-            name, name, Usage, version, [.. listed, .. v3Only, HelpCommand], IsEtcdctl ? _globalFlags.Except(extraFlags) : _globalFlags);
-    }
+    private string ProgramPage() => Map is not null
+        ? Map.Format() + HelpPages.GlobalOptions(_globalFlags)
+        : HelpPages.OfProgram(
+            name, name, Usage, version, [.. commands.Where(command => command.IsEtcdctlCommand), HelpCommand],
+            _globalFlags.Except(extraFlags));
 
     private int ShowTopic(IReadOnlyList<Command> candidates, string path, string topic, Terminal console)
     {

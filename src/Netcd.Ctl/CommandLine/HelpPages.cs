@@ -20,9 +20,10 @@ internal static class HelpPages
 
         COMMANDS:
         {Columns(commands.Select(Line))}
-        GLOBAL OPTIONS:
-        {Columns(flags.Select(Line))}
-        """.TrimEnd('\n') + "\n";
+        {GlobalOptions(flags)}
+        """;
+
+    public static string GlobalOptions(IEnumerable<CommandFlag> flags) => $"GLOBAL OPTIONS:\n{Columns(flags.Select(Line))}";
 
     /// <summary>Formats the help of a group that was invoked without a subcommand.</summary>
     public static string OfGroup(string calledAs, Command group, IEnumerable<CommandFlag> flags) =>
@@ -48,6 +49,11 @@ internal static class HelpPages
         if (command.Description.Length > 0)
         {
             page.Append("\n\nDESCRIPTION:\n   ").Append(command.Description);
+        }
+
+        if (CommandMap.ExamplesOf(calledAs).ToArray() is { Length: > 0 } examples)
+        {
+            page.Append("\n\nEXAMPLE:\n   ").AppendJoin("\n   ", examples);
         }
 
         if (command.Flags.Count > 0)

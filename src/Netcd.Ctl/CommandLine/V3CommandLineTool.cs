@@ -16,6 +16,9 @@ internal sealed class V3CommandLineTool(Command root)
     /// <inheritdoc cref="Invocation.IsV3Guessed"/>
     public bool IsGuessed { get; init; }
 
+    /// <inheritdoc cref="CommandLineTool.Map"/>
+    public CommandMap? Map { get; init; }
+
     private bool IsEtcdutl => root.Name == "etcdutl";
 
     private IReadOnlyDictionary<string, string> Aliases => IsEtcdutl ? ParsedFlags.NoAliases : FlagAliases.OfV3Commands;
@@ -88,7 +91,10 @@ internal sealed class V3CommandLineTool(Command root)
         return ExitCode.Success;
     }
 
-    private string PageOf(CommandPath path) => IsEtcdutl ? V3HelpPages.OfEtcdutl(path) : V3HelpPages.OfEtcdctl(path);
+    private string PageOf(CommandPath path) =>
+        IsEtcdutl ? V3HelpPages.OfEtcdutl(path)
+        : path.IsRoot && Map is not null ? Map.Format() + V3HelpPages.GlobalOptions(path.OwnFlags)
+        : V3HelpPages.OfEtcdctl(path);
 
     private static string? MissingFlags(Command command, ParsedFlags values) =>
         command.Flags.Where(flag => flag.IsRequired && !values.IsGiven(flag.Name)).Select(flag => $"\"{flag.Name}\"")

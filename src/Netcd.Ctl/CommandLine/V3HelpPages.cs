@@ -30,11 +30,14 @@ internal static class V3HelpPages
         page.Append("\nOPTIONS:\n").Append(AlignWithTabs("", Sorted(path.OwnFlags).Select(EtcdctlLine)));
         if (!path.IsRoot)
         {
-            page.Append("\nGLOBAL OPTIONS:\n").Append(AlignWithTabs("", Sorted(path.InheritedFlags).Select(EtcdctlLine)));
+            page.Append('\n').Append(GlobalOptions(path.InheritedFlags));
         }
 
         return page.Append('\n').ToString();
     }
+
+    public static string GlobalOptions(IEnumerable<CommandFlag> flags) =>
+        $"GLOBAL OPTIONS:\n{AlignWithTabs("", Sorted(flags).Select(EtcdctlLine))}";
 
     public static string OfEtcdutl(CommandPath path)
     {

@@ -1,3 +1,5 @@
+using Netcd.Ctl.CommandLine;
+
 namespace Netcd.Ctl.Tests.Terminals;
 
 public sealed class CtlManPageTests
@@ -12,10 +14,8 @@ public sealed class CtlManPageTests
         }
 
         var page = (await File.ReadAllTextAsync(Path.Combine(folder.FullName, "packaging", "netcdctl.1"))).Replace("\\-", "-");
-        var help = (await Netcdctl.RunAsync("netcdctl", ["help"], input: "")).Output;
 
-        var commands = help[help.IndexOf("COMMANDS:", StringComparison.Ordinal)..help.IndexOf("GLOBAL OPTIONS:", StringComparison.Ordinal)]
-            .Split('\n').Skip(1).Select(line => line.Trim().Split([' ', '\t', ','])[0]).Where(name => name.Length > 0 && name != "help");
+        var commands = CommandMap.Groups.SelectMany(group => group.Rows).Select(row => row.Name).ToArray();
         Assert.Contains("make-mirror", commands);
         Assert.All(commands, command => Assert.Contains(command, page, StringComparison.Ordinal));
     }

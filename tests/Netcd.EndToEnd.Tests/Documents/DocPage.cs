@@ -34,24 +34,38 @@ internal sealed partial class DocPage(string name)
     /// <summary>The headings of the sections whose commands need Kubernetes.</summary>
     public IEnumerable<string> KubernetesBlockHeadings => KubernetesBlock().Matches(Text).Select(block => block.Groups[1].Value);
 
+    /// <summary>For each block, the output that the page shows after it, or null.</summary>
+    public IReadOnlyList<ExpectedOutput?> Outputs =>
+    [
+        .. TableOfCommands().Matches(Text).Select(_ => (ExpectedOutput?)null),
+        .. ShellBlock().Matches(Text).Select(
+            block => block.Groups["output"] is { Success: true } output ? new ExpectedOutput(output.Value) : null),
+    ];
+
     private string Text { get; } = File.ReadAllText(Path.Combine(Repository, name));
 
     private IReadOnlyList<string> Blocks =>
     [
         .. TableOfCommands().Matches(Text).Select(table => string.Concat(
             CommandOfRow().Matches(table.Value).Select(row => $"{row.Groups[1].Value}\n"))),
-        .. ShellBlock().Matches(Text).Select(block => block.Groups[1].Value),
+        .. ShellBlock().Matches(Text).Select(
+            block => block.Groups["url"].Success ? $"curl {block.Groups["url"]} >/dev/null\n" : block.Groups[1].Value),
     ];
 
     /// <summary>Joins all blocks into one script, which prints a marker before each.</summary>
     public string ToScript()
     {
-        var script = new StringBuilder();
+        var outputs = Outputs;
+        var script = new StringBuilder(outputs.Any(output => output is not null) ? "keep_transcript\n" : "");
         foreach (var (number, block) in Blocks.Index())
         {
             script.Append($"echo '== {name}, block {number + 1} =='\n");
             script.AppendJoin('\n', block.Split('\n').Select(
                 line => CommandSubstitute.Find(line)?.Replace(line) ?? StatusInComment().Replace(line, "answers $2 $1")));
+            if (outputs[number] is { } output)
+            {
+                script.Append($"await_lines {output.LinesMin}\n");
+            }
         }
 
         return script.ToString();
@@ -72,7 +86,10 @@ internal sealed partial class DocPage(string name)
     [GeneratedRegex(@"^(curl .*# ([1-5]\d\d)\b)")]
     private static partial Regex StatusInComment();
 
-    [GeneratedRegex("^```sh\n(.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]
+    /// <summary>Matches a block with the output that may follow it, or a line that tells the reader to open a local page.</summary>
+    [GeneratedRegex(
+        "^```sh\n(.*?)^```(\n\n```text output\n(?<output>.*?)^```)?|^Open <(?<url>http://127[^>]+)>",
+        RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex ShellBlock();
 
     [GeneratedRegex("^## ([^\n]+)\n(?:(?!^## ).*\n)*? *```sh server$", RegexOptions.Multiline)]

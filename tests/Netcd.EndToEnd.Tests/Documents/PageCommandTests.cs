@@ -23,6 +23,20 @@ public sealed class PageCommandTests
     public Task The_README_builds_and_runs_netcd() => RunAsync("README.md", Path.Combine(DocPage.Repository, "eng", "run.sh"));
 
     [Fact]
+    public void Every_output_that_the_tutorial_shows_is_checked() =>
+        Assert.Equal(
+            Regex.Count(File.ReadAllText(Path.Combine(DocPage.Repository, "docs", "tutorial.md")), "^```text", RegexOptions.Multiline),
+            new DocPage("docs/tutorial.md").Outputs.Count(output => output is not null));
+
+    [Theory]
+    [InlineData("a ... c\n...\nz\n", "a b c\nx\ny\nz\n", true)]
+    [InlineData("a ... c\n", "a b\nb c\n", false)]
+    [InlineData("a.c\n", "abc\n", false)]
+    [InlineData("OK\n", "OK\nError\n", false)]
+    public void Only_dots_in_an_expected_output_stand_for_other_text(string expected, string printed, bool matches) =>
+        Assert.Equal(matches, new ExpectedOutput(expected).Matches(printed));
+
+    [Fact]
     public void Every_substituted_command_appears_on_a_page() =>
         Assert.Equal(
             CommandSubstitute.All, CommandSubstitute.All.Intersect(DocPage.Names.SelectMany(name => new DocPage(name).Substitutes)));
@@ -72,7 +86,14 @@ public sealed class PageCommandTests
                 ["RUN_SCRIPT"] = runScript,
             });
 
-        Assert.True(run.Status == 0, $"{page} ends with status {run.Status}.\n{run.Output}\n{run.Errors}");
+        var transcript = File.Exists(directory.Child("transcript")) ? await File.ReadAllTextAsync(directory.Child("transcript")) : "";
+        Assert.True(run.Status == 0, $"{page} ends with status {run.Status}.\n{run.Output}\n{run.Errors}\n{transcript}");
+        var printed = Regex.Split(transcript, "^== .* ==\n", RegexOptions.Multiline);
+        foreach (var (index, expected) in new DocPage(page).Outputs.Index())
+        {
+            Assert.True(
+                expected?.Matches(printed[index + 1]) ?? true, $"{page} shows\n{expected?.Text}\nfor block {index + 1} of\n{transcript}");
+        }
     }
 
     /// <summary>Returns the path of a program that was built with the tests.</summary>

@@ -27,6 +27,18 @@ answers() {
     [ "$status" = "$1" ] || fail "${*:2} is answered with $status, not with $1"
 }
 
+# For a page that shows its output: both streams go to one file, as they go to one terminal.
+keep_transcript() { exec >>transcript 2>&1; }
+
+# Waits, as a reader does, until a job in the background has printed its part of the block's lines.
+await_lines() {
+    local deadline=$((SECONDS + 30))
+    until [ "$(awk '/^== .* ==$/ { marker = NR } END { print NR - marker }' transcript)" -ge "$1" ]; do
+        [ "$SECONDS" -lt "$deadline" ] || fail "the block has printed fewer than $1 lines"
+        sleep 0.1
+    done
+}
+
 # The README serves in one shell and goes on in another.
 eng/run.sh() { setpriv --pdeathsig KILL -- "$RUN_SCRIPT" --data-dir "$PWD/default.etcd" "$@" & }
 # What follows stands in for commands that take too long: CommandSubstitute.cs has them, and the reasons.

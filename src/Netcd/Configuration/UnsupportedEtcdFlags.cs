@@ -8,12 +8,13 @@ namespace Netcd.Configuration;
 /// </summary>
 internal static class UnsupportedEtcdFlags
 {
-    private const string V3Reason = "netcd's v3 API does not have this option yet";
     private const string BackendReason = "it tunes etcd's bbolt backend, and netcd has a writer of its own";
     private const string LimitsReason = "netcd has limits of its own";
     private const string SlowCallReason = "netcd does not log slow calls; see grpc_server_handling_seconds";
-    private const string DefragReason = "Skipping defragmentation: netcd's db shrinks by itself";
     private const string MlockReason = "netcd does not lock its memory; turn swap off, or set MemorySwapMax=0 in its unit";
+
+    /// <summary>Keeps the words of etcd's log line, for tools that wait for it.</summary>
+    private const string DefragReason = "netcd's db shrinks by itself (etcd would log: Skipping defragmentation)";
 
     public static readonly Flag<bool> SocketReusePort = Switch("socket-reuse-port");
     public static readonly Flag<bool> SocketReuseAddress = Switch("socket-reuse-address");
@@ -38,10 +39,10 @@ internal static class UnsupportedEtcdFlags
         [Switch("experimental-v3demo")] = "the v3 API is served on the client port, see --enable-v3",
         [SocketReusePort] = "a port belongs to one server",
         [SocketReuseAddress] = "it is always so",
-        [Text("experimental-gRPC-addr", "127.0.0.1:2378")] = V3Reason,
+        [Text("experimental-gRPC-addr", "127.0.0.1:2378")] = "gRPC is served on --listen-client-urls",
         [Text("backend-batch-interval", "")] = BackendReason,
         [Text("backend-batch-limit", "0")] = BackendReason,
-        [Text("experimental-auto-compaction-retention", "0")] = BackendReason,
+        [Text("experimental-auto-compaction-retention", "0")] = "it belonged to etcd 2.3's v3 demo; use --auto-compaction-retention",
         [Text("experimental-backend-bbolt-freelist-type", "array")] = BackendReason,
         [Text("experimental-compaction-batch-limit", "1000")] = BackendReason,
         [Text("experimental-warning-apply-duration", "100ms")] = SlowCallReason,

@@ -21,6 +21,19 @@ groups:
     annotations:
       summary: '{{ $labels.instance }} has other v3 keys than a peer.'
       description: 'See "Members have different v3 keys" in operations.md.'
+  - alert: NetcdFilesDamaged
+    expr: netcd_disk_damaged == 1
+    for: 10m
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.instance }} has damaged files that it has not repaired.'
+      description: 'Its log says why. See "A file is damaged" in operations.md.'
+  - alert: NetcdFilesRepaired
+    expr: netcd_repairs_last_day > 0
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} has had to repair its files within the last day.'
+      description: 'Check its disk and its memory. See "A file is damaged" in operations.md.'
   - alert: NetcdMemberDown
     # A job may have any name. For a day, a target is also recognized by a series that it exported.
     expr: up{job=~".*etcd.*"} == 0 or (up == 0 and on (job, instance) last_over_time(netcd_build_info[1d]))

@@ -67,6 +67,9 @@ internal sealed class NetcdProcess : IDisposable
         BugReport.WriteOnUnhandledException(_logger, _log);
     }
 
+    /// <summary>Whether the member has stopped at damage, which it repairs when it is started again.</summary>
+    public bool MustRestart { get; private set; }
+
     /// <summary>Runs until a signal or a failure. After a signal it does not return, but terminates the process with that signal.</summary>
     public async Task<int> RunAsync(IEnumerable<StartupNote> notes)
     {
@@ -284,7 +287,9 @@ internal sealed class NetcdProcess : IDisposable
         using var stop = new CancellationTokenSource();
         var serving = host.ServeAsync(CreateServer(ports), clients.Handlers, () => WriteReady(member), stop.Token);
         var reconciling = _statefulSet?.RunAsync(member, stop.Token) ?? Task.CompletedTask;
-        if (await _signal.ArrivesBeforeAsync(serving))
+        var isSignaled = await _signal.ArrivesBeforeAsync(serving);
+        MustRestart = !isSignaled && member.StoppedForRepair;
+        if (isSignaled)
         {
             await (_statefulSet?.LeaveIfUnwantedAsync(member) ?? Task.CompletedTask);
         }

@@ -58,14 +58,22 @@ internal static class Program
             case CommandLine.Invalid refused:
                 return await ReportAsync(refused);
             case CommandLine.RunServer run:
-                return await RunAsync(run, args);
+                int? exitCode;
+                do
+                {
+                    exitCode = await RunAsync(run, args);
+                }
+                while (exitCode is null);
+
+                return exitCode.Value;
 
             case var other:
                 throw new UnreachableException($"{other} is no command line.");
         }
     }
 
-    private static async Task<int> RunAsync(CommandLine.RunServer run, string[] args)
+    /// <summary>Returns null if the server must start again, to repair itself.</summary>
+    private static async Task<int?> RunAsync(CommandLine.RunServer run, string[] args)
     {
         LogOutputs log;
         try
@@ -81,7 +89,8 @@ internal static class Program
         }
 
         using var server = new NetcdProcess(run.Settings, args, log);
-        return await server.RunAsync(run.Notes);
+        var exitCode = await server.RunAsync(run.Notes);
+        return server.MustRestart ? null : exitCode;
     }
 
     /// <summary>Writes errors and warnings to stderr and returns the exit code.</summary>

@@ -10,12 +10,13 @@ const string Usage = """
            Netcd.Simulation --seeds N [--first N] [--parallel N] [--bug NAME]
            Netcd.Simulation --minutes M [--first N] [--parallel N]
            Netcd.Simulation --backup-seed N [--seeds N] [--bug NAME]
+    All but the last take --damage, which also damages files.
     """;
 
 var values = new Dictionary<string, string>(StringComparer.Ordinal);
 for (var i = 0; i < args.Length; i++)
 {
-    values[args[i]] = args[i] is "--shrink" or "--leave-bug-out" ? "yes" : i + 1 < args.Length ? args[++i] : "";
+    values[args[i]] = args[i] is "--shrink" or "--damage" or "--leave-bug-out" ? "yes" : i + 1 < args.Length ? args[++i] : "";
 }
 
 if (values.ContainsKey("--backup-seed"))
@@ -47,6 +48,7 @@ int RunOne()
         Until = values.ContainsKey("--until") ? TimeSpan.FromMilliseconds(Number("--until", 0)) : TimeSpan.MaxValue,
         Minor = (int)Number("--minor", 0),
         Bug = values.GetValueOrDefault("--bug"),
+        Damages = values.ContainsKey("--damage"),
         LeavesBugOut = values.ContainsKey("--leave-bug-out"),
     };
     if (SeedRun.FindFailure(options) is not { } failure)
@@ -77,7 +79,8 @@ int RunMany()
     try
     {
         var sum = SeedSweep.Run(
-            first, (long)Number("--seeds", long.MaxValue), timeMax, (int)Number("--parallel", 1), values.GetValueOrDefault("--bug"), Print);
+            new SimulationOptions { Seed = first, Bug = values.GetValueOrDefault("--bug"), Damages = values.ContainsKey("--damage") },
+            (long)Number("--seeds", long.MaxValue), timeMax, (int)Number("--parallel", 1), Print);
         Print(sum);
         return 0;
     }

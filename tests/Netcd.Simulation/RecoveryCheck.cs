@@ -12,7 +12,7 @@ namespace Netcd.Simulation;
 
 /// <summary>
 /// Checks liveness after all faults are healed: there is a leader, every member accepts writes, all learners are promoted, the members
-/// converge, and the watchers catch up.
+/// converge, the watchers catch up, and a scrub finds no damage.
 /// </summary>
 internal sealed class RecoveryCheck(Simulation simulation)
 {
@@ -68,7 +68,8 @@ internal sealed class RecoveryCheck(Simulation simulation)
                 || member.Progress.Leader != leader.Id
                 || member.Progress.AppliedIndex != leader.Progress.CommitIndex
                 || member.Progress.AppliedIndex != leader.Progress.AppliedIndex
-                || !_probed.Contains(host.Name))
+                || !_probed.Contains(host.Name)
+                || simulation.Damage?.IsProvenSound(member) == false)
             {
                 return false;
             }
@@ -103,6 +104,7 @@ internal sealed class RecoveryCheck(Simulation simulation)
             }
         }
 
+        simulation.Hosts.ForEach(host => simulation.Damage?.Scrub(host));
         simulation.Timeline.After(ProbeInterval, Probe);
     }
 
@@ -126,9 +128,9 @@ internal sealed class RecoveryCheck(Simulation simulation)
                 CancellationToken.None);
             return true;
         }
-        catch (RpcException refused) when (refused.StatusCode == StatusCode.Unavailable)
+        catch (RpcException refused) when (refused.StatusCode is StatusCode.Unavailable or StatusCode.ResourceExhausted)
         {
-            return false;
+            return false; // A disk that was full refuses puts until its next commit.
         }
     }
 
@@ -139,6 +141,7 @@ internal sealed class RecoveryCheck(Simulation simulation)
             : $" {member.Progress.Role} term={member.Progress.Term} leader={member.Progress.Leader}"
                 + $" commit={member.Progress.CommitIndex} applied={member.Progress.AppliedIndex}"
                 + $" last={host.Process!.Driver!.Node.Last} probed={_probed.Contains(host.Name)}"
+                + string.Concat(member.Damage.List().Select(static place => $"\n    {place.Describe()}"))
                 + string.Concat(host.Process!.Driver!.Node.Progress().Select(other => $"\n    {other}"))
                 + $" members=[{string.Join(' ', member.Cluster.Members.Values.Select(row => $"{row.Id}{(row.IsLearner ? "?" : "")}"))}]")));
 }

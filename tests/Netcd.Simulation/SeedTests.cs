@@ -22,12 +22,23 @@ public sealed class SeedTests(ITestOutputHelper output)
         var first = LongRun.IsOn ? (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000 : FirstSeedOf(DateTimeOffset.UtcNow);
         output.WriteLine($"seeds from {first} on");
         output.WriteLine(SeedSweep.Run(
-            first,
+            new SimulationOptions { Seed = first },
             LongRun.Inputs(SeedsInFull, SeedsInLongRun),
             TimeSpan.MaxValue,
             parallel: 1,
-            bug: null,
             sum => output.WriteLine(sum.ToString())).ToString());
+    }
+
+    [Fact]
+    [Trait("Takes", "Long")]
+    public void Members_repair_their_damaged_files()
+    {
+        var sum = SeedSweep.Run(
+            new SimulationOptions { Seed = 1, Damages = true }, LongRun.Inputs(SeedsInFull / 10, SeedsInLongRun / 10), TimeSpan.MaxValue,
+            parallel: 1, static _ => { });
+
+        output.WriteLine(sum.ToString());
+        Assert.NotEqual(0, sum.Repairs);
     }
 
     [Fact]

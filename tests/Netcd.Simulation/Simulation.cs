@@ -49,6 +49,12 @@ internal sealed class Simulation
 
         _hostRandom = random.Fork();
         var bug = PlantedBugs.Create(options.Bug, random.Fork());
+        if (options.Damages || bug is RepairBug)
+        {
+            Damage = new DamageScript(this, options.Seed);
+            _parameters = _parameters.WithV3() with { MemberCount = Math.Max(3, _parameters.MemberCount) };
+        }
+
         Bug = options.LeavesBugOut ? new PlantedBug() : bug;
         Network = new HostNetwork(Timeline, random.Fork(), Bug, Trace);
         Checks = new AllChecks(this, ElectionTimeout, ClockDifferenceMax);
@@ -74,6 +80,15 @@ internal sealed class Simulation
 
     /// <summary>Null unless the run is at version 3.6 or 3.7.</summary>
     public VersionScript? Versions { get; }
+
+    /// <summary>Null unless the run damages files.</summary>
+    public DamageScript? Damage { get; }
+
+    /// <summary>The repairs that members have finished, other than by their own logs.</summary>
+    public long Repairs { get; set; }
+
+    /// <summary>Whether the run has ended with a cluster that stands still, as it must without a sound copy.</summary>
+    public bool HasStopped { get; private set; }
 
     public List<Host> Hosts { get; } = [];
 
@@ -108,11 +123,20 @@ internal sealed class Simulation
         V3Watchers.ForEach(watcher => watcher.Start());
         _injector.Schedule(_faults);
         Versions?.Start(_faultsUntil);
+        Damage?.Start(_faultsUntil);
         RunUntil(() => Timeline.Now >= _faultsUntil, _faultsUntil, Rule.Recovery, () => "the faults to end");
         IsQuiet = true;
         _injector.HealAll();
         Versions?.Finish();
-        new RecoveryCheck(this).Run();
+        try
+        {
+            new RecoveryCheck(this).Run();
+        }
+        catch (SimulationFailedException stuck) when (stuck.Rule == Rule.Recovery && Damage?.LeavesNoSoundCopy() == true)
+        {
+            HasStopped = true;
+        }
+
         return CollectStatistics();
     }
 
@@ -161,6 +185,7 @@ internal sealed class Simulation
             PreVote = _parameters.PreVote,
             AvoidsLeadership = _options.MayAvoidLeadership && number == _parameters.AvoidingHost,
             ServesV3 = _parameters.ServesV3,
+            Repairs = Damage is not null,
             CompactionRule = _parameters.CompactionRule,
             SnapshotCount = _parameters.SnapshotCount,
             SnapshotCatchUpEntries = _parameters.EntriesKept,
@@ -260,6 +285,9 @@ internal sealed class Simulation
         UserRequestsAllowed = Checks.V3.Auth.Allowed,
         UserRequestsDenied = Checks.V3.Auth.Denied,
         Leaders = Checks.Members.LeaderCount,
+        Damages = Damage?.Notes.Count ?? 0,
+        Repairs = Repairs,
+        Stops = HasStopped ? 1 : 0,
         Snapshots = Network.Counters.Snapshots,
         LostMessages = Network.Counters.Lost,
         DuplicatedMessages = Network.Counters.Duplicated,

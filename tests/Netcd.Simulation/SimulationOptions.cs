@@ -22,6 +22,9 @@ internal sealed record SimulationOptions
     /// <summary>6 or 7 for a run with a <see cref="VersionScript"/>; 0 for a cluster that stays at 3.4 or 2.3.</summary>
     public int Minor { get; init; }
 
+    /// <summary>Whether a <see cref="Faults.DamageScript"/> damages files, which the members repair.</summary>
+    public bool Damages { get; init; }
+
     /// <summary>The name of the bug to plant, or null for none.</summary>
     public string? Bug { get; init; }
 
@@ -35,6 +38,7 @@ internal sealed record SimulationOptions
         + (ClientsMax == int.MaxValue ? "" : $" --clients {ClientsMax}")
         + (Until == TimeSpan.MaxValue ? "" : $" --until {(long)Until.TotalMilliseconds}")
         + (Minor == 0 ? "" : $" --minor {Minor}")
+        + (Damages ? " --damage" : "")
         + (Bug is null ? "" : $" --bug {Bug}")
         + (LeavesBugOut ? " --leave-bug-out" : "");
 }

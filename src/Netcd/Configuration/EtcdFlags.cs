@@ -99,6 +99,9 @@ internal static class EtcdFlags
     public static readonly Flag<bool> AvoidLeadership = new(
         "avoid-leadership", "false", FlagReaders.Boolean, "Lead only while no other member can, and then hand the leadership back.");
 
+    public static readonly Flag<bool> AutoRepair = new(
+        "auto-repair", "true", FlagReaders.Boolean, "Repair damaged files from this member's own log or from the other members.");
+
     public static readonly Flag<bool> StrictReconfigCheck = new(
         "strict-reconfig-check", "true", FlagReaders.Boolean,
         "Reject membership changes that could cause quorum loss.");
@@ -195,7 +198,7 @@ internal static class EtcdFlags
         new("v3 API", V3Flags.All),
         new("Clustering", [
             AdvertiseClientUrls, InitialAdvertisePeerUrls, InitialCluster, InitialClusterState, InitialClusterToken,
-            StrictReconfigCheck, MaxLearners, StandbyLearners, AvoidLeadership, PreVote]),
+            StrictReconfigCheck, MaxLearners, StandbyLearners, AvoidLeadership, PreVote, AutoRepair]),
         new("Consistency", ConsistencyFlags.All),
         new("Discovery", [.. DiscoveryFlags.All, DiscoveryFlags.Service, .. V3DiscoveryFlags.All]),
         new("Kubernetes", StatefulSetFlags.All),

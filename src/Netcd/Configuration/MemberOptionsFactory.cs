@@ -15,7 +15,8 @@ internal static class MemberOptionsFactory
         var walDir = settings.WalDir ?? Path.Combine(settings.DataDir, "member", "wal");
         try
         {
-            return Directory.Exists(walDir) && Directory.EnumerateFiles(walDir, "*.wal").Any();
+            return (Directory.Exists(walDir) && Directory.EnumerateFiles(walDir, "*.wal").Any())
+                || File.Exists(Path.Combine(settings.DataDir, "member", "repair")); // Its WAL may be set aside.
         }
         catch (UnauthorizedAccessException)
         {
@@ -41,6 +42,7 @@ internal static class MemberOptionsFactory
         ForceDespiteQuorum = flags.Get(EtcdFlags.ForceDespiteQuorum),
         StrictReconfigCheck = flags.Get(EtcdFlags.StrictReconfigCheck),
         LearnersMax = flags.Get(EtcdFlags.MaxLearners),
+        Repairs = flags.Get(EtcdFlags.AutoRepair),
         AvoidsLeadership = flags.Get(EtcdFlags.AvoidLeadership),
         AddsStandbyLearners = flags.Get(EtcdFlags.StandbyLearners),
         PreVote = flags.Get(EtcdFlags.PreVote),

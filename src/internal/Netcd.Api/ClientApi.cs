@@ -25,6 +25,7 @@ namespace Netcd.Api;
 /// <summary>The HTTP handler of the client port. Serves everything that etcd's v2 API serves there. Thread-safe.</summary>
 public sealed class ClientApi : IHttpHandler
 {
+    private readonly Member _member;
     private readonly Cors _cors;
     private readonly V2KeysEndpoint _keys;
     private readonly V2MembersEndpoint _members;
@@ -45,6 +46,7 @@ public sealed class ClientApi : IHttpHandler
         ArgumentNullException.ThrowIfNull(member);
         ArgumentNullException.ThrowIfNull(reader);
         ArgumentNullException.ThrowIfNull(options);
+        _member = member;
         var clusterId = new ClusterIdHeader(member.ClusterId);
         var keysMetrics = new V2RequestMetrics(reader.Meter);
         var stats = new V2StatsEndpoint(member, options.TimeZone);
@@ -131,6 +133,12 @@ public sealed class ClientApi : IHttpHandler
         if (exchange.Method == RequestMethod.Options || _cors.TryRejectWebSocket(exchange) || GoMux.TryRespond(exchange))
         {
             return ValueTask.CompletedTask; // etcd responds to OPTIONS on every path, even one that does not exist.
+        }
+
+        if (_member.ServesOnlyProbes && !MetricsApi.HasPath(exchange.Path))
+        {
+            JsonErrorResponse.Write(exchange, statusCode: 503, "netcd: this member has not caught up yet");
+            return ValueTask.CompletedTask;
         }
 
         return HasUnusedBody(exchange) ? DrainBodyAndRouteAsync(exchange) : RouteAsync(exchange);

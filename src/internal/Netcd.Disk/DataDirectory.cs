@@ -6,6 +6,7 @@ using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Checking;
 using Netcd.Disk.Files;
 using Netcd.Disk.Objects;
+using Netcd.Disk.Repair;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 using Netcd.Raft;
@@ -58,6 +59,7 @@ public sealed class DataDirectory : IDisposable
         _inspection = new DirectoryInspector(fileSystem, options, layout, _segments, _backend);
         Markers = new MemberMarkers(fileSystem, layout.Member);
         _recovery = new BackendRecovery(_backend, Markers, logger);
+        Repairs = new RepairFiles(fileSystem, options);
         EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);
     }
 
@@ -87,6 +89,8 @@ public sealed class DataDirectory : IDisposable
     public bool IsFromEtcd37 { get; private set; }
 
     public MemberMarkers Markers { get; }
+
+    public RepairFiles Repairs { get; }
 
     /// <summary>Called on the thread of a read or a commit that meets damage in <see cref="Backend"/>.</summary>
     public Action<Damage>? OnDamage { get; set; }
@@ -210,6 +214,15 @@ public sealed class DataDirectory : IDisposable
             contents.Entries);
     }
 
+    /// <summary>Reads only the log, from one of its snapshot markers on. <c>db</c> and the snapshots must be set aside.</summary>
+    public RecoveredState ReadLog(EntryId start)
+    {
+        var contents = new WalReader(_segments.Locked, start).Read();
+        Dialect = Dialect.Etcd34;
+        _read = (EntryId.Zero, contents); // So the new db is empty, and says so.
+        return new RecoveredState(contents.Metadata!, null, null, contents.State, contents.Entries); // The reader demands the metadata.
+    }
+
     /// <summary>Repairs a torn write and opens the WAL. Call it after <see cref="Read"/>.</summary>
     public void BeginWriting()
     {
@@ -296,8 +309,10 @@ public sealed class DataDirectory : IDisposable
         Wal.SaveSynced(state);
         if (backend is not null)
         {
+            Repairs.SetDamagedBackendAside();
             _backend.Adopt(id.Index); // After a crash before this point, the next start does it.
             MarkIfHasV3Data();
+            Repairs.Finish(RepairStep.FetchState);
         }
 
         _segments.Release(id.Index);
@@ -483,7 +498,7 @@ public sealed class DataDirectory : IDisposable
         if (isEtcd34)
         {
             Dialect = Dialect.Etcd34;
-            if (!_backend.Exists)
+            if (!_backend.Exists && Repairs.ListAttempts().Count == 0) // A repair loses nothing.
             {
                 DiskLog.LostBackend(_logger, _backend.FilePath);
             }

@@ -129,6 +129,13 @@ public sealed class Wal : IDisposable
         return (_tail.Path, Volatile.Read(ref _offset));
     }
 
+    /// <summary>Begins a new segment, so that a later snapshot makes all present ones obsolete.</summary>
+    public void BeginSegment()
+    {
+        _cutOffset = 0;
+        CutIfFull();
+    }
+
     /// <summary>Whether a snapshot after this index was marked since the log was opened.</summary>
     internal bool HasSnapshotAfter(ulong index) => _lastSnapshotIndex > index;
 

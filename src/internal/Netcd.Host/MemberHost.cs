@@ -7,6 +7,7 @@ using Netcd.Api.V3;
 using Netcd.Api.V3.Auth;
 using Netcd.Host.Ports;
 using Netcd.Http;
+using Netcd.Http.Accepting;
 using Netcd.Server;
 using Netcd.Transport;
 using Netcd.Transport.Inbound;
@@ -84,8 +85,8 @@ public sealed class MemberHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Serves peers and metrics immediately, and clients as soon as the member is published or finds no quorum. Completes when the
-    /// member has stopped, by itself or on request.
+    /// Serves peers and metrics immediately, and clients as soon as the member is published or finds no quorum. If a repair or
+    /// the disk delays that, the client port serves probes meanwhile. Completes when the member has stopped, by itself or on request.
     /// </summary>
     /// <param name="server">Serves the ports.</param>
     /// <param name="clients"><see cref="ClientApi"/>, optionally wrapped by the caller.</param>
@@ -98,16 +99,7 @@ public sealed class MemberHost : IAsyncDisposable
         await using var metricsListeners = await server.ServeMetricsAsync(_clientApi.Metrics);
         await using var peerListeners = await server.ServePeersAsync(_peerApi);
         var end = Task.WhenAny(Member.Completion, Task.Delay(Timeout.Infinite, stop));
-        await Task.WhenAny(Member.Published, Member.StartedWithoutQuorum, end);
-        await EnforceRootPasswordAsync(end);
-        if (!end.IsCompleted && (Member.Published.IsCompletedSuccessfully || Member.StartedWithoutQuorum.IsCompleted))
-        {
-            await using var clientListeners = await server.ServeClientsAsync(clients, _v3Api?.Grpc);
-            await ReportReadyAsync(onReady, end);
-            await end;
-            await Member.HandOverAsync(); // Before the clients reconnect elsewhere: during the election they would get "no leader".
-        }
-
+        await ServeClientsAsync(() => server.ServeClientsAsync(clients, _v3Api?.Grpc), onReady, end);
         await end;
         await Member.StopAsync(); // While the peer port is open, for the proposals in flight.
     }
@@ -117,6 +109,23 @@ public sealed class MemberHost : IAsyncDisposable
         await (_v3Api?.DisposeAsync() ?? ValueTask.CompletedTask);
         await Member.DisposeAsync();
         _inquiry.Dispose();
+    }
+
+    private async Task ServeClientsAsync(Func<Task<HttpListeners>> listen, Action onReady, Task end)
+    {
+        var started = Task.WhenAny(Member.Published, Member.StartedWithoutQuorum, end);
+        Member.ServesOnlyProbes = await Task.WhenAny(started, Member.HeldUp) != started;
+        await using var early = Member.ServesOnlyProbes ? await listen() : null;
+        await started;
+        await EnforceRootPasswordAsync(end);
+        if (!end.IsCompleted && (Member.Published.IsCompletedSuccessfully || Member.StartedWithoutQuorum.IsCompleted))
+        {
+            Member.ServesOnlyProbes = false;
+            await using var listeners = early is null ? await listen() : null;
+            await ReportReadyAsync(onReady, end);
+            await end;
+            await Member.HandOverAsync(); // Before the clients reconnect elsewhere: during the election they would get "no leader".
+        }
     }
 
     /// <summary>Completes when authentication is on or need not be, and when <paramref name="end"/> does.</summary>

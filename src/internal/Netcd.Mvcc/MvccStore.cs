@@ -45,6 +45,9 @@ public sealed class MvccStore : MvccReader
         private set => Volatile.Write(ref field, value);
     } = [];
 
+    /// <summary>Whether a request has made changes that no reader sees yet. After an exception, it cannot be applied again.</summary>
+    public bool HasPendingChanges => _pendingChanges != 0;
+
     /// <summary>The view of the request being applied, including its own uncommitted changes.</summary>
     private MvccView WriteView => new(Data, _pendingChanges == 0 ? CurrentRevision : CurrentRevision + 1, CompactedRevision);
 

@@ -18,4 +18,10 @@ public sealed record PersistedRaftState
 
     /// <summary>The contiguous entries after the snapshot.</summary>
     public IReadOnlyList<Entry> Entries { get; init; } = [];
+
+    /// <summary>Whether the state machine at <see cref="Snapshot"/> is lost. See <see cref="RaftNode.AwaitState"/>.</summary>
+    public bool LacksState { get; init; }
+
+    /// <summary>All other voters, if this member has lost an earlier log; otherwise empty. See <see cref="RaftNode.Abstains"/>.</summary>
+    public IReadOnlyList<MemberId> Witnesses { get; init; } = [];
 }

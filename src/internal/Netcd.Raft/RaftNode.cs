@@ -62,8 +62,20 @@ public sealed class RaftNode
     /// <summary>The entry at <see cref="AppliedIndex"/>.</summary>
     public EntryId LastApplied => _member.Log.LastApplied;
 
-    /// <summary>Whether a received snapshot has replaced the log, but not yet the state machine.</summary>
+    /// <summary>Whether a snapshot, received or awaited, is about to replace the state machine. Nothing is applied until then.</summary>
     public bool IsRestoring => _member.Log.IsRestoring;
+
+    /// <summary>Whether this member waits for a snapshot to replace its damaged state machine.</summary>
+    public bool AwaitsState => _member.Log.Wait == StateWait.ForSnapshot;
+
+    /// <summary>Whether committed entries pile up, because the state machine is damaged.</summary>
+    public bool WaitsForRepair => AwaitsState || _member.Log.IsPostponed;
+
+    /// <summary>Whether this member neither votes nor campaigns, because it has lost a log and is not yet past what was in it.</summary>
+    public bool Abstains => _member.Abstains;
+
+    /// <summary>The voters that an abstaining member must hear from before it follows a leader.</summary>
+    public IReadOnlyCollection<MemberId> UnheardWitnesses => _member.Abstention?.Unheard ?? [];
 
     /// <summary>The highest index that a majority has synced without this member. 0 unless it is the leader.</summary>
     public ulong SyncedByFollowers => _roles.Leadership?.SyncedByFollowers ?? 0;
@@ -94,7 +106,11 @@ public sealed class RaftNode
     /// <summary>
     /// Advances the logical clock by one tick: a leader's heartbeats become due, and other members move closer to an election.
     /// </summary>
-    public void Tick() => _roles.Tick();
+    public void Tick()
+    {
+        _member.Log.IsPostponed = false;
+        _roles.Tick();
+    }
 
     /// <summary>Starts an election now. Does nothing on a leader or on a member outside the configuration.</summary>
     public void Campaign() => _roles.Campaign();
@@ -103,14 +119,30 @@ public sealed class RaftNode
     /// <exception cref="InvariantViolatedException">The leader's log and this one contradict each other.</exception>
     public void Step(Message message)
     {
+        if (message.Term > long.MaxValue || message.Snapshot?.Id.Index > long.MaxValue)
+        {
+            return; // No cluster counts that far. Counting on from there would overflow, at every start.
+        }
+
+        if (_member.Abstention is { IsPolling: true } abstention)
+        {
+            if (abstention.Hear(message) is { } term)
+            {
+                _roles.BecomeFollower(term, MemberId.None);
+            }
+
+            return;
+        }
+
         if (message.From == _member.Id || (message.Type.IsResponse() && !Configuration.Contains(message.From)))
         {
             return; // Misrouted, or from a removed member.
         }
 
-        if (message.Term > long.MaxValue || message.Snapshot?.Id.Index > long.MaxValue)
+        if (message is { Type: MessageType.Snapshot, RejectHint: Message.RepairHint, Snapshot: { } state })
         {
-            return; // No cluster counts that far. Counting on from there would overflow, at every start.
+            TakeState(state, message.Term);
+            return;
         }
 
         switch (TermRules.Decide(_member, message))
@@ -191,6 +223,39 @@ public sealed class RaftNode
         if (Role == RaftRole.Leader)
         {
             _roles.BecomeFollower(Term, MemberId.None);
+        }
+    }
+
+    /// <summary>
+    /// Stops applying, and asks a member for a snapshot that replaces a damaged state machine. This member goes on voting and
+    /// acknowledging, since its log is sound. Does nothing on a leader, or while a snapshot is being installed.
+    /// </summary>
+    public void AwaitState(MemberId source)
+    {
+        if (Role == RaftRole.Leader || (IsRestoring && !AwaitsState))
+        {
+            return;
+        }
+
+        if (Role != RaftRole.Follower)
+        {
+            _roles.BecomeFollower(Term, MemberId.None);
+        }
+
+        _member.Log.Wait = StateWait.ForSnapshot;
+        _member.Outbox.Send(_member.NewMessage(MessageType.HeartbeatResponse, source) with
+        {
+            RejectHint = Message.RepairHint,
+            Previous = new EntryId(Term: 0, Math.Max(AppliedIndex, Compacted.Index)),
+        });
+    }
+
+    /// <summary>Goes on with the damaged state machine, if there is one and no snapshot has come.</summary>
+    public void StopAwaitingState()
+    {
+        if (AwaitsState && AppliedIndex >= Compacted.Index)
+        {
+            _member.Log.Wait = StateWait.None;
         }
     }
 
@@ -278,12 +343,20 @@ public sealed class RaftNode
         if (ready.Snapshot is { } restored)
         {
             _member.Log.AppliedTo(restored.Id);
+            _member.Log.Wait = StateWait.None;
         }
 
         if (ready.Committed.Count > 0)
         {
             _member.Log.AppliedTo(ready.Committed[^1].Id);
         }
+    }
+
+    /// <summary>Like <see cref="Advance"/> if only the first entries were applied. The others come again after the next tick.</summary>
+    public void AdvancePartly(Ready ready, int appliedCount)
+    {
+        Advance(ready with { Committed = [.. ready.Committed.Take(appliedCount)] });
+        _member.Log.IsPostponed = true;
     }
 
     /// <summary>Reports that a write is in the file, where it survives a kill. What it commits may now be applied.</summary>
@@ -309,6 +382,21 @@ public sealed class RaftNode
     public void CompactTo(ulong index) => _member.Log.CompactTo(index);
 
     private int CampaignDelayTicks => _member.CampaignDelayTicks() + _member.Config.AvoidanceTicks;
+
+    private void TakeState(SnapshotMetadata state, ulong term)
+    {
+        if (!AwaitsState)
+        {
+            return;
+        }
+
+        if (term > Term)
+        {
+            _roles.BecomeFollower(term, MemberId.None); // A leader of an earlier term may lack what the snapshot has.
+        }
+
+        _follower.TakeState(state);
+    }
 
     private void Process(Message message)
     {

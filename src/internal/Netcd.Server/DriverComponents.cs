@@ -5,6 +5,7 @@ using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Driver;
 using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
+using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
 using Netcd.Server.V2;
@@ -27,7 +28,7 @@ internal sealed class DriverComponents
         _membershipLog = new MembershipLogger(membership.ClusterId, start.LastLoggedIndex, logger);
         _roster = new PeerRoster(shared.Id, peers);
 
-        var transfers = new SnapshotTransfers(node, state, peers, shared.Clock, logger);
+        var transfers = new SnapshotTransfers(node, state, peers, options.ElectionTicks, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
         var backend = directory.KeepsV3Data ? new BackendCommitter(directory, shared.Wal, state, options, shared.Time, logger) : null;
         Snapshots = new Snapshotter(directory, state, node, log, backend, shared.Wal, shared.Inbox, options, shared.Time, logger)
@@ -37,6 +38,13 @@ internal sealed class DriverComponents
         Snapshots.StartFrom(start.State.Snapshot);
         Housekeeping = new Housekeeping(node, state, Snapshots, backend, log);
         var installer = new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger);
+
+        var ownValues = new ValueFetcher(node, directory, membership, peers, options);
+        var othersValues = new ValueSource(directory, peers, shared.Inbox, options);
+        var repairer = new Repairer(
+            node, directory, shared.Wal, state.V3Store, membership, shared.Damage, shared.Repair, ownValues,
+            new StateFetcher(node, membership, peers, () => shared.Receiver.IsReceivingSnapshot, options.ElectionTicks, logger),
+            Snapshots, options, shared.Time, logger);
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
         var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));
@@ -50,7 +58,8 @@ internal sealed class DriverComponents
                 state, shared.Id, new WriteClock(node, shared.Time, archive.NewId()), shared.Mixed.Rules.DefaultAt, start.State.Snapshot,
                 directory.BackupHistories.ReadForcedIndex(), options.Memory.UnsavedBytesMax);
         var applied = new ApplyLoop(
-            node, CreateApplier(v3), installer, Snapshots, backend, reads, inFlight, pending, shared.ClockSync, shared.Delays, shared.Clock)
+            node, CreateApplier(v3), state.V3Store, installer, Snapshots, repairer, backend, reads, inFlight, pending, shared.ClockSync,
+            shared.Delays, shared.Clock)
         {
             Collector = options.StartsCollections ? YoungCollectionTrigger.ForThisProcess() : null,
             Tail = Tail,
@@ -61,7 +70,8 @@ internal sealed class DriverComponents
         Driver = new MemberDriver(
             node,
             shared.Inbox,
-            new MessageStepper(node, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping),
+            new MessageStepper(
+                node, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping, repairer, transfers, ownValues, othersValues),
             new RaftLogWriter(node, shared.Wal, installer, shared.Disk, shared.SlowDisk, pending, shared.WriteSteps, logger),
             sender,
             applied,
@@ -80,13 +90,15 @@ internal sealed class DriverComponents
                 () => ticks.Observe(node),
                 node.Tick,
                 .. CreateBackgroundJobs(members, v3, backend),
+                transfers.Tick,
+                repairer.Tick,
                 reads.Tick,
                 inFlight.Tick,
             ],
             TicksAfterRemoval = ticks.PerSecond,
         };
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
-            directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime.Completion, options.Threads, options.Memory, logger),
+            directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime, options.Threads, options.Memory, logger),
             failures);
     }
 

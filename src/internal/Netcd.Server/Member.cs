@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
+using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Admission;
@@ -19,6 +20,7 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
+using Netcd.Server.State;
 using Netcd.Server.V2.Auth;
 using Netcd.Server.V2.Statistics;
 using Netcd.Server.V3.Corruption;
@@ -161,6 +163,16 @@ public sealed class Member : IAsyncDisposable
     /// </summary>
     public Task StartedWithoutQuorum { get; private set; } = Task.CompletedTask;
 
+    /// <summary>Completes once a repair or a failing disk delays the member. If it is starting, probes should not wait for it.</summary>
+    public Task HeldUp => _parts.Lifetime.HeldUp;
+
+    /// <summary>Set by a host that opens the client port early, for probes and metrics. The APIs refuse all else meanwhile.</summary>
+    public bool ServesOnlyProbes
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Completes when the member has stopped. Faulted after a failure, with the reason for the operator.</summary>
     public Task<MemberStopReason> Completion => _parts.Lifetime.Completion;
 
@@ -192,6 +204,19 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Canceled while the disk keeps this member from following the cluster. Read it anew for each watch.</summary>
     public CancellationToken FallingBehind => _parts.Disk.FallingBehind;
+
+    public RepairStatus Repair => _parts.Repair;
+
+    /// <summary>Whether the member knows of damage in its files that is not repaired yet.</summary>
+    public bool IsDamaged => Repair.IsRepairing || Damage.List().Count > 0;
+
+    /// <summary>Whether other members have what this one cannot read, and it gets that from them.</summary>
+    public bool RepairsFromPeers => _parts.Options.Repairs && !_parts.Membership.IsAlone;
+
+    internal DamageReports Damage => _parts.Damage;
+
+    /// <summary>Whether the member has stopped at damage that another start may repair.</summary>
+    public bool StoppedForRepair { get; private set; }
 
     /// <summary>Whether this member is still a learner.</summary>
     public bool IsLearner => _parts.Membership.Self is { IsLearner: true };
@@ -225,6 +250,45 @@ public sealed class Member : IAsyncDisposable
     {
         var logger = loggers.CreateLogger("etcdserver");
         var instruments = options.Meter is { } meter ? new MemberInstruments(meter, options.DataDirectory) : null;
+        var repair = new StartRepair(options, files, options.ForDirectory(instruments: null), inquiry, time, logger);
+        var unfinished = await repair.ResumeAsync(cancellationToken);
+        try
+        {
+            return await StartOnceAsync(unfinished);
+        }
+        catch (Exception failure) when (options is { Repairs: true, ForceNewCluster: false } && DamageAtStart(failure) is { } damage)
+        {
+            if (!repair.HasPeers())
+            {
+                throw;
+            }
+
+            return await StartOnceAsync(await repair.BeginAsync(failure, damage, cancellationToken));
+        }
+
+        Damage? DamageAtStart(Exception failure) => failure is MemberStartException { IsOutvoted: true }
+            ? new Damage(DamagedPart.Backend, options.DataDirectory, Offset: null, "a majority of the members has other v3 keys")
+            : DamageOf(failure);
+
+        Task<Member> StartOnceAsync(RepairPlan? plan) =>
+            StartAsync(options, files, time, loggers, connect, inquiry, instruments, plan, cancellationToken);
+    }
+
+    private static Damage? DamageOf(Exception failure) =>
+        Netcd.Disk.Damage.Of(failure is ValueUnavailableException { InnerException: { } cause } ? cause : failure);
+
+    private static async Task<Member> StartAsync(
+        MemberOptions options,
+        IFileSystem files,
+        TimeProvider time,
+        ILoggerFactory loggers,
+        PeerTransportFactory connect,
+        IClusterInquiry inquiry,
+        MemberInstruments? instruments,
+        RepairPlan? repair,
+        CancellationToken cancellationToken)
+    {
+        var logger = loggers.CreateLogger("etcdserver");
         var directoryOptions = options.ForDirectory(instruments?.Disk);
         var archive = options.Archive is { } wanted ? ArchiveStore.Open(wanted, time).ForWriting() : null;
         var directory = DataDirectory.Open(files, directoryOptions, loggers.CreateLogger("wal"));
@@ -239,8 +303,9 @@ public sealed class Member : IAsyncDisposable
                 MemberLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), need);
             }
 
-            var isRestart = directory.IsInitialized;
-            var start = await new StartupStateLoader(options, directory, inquiry, logger).LoadAsync(cancellationToken);
+            var isRestart = directory.IsInitialized && repair is null;
+            var loader = new StartupStateLoader(options, directory, inquiry, logger);
+            var start = repair is null ? await loader.LoadAsync(cancellationToken) : loader.Load(repair);
             if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).Features.HasV3Api)
             {
                 MemberLog.V3OffByDialect(logger);
@@ -303,7 +368,8 @@ public sealed class Member : IAsyncDisposable
     /// </summary>
     public async Task<bool> IsHealthyAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || RejectsWrites || IsDiskStalled)
+        if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || RejectsWrites || IsDiskStalled
+            || Repair.IsPaused || ServesOnlyProbes)
         {
             return false;
         }
@@ -419,11 +485,23 @@ public sealed class Member : IAsyncDisposable
         var publisher = new AttributePublisher(
             _parts.Membership, _parts.Played, proposer, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock, _parts.Logger);
         StartedWithoutQuorum = publisher.StartedWithoutQuorum;
-        Published = publisher.RunAsync();
+        if (!Repair.Started.IsCompleted)
+        {
+            _parts.Lifetime.ReportHeldUp();
+        }
+
+        Published = AfterRepairAsync(publisher.RunAsync);
         ObserveException(Published);
         ObserveException(WarnIfV3IsOpenAsync());
         ObserveException(monitor.RunAsync());
-        ObserveException(_archive?.RunAsync(Published) ?? Task.CompletedTask);
+        ObserveException(_archive is { } archive ? AfterRepairAsync(() => archive.RunAsync(Published)) : Task.CompletedTask);
+    }
+
+    /// <summary>Neither clients nor a backup may see the state of a member that has yet to get it back.</summary>
+    private async Task AfterRepairAsync(Func<Task> run)
+    {
+        await await Task.WhenAny(Repair.Started, Completion);
+        await (Repair.Started.IsCompleted ? run() : throw new MemberStartException("the member stopped before it had repaired itself"));
     }
 
     private async Task WarnIfV3IsOpenAsync()
@@ -456,8 +534,36 @@ public sealed class Member : IAsyncDisposable
     {
         var reason = failure is OutOfMemoryException ? _describeShortage() : failure.Message;
         MemberLog.Failed(_parts.Logger, reason);
+        StoppedForRepair = RepairsFromPeers && Dialect == Dialect.Etcd34 && failure switch
+        {
+            InvariantViolatedException { HasLostEntries: true } => TryNoteLostEntries(),
+            MemberStartException { IsRepairRefused: true } => true,
+            _ => DamageOf(failure) is not null,
+        };
         Release();
         _parts.Lifetime.Complete(failure);
+    }
+
+    /// <summary>Only the leader can tell that a log has lost its end. No later start could.</summary>
+    private bool TryNoteLostEntries()
+    {
+        var urls = Cluster.Members.Values.Where(other => other.Id != Id).SelectMany(static other => other.PeerUrls);
+        try
+        {
+            if (_parts.Directory.Repairs.TryBegin(_parts.Time.GetUtcNow()))
+            {
+                _parts.Directory.Repairs.Write(new RepairNote(RepairStep.DropLog, new WalMetadata(Id, ClusterId), [.. urls]));
+                return true;
+            }
+
+            MemberLog.RepairGivesUp(_parts.Logger, RepairFiles.TooManyAttempts);
+        }
+        catch (IOException failure)
+        {
+            MemberLog.RepairGivesUp(_parts.Logger, failure.Message);
+        }
+
+        return false;
     }
 
     /// <summary>Runs before Completion is set, because its continuations may dispose of everything.</summary>

@@ -55,10 +55,11 @@ internal sealed class SharedComponents
         State.Cluster.LearnersMax = options.LearnersMax;
         Damage = new DamageReports(State.V3Store, logger);
         directory.OnDamage = Damage.Report;
+        Repair = new RepairStatus(start.IsRepair, directory.Repairs.ListAttempts(), time, options.Threads.CompletionOptions);
         Membership = new ClusterMembership(start.Identity, State.Cluster);
         Membership.AddJoined(start.JoinedMembers);
         Scrubber = new Scrubber(Id, directory, Damage, options, time, logger);
-        Damage.Found += _ => AdviseIfAlone();
+        Damage.Found += AdviseIfAlone;
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Receiver = new PeerReceiver(Id, Membership, Inbox);
@@ -121,6 +122,8 @@ internal sealed class SharedComponents
 
     public Scrubber Scrubber { get; }
 
+    public RepairStatus Repair { get; }
+
     public ClusterMembership Membership { get; }
 
     public IPeerTransport Peers { get; }
@@ -166,9 +169,9 @@ internal sealed class SharedComponents
 
     public Proposer Proposals { get; }
 
-    private void AdviseIfAlone()
+    private void AdviseIfAlone(Damage damage)
     {
-        if (Membership.IsAlone)
+        if (Membership.IsAlone && (damage.Part == DamagedPart.Backend || !Options.Repairs)) // Memory has what the other files had.
         {
             var remedies = DamageAdvice.Remedies(Options, Directory.BackupHistories);
             MemberLog.DamageNeedsOperator(Logger, remedies);

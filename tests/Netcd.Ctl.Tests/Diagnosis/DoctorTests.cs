@@ -224,6 +224,8 @@ public sealed class DoctorTests
         "netcd_server_refuses_writes 0\nnetcd_data_size_in_bytes 9e+09\nnetcd_data_free_in_bytes 1e+09\netcd_server_quota_backend_bytes "
             + "2e+09",
         "The disk of member one has 1000 MB left, beside 9000 MB of its data")]
+    [InlineData("netcd_disk_damaged 1\nnetcd_repair_in_progress 1", "Member one is repairing damaged files")]
+    [InlineData("netcd_repairs_last_day 1", "Member one has repaired damaged files")]
     [InlineData("netcd_server_slow_disk 1", "Member one has handed the leadership over")]
     [InlineData("netcd_client_limits_file_valid 1\nnetcd_client_limits_idle_rules 2", "has lines that probably limit nobody")]
     [InlineData("netcd_v2_memory_bytes 90\nnetcd_v2_memory_limit_bytes 100", "The v2 keys take 90 % of the memory")]

@@ -1,5 +1,6 @@
 using Netcd.EndToEnd.Tests.Cluster.Recording;
 using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.EndToEnd.Tests.Faults;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
@@ -16,6 +17,33 @@ public sealed class CatchUpTests
         var follower = (await cluster.FollowersAsync())[0];
 
         await SnapshotCatchUp.AssertCatchesUpAsync(cluster, follower);
+    }
+
+    [Fact]
+    public async Task A_follower_whose_disk_fills_during_the_snapshot_answers_probes_until_there_is_space()
+    {
+        using var small = await SmallFileSystem.MountAsync(megabytes: 16);
+        await using var cluster = await ProcessCluster.StartAsync(
+            SnapshotCatchUp.Options([TestServers.Netcd, TestServers.Netcd, TestServers.Netcd]) with
+            {
+                DataDirectoryOf = name => name == "n3" ? small.Child("data") : null,
+            });
+        var follower = cluster.Members.Single(static member => member.Name == "n3");
+        await follower.KillAsync();
+        var written = await BulkLoad.WriteAsync(cluster, "/bulk", SnapshotCatchUp.Entries);
+        await File.WriteAllBytesAsync(small.Child("spare"), new byte[256 * 1024]);
+        small.Fill();
+        File.Delete(small.Child("spare"));
+
+        follower.Launch();
+        await follower.WaitForLogAsync("no space left");
+
+        Assert.Equal(503, (await follower.GetAsync("/health")).Status);
+        Assert.Equal(200, (await follower.GetAsync("/metrics")).Status);
+        Assert.Equal(503, (await follower.GetAsync("/v2/keys/bulk")).Status);
+        small.Free();
+        await follower.WaitUntilHealthyAsync();
+        await BulkLoad.AssertKeptAsync(written, follower);
     }
 
     [Fact]

@@ -9,6 +9,8 @@ tests:
   - {series: 'up{job="netcd"}', values: '1x30'}
   - {series: 'netcd_server_refuses_writes', values: '0x30'}
   - {series: 'netcd_hash_mismatch', values: '0x30'}
+  - {series: 'netcd_disk_damaged', values: '0x30'}
+  - {series: 'netcd_repairs_last_day', values: '0x30'}
   - {series: 'netcd_server_slow_disk', values: '0x30'}
   - {series: 'netcd_server_disk_stalled', values: '0x30'}
   - {series: 'netcd_client_limits_file_valid', values: '1x30'}
@@ -46,6 +48,8 @@ tests:
   - {series: 'up{job="netcd"}', values: '0x30'}
   - {series: 'netcd_server_refuses_writes', values: '1x30'}
   - {series: 'netcd_hash_mismatch', values: '1x30'}
+  - {series: 'netcd_disk_damaged', values: '1x30'}
+  - {series: 'netcd_repairs_last_day', values: '1x30'}
   - {series: 'netcd_server_slow_disk', values: '1x30'}
   - {series: 'netcd_server_disk_stalled', values: '1x30'}
   - {series: 'netcd_client_limits_file_valid', values: '0x30'}
@@ -87,6 +91,8 @@ tests:
     - {labels: '{alertname="NetcdDiskAlmostFull"}', value: 1}
     - {labels: '{alertname="NetcdDiskStalled"}', value: 1}
     - {labels: '{alertname="NetcdFailedV3Requests"}', value: 1}
+    - {labels: '{alertname="NetcdFilesDamaged"}', value: 1}
+    - {labels: '{alertname="NetcdFilesRepaired"}', value: 1}
     - {labels: '{alertname="NetcdKeysDiffer"}', value: 1}
     - {labels: '{alertname="NetcdLeaderChanges"}', value: 1}
     - {labels: '{alertname="NetcdLimitsFileInvalid"}', value: 1}

@@ -160,7 +160,7 @@ public sealed class CorruptionCheckTests
     }
 
     /// <summary>Gives each member its own value at the same revision.</summary>
-    private static async Task DivergeAsync(RunningCluster cluster, Func<Member, string> valueAt)
+    internal static async Task DivergeAsync(RunningCluster cluster, Func<Member, string> valueAt)
     {
         await cluster.SettleAsync();
         foreach (var member in cluster.Members)

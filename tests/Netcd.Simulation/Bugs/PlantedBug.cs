@@ -9,6 +9,7 @@ using Netcd.Simulation.Faults;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
 using Netcd.Store.V2.Events;
+using Netcd.TestKit.Files;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Simulation.Bugs;
@@ -57,6 +58,14 @@ internal class PlantedBug
 
     /// <summary>Returns the responses to deliver to a v3 watcher in place of a response.</summary>
     public virtual IEnumerable<WatchResponse> OnWatch(WatchResponse response) => [response];
+
+    /// <summary>Returns what a start finds of a WAL segment that is damaged at an offset.</summary>
+    public virtual byte[] OnDamagedLog(byte[] segment, int offset) => segment;
+
+    /// <summary>Called before a member starts on these files.</summary>
+    public virtual void OnBoot(MemoryFileSystem files)
+    {
+    }
 
     /// <summary>Called when a member becomes leader.</summary>
     public virtual void OnElected(HostClock clock)

@@ -28,6 +28,10 @@ internal static class PlantedBugs
         ["lose-renewal"] = _ => new LostRenewal(),
         ["renew-without-read-index"] = _ => new StaleRenewal(),
         ["refuse-renewal"] = _ => new RefusedRenewal(),
+        ["cut-damaged-log"] = _ => new DamageAsTornTail(),
+        ["forget-abstention"] = _ => new ForgottenAbstention(),
+        ["skip-term-poll"] = _ => new UnpolledTerm(),
+        ["vote-without-log"] = _ => new VoteWithoutLog(),
     };
 
     public static IReadOnlyCollection<string> Names => Known.Keys;

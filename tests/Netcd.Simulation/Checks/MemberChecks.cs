@@ -28,17 +28,15 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
     {
         var seen = SeenOf(host);
         var node = host.Process!.Driver!.Node; // It has just been started.
-        if (!node.Last.IsAtLeastAsUpToDateAs(seen.Acknowledged))
+        seen.Abstains = node.Abstains;
+        if (!node.Abstains)
         {
-            throw new SimulationFailedException(
-                Rule.PromisesOutliveCrashes,
-                $"{host.Name} acknowledged entry {seen.Acknowledged}, and after a restart its log ends at {node.Last}");
+            CheckPromises(host, node, seen);
         }
-
-        if (node.Term < seen.Term)
+        else if (node.Term == 0)
         {
-            throw new SimulationFailedException(
-                Rule.PromisesOutliveCrashes, $"{host.Name} spoke in term {seen.Term}, and after a restart it is in {node.Term}");
+            seen.Term = seen.PromisedTerm; // A campaign of its own has ended with the process.
+            _consensus.ForgetCampaigns(node.Id);
         }
 
         seen.Restart(node.Compacted.Index);
@@ -72,6 +70,18 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
         var seen = SeenOf(host);
         simulation.Trace.Add(
             ((ulong)host.Number << 56) ^ (node.Term << 40) ^ (node.CommitIndex << 20) ^ node.AppliedIndex, simulation.Timeline.Now);
+        if (seen.Abstains && node.Term > 0 && node.Term < seen.PromisedTerm)
+        {
+            throw new SimulationFailedException(
+                Rule.PromisesOutliveCrashes, $"{host.Name} made a promise in term {seen.PromisedTerm}, and its repair is in {node.Term}");
+        }
+
+        if (seen.Abstains && !node.Abstains)
+        {
+            seen.Abstains = false;
+            CheckPromises(host, node, seen);
+        }
+
         if (node.Role == RaftRole.Leader)
         {
             CheckLeader(member, node, seen);
@@ -88,6 +98,22 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
 
         CheckCommitted(host, node, seen);
         CheckStore(host, member);
+    }
+
+    private static void CheckPromises(Host host, RaftNode node, ObservedState seen)
+    {
+        if (!node.Last.IsAtLeastAsUpToDateAs(seen.Acknowledged))
+        {
+            throw new SimulationFailedException(
+                Rule.PromisesOutliveCrashes,
+                $"{host.Name} acknowledged entry {seen.Acknowledged}, and after a restart its log ends at {node.Last}");
+        }
+
+        if (node.Term < seen.Term)
+        {
+            throw new SimulationFailedException(
+                Rule.PromisesOutliveCrashes, $"{host.Name} spoke in term {seen.Term}, and after a restart it is in {node.Term}");
+        }
     }
 
     /// <summary>Checks a member's store, before any reader sees it.</summary>
@@ -115,6 +141,11 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
             or MessageType.HeartbeatResponse or MessageType.TransferLeader)) // These promise nothing.
         {
             seen.Term = Math.Max(seen.Term, message.Term);
+        }
+
+        if (message is { Type: MessageType.VoteResponse, Reject: false } or { Type: MessageType.AppendResponse, Previous.Index: > 0 })
+        {
+            seen.PromisedTerm = Math.Max(seen.PromisedTerm, message.Term);
         }
 
         switch (message)
@@ -235,6 +266,12 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
         public EntryId Acknowledged { get; set; }
 
         public ulong Term { get; set; }
+
+        /// <summary>The last term in which it has voted for another member, or followed one.</summary>
+        public ulong PromisedTerm { get; set; }
+
+        /// <summary>Whether it has lost its log. Its promises must hold again when it stops abstaining.</summary>
+        public bool Abstains { get; set; }
 
         public ulong Committed { get; set; }
 

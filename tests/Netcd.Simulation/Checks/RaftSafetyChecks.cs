@@ -55,6 +55,18 @@ internal sealed class RaftSafetyChecks
         }
     }
 
+    /// <summary>Forgets a member's votes for itself in the elections that it has not won.</summary>
+    public void ForgetCampaigns(MemberId member)
+    {
+        foreach (var (key, candidate) in _votes.ToList())
+        {
+            if (key.Voter == member && candidate == member && _leaders.GetValueOrDefault(key.Term) != member)
+            {
+                _votes.Remove(key);
+            }
+        }
+    }
+
     public void OnEntry(Entry entry)
     {
         var hash = default(HashCode);

@@ -39,7 +39,7 @@ internal abstract class SimulatedClient(Simulation simulation, SimulationRandom 
             return;
         }
 
-        if (_host.Member is not { } member)
+        if (_host.ServingMember is not { } member)
         {
             _host = random.Pick(simulation.Hosts);
             Start();

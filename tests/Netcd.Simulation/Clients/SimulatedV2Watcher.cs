@@ -68,7 +68,7 @@ internal sealed class SimulatedV2Watcher(Simulation simulation, SimulationRandom
     {
         Disconnect();
         var host = random.Pick(simulation.Hosts);
-        if (host.Member is not { } member)
+        if (host.ServingMember is not { } member)
         {
             return;
         }

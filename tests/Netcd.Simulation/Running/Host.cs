@@ -25,6 +25,7 @@ internal sealed class Host
     private MemoryFileSystem _files = new();
     private SimulatedDisk? _disk;
     private int _starts;
+    private int _repairs; // Of the running member.
 
     public Host(Simulation simulation, string name, MemberOptions options, HostClock clock, SimulationRandom random)
     {
@@ -52,6 +53,14 @@ internal sealed class Host
     /// <summary>The running member, or null.</summary>
     public Member? Member { get; private set; }
 
+    /// <summary>The member as clients reach it: not before it has repaired what its start has found.</summary>
+    public Member? ServingMember => Member is { Repair.Started.IsCompleted: true } member ? member : null;
+
+    /// <summary>Whether the member has ever been a full part of its cluster.</summary>
+    public bool HasPublished { get; private set; }
+
+    public MemoryFileSystem Files => _files;
+
     /// <summary>The member ID, known from the first start on.</summary>
     public MemberId Id { get; private set; }
 
@@ -77,6 +86,8 @@ internal sealed class Host
 
         IsOn = true;
         _starts++;
+        _repairs = 0;
+        _simulation.Bug.OnBoot(_files);
         Clock.ResetSteps(); // A member that gets no time from a leader would mistake a step for elapsed time.
         var process = new SimulatedProcess(_simulation.Timeline, _random.Fork(), AfterIteration);
         process.WriteTime = () => DiskSettings.WriteTime(_random);
@@ -117,7 +128,7 @@ internal sealed class Host
     /// </summary>
     public bool BackUp()
     {
-        if (Member is null or { V2Store.CurrentIndex: 0 })
+        if (ServingMember is null or { V2Store.CurrentIndex: 0 } || _simulation.Damage?.IsHarmed(this) == true)
         {
             return false;
         }
@@ -197,7 +208,7 @@ internal sealed class Host
                 return; // The power failed during the start.
             }
 
-            if (failure is IOException && _files.IsFull)
+            if ((failure is IOException && _files.IsFull) || failure is MemberStartException { IsRepairRefused: true })
             {
                 Terminate(process); // The member reports the error, and a supervisor restarts it.
                 _simulation.Timeline.After(RetryInterval, Start);
@@ -230,6 +241,10 @@ internal sealed class Host
             return;
         }
 
+        HasPublished |= member.Published.IsCompletedSuccessfully;
+        _simulation.Repairs += member.Repair.Count - _repairs;
+        _repairs = member.Repair.Count;
+        _simulation.Damage?.Observe(this, member);
         _simulation.Checks.AfterIteration(this, member);
         if (!member.Completion.IsCompleted)
         {
@@ -240,6 +255,14 @@ internal sealed class Host
         {
             Terminate(Process!); // The member reports that it cannot publish its attributes, and a supervisor restarts it.
             _simulation.Timeline.After(RetryInterval, Start);
+            return;
+        }
+
+        // The disks lose no synced end of a log here, so no leader may miss one.
+        if (member.StoppedForRepair && member.Completion.Exception?.InnerException is not InvariantViolatedException)
+        {
+            Terminate(Process!);
+            _simulation.Timeline.After(TimeSpan.Zero, Start);
             return;
         }
 

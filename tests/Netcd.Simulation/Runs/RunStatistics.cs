@@ -51,6 +51,13 @@ internal sealed record RunStatistics
 
     public long BrokenSnapshots { get; init; }
 
+    public long Damages { get; init; }
+
+    public long Repairs { get; init; }
+
+    /// <summary>The runs in which no sound copy was left.</summary>
+    public long Stops { get; init; }
+
     /// <summary>How many faults of each kind took effect.</summary>
     public ImmutableSortedDictionary<FaultKind, long> Faults { get; init; } = ImmutableSortedDictionary<FaultKind, long>.Empty;
 
@@ -80,6 +87,9 @@ internal sealed record RunStatistics
         DuplicatedMessages = one.DuplicatedMessages + other.DuplicatedMessages,
         ReorderedMessages = one.ReorderedMessages + other.ReorderedMessages,
         BrokenSnapshots = one.BrokenSnapshots + other.BrokenSnapshots,
+        Damages = one.Damages + other.Damages,
+        Repairs = one.Repairs + other.Repairs,
+        Stops = one.Stops + other.Stops,
         Faults = other.Faults.Aggregate(
             one.Faults, (sum, pair) => sum.SetItem(pair.Key, sum.GetValueOrDefault(pair.Key) + pair.Value)),
     };
@@ -92,6 +102,7 @@ internal sealed record RunStatistics
         v3: {V3Writes:N0} writes acknowledged, {V3Reads:N0} ranges, {V3WatchedChanges:N0} changes watched, {LeasesExpired:N0} leases over
         v3 users: {AuthChanges:N0} changes, {UserRequestsAllowed:N0} requests allowed, {UserRequestsDenied:N0} denied
         {Leaders:N0} leaders, {Snapshots:N0} snapshots sent, {BrokenSnapshots:N0} of them broken off; {LostMessages:N0} messages lost, {DuplicatedMessages:N0} repeated, {ReorderedMessages:N0} overtaken
+        {Damages:N0} places damaged, {Repairs:N0} repairs from peers, {Stops:N0} clusters stopped without a sound copy
         faults: {string.Join(", ", Faults.Select(pair => string.Create(CultureInfo.InvariantCulture, $"{pair.Key} {pair.Value:N0}")))}
         """);
 }

@@ -19,7 +19,9 @@ internal static class SeedRun
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            var faults = simulation is null ? "" : string.Join('\n', simulation.Faults.Select(fault => $"  {fault}"));
+            var faults = simulation is null ? "" : string.Join(
+                '\n',
+                simulation.Faults.Select(fault => $"{fault}").Concat(simulation.Damage?.Notes ?? []).Select(line => $"  {line}"));
             throw new SimulationFailedException(
                 failure is SimulationFailedException { Rule: var rule } ? rule : Rule.MembersRun,
                 $"{failure.Message}\nat {simulation?.Timeline.Now.TotalSeconds:F3} s of\n  {options}\n{faults}", failure);

@@ -6,13 +6,12 @@ namespace Netcd.Simulation.Runs;
 internal static class SeedSweep
 {
     /// <summary>Runs the seeds and returns their combined statistics.</summary>
-    /// <param name="first">The first seed.</param>
+    /// <param name="first">The first run. The others differ in their seeds.</param>
     /// <param name="count">The number of seeds.</param>
     /// <param name="timeMax">The time after which no new seed is started.</param>
     /// <param name="parallel">The number of seeds run at once.</param>
-    /// <param name="bug">The bug to plant in each run, or null for none.</param>
     /// <param name="onProgress">Called with the totals after every thousand seeds.</param>
-    public static RunStatistics Run(ulong first, long count, TimeSpan timeMax, int parallel, string? bug, Action<RunStatistics> onProgress)
+    public static RunStatistics Run(SimulationOptions first, long count, TimeSpan timeMax, int parallel, Action<RunStatistics> onProgress)
     {
         var watch = Stopwatch.StartNew();
         var gate = new Lock();
@@ -39,7 +38,7 @@ internal static class SeedSweep
                 while (Volatile.Read(ref failure) is null && watch.Elapsed < timeMax && Interlocked.Increment(ref next) is var number
                     && number < count)
                 {
-                    var statistics = SeedRun.Run(new SimulationOptions { Seed = first + (ulong)number, Bug = bug });
+                    var statistics = SeedRun.Run(first with { Seed = first.Seed + (ulong)number });
                     lock (gate)
                     {
                         sum += statistics;

@@ -87,6 +87,11 @@ internal static class MemberDiagnosis
                 "Check the disk of its WAL. The cluster now depends on the disks of the others.");
         }
 
+        if (DamageFinding(NameOf(member), probe.Metrics) is { } damage)
+        {
+            yield return damage;
+        }
+
         if (probe.Metrics.V2MemoryShare is > V2MemoryWarning and var share)
         {
             yield return new(
@@ -154,5 +159,22 @@ internal static class MemberDiagnosis
             FindingLevel.Fault,
             $"Member {name} responds, but accepts no writes",
             "It has no leader, or its disk is full: its log names the cause."),
+    };
+
+    private static Finding? DamageFinding(string name, MemberHealthMetrics metrics) => metrics switch
+    {
+        { IsRepairing: true } => new(
+            FindingLevel.Warning,
+            $"Member {name} is repairing damaged files",
+            "Stop no other member meanwhile. If it takes long, its log says why."),
+        { IsDamaged: true } => new(
+            FindingLevel.Fault,
+            $"Member {name} has damaged files, and does not repair them",
+            "It may not start again. Its log names the files and the remedy."),
+        { RecentRepairs: > 0 } => new(
+            FindingLevel.Warning,
+            $"Member {name} has repaired damaged files within the last day",
+            "Check its disk, its memory and the kernel's log. The files are kept as *.damaged in its data directory."),
+        _ => null,
     };
 }

@@ -20,6 +20,14 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it has recently handed the leadership over because its disk was slow; netcd only.</summary>
     public bool? HasSlowDisk { get; private init; }
 
+    /// <summary>Whether it has damaged files that it has not repaired yet; netcd only.</summary>
+    public bool? IsDamaged { get; private init; }
+
+    public bool? IsRepairing { get; private init; }
+
+    /// <summary>The repairs that it has begun within a day; netcd only.</summary>
+    public double? RecentRepairs { get; private init; }
+
     /// <summary>Whether a write or sync of its WAL hangs; netcd only.</summary>
     public bool? IsDiskStalled { get; private init; }
 
@@ -112,6 +120,9 @@ internal sealed record MemberHealthMetrics
             IsDiskFull = isDiskFull,
             IsDiskStalled = Flag("netcd_server_disk_stalled"),
             HasSlowDisk = Flag("netcd_server_slow_disk"),
+            IsDamaged = Flag("netcd_disk_damaged"),
+            IsRepairing = Flag("netcd_repair_in_progress"),
+            RecentRepairs = Number("netcd_repairs_last_day"),
             V2MemoryShare = Number("netcd_v2_memory_bytes") / Number("netcd_v2_memory_limit_bytes"),
             HasValidLimits = Flag("netcd_client_limits_file_valid"),
             IdleLimitRules = Number("netcd_client_limits_idle_rules"),

@@ -38,7 +38,7 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
         }
         catch (ValueUnavailableException unavailable)
         {
-            var failure = RpcErrors.Of(unavailable);
+            var failure = RpcErrors.Of(unavailable, isRepaired: member.RepairsFromPeers);
             code = failure.StatusCode;
             throw failure;
         }
@@ -66,6 +66,11 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
 
     private async ValueTask AdmitAsync(V3Call call)
     {
+        if (member.ServesOnlyProbes)
+        {
+            throw RpcErrors.NotReady();
+        }
+
         var access = call.Method.AccessOf(call.Request);
         if (member.IsLearner && !access.AllowsLearner)
         {

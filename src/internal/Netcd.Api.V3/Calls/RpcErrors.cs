@@ -11,8 +11,9 @@ namespace Netcd.Api.V3.Calls;
 internal static class RpcErrors
 {
     /// <summary>After a compaction clients try again, and get a newer result or learn that their revision is compacted.</summary>
-    public static RpcException Of(ValueUnavailableException failure) =>
-        new(new Status(failure.IsCompacted ? StatusCode.Unavailable : StatusCode.DataLoss, $"netcd: {failure.Message}"));
+    /// <remarks>If the peers have a damaged value, the same code sends clients to them.</remarks>
+    public static RpcException Of(ValueUnavailableException failure, bool isRepaired) =>
+        new(new Status(failure.IsCompacted || isRepaired ? StatusCode.Unavailable : StatusCode.DataLoss, $"netcd: {failure.Message}"));
 
     public static RpcException Of(V3Error error) => error switch
     {
@@ -113,6 +114,8 @@ internal static class RpcErrors
 
     public static RpcException TooManyUsersAndRoles(long bytesMax) =>
         New(StatusCode.ResourceExhausted, $"users and roles would take more than {bytesMax >> 20} MiB; delete some first");
+
+    public static RpcException NotReady() => new(new Status(StatusCode.Unavailable, "netcd: this member has not caught up yet"));
 
     public static RpcException NoLeader() => New(StatusCode.Unavailable, "no leader");
 

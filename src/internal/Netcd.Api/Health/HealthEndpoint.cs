@@ -86,6 +86,7 @@ internal sealed class HealthEndpoint
         _wasUnhealthy = !isHealthy || (_wasUnhealthy && query.IsSerializable); // A liveness probe says nothing about the quorum.
         return isHealthy ? null
             : alarm is not null ? $"ALARM {alarm}"
+            : _member.Repair.IsRepairing ? "REPAIRING"
             : _member.Progress.Leader == MemberId.None ? "RAFT NO LEADER"
             : _member.IsLearner ? "LEARNER"
             : _member.IsDiskFull ? "DISK FULL"

@@ -245,7 +245,8 @@ function drawWarning() {
       : !cluster ? (isSlow ? t('bannerSlow') : '')
         : cluster.leader === '' ? t(cluster.reachable < cluster.quorum ? 'bannerNoQuorum' : 'bannerNoLeader', { n: cluster.quorum, reachable: cluster.reachable })
           : isSlow || cluster.isSlow ? t('bannerSlow')
-            : api === 'v2' && page.feedState instanceof Error && page.feedState.isLogin ? t(user() ? 'bannerSome' : 'bannerLogin', { user: user() }) : '';
+            : api === 'v2' && page.feedState instanceof Error && page.feedState.isLogin ? t(user() ? 'bannerSome' : 'bannerLogin', { user: user() })
+              : cluster.isDamaged ? t('bannerDamaged') : cluster.wasRepaired ? t('bannerRepaired') : '';
   if (warning.textContent !== text) {
     fill(warning, text); // Said once, not at every look.
   }

@@ -52,6 +52,22 @@ internal static class LaterWriteScanner
         return null;
     }
 
+    /// <summary>Returns the end and the checksum of the first frame, which need not be sound; null if there is none.</summary>
+    public static (int End, uint Crc)? FindFrame(ReadOnlySpan<byte> bytes)
+    {
+        for (var offset = 0; offset < bytes.Length - FrameHeader.Bytes; offset++)
+        {
+            if (TryParseFrame(bytes[offset..], out _, out _, out var frameBytes)
+                && FrameHeader.TryParse(bytes[offset..], out var header)
+                && RecordLayout.TryParse(bytes.Slice(offset + FrameHeader.Bytes, header.RecordBytes), out var layout))
+            {
+                return (offset + frameBytes, layout.Crc);
+            }
+        }
+
+        return null;
+    }
+
     private static bool TryParseFrame(ReadOnlySpan<byte> input, out RecordType type, out ReadOnlySpan<byte> data, out int frameBytes)
     {
         type = default;

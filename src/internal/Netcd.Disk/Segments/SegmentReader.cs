@@ -78,6 +78,22 @@ internal sealed class SegmentReader(IFile file, uint? crc)
         return Fill(frameBytes) == frameBytes && Check(View(frameBytes)[FrameHeader.Bytes..], frameBytes);
     }
 
+    /// <summary>Goes on after the next frame behind the invalid one. That only yields the checksum that the others continue.</summary>
+    /// <returns>False if there is no such frame.</returns>
+    public bool TrySkipDamage()
+    {
+        var available = Fill((int)Math.Min(file.Length - Offset, Array.MaxLength));
+        if (available == 0 || LaterWriteScanner.FindFrame(View(available)[1..]) is not var (end, crcThere))
+        {
+            return false;
+        }
+
+        Offset += 1 + end;
+        Crc = crcThere;
+        Problem = null;
+        return true;
+    }
+
     private bool Check(ReadOnlySpan<byte> record, int frameBytes)
     {
         if (!RecordLayout.TryParse(record, out var layout) || layout.Bytes != record.Length)

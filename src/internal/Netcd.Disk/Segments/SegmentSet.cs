@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Files;
+using Netcd.Disk.Repair;
 using Netcd.Raft;
 
 namespace Netcd.Disk.Segments;
@@ -48,7 +49,8 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
                 _locked.Add(new LockedSegment(segment, OpenLocked(Path.Combine(path, name))));
             }
             else if (!name.EndsWith(TemporarySuffix, StringComparison.Ordinal) &&
-                !name.EndsWith(BrokenSuffix, StringComparison.Ordinal))
+                !name.EndsWith(BrokenSuffix, StringComparison.Ordinal) &&
+                !name.EndsWith(RepairFiles.AsideSuffix, StringComparison.Ordinal))
             {
                 DiskLog.UnknownWalName(logger, name, path);
             }

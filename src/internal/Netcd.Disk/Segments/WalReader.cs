@@ -14,6 +14,9 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
     private readonly WalContents _contents = new();
     private ulong? _termAtStart; // The term of the entry at the snapshot's index, if the log has one.
 
+    /// <summary>Whether the read has failed at missing entries, which a later snapshot may cover.</summary>
+    public bool HasGap { get; private set; }
+
     /// <summary>
     /// Reads the WAL. Reports a torn last write in the result, and throws <see cref="WalCorruptException"/> for any other damage.
     /// </summary>
@@ -167,6 +170,7 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
         var position = entry.Index - start.Index - 1;
         if (position > (ulong)entries.Count)
         {
+            HasGap = true;
             throw Corrupt(segment, reader.FrameOffset, $"entry {entry.Index} follows entry " +
                 $"{start.Index + (ulong)entries.Count}: those between are missing");
         }

@@ -52,11 +52,16 @@ internal sealed class RaftLog
     /// <summary>Whether there are entries that were not handed to the disk yet.</summary>
     public bool HasUnqueued => _queued < LastIndex;
 
-    /// <summary>Whether a snapshot has replaced the log but is not yet applied to the state machine.</summary>
-    public bool IsRestoring => Applied < Compacted.Index;
+    public StateWait Wait { get; set; }
+
+    /// <summary>Whether the next entry could not be applied, and waits for another try.</summary>
+    public bool IsPostponed { get; set; }
+
+    /// <summary>Whether the state machine is about to be replaced by a snapshot.</summary>
+    public bool IsRestoring => Applied < Compacted.Index || Wait != StateWait.None;
 
     /// <summary>Whether there are committed, written entries that are not yet applied.</summary>
-    public bool HasApplicable => !IsRestoring && Applied < _writtenCommit;
+    public bool HasApplicable => !IsRestoring && !IsPostponed && Applied < _writtenCommit;
 
     /// <summary>The term of the entry at <paramref name="index"/>, which must be in memory or be the last compacted one.</summary>
     public ulong TermAt(ulong index) => index == Compacted.Index ? Compacted.Term : At(index).Term;
@@ -209,6 +214,24 @@ internal sealed class RaftLog
         Remove(position: 0, _entries.Count);
         Compacted = snapshot;
         Committed = Stable = _queued = snapshot.Index;
+    }
+
+    /// <summary>Records that the state machine is empty, although the log begins after a snapshot.</summary>
+    public void LoseState()
+    {
+        LastApplied = EntryId.Zero;
+        Wait = StateWait.ForSnapshot;
+    }
+
+    /// <summary>Like <see cref="Restore"/> for an entry of this log. The entries after it stay: they may be acknowledged.</summary>
+    public void RestoreWithin(EntryId snapshot)
+    {
+        Invariant.Holds(Contains(snapshot));
+        Invariant.Holds(snapshot.Index >= Applied);
+        CommitTo(snapshot.Index);
+        Remove(position: 0, (int)(snapshot.Index - Compacted.Index));
+        Compacted = snapshot;
+        _queued = Math.Max(_queued, snapshot.Index);
     }
 
     private void Truncate(ulong first)

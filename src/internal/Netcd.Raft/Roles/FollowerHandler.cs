@@ -19,7 +19,7 @@ internal sealed class FollowerHandler(RaftNodeState member)
         var isCommitted = append.Previous.Index < log.Committed;
         if (log.ContradictsCommitted(append.Previous) || (isCommitted && append.Entries.Any(entry => log.ContradictsCommitted(entry.Id))))
         {
-            throw Conflict(append, $"has other entries than those that are committed here, up to index {log.Committed}");
+            throw Conflict(append, $"has other entries than those that are committed here, up to index {log.Committed}", isLostHere: false);
         }
 
         if (isCommitted)
@@ -43,7 +43,10 @@ internal sealed class FollowerHandler(RaftNodeState member)
     {
         if (heartbeat.Commit > member.Log.LastIndex)
         {
-            throw Conflict(heartbeat, $"expects index {heartbeat.Commit} in this log, which ends at {member.Log.LastIndex}");
+            throw Conflict(
+                heartbeat,
+                $"expects index {heartbeat.Commit} in this log, which ends at {member.Log.LastIndex}",
+                isLostHere: true);
         }
 
         member.Log.CommitTo(heartbeat.Commit);
@@ -63,7 +66,11 @@ internal sealed class FollowerHandler(RaftNodeState member)
             return; // Malformed: no real leader sends this.
         }
 
-        if (snapshot.Id.Index > member.Log.Committed && IsAcceptable(snapshot))
+        if (member.Log.Wait != StateWait.None)
+        {
+            TakeState(snapshot);
+        }
+        else if (snapshot.Id.Index > member.Log.Committed && IsAcceptable(snapshot))
         {
             InstallSnapshot(snapshot);
         }
@@ -71,9 +78,34 @@ internal sealed class FollowerHandler(RaftNodeState member)
         Acknowledge(message.From, member.Log.Committed);
     }
 
-    private static InvariantViolatedException Conflict(Message message, string problem) => new(
+    /// <summary>Accepts a snapshot for a damaged state machine. It is committed, so it need not come from the leader.</summary>
+    public void TakeState(SnapshotMetadata snapshot)
+    {
+        var log = member.Log;
+        if (log.Wait != StateWait.ForSnapshot || snapshot.Id.Index < Math.Max(log.Applied, log.Compacted.Index) || !IsAcceptable(snapshot))
+        {
+            return;
+        }
+
+        if (log.Contains(snapshot.Id))
+        {
+            log.RestoreWithin(snapshot.Id);
+        }
+        else
+        {
+            log.Restore(snapshot.Id);
+        }
+
+        log.Wait = StateWait.ForDisk;
+        Adopt(snapshot);
+    }
+
+    private static InvariantViolatedException Conflict(Message message, string problem, bool isLostHere) => new(
         $"a follower's log matches its leader's. Leader {message.From} {problem}. A data directory has lost entries, or was replaced "
-        + "by an older copy: remove that member from the cluster, and add it again with an empty data directory.");
+        + "by an older copy: remove that member from the cluster, and add it again with an empty data directory.")
+    {
+        HasLostEntries = isLostHere,
+    };
 
     private void InstallSnapshot(SnapshotMetadata snapshot)
     {
@@ -84,6 +116,11 @@ internal sealed class FollowerHandler(RaftNodeState member)
         }
 
         member.Log.Restore(snapshot.Id);
+        Adopt(snapshot);
+    }
+
+    private void Adopt(SnapshotMetadata snapshot)
+    {
         member.Writes.Add(snapshot);
         member.Configuration = new Configuration { Voters = [.. snapshot.Voters], Learners = [.. snapshot.Learners] };
     }

@@ -23,6 +23,11 @@ internal sealed class RaftNodeState
 
         Log.CommitWrittenTo(Log.Committed);
         Writes = new WriteTracker(Log, HardState);
+        Abstention = state.Witnesses.Count > 0 ? new Abstention(this, state.Witnesses) : null;
+        if (state.LacksState)
+        {
+            Log.LoseState();
+        }
     }
 
     public RaftConfig Config { get; }
@@ -38,6 +43,11 @@ internal sealed class RaftNodeState
     public ReadStateQueue ReadStates { get; } = new();
 
     public Configuration Configuration { get; set; }
+
+    /// <summary>Null unless this member has lost a log.</summary>
+    public Abstention? Abstention { get; }
+
+    public bool Abstains => Abstention is { IsOver: false };
 
     public MemberId Id => Config.Id;
 

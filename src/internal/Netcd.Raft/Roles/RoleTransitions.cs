@@ -32,6 +32,10 @@ internal sealed class RoleTransitions
                 BecomeFollower(_member.Term, MemberId.None);
             }
         }
+        else if (_member.Abstention is { IsPolling: true } abstention)
+        {
+            abstention.Poll();
+        }
         else if (!HasUnsyncedVote && _member.Timer.Tick())
         {
             Campaign(); // An ineligible member keeps counting: a reset would look as if it had just heard from a leader.
@@ -118,6 +122,7 @@ internal sealed class RoleTransitions
     /// <summary>A member with an unapplied configuration change does not know which votes it needs.</summary>
     private bool CanCampaign =>
         _member.Role != RaftRole.Leader
+        && !_member.Abstains
         && _member.Configuration.IsVoter(_member.Id)
         && !_member.Log.HasUnappliedConfChange();
 

@@ -12,7 +12,7 @@ internal sealed class VoteHandler(RaftNodeState member, RoleTransitions roles)
     public void HandleRequest(Message request)
     {
         var isUpToDate = request.Previous.IsAtLeastAsUpToDateAs(member.Log.Last);
-        if (!CanVoteFor(request) || !isUpToDate)
+        if (member.Abstains || !CanVoteFor(request) || !isUpToDate)
         {
             Reject(request);
             if (!isUpToDate)

@@ -1,3 +1,4 @@
+using Netcd.Mvcc;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
@@ -7,6 +8,7 @@ using Netcd.Server.Entries;
 using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
+using Netcd.Server.State;
 using Netcd.Server.Time;
 
 namespace Netcd.Server.Driver;
@@ -15,8 +17,10 @@ namespace Netcd.Server.Driver;
 internal sealed class ApplyLoop(
     RaftNode node,
     Applier applier,
+    MvccStore store,
     SnapshotInstaller installer,
     Snapshotter snapshots,
+    Repairer repairer,
     BackendCommitter? backend,
     ReadIndexBatcher reads,
     InFlightProposals inFlight,
@@ -43,33 +47,45 @@ internal sealed class ApplyLoop(
             snapshots.StartFrom(snapshot.Id);
             backend?.OnSnapshotInstalled();
             Tail?.StartAfter(snapshot.Id);
+            repairer.OnSnapshotInstalled();
         }
     }
 
-    public void Apply(IReadOnlyList<Entry> committed)
+    /// <summary>Returns how many entries were applied: all, unless one needs a damaged value that is being repaired.</summary>
+    public int Apply(IReadOnlyList<Entry> committed)
     {
         if (committed.Count == 0)
         {
-            return;
+            return 0;
         }
 
         var nowNs = time.NowNs();
         var startedAt = time.GetTimestamp();
         var waitingCount = pending.Count;
         var hasV2 = false;
-        foreach (var entry in committed)
+        var count = 0;
+        for (; count < committed.Count; count++)
         {
+            var entry = committed[count];
+            var revision = store.CurrentRevision;
             inFlight.OnApplying(entry.Term);
-            snapshots.RecordApplied(entry);
-            if (entry.Type == EntryType.Normal)
+            try
             {
-                hasV2 |= ApplyCommand(entry, nowNs) is not null;
+                if (entry.Type == EntryType.Normal)
+                {
+                    hasV2 |= ApplyCommand(entry, nowNs) is not null;
+                }
+                else
+                {
+                    ApplyConfChange(entry, nowNs);
+                }
             }
-            else
+            catch (ValueUnavailableException) when (repairer.WillFetch && !store.HasPendingChanges && store.CurrentRevision == revision)
             {
-                ApplyConfChange(entry, nowNs);
+                break;
             }
 
+            snapshots.RecordApplied(entry);
             Tail?.Add(entry);
             var endedAt = time.GetTimestamp();
             delays.RecordApply(time.GetElapsedTime(startedAt, endedAt));
@@ -80,6 +96,8 @@ internal sealed class ApplyLoop(
         {
             Collector?.OnBatch(waitingCount);
         }
+
+        return count;
     }
 
     /// <inheritdoc cref="Applier.FreeCompacted"/>

@@ -93,11 +93,7 @@ internal sealed class MemberDriver(
     public void ReportUnreachable(MemberId member) => node.ReportUnreachable(member);
 
     /// <summary>Reports the result of sending a snapshot to Raft. Driver thread only.</summary>
-    public void ReportSnapshot(MemberId member, bool isReceived)
-    {
-        sender.FinishSnapshot(member);
-        node.ReportSnapshot(member, isReceived);
-    }
+    public void ReportSnapshot(MemberId member, bool isReceived) => sender.FinishSnapshot(member, isReceived);
 
     /// <summary>
     /// Transfers leadership to the first eligible candidate and returns it, or null if there is none. Those that avoid the leadership
@@ -217,7 +213,14 @@ internal sealed class MemberDriver(
         sender.Send(ready.Messages); // Votes and acknowledgements among them promise what is synced.
         log.Queue(ready.Write); // A leader replicates while it writes (thesis §10.2.1).
         applied.Restore(ready.Snapshot);
-        applied.Apply(ready.Committed); // Synced by a quorum, and written here.
-        node.Advance(ready);
+        var appliedCount = applied.Apply(ready.Committed); // Synced by a quorum, and written here.
+        if (appliedCount == ready.Committed.Count)
+        {
+            node.Advance(ready);
+        }
+        else
+        {
+            node.AdvancePartly(ready, appliedCount);
+        }
     }
 }

@@ -31,7 +31,7 @@ internal sealed class MessageSender(IPeerTransport peers, LeaderClockSync time, 
     }
 
     /// <summary>Handles the end of a snapshot transfer to a member, whether it arrived or was lost.</summary>
-    public void FinishSnapshot(MemberId member) => snapshots.Finish(member);
+    public void FinishSnapshot(MemberId member, bool isReceived) => snapshots.Finish(member, isReceived);
 
     private static bool IsSnapshot(Message message) => message.Type == MessageType.Snapshot;
 }

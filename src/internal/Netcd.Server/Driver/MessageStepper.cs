@@ -1,6 +1,7 @@
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Proposals;
+using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 
 namespace Netcd.Server.Driver;
@@ -12,13 +13,23 @@ internal sealed class MessageStepper(
     InFlightProposals inFlight,
     WriteScheduler writes,
     DiskWatchdog disk,
-    Housekeeping housekeeping)
+    Housekeeping housekeeping,
+    Repairer repairer,
+    SnapshotTransfers transfers,
+    ValueFetcher ownValues,
+    ValueSource othersValues)
 {
     private bool IsBackedUp => disk.IsOverdue || disk.IsAtByteLimit || housekeeping.IsBackendFarBehind;
 
     public void Step(Message message)
     {
         inFlight.OnMessageFrom(message.From);
+        if (message is { Type: MessageType.HeartbeatResponse, RejectHint: Message.RepairHint or Message.ValueHint })
+        {
+            StepRepair(message);
+            return;
+        }
+
         if (message.Type == MessageType.ReadIndex)
         {
             writes.OnForeignRead();
@@ -32,5 +43,21 @@ internal sealed class MessageStepper(
         clockSync.ReadVote(message);
         node.Step(message);
         clockSync.ReadHeartbeat(message);
+    }
+
+    private void StepRepair(Message message)
+    {
+        switch (message)
+        {
+            case { RejectHint: Message.RepairHint } when repairer.IsSound:
+                transfers.Offer(message);
+                break;
+            case { RejectHint: Message.ValueHint, Context.IsEmpty: true } when node.Configuration.Contains(message.From):
+                othersValues.OnRequest(message);
+                break;
+            case { RejectHint: Message.ValueHint, Context.IsEmpty: false }:
+                ownValues.OnCopy(message);
+                break;
+        }
     }
 }

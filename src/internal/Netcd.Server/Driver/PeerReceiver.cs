@@ -15,6 +15,8 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     private SnapshotReceiver? _snapshots;
     private LeaderFailureDetector? _failures;
 
+    public bool IsReceivingSnapshot => _snapshots is { IsReceiving: true };
+
     /// <summary>Call it before any message can arrive.</summary>
     public void Connect(MemberDriver driver, SnapshotReceiver snapshots, LeaderFailureDetector failures)
     {

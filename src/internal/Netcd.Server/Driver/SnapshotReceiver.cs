@@ -26,12 +26,17 @@ internal sealed class SnapshotReceiver(
     MemberDriver driver,
     V2StoreReader keys,
     DriverInbox inbox,
-    Task driverStopped,
+    MemberLifetime life,
     IMemberThreads threads,
     MemoryBudget memory,
     ILogger logger)
 {
     private const int BufferBytes = 64 * 1024;
+
+    private int _receivingCount;
+
+    /// <summary>Whether a snapshot is arriving or being loaded. Any thread.</summary>
+    public bool IsReceiving => Volatile.Read(ref _receivingCount) > 0;
 
     /// <summary>Completes when Raft has processed the snapshot. Any thread.</summary>
     /// <exception cref="IOException">The snapshot could not be stored.</exception>
@@ -41,9 +46,26 @@ internal sealed class SnapshotReceiver(
         Func<Memory<byte>, ValueTask<int>> readBackend,
         CancellationToken cancellationToken)
     {
+        try
+        {
+            await PassToDriverAsync(await StoreAsync(data, readMessage, readBackend, cancellationToken));
+        }
+        catch (DiskFailedException)
+        {
+            life.ReportHeldUp();
+            throw;
+        }
+    }
+
+    private async Task<ReceivedSnapshot> StoreAsync(
+        Stream data,
+        Func<Message> readMessage,
+        Func<Memory<byte>, ValueTask<int>> readBackend,
+        CancellationToken cancellationToken)
+    {
         var file = directory.ReceiveSnapshot();
         var backend = directory.ReceiveBackend();
-        ReceivedSnapshot received;
+        Interlocked.Increment(ref _receivingCount);
         try
         {
             var bytes = await CopyAsync(buffer => data.ReadAsync(buffer, cancellationToken), file.Data);
@@ -53,7 +75,7 @@ internal sealed class SnapshotReceiver(
             file.Finish(metadata);
             var backendBytes = backend is null ? 0 : await CopyAsync(readBackend, backend.Data);
             await new LongWork(estimateNs: backendBytes);
-            received = new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata.Id, bytes, backendBytes));
+            return new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata.Id, bytes, backendBytes));
         }
         catch
         {
@@ -61,8 +83,10 @@ internal sealed class SnapshotReceiver(
             backend?.Dispose();
             throw;
         }
-
-        await PassToDriverAsync(received);
+        finally
+        {
+            Interlocked.Decrement(ref _receivingCount);
+        }
     }
 
     private static async Task<long> CopyAsync(Func<Memory<byte>, ValueTask<int>> readAsync, IBufferWriter<byte> to)
@@ -144,7 +168,7 @@ internal sealed class SnapshotReceiver(
                 done.SetException(new IOException("an earlier snapshot is not saved yet: the disk is slow or full"));
             }
         });
-        if (await Task.WhenAny(done.Task, driverStopped) != done.Task)
+        if (await Task.WhenAny(done.Task, life.Completion) != done.Task)
         {
             received.Dispose();
             throw new IOException("the member stops");

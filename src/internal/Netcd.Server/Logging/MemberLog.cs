@@ -480,6 +480,42 @@ internal static partial class MemberLog
             + "Give all members the same bucket, or mount the same directory on all")]
     public static partial void ArchiveNotShared(ILogger logger);
 
+    [LoggerMessage(EventId = 3980, Level = LogLevel.Warning,
+        Message = "repair: rebuilding db and the snapshots from this member's own log. The old files are kept as *.damaged")]
+    public static partial void RepairReplays(ILogger logger);
+
+    [LoggerMessage(EventId = 3981, Level = LogLevel.Warning,
+        Message = "repair: fetching a snapshot from another member. The log is sound, so this member keeps its vote. "
+            + "The old files are kept as *.damaged")]
+    public static partial void RepairFetchesState(ILogger logger);
+
+    [LoggerMessage(EventId = 3982, Level = LogLevel.Warning,
+        Message = "repair: fetching all data from the leader. This member does not vote until it has caught up. "
+            + "The old files are kept as *.damaged")]
+    public static partial void RepairFetchesLog(ILogger logger);
+
+    [LoggerMessage(EventId = 3983, Level = LogLevel.Warning,
+        Message = "repair: writing a new snapshot, so that the next start does not need the damaged file")]
+    public static partial void RepairRenews(ILogger logger);
+
+    [LoggerMessage(EventId = 3984, Level = LogLevel.Warning, Message = "repair: db is damaged, so this leader hands over to {Successor}")]
+    public static partial void RepairHandsOver(ILogger logger, MemberId successor);
+
+    [LoggerMessage(EventId = 3985, Level = LogLevel.Error,
+        Message = "repair: no other member has sent a sound snapshot. This member keeps asking. It needs a netcd whose db is sound; "
+            + "among etcds, restart it. If no member has a sound db, restore a backup")]
+    public static partial void RepairHasNoSource(ILogger logger);
+
+    [LoggerMessage(EventId = 3986, Level = LogLevel.Error, Message = "repair: this member does not repair itself: {Reason}")]
+    public static partial void RepairGivesUp(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 3987, Level = LogLevel.Information, Message = "repair: finished; this member is whole again")]
+    public static partial void RepairFinished(ILogger logger);
+
+    [LoggerMessage(EventId = 3988, Level = LogLevel.Warning,
+        Message = "repair: writing a damaged page of db again, with values from other members. The old one is kept as db.*.damaged")]
+    public static partial void RepairFetchesValues(ILogger logger);
+
     [LoggerMessage(EventId = 3604, Level = LogLevel.Information, Message = "the cluster has been downgraded to {Target}")]
     public static partial void Downgraded(ILogger logger, string target);
 

@@ -121,6 +121,9 @@ public sealed record MemberOptions
     /// <summary>The checks that compare the v3 keys of the members. Default: none.</summary>
     public CorruptionCheckOptions CorruptionChecks { get; init; } = new();
 
+    /// <summary>Whether the member repairs its damaged files (<c>--auto-repair</c>). A repair that has begun is always finished.</summary>
+    public bool Repairs { get; init; }
+
     /// <summary>Whether the leader logs the remaining TTLs of long leases (<c>LeaseCheckpoint</c>).</summary>
     public bool CheckpointsLeases { get; init; }
 

@@ -8,6 +8,7 @@ internal sealed class MemberLifetime : IDisposable
     private readonly DriverInbox _inbox;
     private readonly TaskCreationOptions _completionOptions;
     private readonly TaskCompletionSource<MemberStopReason> _completion;
+    private readonly TaskCompletionSource _heldUp;
     private readonly CancellationTokenSource _stopping = new();
 
     /// <param name="inbox">The driver's work queue.</param>
@@ -17,6 +18,7 @@ internal sealed class MemberLifetime : IDisposable
         _inbox = inbox;
         _completionOptions = completionOptions;
         _completion = new TaskCompletionSource<MemberStopReason>(completionOptions);
+        _heldUp = new TaskCompletionSource(completionOptions);
         Stopping = _stopping.Token;
     }
 
@@ -25,6 +27,11 @@ internal sealed class MemberLifetime : IDisposable
 
     /// <summary>Cancelled just before the completion, to stop the member's background work.</summary>
     public CancellationToken Stopping { get; }
+
+    /// <summary>Completes once a repair or a failing disk delays the member.</summary>
+    public Task HeldUp => _heldUp.Task;
+
+    public void ReportHeldUp() => _heldUp.TrySetResult();
 
     /// <summary>Stops the member with a failure, whose message is for the operator.</summary>
     public void Fail(Exception reason) => _inbox.Post(() => throw reason);

@@ -62,6 +62,13 @@ public sealed class DamageReports
         ? damage with { Keys = _store.ListKeysChanged(new(first.Main, first.Sub), new(last.Main, last.Sub), Damage.KeysMax) }
         : damage;
 
+    /// <summary>Forgets one place that was repaired.</summary>
+    internal void Forget(Damage place)
+    {
+        using var scope = _gate.EnterScope();
+        _places.Remove(place);
+    }
+
     /// <summary>Forgets the damage in files that were repaired or replaced, so that new damage there is announced.</summary>
     internal void Forget(DamagedPart part)
     {

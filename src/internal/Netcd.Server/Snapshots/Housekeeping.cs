@@ -7,8 +7,8 @@ namespace Netcd.Server.Snapshots;
 internal sealed class Housekeeping(
     RaftNode node, AppliedState state, Snapshotter snapshots, BackendCommitter? backend, RaftLogRetention log)
 {
-    /// <inheritdoc cref="BackendCommitter.IsFarBehind"/>
-    public bool IsBackendFarBehind => backend is { IsFarBehind: true };
+    /// <summary>Whether so much is unsaved, or waits for a repaired <c>db</c>, that a follower should take no more entries.</summary>
+    public bool IsBackendFarBehind => node.WaitsForRepair ? log.IsFull : backend is { IsFarBehind: true };
 
     /// <inheritdoc cref="BackendCommitter.Failure"/>
     public IOException? BackendFailure => backend?.Failure;

@@ -21,6 +21,9 @@ internal sealed class RaftLogRetention(RaftNode node, SnapshotTransfers transfer
     private const int SpareShareOfLimit = 8;
     private const int SpareShareOfStore = 32;
 
+    /// <summary>Whether the log is as large as it may get while a snapshot is on its way.</summary>
+    public bool IsFull => node.LogBytes > options.LogBytesMax * FactorDuringTransfer;
+
     /// <summary>Limits the number of entries after a snapshot is saved.</summary>
     public void LimitCount(ulong snapshot)
     {

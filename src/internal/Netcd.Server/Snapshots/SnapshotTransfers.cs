@@ -11,12 +11,15 @@ using Netcd.Transport;
 namespace Netcd.Server.Snapshots;
 
 /// <summary>Sends snapshots of the applied state to followers that are far behind. Driver thread only.</summary>
-internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeerTransport peers, TimeProvider time, ILogger logger)
+internal sealed class SnapshotTransfers(
+    RaftNode node, AppliedState state, IPeerTransport peers, int electionTicks, TimeProvider time, ILogger logger)
 {
     /// <summary>How long the log is kept for a follower to catch up after it has received its snapshot.</summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(30);
 
     private readonly List<Transfer> _transfers = [];
+    private readonly List<Pause> _pauses = [];
+    private long _ticks;
 
     /// <summary>
     /// The lowest index of the snapshots in flight, or null if there are none. The log after it must be kept, or the follower would
@@ -33,8 +36,15 @@ internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeer
     }
 
     /// <summary>Records that the snapshot transfer to <paramref name="member"/> has succeeded or failed.</summary>
-    public void Finish(MemberId member)
+    /// <remarks>Raft hears of a failure only after an election timeout, since it would send the next snapshot at once.</remarks>
+    public void Finish(MemberId member, bool isReceived)
     {
+        _pauses.Add(new Pause(member, _ticks + electionTicks, IsFailure: !isReceived));
+        if (isReceived)
+        {
+            node.ReportSnapshot(member, isReceived);
+        }
+
         for (var i = 0; i < _transfers.Count; i++)
         {
             if (_transfers[i].To == member && _transfers[i].KeptUntil == DateTimeOffset.MaxValue)
@@ -42,6 +52,28 @@ internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeer
                 _transfers[i].Values.Dispose();
                 _transfers[i] = _transfers[i] with { KeptUntil = time.GetUtcNow() + CatchUpTime };
             }
+        }
+    }
+
+    public void Tick()
+    {
+        for (_ticks++; _pauses is [var pause, ..] && pause.UntilTick <= _ticks; _pauses.RemoveAt(0))
+        {
+            if (pause.IsFailure && !IsSendingTo(pause.To))
+            {
+                node.ReportSnapshot(pause.To, isReceived: false);
+            }
+        }
+    }
+
+    /// <summary>Sends the applied state to a member that repairs itself, if it is new enough. Any member may, not only a leader.</summary>
+    public void Offer(Message request)
+    {
+        var to = request.From;
+        if (node.AppliedIndex >= request.Previous.Index && node.Configuration.Contains(to) && to != node.Id
+            && !IsSendingTo(to) && !_pauses.Exists(pause => pause.To == to))
+        {
+            Begin(new Message { Type = MessageType.Snapshot, From = node.Id, To = to, Term = node.Term, RejectHint = Message.RepairHint });
         }
     }
 
@@ -62,6 +94,11 @@ internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeer
         peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
             frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output)));
     }
+
+    private bool IsSendingTo(MemberId member) =>
+        _transfers.Exists(transfer => transfer.To == member && transfer.KeptUntil == DateTimeOffset.MaxValue);
+
+    private sealed record Pause(MemberId To, long UntilTick, bool IsFailure);
 
     /// <param name="To">The follower.</param>
     /// <param name="Index">The snapshot's index.</param>

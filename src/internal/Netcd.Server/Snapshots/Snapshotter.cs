@@ -34,8 +34,11 @@ internal sealed class Snapshotter(
     private long? _unsavedSince; // When a barrier was first found without its snapshot, and nothing being written.
     private bool _isRetryDue;
 
-    /// <summary>An entry that no etcd may replay. A snapshot is taken as soon as it is applied. 0 for none.</summary>
-    public ulong RequiredIndex { get; init; }
+    /// <summary>An entry that no etcd may replay, or one past damage. A snapshot is taken as soon as it is applied. 0 for none.</summary>
+    public ulong RequiredIndex { get; set; }
+
+    /// <summary>The index of the snapshot from which the member would start now.</summary>
+    public ulong SavedIndex { get; private set; }
 
     /// <summary>Forces snapshots too, and ends the log in memory there.</summary>
     public ReplayBarrier Barrier { get; } = new(state);
@@ -50,6 +53,7 @@ internal sealed class Snapshotter(
     public void StartFrom(EntryId snapshot)
     {
         RestartCounters(snapshot);
+        SavedIndex = snapshot.Index;
         Barrier.OnSaved(snapshot.Index, state.Cluster.View.ParsedVersion);
     }
 
@@ -161,6 +165,7 @@ internal sealed class Snapshotter(
     private void OnSaved(ulong index, Version? version, long bytes)
     {
         LastBytes = bytes;
+        SavedIndex = Math.Max(SavedIndex, index);
         log.LimitCount(index);
         log.DiscardThrough(Math.Min(index, Barrier.Index));
         Barrier.OnSaved(index, version);

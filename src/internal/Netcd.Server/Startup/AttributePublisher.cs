@@ -102,6 +102,11 @@ internal sealed class AttributePublisher(
                 _startedWithoutQuorum.TrySetResult();
             }
 
+            if (failed == ProposalResult.NoSpace || failed == ProposalResult.DiskStalled)
+            {
+                life.ReportHeldUp();
+            }
+
             if (failed == ProposalResult.TooManyRequests || failed == ProposalResult.NoSpace || failed == ProposalResult.DiskStalled)
             {
                 // These errors are returned immediately, so wait before retrying.

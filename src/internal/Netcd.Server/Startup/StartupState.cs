@@ -26,6 +26,9 @@ internal sealed record StartupState
     /// <summary>What the peers said about their versions, if they were asked.</summary>
     public PeerSurvey Survey { get; init; } = PeerSurvey.None;
 
+    /// <summary>Whether the member has lost its state or its log, and gets it from its peers.</summary>
+    public bool IsRepair { get; init; }
+
     /// <summary>The members reported by the cluster being joined; empty unless this member is joining.</summary>
     public ImmutableArray<MemberRecord> JoinedMembers { get; init; } = [];
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
+using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Cluster;
@@ -22,6 +23,49 @@ internal sealed class StartupStateLoader(
 
     public Task<StartupState> LoadAsync(CancellationToken cancellationToken) =>
         directory.IsInitialized ? RestartAsync(cancellationToken) : InitializeAsync(cancellationToken);
+
+    /// <summary>Loads what is left of a member whose damaged files were set aside.</summary>
+    public StartupState Load(RepairPlan plan)
+    {
+        var applied = new AppliedState();
+        var state = new PersistedRaftState();
+        if (!directory.IsInitialized)
+        {
+            directory.CreateIn(Dialect.Etcd34, plan.Identity);
+        }
+        else if (plan.Step == RepairStep.FetchState)
+        {
+            var log = directory.ReadLog(plan.LogStart);
+            state = new PersistedRaftState { Snapshot = plan.LogStart, HardState = log.State, Entries = log.Entries, LacksState = true };
+            directory.BeginWriting();
+        }
+        else
+        {
+            (_, state, applied) = MemberRecovery.Recover(directory, options.Memory, logger);
+            directory.BeginWriting();
+        }
+
+        if (new EtcdReleaseHistory(directory.EtcdReleases).Latest is null)
+        {
+            Follow(plan.Survey.EtcdRelease, from: 1);
+        }
+
+        MemberLog.Restarting(logger, plan.Identity.Member, plan.Identity.Cluster, state.HardState.Commit);
+        return new StartupState
+        {
+            Identity = plan.Identity,
+            State = state with
+            {
+                Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous),
+                Witnesses = plan.Step == RepairStep.FetchLog ? plan.OtherVoters : [],
+            },
+            Applied = applied,
+            LastAmbiguousIndex = lastAmbiguous,
+            JoinedMembers = plan.Members,
+            Survey = plan.Survey,
+            IsRepair = true,
+        };
+    }
 
     private async Task<StartupState> InitializeAsync(CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using Netcd.Server;
+using Netcd.Server.State;
 using Netcd.Simulation.Running;
 
 namespace Netcd.Simulation.Checks.V3;
@@ -45,7 +46,15 @@ internal sealed class V3Checks
         if (member.V3.IsServed && _applied.GetValueOrDefault(host.Number) != applied)
         {
             _applied[host.Number] = applied;
-            _members.Observe(host.Number, host.Name, member.V3.Store);
+            try
+            {
+                _members.Observe(host.Number, host.Name, member.V3.Store);
+            }
+            catch (ValueUnavailableException) when (member.IsDamaged)
+            {
+                // An error is no wrong answer. The check has found the damage as any reader would.
+            }
+
             Leases.Observe(host.Number, member.V3.Store.Leases, now);
         }
     }

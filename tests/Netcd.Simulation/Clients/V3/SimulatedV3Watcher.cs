@@ -41,7 +41,7 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
     private void Connect()
     {
         var host = random.Pick(simulation.Hosts);
-        if (host.Member is not { } member)
+        if (host.ServingMember is not { } member)
         {
             return;
         }

@@ -47,6 +47,8 @@ export default {
 
   // What is wrong with the cluster
   bannerUnreachable: 'This member is unreachable. What you see may be stale, and writes fail until it is back.',
+  bannerDamaged: 'This member has damaged files. Its log says whether it is repairing them.',
+  bannerRepaired: 'This member has repaired damaged files within the last day. Check its disk.',
   bannerSlow: 'This member responds slowly. Wait for each write to finish before the next one.',
   bannerNoQuorum: 'No quorum: a write needs {n} members, and {reachable} can be reached. Reads may be stale, and writes fail. Start the unreachable members.',
   bannerNoLeader: 'No leader at the moment: an election takes a few seconds. Reads work, writes wait.',

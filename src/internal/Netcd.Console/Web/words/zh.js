@@ -44,6 +44,8 @@ export default {
   daysHours: '{days} 天 {hours} 小时',
 
   bannerUnreachable: '此成员没有响应。您看到的内容可能已过时；在它恢复之前无法进行任何修改。',
+  bannerDamaged: '此成员有文件损坏。是否正在修复，请查看其日志。',
+  bannerRepaired: '此成员在过去一天内修复过损坏的文件。请检查其磁盘。',
   bannerSlow: '此成员响应缓慢。请等待每次修改完成后再进行下一次。',
   bannerNoQuorum: '失去法定人数：写入需要 {n} 个成员，目前只有 {reachable} 个在线。读取显示此成员已有的数据，写入会失败。请启动离线的成员。',
   bannerNoLeader: '目前没有领导者：选举需要几秒钟。可以读取，写入需要等待。',

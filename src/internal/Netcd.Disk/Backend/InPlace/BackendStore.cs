@@ -150,6 +150,32 @@ public sealed class BackendStore : IDisposable
         return ValueRead.Gone;
     }
 
+    /// <summary>Returns the verified value of a revision, for a member that has lost it. Null if there is none. Any thread.</summary>
+    /// <exception cref="IOException">The value is damaged or cannot be read.</exception>
+    public byte[]? Copy(RevisionId id)
+    {
+        var position = default(KeyTree.Position);
+        var value = _current.Keys.TryFind(id, ref position, out var stored, out _) ? new byte[stored.Bytes] : null;
+        return value is not null && Read(id, value, mayBlock: true) == ValueRead.Done ? value : null;
+    }
+
+    /// <summary>Repairs a damaged leaf of the keys in place. Durable on return. Any thread.</summary>
+    /// <param name="damage">What a read, a commit or the scrub has found.</param>
+    /// <param name="copies">Values from other members. One that has the wrong checksum is ignored.</param>
+    /// <param name="keep">Gets the offset and the old bytes of the leaf, before they are overwritten.</param>
+    /// <returns>The values that it needs first, or none if it is done. Null if the damage cannot be repaired in this way.</returns>
+    public IReadOnlyList<RevisionId>? Mend(Damage damage, IReadOnlyDictionary<RevisionId, byte[]> copies, Action<long, byte[]> keep)
+    {
+        using var scope = _gate.EnterScope();
+        var missing = _isClosed ? null : new LeafMender(_file, _current.Keys, _current.Meta.PageBytes).Mend(damage, copies, keep);
+        if (missing is [])
+        {
+            _current = _current with { Keys = new KeyTree(_current.Keys.Groups) }; // Readers drop what they have read ahead.
+        }
+
+        return missing;
+    }
+
     /// <summary>Brings the file to a later state, atomically. Durable on return.</summary>
     /// <exception cref="IOException">The file has this state or the last. Another commit may follow.</exception>
     public void Commit(BackendCommit commit)

@@ -25,7 +25,10 @@ internal static class InitialCorruptionCheck
         {
             throw new MemberStartException(
                 $"{peers.Self} found data inconsistency with peers at revision {hash.Revision}: {dispute.Description}. "
-                + "Remove the damaged member and add it again with an empty data directory, or restore the cluster from a backup");
+                + "Remove the damaged member and add it again with an empty data directory, or restore the cluster from a backup")
+            {
+                IsOutvoted = dispute.Blamed.Contains(peers.Self),
+            };
         }
         else
         {

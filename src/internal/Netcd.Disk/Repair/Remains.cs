@@ -1,0 +1,153 @@
+using Netcd.Disk.Files;
+using Netcd.Disk.Segments;
+using Netcd.Disk.Snapshots;
+using Netcd.Raft.Log;
+using Netcd.Raft.Wire;
+
+namespace Netcd.Disk.Repair;
+
+/// <summary>What can still be read in a damaged data directory. It changes nothing.</summary>
+public sealed class Remains : IDisposable
+{
+    private readonly IFileSystem _fileSystem;
+    private readonly DirectoryLayout _layout;
+    private readonly List<LockedSegment> _segments = [];
+    private readonly List<EntryId> _markers = [];
+    private readonly List<Entry> _confChanges = [];
+
+    public Remains(IFileSystem fileSystem, DataDirectoryOptions options)
+    {
+        _fileSystem = fileSystem;
+        _layout = new DirectoryLayout(fileSystem, options);
+        try
+        {
+            foreach (var name in fileSystem.List(_layout.Wal))
+            {
+                if (SegmentName.Parse(name) is { } segment)
+                {
+                    _segments.Add(new LockedSegment(segment, fileSystem.Open(Path.Combine(_layout.Wal, name), FileOpenMode.Read)));
+                    Scan(_segments[^1].File);
+                }
+            }
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Null if the head of no segment is readable.</summary>
+    public WalMetadata? Identity { get; private set; }
+
+    /// <summary>The readable configuration changes. Some may be missing, and some may never have been committed.</summary>
+    public IReadOnlyList<Entry> ConfChanges => _confChanges;
+
+    /// <summary>Whether the last start had <c>--force-new-cluster</c>, so that the former peers are none.</summary>
+    public bool WasForced => new MemberMarkers(_fileSystem, _layout.Member).Forced.IsSet;
+
+    /// <summary>Returns the index and the data of the newest sound snapshot, or null.</summary>
+    public (ulong Index, IEnumerable<ReadOnlyMemory<byte>> Data)? FindSnapshot()
+    {
+        foreach (var name in _fileSystem.List(_layout.Snapshots).Where(static name => SnapshotName.Parse(name) is not null).Reverse())
+        {
+            try
+            {
+                var snapshot = SnapshotFile.Open(_fileSystem, Path.Combine(_layout.Snapshots, name));
+                return (snapshot.Metadata.Id.Index, snapshot.ReadData(_fileSystem));
+            }
+            catch (IOException failure) when (Damage.Of(failure) is not null)
+            {
+                // An older one may do.
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Returns the oldest snapshot marker from which the log is sound to its end, or null. From <see cref="EntryId.Zero"/>, the log
+    /// alone rebuilds the state. Otherwise, the older it is, the further behind a peer may be that supplies the state.
+    /// </summary>
+    /// <param name="bytesMax">More log than this is read only if no later marker will do.</param>
+    public EntryId? FindLogStart(long bytesMax)
+    {
+        var isFromEtcd = new MemberMarkers(_fileSystem, _layout.Member).TakenOver.IsSet;
+        var starts = _markers.Distinct().OrderBy(static marker => marker.Index).ToLookup(marker => MeasureFrom(marker) <= bytesMax);
+        var failedIn = new HashSet<int>();
+        foreach (var start in starts[true].Concat(starts[false].Reverse()))
+        {
+            // An etcd's db may have data that is in no log, as after "etcdctl migrate".
+            if (TryRead(start, failedIn) is { } log && !(start == EntryId.Zero && (isFromEtcd || log.IsFromEtcd)))
+            {
+                return start;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns what follows the damage in the part of the log that a start reads, or null if that is of no use.</summary>
+    public SoundTail? FindSoundTail() => SoundTail.Find(
+        _segments[Math.Max(0, FirstSegmentOf(_markers.DefaultIfEmpty().MaxBy(static marker => marker.Index)))..]);
+
+    public void Dispose() => _segments.ForEach(static segment => segment.Dispose());
+
+    private int FirstSegmentOf(EntryId start) => _segments.FindLastIndex(segment => segment.Name.Index <= start.Index);
+
+    private long MeasureFrom(EntryId start) => _segments.Skip(FirstSegmentOf(start)).Sum(static segment => segment.File.Length);
+
+    /// <param name="start">The marker.</param>
+    /// <param name="failedIn">The first segments of the reads that met a damaged record. No other marker there can do better.</param>
+    private WalContents? TryRead(EntryId start, HashSet<int> failedIn)
+    {
+        if (failedIn.Contains(FirstSegmentOf(start)))
+        {
+            return null;
+        }
+
+        var reader = new WalReader(_segments, start);
+        try
+        {
+            var log = reader.Read();
+            var commit = log.State.Commit;
+            return log.HasMarker && commit >= start.Index && commit <= start.Index + (ulong)log.Entries.Count ? log : null;
+        }
+        catch (IOException failure) when (Damage.Of(failure) is not null)
+        {
+            if (!reader.HasGap)
+            {
+                failedIn.Add(FirstSegmentOf(start));
+            }
+
+            return null;
+        }
+    }
+
+    private void Scan(IFile segment)
+    {
+        var reader = new SegmentReader(segment, crc: null);
+        try
+        {
+            for (var position = 0; reader.Next() && RecordValidator.FindProblem(reader.Type, reader.Data, position) is null; position++)
+            {
+                if (reader.Type == RecordType.Metadata)
+                {
+                    Identity = WalMetadataCodec.Decode(reader.Data);
+                }
+                else if (reader.Type == RecordType.SnapshotMarker)
+                {
+                    _markers.Add(SnapshotMarkerCodec.Decode(reader.Data));
+                }
+                else if (reader.Type == RecordType.Entry && EntryCodec.Decode(reader.Data) is { Type: EntryType.ConfChange } change)
+                {
+                    _confChanges.Add(change);
+                }
+            }
+        }
+        catch (DiskFailedException failure) when (Damage.Of(failure) is not null)
+        {
+            // The records before it were read.
+        }
+    }
+}

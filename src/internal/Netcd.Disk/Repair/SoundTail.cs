@@ -1,0 +1,145 @@
+using Netcd.Disk.Files;
+using Netcd.Disk.Segments;
+using Netcd.Raft.Log;
+using Netcd.Raft.Wire;
+
+namespace Netcd.Disk.Repair;
+
+/// <summary>The records after the last damage in a log. If they begin with a committed entry, they hold all of its promises.</summary>
+/// <remarks>Later records replace earlier ones, so the vote and the entries from that one on are exactly those of the whole log.</remarks>
+public sealed class SoundTail
+{
+    private const int WriteBytes = 1 << 20;
+
+    private readonly List<Entry> _entries = [];
+    private HardState _state;
+    private ulong _floor; // The tail must begin after this index.
+
+    private SoundTail()
+    {
+    }
+
+    /// <summary>A committed entry. Any snapshot from here on replaces all that is lost.</summary>
+    public EntryId Start => _entries[0].Id;
+
+    /// <summary>Returns null if the damage is too near the end.</summary>
+    /// <param name="segments">The last segments of the log, oldest first.</param>
+    internal static SoundTail? Find(IReadOnlyList<LockedSegment> segments)
+    {
+        var tail = new SoundTail();
+        uint? crc = null;
+        try
+        {
+            foreach (var segment in segments)
+            {
+                crc = tail.ReadSegment(segment.File, crc, isNewest: segment == segments[^1]);
+            }
+        }
+        catch (DiskFailedException failure) when (failure.Error == DiskError.InputOutput)
+        {
+            return null;
+        }
+
+        tail._entries.RemoveAll(entry => entry.Index <= tail._floor);
+        var commit = tail._state.Commit;
+        return crc is not null && tail._entries is [var first, ..] && first.Index <= commit && commit <= tail._entries[^1].Index
+            ? tail
+            : null;
+    }
+
+    /// <summary>Writes it as a segment that needs no other.</summary>
+    internal void WriteTo(IFile file, WalMetadata identity)
+    {
+        var records = new RecordWriter();
+        records.AddCrc();
+        records.AddMetadata(identity);
+        records.AddSnapshotMarker(Start);
+        foreach (var entry in _entries.Skip(1))
+        {
+            records.AddEntry(entry);
+            if (records.Frames.Length >= WriteBytes)
+            {
+                file.Write(file.Length, records.Frames);
+                records.Reset(records.Crc);
+            }
+        }
+
+        for (var i = 0; i < 4; i++)
+        {
+            records.AddState(_state); // As sync marks, which prove that no damage before them is a torn write.
+        }
+
+        file.Write(file.Length, records.Frames);
+    }
+
+    /// <summary>Returns the checksum at the end of the segment, or null if that is damaged. A missing segment breaks the chain.</summary>
+    private uint? ReadSegment(IFile file, uint? crc, bool isNewest)
+    {
+        var reader = new SegmentReader(file, crc);
+        var lastSave = new LastSaveTracker();
+        do
+        {
+            while (reader.Next())
+            {
+                Accept(reader);
+                lastSave.Add(reader);
+            }
+
+            var (verdict, _) = TailExaminer.Examine(file, reader, lastSave.HasMarks);
+            if (reader.Offset > 0 && (verdict == TailVerdict.Clean || (verdict == TailVerdict.Torn && isNewest)))
+            {
+                return reader.Crc;
+            }
+
+            Restart();
+        }
+        while (reader.TrySkipDamage());
+
+        return null;
+    }
+
+    /// <summary>A misdirected write repeats old records, which look like a tail. But they commit nothing new.</summary>
+    private void Restart()
+    {
+        _floor = Math.Max(_floor, _state.Commit);
+        _entries.Clear();
+        _state = default;
+    }
+
+    private void Accept(SegmentReader reader)
+    {
+        if (reader.Type is RecordType.Crc or RecordType.Metadata)
+        {
+            return;
+        }
+
+        if (RecordValidator.FindProblem(reader.Type, reader.Data, position: 2) is not null)
+        {
+            Restart();
+        }
+        else if (reader.Type == RecordType.State)
+        {
+            _state = HardStateCodec.Decode(reader.Data);
+        }
+        else if (reader.Type == RecordType.Entry)
+        {
+            Add(EntryCodec.Decode(reader.Data));
+        }
+        else if (SnapshotMarkerCodec.Decode(reader.Data) is var marker && !_entries.Exists(entry => entry.Id == marker))
+        {
+            _floor = Math.Max(_floor, marker.Index); // A leader's snapshot may have replaced the entries up to there.
+        }
+    }
+
+    private void Add(Entry entry)
+    {
+        var kept = _entries.FindLastIndex(earlier => earlier.Index < entry.Index) + 1;
+        if (kept > 0 && _entries[kept - 1].Index + 1 < entry.Index)
+        {
+            kept = 0; // A snapshot lies between.
+        }
+
+        _entries.RemoveRange(kept, _entries.Count - kept); // A new leader overwrote the end of the log (Raft §5.3).
+        _entries.Add(entry);
+    }
+}

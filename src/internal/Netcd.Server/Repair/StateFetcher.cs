@@ -1,0 +1,101 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Raft;
+using Netcd.Raft.Roles;
+using Netcd.Server.Cluster;
+using Netcd.Server.Logging;
+using Netcd.Transport;
+
+namespace Netcd.Server.Repair;
+
+/// <summary>Asks one member after the other for a snapshot that replaces a damaged <c>db</c>. Driver only.</summary>
+/// <remarks>Nothing is applied while it asks. After a round in vain, a member that has a <c>db</c> serves for a while.</remarks>
+internal sealed class StateFetcher(
+    RaftNode node, ClusterMembership membership, IPeerTransport peers, Func<bool> isReceiving, int electionTicks, ILogger logger)
+{
+    /// <summary>The longest pause between two rounds, in election timeouts.</summary>
+    private const int PauseTimeoutsMax = 64;
+
+    private readonly Queue<MemberId> _round = [];
+    private int _silentTicks;
+    private int _pauseTicks;
+    private int _handoverTicks;
+    private int _failedRounds;
+    private int _handovers;
+
+    /// <summary>Call it on each tick until a snapshot is installed.</summary>
+    public void Tick()
+    {
+        if (node.Role == RaftRole.Leader)
+        {
+            HandOver(); // A leader cannot stop applying, and cannot send a snapshot either.
+        }
+        else if (--_pauseTicks <= 0 && !isReceiving() && (node.AwaitsState || !node.IsRestoring))
+        {
+            Ask();
+        }
+    }
+
+    public void Reset()
+    {
+        _round.Clear();
+        _silentTicks = _pauseTicks = _handoverTicks = _failedRounds = _handovers = 0;
+    }
+
+    private void Ask()
+    {
+        if (_round.Count == 0)
+        {
+            foreach (var peer in membership.Current.Members.Keys.Where(IsActive).OrderBy(peer => peer != node.Leader))
+            {
+                _round.Enqueue(peer);
+            }
+        }
+
+        if (!_round.TryPeek(out var source))
+        {
+            return;
+        }
+
+        node.AwaitState(source); // Again on each tick: the source may not have applied enough yet.
+        if (++_silentTicks < 2 * electionTicks)
+        {
+            return;
+        }
+
+        _silentTicks = 0;
+        _round.Dequeue();
+        if (_round.Count == 0)
+        {
+            node.StopAwaitingState();
+            _pauseTicks = node.AwaitsState ? 0 : PauseAfter(_failedRounds);
+            if (int.IsPow2(++_failedRounds))
+            {
+                MemberLog.RepairHasNoSource(logger);
+            }
+        }
+    }
+
+    /// <summary>Tries the followers in turn, since they may be damaged too.</summary>
+    private void HandOver()
+    {
+        if (--_handoverTicks > 0)
+        {
+            return;
+        }
+
+        var successors = node.Progress()
+            .Where(follower => follower.Match >= node.Compacted.Index && IsActive(follower.Id) && node.CanTransferTo(follower.Id))
+            .ToList();
+        if (successors.Count > 0)
+        {
+            var successor = successors[_handovers % successors.Count].Id;
+            _handoverTicks = PauseAfter(_handovers++);
+            MemberLog.RepairHandsOver(logger, successor);
+            node.TransferLeadership(successor);
+        }
+    }
+
+    private bool IsActive(MemberId peer) => peer != node.Id && peers.ActiveSince(peer) is not null;
+
+    private int PauseAfter(int failures) => electionTicks * (int)Math.Min(PauseTimeoutsMax, Math.Pow(2, failures + 1));
+}

@@ -1,0 +1,121 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Netcd.Disk;
+using Netcd.Disk.Repair;
+using Netcd.Raft;
+using Netcd.Raft.Membership;
+using Netcd.Raft.Wire;
+using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Options;
+using Netcd.Server.State;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Startup;
+
+/// <summary>The running members of a damaged member's cluster, and what they say.</summary>
+/// <param name="Identity">The damaged member and its cluster.</param>
+/// <param name="Members">Every member that any of them lists. One is a learner only if all say so.</param>
+/// <param name="Running">Those that have responded, and have a state. One that is empty for a repair of its own is of no help.</param>
+/// <param name="Survey">Their versions.</param>
+internal sealed record RepairPeers(
+    WalMetadata Identity, ImmutableArray<MemberRecord> Members, ImmutableArray<MemberRecord> Running, PeerSurvey Survey)
+{
+    /// <summary>Whether they can elect a leader without the damaged member.</summary>
+    public bool AreQuorum =>
+        Running.Count(static peer => !peer.IsLearner) >= QuorumGuard.QuorumOf(Members.Count(static member => !member.IsLearner));
+
+    public IReadOnlyList<string> Urls => [.. Members.Where(peer => peer.Id != Identity.Member).SelectMany(static peer => peer.PeerUrls)];
+
+    /// <summary>Returns the peer URLs of the other members, from the files if they name any member, or else from the flags.</summary>
+    public static IReadOnlyList<string> ListUrls(Remains remains, MemberOptions options)
+    {
+        var snapshot = remains.FindSnapshot();
+        var members = AppliedState.Load(snapshot?.Data, readBackend: null).Cluster.View.Members.ToBuilder();
+        foreach (var entry in remains.ConfChanges.Where(entry => entry.Index > (snapshot?.Index ?? 0)))
+        {
+            var change = ConfChangeCodec.Decode(entry.Data.Span);
+            if (change.Type == ConfChangeType.RemoveMember)
+            {
+                members.Remove(change.Member);
+            }
+            else if (TryRead(change) is { PeerUrls.IsEmpty: false } member)
+            {
+                members[change.Member] = member;
+            }
+        }
+
+        return members.ContainsKey(remains.Identity?.Member ?? MemberId.None) && (members.Count > 1 || snapshot is not null)
+            ? [.. members.Where(other => other.Key != remains.Identity?.Member).SelectMany(static other => other.Value.PeerUrls)]
+            : [
+                .. members.Where(other => other.Key != remains.Identity?.Member).SelectMany(static other => other.Value.PeerUrls)
+                    .Union(options.InitialCluster.Where(other => other.Name != options.Name).SelectMany(static other => other.PeerUrls)),
+            ];
+    }
+
+    /// <summary>Asks at the URLs, and at those that the responses add. Returns null if nobody there lists the member.</summary>
+    /// <param name="urls">Where to ask.</param>
+    /// <param name="identity">Null if it is lost. Then the member's name and peer URLs must match.</param>
+    /// <param name="options">The member's settings.</param>
+    /// <param name="inquiry">Queries the peers.</param>
+    /// <param name="cancellationToken">Cancels the queries.</param>
+    public static async Task<RepairPeers?> AskAsync(
+        IReadOnlyList<string> urls, WalMetadata? identity, MemberOptions options, IClusterInquiry inquiry,
+        CancellationToken cancellationToken)
+    {
+        var responses = await QueryAsync(urls);
+        identity ??= (
+            from response in responses
+            from member in response.Cluster.Members
+            where member.Name == options.Name && member.PeerUrls.Intersect(options.AdvertisePeerUrls ?? []).Any()
+            select new WalMetadata(member.Id, response.Cluster.Id)).FirstOrDefault();
+        if (identity is not { } self || !Listed().Any(member => member.Id == self.Member))
+        {
+            return null;
+        }
+
+        var added = Listed().Where(member => member.Id != self.Member).SelectMany(static member => member.PeerUrls).Except(urls);
+        responses.AddRange(await QueryAsync([.. added]));
+        ImmutableArray<MemberRecord> members =
+        [
+            .. Listed().GroupBy(static member => member.Id).Select(static views => new MemberRecord
+            {
+                Id = views.Key,
+                Name = views.First().Name,
+                PeerUrls = [.. views.SelectMany(static view => view.PeerUrls).Distinct()],
+                IsLearner = views.All(static view => view.IsLearner),
+            }),
+        ];
+        var answered = responses.Where(response => response.Cluster.Id == self.Cluster).Select(static response => response.Url).ToList();
+        var running = members.Where(peer => peer.Id != self.Member && peer.PeerUrls.Any(answered.Contains)).ToList();
+        var programs = await Task.WhenAll(
+            running.Select(peer => PeerProgram.QueryAsync(peer, inquiry, options.ElectionTimeout, cancellationToken)));
+        var sources = running.Zip(programs).Where(static pair => EtcdVersion.TryParse(pair.Second?.Cluster, out _)).ToList();
+        return new RepairPeers(
+            self, members, [.. sources.Select(static pair => pair.First)],
+            new PeerSurvey([.. sources.Select(static pair => pair.Second).OfType<PeerProgram>()]));
+
+        IEnumerable<RemoteMember> Listed() =>
+            responses.Where(response => response.Cluster.Id == identity?.Cluster).SelectMany(static response => response.Cluster.Members);
+
+        async Task<List<(string Url, RemoteCluster Cluster)>> QueryAsync(IReadOnlyList<string> targets)
+        {
+            var clusters = await Task.WhenAll(
+                targets.Select(url => inquiry.GetMembersAsync(url, options.ElectionTimeout, cancellationToken)));
+            return [.. from pair in targets.Zip(clusters) where pair.Second is not null select (pair.First, pair.Second)];
+        }
+    }
+
+    private static MemberRecord? TryRead(ConfChange change)
+    {
+        try
+        {
+            return MemberJson.Read(change.Context, new MemberRecord { Id = change.Member });
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,179 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Disk.Files;
+using Netcd.Disk.Repair;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Startup;
+
+/// <summary>Sets aside what keeps a member from starting, and plans how it gets that back (decision 72).</summary>
+/// <remarks>It changes no file before it knows a source: the member's own log, or peers that run.</remarks>
+internal sealed class StartRepair(
+    MemberOptions options, IFileSystem files, DataDirectoryOptions directory, IClusterInquiry inquiry, TimeProvider time, ILogger logger)
+{
+    /// <summary>For how many election timeouts it waits for peers, which may be starting too.</summary>
+    private const int PatienceTimeouts = 10;
+
+    private readonly RepairFiles _repairs = new(files, directory);
+    private bool _isOutvoted; // Then the own log may be what is wrong.
+
+    /// <summary>Continues an unfinished repair, whatever the flags say. Returns null if the member starts as usual.</summary>
+    /// <exception cref="MemberStartException">The repair is not possible now.</exception>
+    public async Task<RepairPlan?> ResumeAsync(CancellationToken cancellationToken)
+    {
+        if (_repairs.ReadNote() is not { } note)
+        {
+            return null;
+        }
+
+        var cause = $"The repair of {options.DataDirectory} is not finished.";
+        return options.ForceNewCluster
+            ? throw new MemberStartException($"{cause} Use --force-new-cluster on a sound member.")
+            : await RunAsync(note.Step, note, cause, isNewAttempt: false, cancellationToken);
+    }
+
+    /// <summary>Begins to repair what a start has failed at. Returns null if the member's own log has all.</summary>
+    /// <param name="failure">Why the start has failed.</param>
+    /// <param name="damage">The damage behind it.</param>
+    /// <param name="cancellationToken">Cancels the wait for peers.</param>
+    /// <exception cref="MemberStartException">The repair is not possible now.</exception>
+    public Task<RepairPlan?> BeginAsync(Exception failure, Damage damage, CancellationToken cancellationToken)
+    {
+        var note = _repairs.ReadNote();
+        _isOutvoted = failure is MemberStartException { IsOutvoted: true };
+
+        // A log that db is ahead of reads well, but has lost its end.
+        var isLogLost = note?.Step == RepairStep.FetchLog || (damage.Part == DamagedPart.Wal && failure is DataDirectoryException);
+        var description = damage.Describe();
+        MemberLog.FoundDamage(logger, description);
+        var step = isLogLost ? RepairStep.DropLog : RepairStep.FetchState;
+        return RunAsync(step, note, failure.Message, isNewAttempt: true, cancellationToken);
+    }
+
+    /// <summary>Whether the member has or had peers. A single one is left as it is, for its operator.</summary>
+    public bool HasPeers()
+    {
+        using var remains = new Remains(files, directory);
+        return _repairs.ReadNote() is not null || (!remains.WasForced && RepairPeers.ListUrls(remains, options).Count > 0);
+    }
+
+    private async Task<RepairPlan?> RunAsync(
+        RepairStep step, RepairNote? note, string cause, bool isNewAttempt, CancellationToken cancellationToken)
+    {
+        using var locked = _repairs.Lock();
+        var (identity, urls, logStart, tail) = Examine(step, note);
+        if (logStart == EntryId.Zero && !_isOutvoted && identity is { } self)
+        {
+            SetAside(new RepairNote(RepairStep.FetchState, self, urls), cause, isNewAttempt);
+            _repairs.Finish(RepairStep.FetchState);
+            MemberLog.RepairReplays(logger);
+            return null;
+        }
+
+        var (peers, keepsLog) = await AwaitPeersAsync(urls, identity, isLogSound: logStart is not null, cause, cancellationToken);
+        var survey = peers.Survey;
+        if (ClusterCompatibility.ChooseDialect(survey.ClusterVersions, options.Dialect) == Dialect.Etcd23)
+        {
+            throw Refusal(cause, "a cluster of version 2.3 has no means for it");
+        }
+
+        if (keepsLog)
+        {
+            SetAside(new RepairNote(RepairStep.FetchState, peers.Identity, peers.Urls), cause, isNewAttempt);
+            if (tail is not null)
+            {
+                _repairs.ReplaceLog(tail, peers.Identity);
+            }
+
+            MemberLog.RepairFetchesState(logger);
+            return new RepairPlan(RepairStep.FetchState, peers.Identity, peers.Members, survey) { LogStart = logStart.GetValueOrDefault() };
+        }
+
+        if (step != RepairStep.FetchLog)
+        {
+            await RequireNoTwinAsync(peers, cause, cancellationToken);
+            SetAside(new RepairNote(RepairStep.DropLog, peers.Identity, peers.Urls), cause, isNewAttempt);
+            _repairs.Write(new RepairNote(RepairStep.FetchLog, peers.Identity, peers.Urls));
+        }
+
+        MemberLog.RepairFetchesLog(logger);
+        return new RepairPlan(RepairStep.FetchLog, peers.Identity, peers.Members, survey);
+    }
+
+    private (WalMetadata? Identity, IReadOnlyList<string> Urls, EntryId? LogStart, SoundTail? Tail) Examine(
+        RepairStep step, RepairNote? note)
+    {
+        using var remains = new Remains(files, directory);
+        var start = step == RepairStep.FetchState ? remains.FindLogStart(options.Memory.ReplayBytesMax) : null;
+        var tail = step == RepairStep.FetchState && start is null ? remains.FindSoundTail() : null;
+        var urls = note is { Identity: not null } ? note.PeerUrls : RepairPeers.ListUrls(remains, options);
+        return (note?.Identity ?? remains.Identity, urls, start ?? tail?.Start, tail);
+    }
+
+    /// <summary>Waits for one netcd if the log is sound. Otherwise, and among etcds, the log must go, and that takes a quorum.</summary>
+    private async Task<(RepairPeers Peers, bool KeepsLog)> AwaitPeersAsync(
+        IReadOnlyList<string> urls, WalMetadata? identity, bool isLogSound, string cause, CancellationToken cancellationToken)
+    {
+        var startedAt = time.GetTimestamp();
+        do
+        {
+            if (await RepairPeers.AskAsync(urls, identity, options, inquiry, cancellationToken) is { } peers)
+            {
+                var statuses = !isLogSound ? [] : await Task.WhenAll(peers.Running.SelectMany(static peer => peer.PeerUrls)
+                    .Select(url => inquiry.GetStatusAsync(url, 2 * options.ElectionTimeout, cancellationToken)));
+                if (statuses.Any(static status => status is { Length: > 0 }))
+                {
+                    return (peers, KeepsLog: true);
+                }
+
+                if (peers.AreQuorum && statuses.All(static status => status is not null))
+                {
+                    return (peers, KeepsLog: false);
+                }
+            }
+
+            await Task.Delay(options.ElectionTimeout / 4, time, cancellationToken);
+        }
+        while (time.GetElapsedTime(startedAt) < PatienceTimeouts * options.ElectionTimeout);
+
+        throw Refusal(
+            cause,
+            $"that takes {(isLogSound ? "another running netcd, or " : "")}a quorum without it, and too few members of its cluster "
+            + $"respond at {string.Join(", ", urls)}. Start them, and then this member");
+    }
+
+    /// <summary>A stale copy of a member that runs elsewhere looks like one that has lost entries.</summary>
+    private async Task RequireNoTwinAsync(RepairPeers peers, string cause, CancellationToken cancellationToken)
+    {
+        foreach (var url in peers.Members.Single(member => member.Id == peers.Identity.Member).PeerUrls)
+        {
+            if ((await inquiry.GetMembersAsync(url, options.ElectionTimeout, cancellationToken))?.Id == peers.Identity.Cluster)
+            {
+                throw Refusal(cause, $"member {peers.Identity.Member} already runs at {url}");
+            }
+        }
+    }
+
+    private void SetAside(RepairNote note, string cause, bool isNewAttempt)
+    {
+        if (isNewAttempt && !_repairs.TryBegin(time.GetUtcNow()))
+        {
+            throw Refusal(cause, RepairFiles.TooManyAttempts);
+        }
+
+        _repairs.Write(note);
+        _repairs.SetStateAside();
+        if (note.Step == RepairStep.DropLog)
+        {
+            _repairs.SetLogAside();
+        }
+    }
+
+    private static MemberStartException Refusal(string cause, string reason) =>
+        new($"{cause} The member cannot repair itself: {reason}.") { IsRepairRefused = true };
+}

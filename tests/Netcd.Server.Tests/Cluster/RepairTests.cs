@@ -1,0 +1,269 @@
+using System.Buffers;
+using System.Text;
+using Netcd.Disk;
+using Netcd.Disk.Repair;
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Requests;
+using Netcd.Raft.Roles;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
+using Netcd.Server.Tests.Repair;
+using Netcd.TestKit.Files;
+using Netcd.Wire;
+
+namespace Netcd.Server.Tests.Cluster;
+
+/// <summary>Members repair their files. The simulator checks the same amid other faults.</summary>
+public sealed class RepairTests
+{
+    private const string Backend = "/data/member/snap/db";
+    private const string Wal = "/data/member/wal";
+    private const string Value = "the value, which is too long for the index to keep it in memory beside its key";
+
+    [Fact]
+    public async Task A_member_with_its_whole_log_needs_no_peer()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await cluster.StopAsync(name);
+        }
+
+        Flip(cluster.DiskOf("a"), Backend);
+        var member = await cluster.RestartAsync("a");
+
+        Assert.Equal(Value, V3ReplicationTests.Read(member, "k"));
+        Assert.True(cluster.DiskOf("a").FileExists($"{Backend}.damaged"));
+        Assert.Equal(1, member.Repair.RecentCount);
+    }
+
+    [Fact]
+    public async Task A_member_that_has_lost_its_log_keeps_its_id_and_catches_up_in_a_new_term()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        var (id, term) = (cluster["a"].Id, cluster["a"].Progress.Term);
+        await cluster.StopAsync("a");
+        Flip(cluster.DiskOf("a"), NewestSegment(cluster.DiskOf("a")));
+
+        var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.PublishedAsync();
+
+        Assert.Equal((id, Value), (member.Id, V3ReplicationTests.Read(member, "k")));
+        Assert.True(member.Progress.Term > term);
+        await cluster.TickUntilAsync(() => !cluster.DiskOf("a").FileExists("/data/member/repair"), "the end of the repair");
+    }
+
+    [Fact]
+    public async Task Without_a_quorum_of_others_a_damaged_log_is_left_as_it_is()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await cluster.StopAsync("a");
+        await cluster.StopAsync("b");
+        var segment = NewestSegment(cluster.DiskOf("a"));
+        Flip(cluster.DiskOf("a"), segment);
+
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => cluster.TickUntilDoneAsync(cluster.RestartAsync("a")));
+
+        Assert.Contains("a quorum without it", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(segment, refusal.Message, StringComparison.Ordinal);
+        Assert.True(cluster.DiskOf("a").FileExists(segment));
+    }
+
+    [Fact]
+    public async Task Two_members_with_damage_amid_their_logs_keep_their_votes_and_heal_from_the_third()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await PutMoreAsync(cluster);
+        foreach (var name in (string[])["a", "b"])
+        {
+            await cluster.StopAsync(name);
+            Flip(cluster.DiskOf(name), NewestSegment(cluster.DiskOf(name)), name == "a" ? Value : "more 0");
+        }
+
+        await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.PublishedAsync();
+        await cluster.TickUntilDoneAsync(cluster.RestartAsync("b"));
+        await cluster.PublishedAsync();
+        await cluster.StopAsync("a");
+        await cluster.StartAsync("a", static options => options with { Repairs = false });
+
+        Assert.All(cluster.Members, static member => Assert.Equal(Value, V3ReplicationTests.Read(member, "k")));
+        Assert.Single(cluster.DiskOf("b").List(Wal), static name => name.EndsWith(".damaged", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task All_members_mend_different_values_that_the_scrub_finds_without_a_snapshot_or_an_election()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await PutMoreAsync(cluster);
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await RestartColdAsync(cluster, name);
+        }
+
+        var term = (await cluster.LeaderAsync()).Progress.Term;
+        foreach (var (name, value) in ((string, string)[])[("a", Value), ("b", "more 0"), ("c", "more 1")])
+        {
+            Flip(cluster.DiskOf(name), Backend, value);
+            cluster[name].Scrubber.Request();
+        }
+
+        await cluster.TickUntilAsync(() => cluster.Members.All(static member => member.Repair.Count > 0 && !member.IsDamaged), "repairs");
+
+        Assert.Single(cluster.Members.Select(static member => member.V3.Store.Hash(revision: 0, out _)).Distinct());
+        Assert.Equal(term, cluster["a"].Progress.Term);
+        Assert.False(cluster.DiskOf("a").FileExists($"{Backend}.damaged"));
+    }
+
+    [Fact]
+    public async Task An_entry_that_compares_a_damaged_value_waits_until_it_is_mended()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await RestartColdAsync(cluster, "a");
+        Flip(cluster.DiskOf("a"), Backend);
+        var compare = new ArrayBufferWriter<byte>();
+        new ProtoWriter(compare).Varint(field: 2, (ulong)CompareTarget.Value);
+        new ProtoWriter(compare).Bytes(field: 3, "k"u8);
+        new ProtoWriter(compare).Bytes(field: 7, Encoding.UTF8.GetBytes(Value));
+        var success = new ArrayBufferWriter<byte>();
+        new ProtoWriter(success).Bytes(field: 2, V3ReplicationTests.Put("same", "yes").Span);
+        var txn = new ArrayBufferWriter<byte>();
+        new ProtoWriter(txn).Bytes(field: 1, compare.WrittenSpan);
+        new ProtoWriter(txn).Bytes(field: 2, success.WrittenSpan);
+
+        await cluster.TickUntilDoneAsync(
+            cluster["b"].Proposals.ProposeRequestAsync(EntryKind.Txn, txn.WrittenMemory, int.MaxValue, default).AsTask());
+        await cluster.TickUntilAsync(() => V3ReplicationTests.Read(cluster["a"], "same") == "yes", "the entry");
+
+        Assert.False(cluster["a"].Completion.IsCompleted);
+        Assert.Equal(1, cluster["a"].Repair.RecentCount);
+    }
+
+    [Fact]
+    public async Task A_member_whose_note_is_damaged_takes_the_safest_way()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        var segment = NewestSegment(cluster.DiskOf("a"));
+        await cluster.StopAsync("a");
+        cluster.DiskOf("a").WriteAll("/data/member/repair", "no note"u8.ToArray());
+
+        var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.PublishedAsync();
+
+        Assert.Equal(Value, V3ReplicationTests.Read(member, "k"));
+        Assert.True(cluster.DiskOf("a").FileExists($"{segment}.damaged"));
+    }
+
+    [Fact]
+    public async Task With_repair_turned_off_a_start_fails_at_damage()
+    {
+        await using var cluster = await BootstrapAsync(static options => options with { Repairs = false });
+        await cluster.StopAsync("a");
+        Flip(cluster.DiskOf("a"), Backend);
+
+        await Assert.ThrowsAsync<DataDirectoryException>(() => cluster.RestartAsync("a"));
+    }
+
+    [Fact]
+    public async Task A_disk_that_keeps_failing_ends_the_attempts()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        for (var attempt = 0; attempt <= RepairFiles.AttemptsPerDayMax; attempt++)
+        {
+            await cluster.TickAsync(1);
+            await cluster.StopAsync("a");
+            Flip(cluster.DiskOf("a"), Backend);
+            if (attempt < RepairFiles.AttemptsPerDayMax)
+            {
+                await cluster.RestartAsync("a");
+            }
+        }
+
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => cluster.RestartAsync("a"));
+
+        Assert.Contains("too many repairs", refusal.Message, StringComparison.Ordinal);
+        Assert.Single(cluster.DiskOf("a").List("/data/member/snap"), static name => name.EndsWith(".damaged", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_running_member_outlives_a_damaged_segment_by_a_new_snapshot()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        var segment = NewestSegment(cluster.DiskOf("a"));
+
+        Flip(cluster.DiskOf("a"), segment);
+        cluster["a"].Scrubber.Request();
+        await cluster.TickUntilAsync(() => cluster["a"].Repair.Count == 1, "the repair");
+        await cluster.StopAsync("a");
+        var member = await cluster.StartAsync("a", static options => options with { Repairs = false });
+
+        Assert.Equal(Value, V3ReplicationTests.Read(member, "k"));
+    }
+
+    [Fact]
+    public async Task A_leader_that_the_corruption_check_outvotes_hands_over_and_gets_the_keys_of_the_majority()
+    {
+        await using var cluster = await BootstrapAsync(
+            static options => options with { CorruptionChecks = new() { PeriodicInterval = TimeSpan.FromSeconds(3) } });
+        var leader = await cluster.LeaderAsync();
+
+        await CorruptionCheckTests.DivergeAsync(cluster, member => member == leader ? "damaged" : "right");
+        await cluster.TickUntilAsync(() => leader.Repair.Count == 1, "the repair");
+
+        Assert.NotEqual(RaftRole.Leader, leader.Progress.Role);
+        Assert.Single(cluster.Members.Select(static member => member.V3.Store.Hash(revision: 0, out _)).Distinct());
+        Assert.Single(leader.V3.Store.Alarms.List(AlarmKind.Corrupt));
+    }
+
+    [Fact]
+    public async Task A_member_that_the_initial_check_outvotes_starts_with_the_keys_of_the_majority()
+    {
+        await using var cluster = await BootstrapAsync(
+            static options => options with { CorruptionChecks = new() { ChecksAtStart = true } });
+        await CorruptionCheckTests.DivergeAsync(cluster, member => member == cluster["a"] ? "damaged" : "right");
+        await PutMoreAsync(cluster);
+        await cluster.StopAsync("a");
+
+        var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.PublishedAsync();
+
+        Assert.Equal("right", V3ReplicationTests.Read(member, "diverged"));
+    }
+
+    private static async Task<RunningCluster> BootstrapAsync(Func<MemberOptions, MemberOptions> adapt)
+    {
+        var isNew = true;
+        var cluster = await RunningCluster.BootstrapAsync(
+            options => isNew ? adapt(options with { ServesV3 = true, Repairs = true }) : options, "a", "b", "c");
+        isNew = false;
+        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray(); // Without one, a peer is an etcd.
+        await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), "k", Value);
+        await cluster.TickUntilAsync(() => cluster.Members.All(static member => V3ReplicationTests.Read(member, "k") == Value), "the key");
+        return cluster;
+    }
+
+    private static async Task PutMoreAsync(RunningCluster cluster)
+    {
+        for (var number = 0; number < 5; number++)
+        {
+            await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), $"k{number}", $"more {number}".PadRight(100));
+        }
+
+        await cluster.TickUntilAsync(() => cluster.Members.All(static member => V3ReplicationTests.Read(member, "k4") != null), "all");
+    }
+
+    /// <summary>Afterwards the values are only in the file.</summary>
+    private static async Task RestartColdAsync(RunningCluster cluster, string name)
+    {
+        await cluster.StopAsync(name);
+        await cluster.StartAsync(name, static options => options with { Memory = options.Memory with { ValueCacheBytes = 0 } });
+        await cluster.PublishedAsync();
+    }
+
+    private static string NewestSegment(MemoryFileSystem disk) =>
+        $"{Wal}/{disk.List(Wal).Last(static name => name.EndsWith(".wal", StringComparison.Ordinal))}";
+
+    private static void Flip(MemoryFileSystem disk, string path) => Flip(disk, path, Value);
+
+    private static void Flip(MemoryFileSystem disk, string path, string text) => SingleMember.Flip(disk, path, text[..6]);
+}

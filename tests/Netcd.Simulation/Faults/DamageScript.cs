@@ -1,0 +1,161 @@
+using Netcd.Disk.Files;
+using Netcd.Server;
+using Netcd.Simulation.Running;
+using Netcd.TestKit.Files;
+
+namespace Netcd.Simulation.Faults;
+
+/// <summary>Damages the files of any members, beside the run's other faults, and knows whether a sound copy is left.</summary>
+internal sealed class DamageScript(Simulation simulation, ulong seed)
+{
+    private const string Backend = "/data/member/snap/db";
+
+    /// <summary>With more, a member might rightly give up on its disk.</summary>
+    private const int PerHostMax = 2;
+
+    private static readonly TimeSpan FirstAt = TimeSpan.FromSeconds(3);
+
+    private readonly SimulationRandom _random = new(seed ^ 0xDA3A6E);
+    private readonly List<Harm> _harms = [];
+    private readonly Dictionary<Member, int> _scrubs = []; // How many harms there were when its last scrub was requested.
+
+    /// <summary>Describes each place that was damaged.</summary>
+    public List<string> Notes { get; } = [];
+
+    public void Start(TimeSpan until)
+    {
+        for (var count = 1 + _random.Below(4); count > 0 && until > FirstAt; count--)
+        {
+            var hostCount = _random.Percent(60) ? 1 : 2 + _random.Below(2);
+            simulation.Timeline.At(_random.Between(FirstAt, until), () =>
+            {
+                for (var i = 0; i < hostCount; i++)
+                {
+                    Prepare(_random.Pick(simulation.Hosts));
+                }
+            });
+        }
+    }
+
+    /// <summary>Whether a host may have damage that it has not repaired.</summary>
+    public bool IsHarmed(Host host) => _harms.Exists(harm => harm.Host == host && !harm.IsHealed);
+
+    /// <summary>Call it after each iteration of a member.</summary>
+    public void Observe(Host host, Member member)
+    {
+        // A start reads all that the member needs, and so does a scrub.
+        for (var i = 0; i < _harms.Count; i++)
+        {
+            if (_harms[i] is { IsHealed: false } harm && harm.Host == host && !member.IsDamaged)
+            {
+                harm.IsHealed = harm.Member != member || (i < _scrubs.GetValueOrDefault(member) && IsScrubbedClean(member));
+            }
+        }
+    }
+
+    /// <summary>Has a member scrub its files, unless it is doing so or they are known to be sound.</summary>
+    public void Scrub(Host host)
+    {
+        if (host.ServingMember is { Scrubber.Status.IsRunning: false } member && !IsProvenSound(member))
+        {
+            _scrubs[member] = _harms.Count;
+            member.Scrubber.Request();
+        }
+    }
+
+    /// <summary>Whether a scrub after the last damage has found nothing.</summary>
+    public bool IsProvenSound(Member member) =>
+        _scrubs.GetValueOrDefault(member, -1) == _harms.Count && IsScrubbedClean(member) && !member.IsDamaged;
+
+    /// <summary>Whether the cluster must stand still: too few logs are left to know what was committed, or no state fits them.</summary>
+    public bool LeavesNoSoundCopy()
+    {
+        var running = simulation.Hosts.FindAll(static host => host.Member is not null);
+        var voters = running.MaxBy(static host => host.Member!.Progress.AppliedIndex)?.Member!.Cluster.Members.Values
+            .Where(static member => !member.IsLearner).Select(static member => member.Id).ToList();
+        var hosts = simulation.Hosts.FindAll(host => voters?.Contains(host.Id) ?? !host.IsRemoved);
+        var logs = hosts.Count(host => !_harms.Exists(harm => harm.Host == host && harm.LosesLog && !harm.IsHealed));
+        var newestState = running.Where(host => !IsHarmed(host)).Select(static host => (long)host.Member!.Progress.AppliedIndex)
+            .DefaultIfEmpty(-1).Max();
+        var isLeaderSound = simulation.FindLeader() is { } leader && !IsHarmed(leader);
+        return logs <= hosts.Count / 2 || newestState < 0 || (!isLeaderSound && running.Where(IsHarmed).Any(host =>
+            host.Process!.Driver!.Node is var node && (long)Math.Max(node.Compacted.Index, node.AppliedIndex) > newestState));
+    }
+
+    private static bool IsScrubbedClean(Member member) => member.Scrubber.Status is { IsRunning: false, Damage: [], Failure: null };
+
+    /// <summary>Remembers what <c>db</c> holds now, for a write that will be lost.</summary>
+    private void Prepare(Host host)
+    {
+        var earlier = host.Files.FileExists(Backend) ? host.Files.ReadAll(Backend) : [];
+        simulation.Timeline.After(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(1.5)), () =>
+        {
+            if (simulation.IsQuiet || !host.HasPublished || _harms.Count(harm => harm.Host == host) >= PerHostMax)
+            {
+                return;
+            }
+
+            if (host.Member is not null && !host.Files.IsFull && _random.Percent(45))
+            {
+                simulation.Timeline.After(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(3)), () => Scrub(host));
+                if (_random.Percent(50))
+                {
+                    Damage(host, Backend, earlier, isNewest: true);
+                    return;
+                }
+            }
+            else if (host.CutPower(_random.Percent(50) ? CrashKind.LoseUnsynced : CrashKind.TearSectors))
+            {
+                simulation.Timeline.After(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)), host.Start);
+            }
+
+            var (folder, suffix) = _random.Pick<(string, string)>([("wal", ".wal"), ("wal", ".wal"), ("snap", ".snap"), ("snap", "db")]);
+            var names = host.Files.List($"/data/member/{folder}")
+                .Where(name => suffix == "db" ? name == suffix : name.EndsWith(suffix, StringComparison.Ordinal)).ToList();
+            if (names.Count > 0)
+            {
+                var name = _random.Percent(70) ? names[^1] : _random.Pick(names);
+                Damage(host, $"/data/member/{folder}/{name}", suffix == "db" ? earlier : [], isNewest: name == names[^1]);
+            }
+        });
+    }
+
+    private void Damage(Host host, string path, byte[] earlier, bool isNewest)
+    {
+        var kind = _random.Pick(Enum.GetValues<DamageKind>());
+        var content = host.Files.FileExists(path) ? host.Files.ReadAll(path) : [];
+        if (FileDamage.Draw(kind, path, content, earlier, _random) is not var (offset, bytes))
+        {
+            return;
+        }
+
+        var isInLog = path.EndsWith(".wal", StringComparison.Ordinal);
+        if (isInLog && _harms.Exists(harm => harm.Host == host && harm.Path == path && !harm.IsHealed))
+        {
+            return; // It might hit the sync marks that tell the first damage from a torn write.
+        }
+
+        var keepsTail = isInLog && isNewest && kind != DamageKind.MisdirectedWrite && !IsHarmed(host)
+            && FileDamage.CommitsAnEntryAfter(content, offset + bytes.Length);
+        _harms.Add(new Harm(host, path, LosesLog: isInLog && !keepsTail, host.Member));
+        Notes.Add($"{kind} in {host.Name}:{path} at byte {offset}, at {simulation.Timeline.Now.TotalSeconds:F3} s");
+        if (host.Member is null)
+        {
+            bytes.CopyTo(content, offset);
+            host.Files.WriteAll(path, isInLog ? simulation.Bug.OnDamagedLog(content, offset) : content);
+            return;
+        }
+
+        using var file = host.Files.Open(path, FileOpenMode.Edit);
+        file.Write(offset, bytes);
+    }
+
+    /// <param name="Host">Where it is.</param>
+    /// <param name="Path">The file.</param>
+    /// <param name="LosesLog">Whether the WAL may no longer tell what the member has promised.</param>
+    /// <param name="Member">The member that was running then, if any.</param>
+    private sealed record Harm(Host Host, string Path, bool LosesLog, Member? Member)
+    {
+        public bool IsHealed { get; set; }
+    }
+}

@@ -1,0 +1,106 @@
+using System.Buffers.Binary;
+using Netcd.Raft.Wire;
+
+namespace Netcd.Simulation.Faults;
+
+/// <summary>What a disk can do to a file that it has stored.</summary>
+internal enum DamageKind
+{
+    Flip,
+    Zero,
+
+    /// <summary>A block keeps what it held before its last write.</summary>
+    LostWrite,
+
+    /// <summary>A block gets what was meant for another.</summary>
+    MisdirectedWrite,
+}
+
+/// <summary>Draws the damage of one block of a file.</summary>
+internal static class FileDamage
+{
+    private const int SectorBytes = 512;
+    private const int PageBytes = 4096;
+    private const byte EntryType = 2;
+    private const byte StateType = 3;
+    private const byte MarkerType = 5;
+
+    /// <summary>Returns the offset and the new bytes, or null if they would change nothing.</summary>
+    /// <param name="kind">The kind of damage.</param>
+    /// <param name="path">The file.</param>
+    /// <param name="content">Its content.</param>
+    /// <param name="earlier">What it held some time ago.</param>
+    /// <param name="random">Draws the place.</param>
+    public static (int Offset, byte[] Bytes)? Draw(DamageKind kind, string path, byte[] content, byte[] earlier, SimulationRandom random)
+    {
+        var isWal = path.EndsWith(".wal", StringComparison.Ordinal);
+        var blockBytes = kind == DamageKind.Flip ? 1 : path.EndsWith("db", StringComparison.Ordinal) ? PageBytes : SectorBytes;
+        var end = isWal && kind != DamageKind.Flip ? FindProvenEnd(content) - blockBytes : content.Length;
+        for (var tries = 0; end > 0 && tries < 200; tries++)
+        {
+            var offset = random.Below(end) / blockBytes * blockBytes;
+            var old = content.AsSpan(offset, Math.Min(blockBytes, content.Length - offset));
+            var bytes = new byte[old.Length];
+            var source = kind switch
+            {
+                DamageKind.Flip => [(byte)(old[0] ^ (1 << random.Below(8)))],
+                DamageKind.LostWrite => earlier.Skip(offset),
+                DamageKind.MisdirectedWrite => content.Skip(random.Below(content.Length) / blockBytes * blockBytes),
+                _ => [],
+            };
+            source.Take(bytes.Length).ToArray().CopyTo(bytes, 0);
+            if (old.ContainsAnyExcept((byte)0) && !old.SequenceEqual(bytes))
+            {
+                return (offset, bytes);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether a segment goes on after an offset with an entry that it then commits, and with no snapshot.</summary>
+    public static bool CommitsAnEntryAfter(byte[] segment, int offset)
+    {
+        var records = ReadRecords(segment).Where(record => record.Offset >= offset).Skip(1).ToList(); // That one has no known checksum.
+        var end = FindProvenEnd(segment);
+        return !records.Exists(static record => record.Type == MarkerType)
+            && records.Find(static record => record.Type == EntryType) is { } entry
+            && records.Exists(record => record.Type == StateType && record.Offset < end
+                && HardStateCodec.Decode(record.Data).Commit >= EntryCodec.Decode(entry.Data).Index);
+    }
+
+    /// <summary>
+    /// Returns the offset of the last sync mark but one. A sector that is missing after it looks like a torn write, which is outside
+    /// the fault model (decision 72).
+    /// </summary>
+    private static int FindProvenEnd(byte[] segment)
+    {
+        var records = ReadRecords(segment).ToList();
+        return records.Zip(records.Skip(1))
+            .Where(static pair => pair is ({ Type: StateType }, { Type: StateType }) && pair.First.Data.SequenceEqual(pair.Second.Data))
+            .Select(static pair => pair.First.Offset).SkipLast(1).LastOrDefault();
+    }
+
+    /// <summary>Splits a segment without the product's reader, up to the first frame that is none.</summary>
+    private static IEnumerable<Record> ReadRecords(byte[] segment)
+    {
+        for (var offset = 0; offset + sizeof(long) < segment.Length;)
+        {
+            var length = BinaryPrimitives.ReadInt64LittleEndian(segment.AsSpan(offset));
+            if (length < 4 || length > segment.Length - offset - sizeof(long))
+            {
+                yield break;
+            }
+
+            var record = segment.AsSpan(offset + sizeof(long), (int)length);
+            yield return new Record(offset, Type: record[1], SkipField(SkipField(record[2..])).ToArray());
+            offset += sizeof(long) + (int)length;
+        }
+    }
+
+    /// <summary>Skips a tag and a varint.</summary>
+    private static ReadOnlySpan<byte> SkipField(ReadOnlySpan<byte> bytes) =>
+        bytes.IsEmpty ? [] : bytes[(2 + bytes[1..].IndexOfAnyInRange((byte)0, (byte)127))..];
+
+    private sealed record Record(int Offset, byte Type, byte[] Data);
+}

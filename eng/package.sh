@@ -109,6 +109,7 @@ gather() {
     cat "${NUGET_PACKAGES:-$HOME/.nuget/packages}"/bouncycastle.cryptography/*/LICENSE.md >"$folder/licenses/bouncycastle.txt"
     cp packaging/licenses/*.txt "$folder/licenses"
     cp -r "$work/completions" packaging/monitoring LICENSE CHANGELOG.md "$folder"
+    cp docs/runbooks.md "$folder/monitoring"
     case "$2" in
     win-* | osx-*)
         cp -r "$work/$2/." "$folder"

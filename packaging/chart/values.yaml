@@ -88,6 +88,8 @@ monitoring:
   prometheus: false
   # The labels by which your Prometheus selects them.
   labels: {}
+  # The URL of your copy of docs/runbooks.md. Each alert's runbook_url adds its section. If empty, the alerts name only the page.
+  runbookUrl: ""
   # A ConfigMap for the dashboard sidecar of Grafana's chart.
   dashboard: false
 

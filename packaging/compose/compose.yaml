@@ -45,10 +45,16 @@ services:
 
   prometheus:
     image: prom/prometheus:v3.5.0
+    command:
+      - --config.file=/etc/prometheus/prometheus.yml
+      - --storage.tsdb.path=/prometheus
+      - --web.external-url=http://127.0.0.1:9090
+      - --web.user-assets=/etc/prometheus/docs
     ports: ["127.0.0.1:9090:9090"]
     volumes:
       - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ../monitoring/netcd.rules.yml:/etc/prometheus/netcd.rules.yml:ro
+      - ../../docs/runbooks.md:/etc/prometheus/docs/runbooks.md:ro
 
   grafana:
     image: grafana/grafana:12.1.0

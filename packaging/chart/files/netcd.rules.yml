@@ -1,4 +1,5 @@
 # Alert rules for Prometheus. etcd's rules work too.
+# Prometheus serves runbooks.md itself if --web.user-assets names its folder. The chart links to monitoring.runbookUrl instead.
 groups:
 - name: netcd
   rules:
@@ -6,34 +7,39 @@ groups:
     expr: netcd_server_refuses_writes == 1
     labels: {severity: critical}
     annotations:
-      summary: '{{ $labels.instance }} refuses writes because its disk is full.'
-      description: 'Free space on the disk of --data-dir. Writes then resume.'
+      summary: '{{ $labels.instance }} refuses writes because its disk is full, or its db cannot be written.'
+      description: 'Free space on the disk of --data-dir, or remove the cause that its log names. Writes then resume.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdrefuseswrites'
   - alert: NetcdNoLeader
     expr: etcd_server_has_leader == 0
     for: 1m
     labels: {severity: critical}
     annotations:
       summary: '{{ $labels.instance }} has no leader.'
-      description: 'Check the network, and see "Half the cluster is gone" in operations.md.'
+      description: 'Start the members that are down, and check the network between the members.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdnoleader'
   - alert: NetcdKeysDiffer
     expr: netcd_hash_mismatch == 1
     labels: {severity: critical}
     annotations:
       summary: '{{ $labels.instance }} has other v3 keys than a peer.'
-      description: 'See "Members have different v3 keys" in operations.md.'
+      description: 'Find the member outside the majority with netcdctl doctor, and replace its data.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdkeysdiffer'
   - alert: NetcdFilesDamaged
     expr: netcd_disk_damaged == 1
     for: 10m
     labels: {severity: critical}
     annotations:
       summary: '{{ $labels.instance }} has damaged files that it has not repaired.'
-      description: 'Its log says why. See "A file is damaged" in operations.md.'
+      description: 'Its log says why. It may not start again.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdfilesdamaged'
   - alert: NetcdFilesRepaired
     expr: netcd_repairs_last_day > 0
     labels: {severity: warning}
     annotations:
       summary: '{{ $labels.instance }} has had to repair its files within the last day.'
-      description: 'Check its disk and its memory. See "A file is damaged" in operations.md.'
+      description: 'Check its disk and its memory.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdfilesrepaired'
   - alert: NetcdMemberDown
     # A job may have any name. For a day, a target is also recognized by a series that it exported.
     expr: up{job=~".*etcd.*"} == 0 or (up == 0 and on (job, instance) last_over_time(netcd_build_info[1d]))
@@ -42,6 +48,7 @@ groups:
     annotations:
       summary: '{{ $labels.instance }} is down.'
       description: 'Restart or replace it. The others continue while they have a quorum.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdmemberdown'
   - alert: NetcdDiskAlmostFull
     expr: netcd_data_size_in_bytes / (netcd_data_size_in_bytes + netcd_data_free_in_bytes) > 0.8
     for: 10m
@@ -49,6 +56,7 @@ groups:
     annotations:
       summary: 'The disk of {{ $labels.instance }} is almost full.'
       description: 'Free space on the disk of --data-dir. A full disk rejects all writes.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcddiskalmostfull'
   - alert: NetcdQuotaAlmostUsed
     expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.8
     for: 10m
@@ -56,6 +64,7 @@ groups:
     annotations:
       summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its v3 quota.'
       description: 'Compact old v3 revisions, or raise --quota-backend-bytes.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdquotaalmostused'
   - alert: NetcdV3MemoryAlmostUsed
     # With small values, this limit comes long before the quota.
     expr: netcd_mvcc_index_memory_in_bytes / netcd_mvcc_index_memory_limit_in_bytes > 0.8
@@ -64,6 +73,7 @@ groups:
     annotations:
       summary: 'The v3 index of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of its memory.'
       description: 'Compact old v3 revisions, or give the members more memory, before NOSPACE is raised.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdv3memoryalmostused'
   - alert: NetcdV3MemoryFillsSoon
     expr: predict_linear(netcd_mvcc_index_memory_in_bytes[1h], 4 * 3600) > netcd_mvcc_index_memory_limit_in_bytes
     for: 15m
@@ -71,6 +81,7 @@ groups:
     annotations:
       summary: 'At the last hour''s growth, the v3 index of {{ $labels.instance }} fills its memory within four hours.'
       description: 'Compact old v3 revisions, or give the members more memory, before NOSPACE is raised.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdv3memoryfillssoon'
   - alert: NetcdSlowCommits
     expr: histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket[5m])) > 1
     for: 10m
@@ -78,6 +89,7 @@ groups:
     annotations:
       summary: 'A commit to the db of {{ $labels.instance }} takes up to {{ $value | humanizeDuration }}.'
       description: 'Check the disk of --data-dir. Puts wait when db falls behind.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdslowcommits'
   - alert: NetcdSlowDisk
     expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
     for: 10m
@@ -85,18 +97,21 @@ groups:
     annotations:
       summary: 'An fsync of {{ $labels.instance }} takes up to {{ $value | humanizeDuration }}.'
       description: 'Give the WAL its own disk with --wal-dir.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdslowdisk'
   - alert: NetcdSlowDiskHandover
     expr: netcd_server_slow_disk == 1
     labels: {severity: warning}
     annotations:
       summary: '{{ $labels.instance }} has handed the leadership over because its disk was slow.'
       description: 'Check the disk of its WAL. The cluster now depends on the disks of the others.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdslowdiskhandover'
   - alert: NetcdDiskStalled
     expr: netcd_server_disk_stalled == 1
     labels: {severity: critical}
     annotations:
       summary: 'The disk of {{ $labels.instance }} does not respond, and the member refuses writes.'
       description: 'Check the disk of its WAL and the kernel''s log.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcddiskstalled'
   - alert: NetcdV2MemoryAlmostUsed
     expr: netcd_v2_memory_bytes / netcd_v2_memory_limit_bytes > 0.8
     for: 5m
@@ -104,6 +119,7 @@ groups:
     annotations:
       summary: 'The v2 keys of {{ $labels.instance }} take {{ $value | humanizePercentage }} of their memory.'
       description: 'Delete keys, or give the members more memory, before writes are refused.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdv2memoryalmostused'
   - alert: NetcdLimitsFileInvalid
     expr: netcd_client_limits_file_valid == 0
     for: 1m
@@ -111,13 +127,15 @@ groups:
     annotations:
       summary: 'The limits file of {{ $labels.instance }} has an error, which would stop its next start.'
       description: 'Correct --client-limits-file before any restart. The log and netcd check name the line.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdlimitsfileinvalid'
   - alert: NetcdSlowNetwork
     expr: histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m])) > 0.15
     for: 10m
     labels: {severity: warning}
     annotations:
       summary: 'A round trip from {{ $labels.instance }} to a peer takes up to {{ $value | humanizeDuration }}.'
-      description: 'Check the load and the network, or raise --election-timeout.'
+      description: 'Check the network to that peer, and the load of both.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdslownetwork'
   - alert: NetcdLeaderChanges
     expr: increase(etcd_server_leader_changes_seen_total[15m]) >= 4
     for: 5m
@@ -125,12 +143,14 @@ groups:
     annotations:
       summary: '{{ $labels.instance }} sees frequent elections.'
       description: 'Check the load and the network, or raise --election-timeout.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdleaderchanges'
   - alert: NetcdAlarmRaised
     expr: netcd_mvcc_alarm == 1
     labels: {severity: critical}
     annotations:
       summary: '{{ $labels.instance }} has the alarm {{ $labels.alarm }}.'
       description: 'v3 writes fail until the cause is gone and you run netcdctl alarm disarm.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdalarmraised'
   - alert: NetcdQuotaFillsSoon
     expr: predict_linear(etcd_mvcc_db_total_size_in_bytes[1h], 4 * 3600) > (etcd_server_quota_backend_bytes > 0)
     for: 15m
@@ -138,6 +158,7 @@ groups:
     annotations:
       summary: 'At the last hour''s growth, {{ $labels.instance }} fills its v3 quota within four hours.'
       description: 'See what fills it with netcdctl du. Compact old v3 revisions, or raise --quota-backend-bytes.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdquotafillssoon'
   - alert: NetcdFailedV3Requests
     expr: |
       sum without (grpc_code, grpc_method) (rate(grpc_server_handled_total{grpc_service="etcdserverpb.KV",
@@ -148,6 +169,7 @@ groups:
     annotations:
       summary: '{{ $value | humanizePercentage }} of the v3 key requests fail at {{ $labels.instance }}.'
       description: 'Errors that are a client''s fault are not counted. Check the quorum, the quota and the disk.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdfailedv3requests'
   - alert: NetcdSlowV3Requests
     expr: histogram_quantile(0.99, rate(grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV"}[5m])) > 0.5
     for: 10m
@@ -155,6 +177,7 @@ groups:
     annotations:
       summary: 'A v3 {{ $labels.grpc_method }} at {{ $labels.instance }} takes up to {{ $value | humanizeDuration }}.'
       description: 'Check the disk, and look for large ranges.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdslowv3requests'
   - alert: NetcdSlowWatchers
     expr: etcd_debugging_mvcc_slow_watcher_total > 0
     for: 10m
@@ -162,6 +185,7 @@ groups:
     annotations:
       summary: '{{ $labels.instance }} has watchers that lag.'
       description: 'Find the client that reads its events more slowly than they are written.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdslowwatchers'
   - alert: NetcdManyLeases
     expr: netcd_mvcc_leases > 100000
     for: 15m
@@ -169,6 +193,7 @@ groups:
     annotations:
       summary: '{{ $labels.instance }} has {{ $value | humanize }} leases.'
       description: 'Usually a client grants a lease for each write. Make it reuse or revoke them.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdmanyleases'
   - alert: NetcdBackupBehind
     expr: netcd_backup_lag_seconds > 60
     for: 5m
@@ -176,6 +201,7 @@ groups:
     annotations:
       summary: 'The backup lacks the writes of the last {{ $value | humanizeDuration }}.'
       description: 'Check what --backup-url names. The log of {{ $labels.instance }} has the cause.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupbehind'
   - alert: NetcdBackupWithoutWriter
     expr: max by (job) (netcd_backup_is_writer) == 0
     for: 5m
@@ -183,6 +209,7 @@ groups:
     annotations:
       summary: 'No member of {{ $labels.job }} writes the backup.'
       description: 'Give every netcd the same --backup-url.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupwithoutwriter'
   - alert: NetcdCertificateExpiresSoon
     expr: (netcd_certificate_expiry_timestamp_seconds - time() < 30 * 86400) >= 7 * 86400
     for: 15m
@@ -190,6 +217,7 @@ groups:
     annotations:
       summary: 'The certificate {{ $labels.file }} of {{ $labels.instance }} expires within 30 days.'
       description: 'Renew it and replace the file.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdcertificateexpiressoon'
   - alert: NetcdCertificateExpires
     expr: netcd_certificate_expiry_timestamp_seconds - time() < 7 * 86400
     for: 15m
@@ -197,3 +225,4 @@ groups:
     annotations:
       summary: 'The certificate {{ $labels.file }} of {{ $labels.instance }} expires within 7 days, or has expired.'
       description: 'Renew it and replace the file. With an expired certificate, clients or peers cannot connect.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdcertificateexpires'

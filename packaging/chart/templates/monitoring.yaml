@@ -1,5 +1,6 @@
 {{- if .Values.monitoring.prometheus }}
 {{- $labels := include "netcd.override" (list (include "netcd.labels" .) .Values.monitoring.labels) }}
+{{- $runbooks := .Values.monitoring.runbookUrl | default "docs/runbooks.md" | replace "'" "%27" }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -18,7 +19,7 @@ metadata:
   name: {{ include "netcd.name" . }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- $labels | nindent 4 }}
-spec: {{- .Files.Get "files/netcd.rules.yml" | nindent 2 }}
+spec: {{- .Files.Get "files/netcd.rules.yml" | replace "{{ $externalURL }}/user/runbooks.md" $runbooks | nindent 2 }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}
 ---

@@ -298,7 +298,7 @@ public sealed class DoctorTests
         };
         var problem = await Assert.ThrowsAnyAsync<NetcdException>(() => SeedEndpoint.ProbeAsync(options, url));
 
-        var (level, _, advice) = await EndpointDiagnosis.ExplainAsync(options, url, problem);
+        var (level, _, advice, _) = await EndpointDiagnosis.ExplainAsync(options, url, problem);
 
         Assert.Equal(FindingLevel.Fault, level);
         Assert.StartsWith("The host is unreachable", advice, StringComparison.Ordinal);
@@ -385,6 +385,21 @@ public sealed class DoctorTests
         Assert.Contains(json.RootElement.GetProperty("findings").EnumerateArray(), finding =>
             finding.GetProperty("level").GetString() == "warning"
             && finding.GetProperty("advice").GetString()!.Contains("NTP", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_finding_that_has_an_alert_names_its_runbook()
+    {
+        using var member = new MockMember { Metrics = "netcd_client_limits_file_valid 0\n", ClockSkew = TimeSpan.FromHours(1) };
+
+        var text = await Netcdctl.RunAtAsync(member.Url, "doctor");
+        using var json = JsonDocument.Parse((await Netcdctl.RunAtAsync(member.Url, "--output", "json", "doctor")).Output);
+
+        Expect(text, ExitUnhealthy, "fault", "name the line. Runbook: runbooks.md#netcdlimitsfileinvalid");
+        Assert.Equal(
+            ["runbooks.md#netcdlimitsfileinvalid"],
+            json.RootElement.GetProperty("findings").EnumerateArray().Select(finding => finding.GetProperty("runbook").GetString())
+                .Where(runbook => runbook != ""));
     }
 
     /// <summary>Asserts the exit code, and that a finding of this level contains the text in its message or its advice line.</summary>

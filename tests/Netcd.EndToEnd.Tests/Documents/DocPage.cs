@@ -6,7 +6,7 @@ namespace Netcd.EndToEnd.Tests.Documents;
 /// <summary>A page of the manual and the commands it tells readers to paste: its <c>sh</c> blocks and its command tables.</summary>
 /// <remarks>
 /// <c>sh server</c> blocks modify the machine, so the tests in <c>Installing/</c> run them. <c>eng/kubernetes.sh</c> runs the
-/// <c>sh kubernetes</c> blocks, and the package tests run the <c>sh project</c> blocks.
+/// <c>sh kubernetes</c> blocks, <c>eng/alerts/check.py</c> the <c>sh alert</c> blocks, and the package tests the <c>sh project</c> blocks.
 /// </remarks>
 internal sealed partial class DocPage(string name)
 {

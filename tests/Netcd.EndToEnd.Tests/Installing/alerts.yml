@@ -122,6 +122,9 @@ tests:
     alertname: NetcdMemberDown
     exp_alerts:
     - exp_labels: {job: kube-etcd, instance: n1, severity: warning}
-      exp_annotations: {summary: n1 is down., description: &advice Restart or replace it. The others continue while they have a quorum.}
+      exp_annotations:
+        summary: n1 is down.
+        description: &advice Restart or replace it. The others continue while they have a quorum.
+        runbook_url: &runbook /user/runbooks.md#netcdmemberdown
     - exp_labels: {job: store, instance: n2, severity: warning}
-      exp_annotations: {summary: n2 is down., description: *advice}
+      exp_annotations: {summary: n2 is down., description: *advice, runbook_url: *runbook}

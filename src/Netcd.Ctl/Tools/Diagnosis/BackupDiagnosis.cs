@@ -9,10 +9,12 @@ internal static class BackupDiagnosis
         members.All(member => member.IsBackupWriter is null) ? [] : [members.FirstOrDefault(member => member.IsBackupWriter == true) switch
         {
             null => new(
-                FindingLevel.Warning, "No member that responds writes the backup", "Give every netcd the same --backup-url."),
+                FindingLevel.Warning, "No member that responds writes the backup", "Give every netcd the same --backup-url.",
+                Alert.NetcdBackupWithoutWriter),
             { BackupLagSeconds: > LagSecondsMax and var lag } => new(
                 FindingLevel.Fault, $"The backup lacks the writes of the last {lag:0} s",
-                "Check what --backup-url names. The leader's log has the cause, unless a large base is still being saved."),
+                "Check what --backup-url names. The leader's log has the cause, unless a large base is still being saved.",
+                Alert.NetcdBackupBehind),
             _ when members.Any(static member => member.IsApartFromBackup == true) => new(
                 FindingLevel.Warning, "The members do not share the backup: some cannot see what the writer uploads",
                 "Give all the same bucket, or mount the same directory on all. The backup is lost with the writer's disk."),

@@ -11,6 +11,7 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 internal static class DoctorCommand
 {
     private static readonly TimeSpan CertificateExpiryWarning = TimeSpan.FromDays(30);
+    private static readonly TimeSpan CertificateExpiryUrgent = TimeSpan.FromDays(7);
 
     public static Command Command { get; } = new("doctor", "diagnose cluster problems and suggest fixes")
     {
@@ -181,7 +182,8 @@ internal static class DoctorCommand
                 FindingLevel.Warning,
                 $"The certificate of member {MemberDiagnosis.NameOf(member)} ends "
                     + $"in {Math.Max(0, (int)certificate.TimeLeft.TotalDays)} days",
-                "Replace the file; netcd and etcd reload it for each connection."));
+                "Replace the file; netcd and etcd reload it for each connection.",
+                certificate.TimeLeft < CertificateExpiryUrgent ? Alert.NetcdCertificateExpires : Alert.NetcdCertificateExpiresSoon));
         }
     }
 
@@ -192,10 +194,12 @@ internal static class DoctorCommand
             ? new(
                 FindingLevel.Fault,
                 $"{healthy} of {members} members are healthy; writes need {majority}",
-                "Start the others. If they are lost for good, restore one with --force-new-cluster.")
+                "Start the others. If they are lost for good, restore one with --force-new-cluster.",
+                Alert.NetcdNoLeader)
             : new(
                 healthy == members ? FindingLevel.Good : FindingLevel.Warning,
                 $"{healthy} of {members} members are healthy; {healthy - majority} more may fail",
-                healthy == members ? "" : "Start the missing ones, or replace them.");
+                healthy == members ? "" : "Start the missing ones, or replace them.",
+                healthy == members ? null : Alert.NetcdMemberDown);
     }
 }

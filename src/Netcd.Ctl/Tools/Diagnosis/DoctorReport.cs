@@ -20,6 +20,7 @@ internal static class DoctorReport
                     json.WriteString("level", NameOf(finding.Level));
                     json.WriteString("text", finding.Text);
                     json.WriteString("advice", finding.Advice);
+                    json.WriteString("runbook", finding.Runbook);
                 });
             });
         }
@@ -29,7 +30,8 @@ internal static class DoctorReport
             {
                 call.Console.Output.WriteLine(
                     $"{call.Console.Colorize(NameOf(finding.Level).PadRight(7), ColorOf(finding.Level))}  {finding.Text}"
-                    + (finding.Advice.Length > 0 ? $"\n         {finding.Advice}" : ""));
+                    + (finding.Advice.Length > 0 ? $"\n         {finding.Advice}" : "")
+                    + (finding.Runbook.Length > 0 ? $"\n         Runbook: {finding.Runbook}" : ""));
             }
 
             call.Console.Output.WriteLine(worst switch

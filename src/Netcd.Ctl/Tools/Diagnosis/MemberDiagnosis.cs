@@ -76,7 +76,8 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"The disk of member {NameOf(member)} needs {seconds * 1000:0} ms per fsync on average",
-                "Writes wait for it unless a quorum is faster. Move the WAL to a faster or dedicated disk with --wal-dir.");
+                "Writes wait for it unless a quorum is faster. Move the WAL to a faster or dedicated disk with --wal-dir.",
+                Alert.NetcdSlowDisk);
         }
 
         if (probe.Metrics.HasSlowDisk == true)
@@ -84,7 +85,8 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"Member {NameOf(member)} has handed the leadership over, because its disk was much slower than the others'",
-                "Check the disk of its WAL. The cluster now depends on the disks of the others.");
+                "Check the disk of its WAL. The cluster now depends on the disks of the others.",
+                Alert.NetcdSlowDiskHandover);
         }
 
         if (DamageFinding(NameOf(member), probe.Metrics) is { } damage)
@@ -97,7 +99,8 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"The v2 keys take {share * 100:0} % of the memory that member {NameOf(member)} has for them",
-                "At 100 % it refuses v2 writes that add data. Delete keys (netcdctl du), or give the members more memory.");
+                "At 100 % it refuses v2 writes that add data. Delete keys (netcdctl du), or give the members more memory.",
+                Alert.NetcdV2MemoryAlmostUsed);
         }
 
         if (probe.Metrics.HasValidLimits is not null)
@@ -110,21 +113,24 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"The disk of member {NameOf(member)} has {free / 1e6:0} MB left, beside {used / 1e6:0} MB of its data",
-                "Free space before it is full: a full disk rejects all writes.");
+                "Free space before it is full: a full disk rejects all writes.",
+                Alert.NetcdDiskAlmostFull);
         }
     }
 
     public static Finding SpaceAlarmFinding(string member) => new(
         FindingLevel.Warning,
         $"Member {member} has the alarm NOSPACE: v3 puts are rejected, and the v2 API still works",
-        "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, netcdctl defrag and netcdctl alarm disarm.");
+        "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, netcdctl defrag and netcdctl alarm disarm.",
+        Alert.NetcdAlarmRaised);
 
     private static Finding LimitsFinding(string name, MemberHealthMetrics metrics) => metrics switch
     {
         { HasValidLimits: false } => new(
             FindingLevel.Fault,
             $"The limits file of member {name} has an error, so the member would not start again",
-            "Correct its --client-limits-file before any restart. Its log and netcd check name the line."),
+            "Correct its --client-limits-file before any restart. Its log and netcd check name the line.",
+            Alert.NetcdLimitsFileInvalid),
         { IdleLimitRules: > 0 } => new(
             FindingLevel.Warning,
             $"The limits file of member {name} has lines that probably limit nobody",
@@ -138,15 +144,18 @@ internal static class MemberDiagnosis
         { IsDiskFull: true } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: its disk is full",
-            "Free space on the disk of its --data-dir. Writes then resume automatically."),
+            "Free space on the disk of its --data-dir. Writes then resume automatically.",
+            Alert.NetcdRefusesWrites),
         { IsDiskStalled: true } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: its disk hangs",
-            "Check the disk of its WAL and the kernel's log. The member resumes by itself when the disk responds."),
+            "Check the disk of its WAL and the kernel's log. The member resumes by itself when the disk responds.",
+            Alert.NetcdDiskStalled),
         { HasLeader: false } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: it has no leader",
-            "Start the members that are down. If a majority is running, check that they can reach each other at their peer URLs."),
+            "Start the members that are down. If a majority is running, check that they can reach each other at their peer URLs.",
+            Alert.NetcdNoLeader),
         { IsLearner: true } => new(
             FindingLevel.Warning,
             $"Member {name} still catches up with the others",
@@ -154,7 +163,8 @@ internal static class MemberDiagnosis
         { HasSlowDisk: true } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: it waits for its disk",
-            "Move its clients to another member, then repair the disk or replace the member."),
+            "Move its clients to another member, then repair the disk or replace the member.",
+            Alert.NetcdSlowDiskHandover),
         _ => new(
             FindingLevel.Fault,
             $"Member {name} responds, but accepts no writes",
@@ -166,15 +176,18 @@ internal static class MemberDiagnosis
         { IsRepairing: true } => new(
             FindingLevel.Warning,
             $"Member {name} is repairing damaged files",
-            "Stop no other member meanwhile. If it takes long, its log says why."),
+            "Stop no other member meanwhile. If it takes long, its log says why.",
+            Alert.NetcdFilesDamaged),
         { IsDamaged: true } => new(
             FindingLevel.Fault,
             $"Member {name} has damaged files, and does not repair them",
-            "It may not start again. Its log names the files and the remedy."),
+            "It may not start again. Its log names the files and the remedy.",
+            Alert.NetcdFilesDamaged),
         { RecentRepairs: > 0 } => new(
             FindingLevel.Warning,
             $"Member {name} has repaired damaged files within the last day",
-            "Check its disk, its memory and the kernel's log. The files are kept as *.damaged in its data directory."),
+            "Check its disk, its memory and the kernel's log. The files are kept as *.damaged in its data directory.",
+            Alert.NetcdFilesRepaired),
         _ => null,
     };
 }

@@ -66,7 +66,8 @@ internal static class V3Diagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"Member {member} uses {100 * used / quota:0} % of its v3 quota of {quota / 1e6:0.#} MB; at 100 % v3 puts are rejected",
-                "See what fills it (netcdctl du). Run netcdctl compaction REVISION and netcdctl defrag, or raise --quota-backend-bytes.");
+                "See what fills it (netcdctl du). Run netcdctl compaction REVISION and netcdctl defrag, or raise --quota-backend-bytes.",
+                Alert.NetcdQuotaAlmostUsed);
         }
 
         if (metrics.IndexMemoryShare is >= QuotaWarning and var share)
@@ -74,7 +75,8 @@ internal static class V3Diagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"The v3 index of member {member} uses {100 * share:0} % of its memory; at 100 % v3 puts are rejected",
-                "Values stay on disk, so give each member 200 MiB of memory plus 600 bytes for each revision, or compact.");
+                "Values stay on disk, so give each member 200 MiB of memory plus 600 bytes for each revision, or compact.",
+                Alert.NetcdV3MemoryAlmostUsed);
         }
     }
 
@@ -93,7 +95,8 @@ internal static class V3Diagnosis
     private static Finding CorruptAlarmFinding(AlarmMember alarm) => new(
         FindingLevel.Fault,
         $"The alarm CORRUPT stands{(alarm.MemberID == 0 ? "" : $" for member {alarm.MemberID:x}")}: v3 writes are rejected",
-        "Replace the member whose keys differ: remove it, and add it with an empty data directory. Then run netcdctl alarm disarm.");
+        "Replace the member whose keys differ: remove it, and add it with an empty data directory. Then run netcdctl alarm disarm.",
+        Alert.NetcdAlarmRaised);
 
     private static async Task<Finding> CheckAccessAsync(NetcdClientOptions cluster, MemberProbeResult probe)
     {
@@ -165,7 +168,8 @@ internal static class V3Diagnosis
                     FindingLevel.Fault,
                     $"The members have different v3 keys at revision {revision}: "
                         + string.Join("; ", groups.Select(group => $"hash {group.Key} at {string.Join(", ", group)}")),
-                    "Save a snapshot of each. Then replace the minority: remove each member, and add it with an empty data directory."),
+                    "Save a snapshot of each. Then replace the minority: remove each member, and add it with an empty data directory.",
+                    Alert.NetcdKeysDiffer),
             ],
         };
 

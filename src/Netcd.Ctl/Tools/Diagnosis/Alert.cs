@@ -1,0 +1,25 @@
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>The alerts whose causes <c>doctor</c> finds too. Each name is a heading of <c>docs/runbooks.md</c>.</summary>
+internal enum Alert
+{
+    NetcdMemberDown,
+    NetcdNoLeader,
+    NetcdRefusesWrites,
+    NetcdDiskAlmostFull,
+    NetcdSlowDisk,
+    NetcdSlowDiskHandover,
+    NetcdDiskStalled,
+    NetcdFilesDamaged,
+    NetcdFilesRepaired,
+    NetcdKeysDiffer,
+    NetcdAlarmRaised,
+    NetcdQuotaAlmostUsed,
+    NetcdV3MemoryAlmostUsed,
+    NetcdV2MemoryAlmostUsed,
+    NetcdLimitsFileInvalid,
+    NetcdBackupBehind,
+    NetcdBackupWithoutWriter,
+    NetcdCertificateExpiresSoon,
+    NetcdCertificateExpires,
+}

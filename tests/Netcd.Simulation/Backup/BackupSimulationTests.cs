@@ -21,6 +21,9 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_copy_and_its_original_do_not_share_an_emptied_timeline() => Run(seed: 246, BackupMistake.None);
+
+    [Fact]
     public void A_seed_always_produces_the_same_backup() =>
         Assert.Equal(Run(seed: 1, BackupMistake.None).Trace, Run(seed: 1, BackupMistake.None).Trace);
 

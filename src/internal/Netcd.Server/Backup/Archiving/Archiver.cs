@@ -240,6 +240,11 @@ internal sealed class Archiver(
         if (!claims.Contains(claim))
         {
             Report(new ArchiveException($"its object {claim} was deleted."));
+            if (mayDecide && session.Writer.IsOnTrial && !timeline.IsConfirmed && claims.Count == 0)
+            {
+                await judge.BeginTimelineAsync(); // An original's objection may have been deleted too.
+            }
+
             return false;
         }
 

@@ -50,16 +50,24 @@ internal sealed class BaseUpload(
     }
 
     /// <summary>Uploads the parts that wait, and then the manifest.</summary>
-    public async Task FinishAsync(string name, ReadOnlyMemory<byte> manifest)
+    /// <exception cref="ArchiveException">The writer's claim is gone. A clone may have the emptied timeline by now.</exception>
+    public async Task FinishAsync(string name, ReadOnlyMemory<byte> manifest, WriterClaim claim)
     {
         while (await threads.CallAsync(spool.Take) is var (part, stored))
         {
-            await UploadAsync(part, stored);
+            await RetryAsync(() => Upload(part, stored));
+        }
+
+        var isClaimed = false;
+        await RetryAsync(() => isClaimed = archive.Objects.Read($"{claim}") is not null);
+        if (!isClaimed)
+        {
+            throw new ArchiveException($"its object {claim} was deleted.");
         }
 
         cancellationToken.ThrowIfCancellationRequested();
         _isKept = true; // Even a failed upload may create the manifest.
-        await UploadAsync(name, manifest);
+        await RetryAsync(() => Upload(name, manifest));
     }
 
     public async ValueTask DisposeAsync() => await threads.Run(() =>
@@ -78,14 +86,14 @@ internal sealed class BaseUpload(
         }
     });
 
-    private async Task UploadAsync(string name, ReadOnlyMemory<byte> stored)
+    private async Task RetryAsync(Action request)
     {
         for (var attempt = 1; ; attempt++)
         {
             cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                await threads.Run(() => Upload(name, stored));
+                await threads.Run(request);
                 return;
             }
             catch (IOException) when (attempt < AttemptsMax)

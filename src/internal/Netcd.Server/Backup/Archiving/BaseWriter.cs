@@ -19,17 +19,17 @@ internal sealed class BaseWriter(
     Func<CancellationToken, BaseUpload> startUpload, long leaseTtlSecondsMin, IMemberThreads threads, ILogger logger)
 {
     /// <param name="chain">The chain to add the base to.</param>
-    /// <param name="writer">The claim of its writer.</param>
+    /// <param name="claim">The claim of its writer.</param>
     /// <param name="nowMs">The current time.</param>
     /// <param name="cancellationToken">Abandons the base.</param>
     /// <exception cref="IOException">The store has failed, or the member has nothing to save yet.</exception>
     public async Task<(BaseName Name, BaseManifest Manifest)> WriteAsync(
-        OpenChain chain, uint writer, long nowMs, CancellationToken cancellationToken)
+        OpenChain chain, WriterClaim claim, long nowMs, CancellationToken cancellationToken)
     {
         await using var upload = startUpload(cancellationToken);
         var (name, manifest) = await AddPartsAsync(upload, chain, nowMs, cancellationToken);
-        manifest = manifest with { Writer = writer };
-        await upload.FinishAsync(name.ManifestName, archive.Seal(name.ManifestName, bytesHint: 0, manifest.Write));
+        manifest = manifest with { Writer = claim.Writer };
+        await upload.FinishAsync(name.ManifestName, archive.Seal(name.ManifestName, bytesHint: 0, manifest.Write), claim);
         MemberLog.ArchiveBaseSaved(logger, chain.Name.HistoryId, name.Index);
         return (name, manifest);
     }

@@ -66,7 +66,7 @@ internal sealed class ChainUpkeep : IDisposable
         var isRetentionDue = mayDelete && _retention.IsDue;
         if (mayStartBase && IsBaseDue(nowMs) && (!isRetentionDue || (Chain.Base is null && !HasFailed)))
         {
-            _base = _bases.WriteAsync(Chain, _writer.Claim.Writer, nowMs, _abandon.Token);
+            _base = _bases.WriteAsync(Chain, _writer.Claim, nowMs, _abandon.Token);
         }
         else if (isRetentionDue)
         {

@@ -45,6 +45,9 @@ public sealed class EmbeddedMemberOptions
     /// <summary>The number of writes between snapshots. Default 100,000.</summary>
     public int SnapshotCount { get; set; } = 100_000;
 
+    /// <summary>Whether this member leads only while no other can, as with <c>--avoid-leadership</c>.</summary>
+    public bool AvoidsLeadership { get; set; }
+
     /// <summary>
     /// Whether clients get etcd's v3 API, over gRPC and as JSON. Default true. The users of the v2 API do not protect its keys. While it
     /// is off, the member still keeps and replicates them.

@@ -39,6 +39,7 @@ internal static class HostOptionsMapping
             ListenPeerUrls = [.. listenPeerUrls],
             JoinsExisting = options.JoinsExisting,
             SnapshotCount = (ulong)options.SnapshotCount,
+            AvoidsLeadership = options.AvoidsLeadership,
             HeartbeatInterval = options.HeartbeatInterval,
             ElectionTimeout = options.ElectionTimeout,
             ServesV3 = options.EnableV3,

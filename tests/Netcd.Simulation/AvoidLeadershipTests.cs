@@ -51,6 +51,20 @@ public sealed class AvoidLeadershipTests(ITestOutputHelper output)
         At(simulation, seconds: 21, () => Assert.Equal(standInTerm, simulation.FindLeader()!.Member!.Progress.Term));
     });
 
+    [Fact]
+    public void A_member_whose_disk_was_slow_does_not_get_the_leadership_back_at_once() => Run((simulation, preferred) =>
+    {
+        var standInTerm = 0UL;
+        At(simulation, seconds: 3, () => preferred.DiskSettings.SlowDown(TimeSpan.FromSeconds(3)));
+        At(simulation, seconds: 7, () =>
+        {
+            preferred.DiskSettings.Recover();
+            Assert.NotSame(preferred, simulation.FindLeader());
+            standInTerm = simulation.FindLeader()!.Member!.Progress.Term;
+        });
+        At(simulation, seconds: 21, () => Assert.Equal(standInTerm, simulation.FindLeader()!.Member!.Progress.Term));
+    });
+
     private static void At(Simulation simulation, double seconds, Action action) =>
         simulation.Timeline.At(TimeSpan.FromSeconds(seconds), action);
 

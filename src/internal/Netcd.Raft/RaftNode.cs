@@ -80,6 +80,13 @@ public sealed class RaftNode
     /// <summary>The highest index that a majority has synced without this member. 0 unless it is the leader.</summary>
     public ulong SyncedByFollowers => _roles.Leadership?.SyncedByFollowers ?? 0;
 
+    /// <summary>Whether this member asks not to be handed the leadership for now. It campaigns as usual.</summary>
+    public bool IsUnfitToLead
+    {
+        get => _member.IsUnfitToLead;
+        set => _member.IsUnfitToLead = value;
+    }
+
     public EntryId Last => _member.Log.Last;
 
     /// <summary>The entry just before the first one in memory.</summary>

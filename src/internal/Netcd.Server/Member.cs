@@ -199,6 +199,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>For how long the oldest unsynced write has waited.</summary>
     public TimeSpan DiskWait => _parts.Disk.Waited;
 
+    /// <summary>For how long a commit to <c>db</c> has been running.</summary>
+    public TimeSpan CommitWait => _parts.Disk.CommitWaited;
+
     /// <summary>The size of the writes that are not synced.</summary>
     public long UnsyncedBytes => _parts.Wal.Bytes;
 

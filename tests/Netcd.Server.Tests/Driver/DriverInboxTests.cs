@@ -33,20 +33,6 @@ public class DriverInboxTests
     }
 
     [Fact]
-    public void A_proposal_wakes_only_a_driver_that_takes_proposals()
-    {
-        var wakes = 0;
-        _inbox.OnWork = () => wakes++;
-        Assert.False(_inbox.HasAny(withProposals: false));
-        _inbox.TryPropose(new Proposal(RequestId: 1, Data: default));
-        Assert.Equal(0, wakes);
-
-        Assert.True(_inbox.HasAny(withProposals: true));
-        _inbox.TryPropose(new Proposal(RequestId: 2, Data: default));
-        Assert.Equal(1, wakes);
-    }
-
-    [Fact]
     public void Without_a_leader_proposals_stay_queued_and_everything_else_is_taken()
     {
         _inbox.TryPropose(new Proposal(RequestId: 1, Data: default));

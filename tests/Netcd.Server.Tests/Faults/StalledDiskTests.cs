@@ -1,4 +1,5 @@
 using Netcd.Server.Memory;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Store.V2;
@@ -37,6 +38,27 @@ public sealed class StalledDiskTests
         await running.TickUntilAsync(() => Task.FromResult(running.Log.Has("disk responds again")));
         await running.PutAsync("/b", "2");
         Assert.Equal("1", running.Read("/a"));
+    }
+
+    [Fact]
+    public async Task A_commit_to_db_that_hangs_is_reported_while_writes_go_on()
+    {
+        var disk = new MemoryFileSystem();
+        await using var running = await RunningMember.StartAsync(
+            disk, new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
+        var member = running.Member;
+        var put = V3ReplicationTests.Put("k", "v");
+        using var stall = new SyncStall(disk, suffix: "/db");
+        await member.Proposals.ProposeRequestAsync(EntryKind.Put, put, int.MaxValue, CancellationToken.None);
+
+        while (member.CommitWait <= running.Options.RequestTimeout)
+        {
+            running.Clock.Advance(running.Options.HeartbeatInterval);
+            await member.ReadStatusAsync();
+        }
+
+        Assert.Equal(1, running.Log.Count("a commit to db in /data has been running"));
+        Assert.IsType<ProposalResult.V3Applied>(await member.Proposals.ProposeRequestAsync(EntryKind.Put, put, int.MaxValue, default));
     }
 
     [Fact]

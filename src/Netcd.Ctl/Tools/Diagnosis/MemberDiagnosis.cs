@@ -5,6 +5,7 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 /// <summary>Checks one member, using its membership entry and its own responses.</summary>
 internal static class MemberDiagnosis
 {
+    private const double LongCommitSeconds = 7;
     private const double SlowSyncSeconds = 0.05;
     private const double DiskUsageWarning = 0.8;
     private const double V2MemoryWarning = 0.8;
@@ -80,6 +81,15 @@ internal static class MemberDiagnosis
                 Alert.NetcdSlowDisk);
         }
 
+        if (probe.Metrics.CommitWaitSeconds is > LongCommitSeconds and var waited)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"Member {NameOf(member)} has waited {waited:0} s for a commit to db",
+                "Check the disk of its --data-dir and the kernel's log. Writes go on until too much is unsaved.",
+                Alert.NetcdSlowCommits);
+        }
+
         if (probe.Metrics.HasSlowDisk == true)
         {
             yield return new(
@@ -149,7 +159,7 @@ internal static class MemberDiagnosis
         { IsDiskStalled: true } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: its disk hangs",
-            "Check the disk of its WAL and the kernel's log. The member resumes by itself when the disk responds.",
+            "Check its disks and the kernel's log. The member resumes by itself when the disk responds.",
             Alert.NetcdDiskStalled),
         { HasLeader: false } => new(
             FindingLevel.Fault,

@@ -28,7 +28,10 @@ internal sealed record MemberHealthMetrics
     /// <summary>The repairs that it has begun within a day; netcd only.</summary>
     public double? RecentRepairs { get; private init; }
 
-    /// <summary>Whether a write or sync of its WAL hangs; netcd only.</summary>
+    /// <summary>For how long a commit to its <c>db</c> has been running; netcd only.</summary>
+    public double? CommitWaitSeconds { get; private init; }
+
+    /// <summary>Whether a write or sync hangs; netcd only.</summary>
     public bool? IsDiskStalled { get; private init; }
 
     /// <summary>The share of their memory that the v2 keys take; netcd only.</summary>
@@ -119,6 +122,7 @@ internal sealed record MemberHealthMetrics
             IsLearner = Flag("etcd_server_is_learner"),
             IsDiskFull = isDiskFull,
             IsDiskStalled = Flag("netcd_server_disk_stalled"),
+            CommitWaitSeconds = Number("netcd_disk_backend_wait_seconds"),
             HasSlowDisk = Flag("netcd_server_slow_disk"),
             IsDamaged = Flag("netcd_disk_damaged"),
             IsRepairing = Flag("netcd_repair_in_progress"),

@@ -85,7 +85,7 @@ internal sealed class ProbeEndpoint
 
     private static string? FindDiskProblem(Member member) => member.IsDiskFull ? "writes are refused until there is space"
         : member.RejectsWrites ? "db cannot be written"
-        : member.IsDiskStalled ? "the disk of the WAL does not respond"
+        : member.IsDiskStalled ? "the disk does not respond"
         : member.IsDiskBackedUp ? "too much waits for the disk of the WAL"
         : null;
 

@@ -32,6 +32,9 @@ internal sealed class RaftNodeState
 
     public RaftConfig Config { get; }
 
+    /// <inheritdoc cref="RaftNode.IsUnfitToLead"/>
+    public bool IsUnfitToLead { get; set; }
+
     public RaftLog Log { get; }
 
     public WriteTracker Writes { get; }

@@ -21,6 +21,7 @@ internal sealed class DiskWatchdog(RaftNode node, WalQueue wal, V2Store v2Store,
     private volatile bool _isFull;
     private volatile bool _isOverdue;
     private long _waitedTicks;
+    private long _commitTicks;
     private bool _hasLoggedStall;
 
     /// <summary>Whether the last write failed for lack of space.</summary>
@@ -42,6 +43,9 @@ internal sealed class DiskWatchdog(RaftNode node, WalQueue wal, V2Store v2Store,
     /// <summary>For how long the oldest unsynced write has waited, in whole ticks.</summary>
     public TimeSpan Waited => Volatile.Read(ref _waitedTicks) * options.HeartbeatInterval;
 
+    /// <summary>For how long a commit to <c>db</c> has been running, in whole ticks.</summary>
+    public TimeSpan CommitWaited => Volatile.Read(ref _commitTicks) * options.HeartbeatInterval;
+
     /// <summary>Why this member's clients cannot write now, or null.</summary>
     public ProposalResult.Failed? Refusal => _isFull ? ProposalResult.NoSpace : _isOverdue ? ProposalResult.DiskStalled : null;
 
@@ -56,6 +60,12 @@ internal sealed class DiskWatchdog(RaftNode node, WalQueue wal, V2Store v2Store,
         if (IsStalled != _hasLoggedStall)
         {
             LogChange();
+        }
+
+        var commitTicks = backend?.TicksRunning ?? 0;
+        if (Interlocked.Exchange(ref _commitTicks, commitTicks) < _ticksMax && commitTicks >= _ticksMax && !_isOverdue)
+        {
+            MemberLog.CommitTakesLong(logger, options.DataDirectory, (long)CommitWaited.TotalSeconds);
         }
 
         if ((_isOverdue || backend is { Failure: not null, IsFarBehind: true }) && !node.Configuration.IsSoleVoter(node.Id))

@@ -141,10 +141,7 @@ internal sealed class MemberDriver(
     private bool HasLeader => node.Leader != MemberId.None && !node.IsTransferringLeadership && !node.SuspectsLeader;
 
     /// <summary>Whether proposals may leave the inbox. Otherwise they stay queued (backpressure).</summary>
-    private bool TakesProposals => HasLeader && !disk.IsAtByteLimit && !(IsAlone && log.IsBusy);
-
-    /// <summary>Without peers, a proposal has nowhere to go until the next sync can begin.</summary>
-    private bool IsAlone => node.Configuration is { Voters.Count: 1, Learners.Count: 0 };
+    private bool TakesProposals => HasLeader && !disk.IsAtByteLimit;
 
     /// <summary>Whether the last iteration left work that needs no new input.</summary>
     private bool HasWorkLeft => _isFreeing || (HasLeader && duties.IsBehind);

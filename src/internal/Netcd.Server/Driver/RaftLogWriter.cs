@@ -23,9 +23,6 @@ internal sealed class RaftLogWriter(
     /// <summary>Whether <see cref="ReportProgress"/> has something to do.</summary>
     public bool HasProgress => wal.HasProgress;
 
-    /// <summary>Whether something is not synced yet.</summary>
-    public bool IsBusy => wal.Bytes > 0;
-
     public void Queue(LogWrite? write)
     {
         if (write is not null)

@@ -23,11 +23,14 @@ internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberO
     private readonly Queue<(LogWrite Write, long QueuedAt)> _unsynced = []; // A leader's entries, synced by no quorum.
     private readonly Queue<(LogWrite Write, long QueuedAt, TimeSpan QuorumTook)> _lagging = []; // Synced by a quorum, but not here.
     private long _handedOverAt = Never;
+    private long _laggedAt = Never; // In any role.
 
     /// <summary>Whether this member has recently handed over because of its disk. Any thread.</summary>
-    public bool IsDiskSlow => HandedOverWithin(ReportedFor);
+    public bool IsDiskSlow => IsWithin(Volatile.Read(ref _handedOverAt), ReportedFor);
 
-    private bool IsPaused => HandedOverWithin(PauseTimeouts * options.ElectionTimeout);
+    private TimeSpan Pause => PauseTimeouts * options.ElectionTimeout;
+
+    private bool IsLagging => disk.Waited >= options.ElectionTimeout / 2 || disk.IsAtByteLimit || disk.IsOverdue;
 
     public void OnQueued(LogWrite write)
     {
@@ -59,6 +62,12 @@ internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberO
             _lagging.Enqueue((next.Write, next.QueuedAt, time.GetElapsedTime(next.QueuedAt)));
         }
 
+        if (isTick)
+        {
+            _laggedAt = IsLagging ? time.GetTimestamp() : _laggedAt;
+            node.IsUnfitToLead = IsWithin(_laggedAt, Pause);
+        }
+
         if (!isTick || node.Role != RaftRole.Leader || node.IsTransferringLeadership)
         {
             return;
@@ -67,9 +76,8 @@ internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberO
         if (_lagging.TryPeek(out var oldest))
         {
             var waited = time.GetElapsedTime(oldest.QueuedAt);
-            var isSlow = !disk.IsFull && waited >= Factor * oldest.QuorumTook
-                && (disk.Waited >= options.ElectionTimeout / 2 || disk.IsAtByteLimit);
-            if (disk.IsOverdue || (isSlow && !IsPaused))
+            var isSlow = !disk.IsFull && waited >= Factor * oldest.QuorumTook && IsLagging;
+            if (disk.IsOverdue || (isSlow && !IsWithin(_handedOverAt, Pause)))
             {
                 HandOver(waited, oldest.QuorumTook);
             }
@@ -80,8 +88,7 @@ internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberO
         }
     }
 
-    private bool HandedOverWithin(TimeSpan period) =>
-        Volatile.Read(ref _handedOverAt) is not Never and var at && time.GetElapsedTime(at) < period;
+    private bool IsWithin(long timestamp, TimeSpan period) => timestamp != Never && time.GetElapsedTime(timestamp) < period;
 
     private void HandOver(TimeSpan waited, TimeSpan quorumTook)
     {

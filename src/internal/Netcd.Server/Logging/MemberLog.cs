@@ -418,6 +418,11 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3911, Level = LogLevel.Information, Message = "this member's disk responds again")]
     public static partial void DiskResponds(ILogger logger);
 
+    [LoggerMessage(EventId = 3913, Level = LogLevel.Warning,
+        Message = "a commit to db in {Directory} has been running for {Seconds} s. Writes go on until too much is unsaved. "
+            + "Check that disk and the kernel's log")]
+    public static partial void CommitTakesLong(ILogger logger, string directory, long seconds);
+
     [LoggerMessage(EventId = 3912, Level = LogLevel.Information,
         Message = "handing the leadership to {Successor}, because this member has --avoid-leadership")]
     public static partial void LeadershipReturns(ILogger logger, MemberId successor);

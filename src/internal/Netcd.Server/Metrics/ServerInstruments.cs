@@ -29,13 +29,16 @@ internal static class ServerInstruments
             unit: null, "1 for ten minutes after this member has handed the leadership over because its disk was slow.");
         meter.CreateObservableGauge(
             "netcd_server_disk_stalled", () => OneIf(member.IsDiskStalled),
-            unit: null, "Whether or not a write or sync of the WAL has hung for a request timeout. 1 if it has, 0 otherwise.");
+            unit: null, "Whether or not a write or sync has hung for a request timeout. 1 if it has, 0 otherwise.");
         meter.CreateObservableGauge(
             "netcd_disk_scrub_end_timestamp_seconds", () => member.Scrubber.Status.LastEnd?.ToUnixTimeSeconds() ?? 0,
             unit: null, "When the last complete pass of the scrub ended; 0 if none has.");
         meter.CreateObservableGauge(
             "netcd_disk_wal_wait_seconds", () => member.DiskWait.TotalSeconds,
             unit: null, "For how long the oldest write to the WAL has waited for its sync.");
+        meter.CreateObservableGauge(
+            "netcd_disk_backend_wait_seconds", () => member.CommitWait.TotalSeconds,
+            unit: null, "For how long a commit to db has been running.");
         meter.CreateObservableGauge(
             "netcd_disk_wal_unsynced_bytes", () => member.UnsyncedBytes,
             unit: null, "The size of the writes to the WAL that are not synced yet.");

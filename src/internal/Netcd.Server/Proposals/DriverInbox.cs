@@ -23,7 +23,6 @@ internal sealed class DriverInbox
     private InboxBatch _taken = new();
     private long _tickIntervalMs; // 0 while the inbox generates no ticks.
     private long _nextTickMs;
-    private volatile bool _awaitsProposals = true; // Otherwise a proposal wakes nobody.
     private int _isSignaled; // 1 from a signal until the driver next looks at the inbox.
 
     /// <summary>Called, outside any lock, when work may have arrived.</summary>
@@ -42,11 +41,7 @@ internal sealed class DriverInbox
             _arriving.Proposals.Commands.Add(command);
         }
 
-        if (_awaitsProposals)
-        {
-            Signal();
-        }
-
+        Signal();
         return true;
     }
 
@@ -145,14 +140,13 @@ internal sealed class DriverInbox
         Signal();
     }
 
-    /// <summary>Whether any work is queued. Until the next call, only work of the same kinds wakes the driver.</summary>
+    /// <summary>Whether any work is queued.</summary>
     /// <param name="withProposals">As in <see cref="TakeAll"/>.</param>
     public bool HasAny(bool withProposals)
     {
         lock (_gate)
         {
             _isSignaled = 0;
-            _awaitsProposals = withProposals;
             return _arriving.HasWork(withProposals);
         }
     }
@@ -170,7 +164,7 @@ internal sealed class DriverInbox
     public void Wake() => OnWork?.Invoke();
 
     /// <summary>Takes all queued work.</summary>
-    /// <param name="withProposals">False leaves the proposals queued, as while there is no leader.</param>
+    /// <param name="withProposals">False while there is no leader. Proposals then stay queued until there is one.</param>
     /// <remarks>The caller owns the batch until the next call.</remarks>
     public InboxBatch TakeAll(bool withProposals)
     {

@@ -61,6 +61,9 @@ internal sealed class BackendCommitter
     /// <summary>Whether so much is unsaved that a follower should take no more entries.</summary>
     public bool IsFarBehind => _state.V3Store.ReadSize().UnsavedBytes > 2 * _options.Memory.UnsavedBytesMax;
 
+    /// <summary>For how many ticks a commit has been running.</summary>
+    public long TicksRunning { get; private set; }
+
     /// <summary>For how many ticks the running commit has kept so much unsaved that the member pushes back.</summary>
     public long TicksAtLimit { get; private set; }
 
@@ -88,10 +91,12 @@ internal sealed class BackendCommitter
     {
         if (!_running.IsCompleted)
         {
+            TicksRunning += isTick ? 1 : 0;
             TicksAtLimit += isTick && _state.V3Store.ReadSize().UnsavedBytes > _options.Memory.UnsavedBytesMax ? 1 : 0;
             return false;
         }
 
+        TicksRunning = 0;
         TicksAtLimit = 0;
         if (!_running.GetAwaiter().GetResult()) // It is complete. This rethrows any unhandled failure.
         {

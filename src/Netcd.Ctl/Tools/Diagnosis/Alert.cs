@@ -10,6 +10,7 @@ internal enum Alert
     NetcdSlowDisk,
     NetcdSlowDiskHandover,
     NetcdDiskStalled,
+    NetcdSlowCommits,
     NetcdFilesDamaged,
     NetcdFilesRepaired,
     NetcdKeysDiffer,

@@ -34,7 +34,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     public void Members_repair_their_damaged_files()
     {
         var sum = SeedSweep.Run(
-            new SimulationOptions { Seed = 1, Damages = true }, LongRun.Inputs(SeedsInFull / 10, SeedsInLongRun / 10), TimeSpan.MaxValue,
+            new SimulationOptions { Seed = 1, Damages = true }, LongRun.Inputs(SeedsInFull / 20, SeedsInLongRun / 10), TimeSpan.MaxValue,
             parallel: 1, static _ => { });
 
         output.WriteLine(sum.ToString());

@@ -43,6 +43,7 @@ internal static class MemberOptionsFactory
         StrictReconfigCheck = flags.Get(EtcdFlags.StrictReconfigCheck),
         LearnersMax = flags.Get(EtcdFlags.MaxLearners),
         Repairs = flags.Get(EtcdFlags.AutoRepair),
+        RestartsForRepair = true,
         AvoidsLeadership = flags.Get(EtcdFlags.AvoidLeadership),
         AddsStandbyLearners = flags.Get(EtcdFlags.StandbyLearners),
         PreVote = flags.Get(EtcdFlags.PreVote),

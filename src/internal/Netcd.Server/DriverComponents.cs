@@ -44,7 +44,7 @@ internal sealed class DriverComponents
         var repairer = new Repairer(
             node, directory, shared.Wal, state.V3Store, membership, shared.Damage, shared.Repair, ownValues,
             new StateFetcher(node, membership, peers, () => shared.Receiver.IsReceivingSnapshot, options.ElectionTicks, logger),
-            Snapshots, options, shared.Time, logger);
+            Snapshots, shared.Mixed.Prober, options, shared.Time, logger);
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
         var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));

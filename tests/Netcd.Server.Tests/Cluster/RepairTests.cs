@@ -9,6 +9,7 @@ using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
 using Netcd.Server.Tests.Repair;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Logging;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -139,6 +140,26 @@ public sealed class RepairTests
         Assert.Equal(1, cluster["a"].Repair.RecentCount);
     }
 
+    [Theory]
+    [InlineData("")] // An etcd has no status.
+    [InlineData("""{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false}""")]
+    public async Task Among_peers_that_send_nothing_on_request_a_member_gives_up_its_log(string status)
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await PutMoreAsync(cluster);
+        await cluster.StopAsync("a");
+        cluster.Network.Status = Encoding.UTF8.GetBytes(status);
+        Flip(cluster.DiskOf("a"), NewestSegment(cluster.DiskOf("a")));
+        var log = new RecordingLog();
+        cluster.Loggers = log;
+
+        var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.PublishedAsync();
+
+        Assert.Equal(Value, V3ReplicationTests.Read(member, "k"));
+        Assert.True(log.Has("does not vote until it has caught up"), log.All);
+    }
+
     [Fact]
     public async Task A_member_whose_note_is_damaged_takes_the_safest_way()
     {
@@ -236,7 +257,7 @@ public sealed class RepairTests
         var cluster = await RunningCluster.BootstrapAsync(
             options => isNew ? adapt(options with { ServesV3 = true, Repairs = true }) : options, "a", "b", "c");
         isNew = false;
-        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray(); // Without one, a peer is an etcd.
+        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false,"sendsRepairs":true}"""u8.ToArray();
         await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), "k", Value);
         await cluster.TickUntilAsync(() => cluster.Members.All(static member => V3ReplicationTests.Read(member, "k") == Value), "the key");
         return cluster;

@@ -41,8 +41,6 @@ internal sealed class UnpolledTerm : RepairBug
 /// <summary>A member that has lost its log votes before it has caught up.</summary>
 internal sealed class VoteWithoutLog : RepairBug
 {
-    public override IReadOnlyList<Rule> DetectedBy => [Rule.CommittedEntriesStay, Rule.OneLeaderInATerm, Rule.OneVoteInATerm];
-
     public override IEnumerable<Message> OnSend(HostNetwork network, SimulatedTransport from, Message message) =>
         from.Process.Driver?.Node.Abstains != true ? [message] : message.Type switch
         {

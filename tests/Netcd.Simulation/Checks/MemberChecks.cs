@@ -155,6 +155,11 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
                 break;
             case { Type: MessageType.VoteResponse, Reject: false }:
                 _consensus.OnVote(message.From, message.Term, message.To);
+                if (seen.Abstains && from.Process.Driver is { } driver)
+                {
+                    CheckPromises(simulation.Hosts[from.Host], driver.Node, seen);
+                }
+
                 break;
             case { Type: MessageType.AppendResponse, Reject: false }:
                 var acknowledged = AcknowledgedBy(from, message);

@@ -33,7 +33,7 @@ internal sealed class SimulatedInquiry(
         timeout,
         member => Encoding.UTF8.GetBytes(
             (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{") + $$"""
-            "wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}
+            "sendsRepairs":true,"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}
             """));
 
     /// <summary>Serves forwarded lease requests as the peer API does.</summary>

@@ -73,7 +73,7 @@ internal static class ClusterStatusJson
             Write(ref json, member);
         }
 
-        json.Raw("]}\n"u8);
+        json.Raw("],\"sendsRepairs\":true}\n"u8);
         json.Flush();
     }
 

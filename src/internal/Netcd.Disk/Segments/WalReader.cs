@@ -93,7 +93,9 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
     private void Finish(LockedSegment segment, SegmentReader reader, bool isNewest, bool hasMarks)
     {
         var (verdict, problem) = TailExaminer.Examine(segment.File, reader, hasMarks);
-        if (verdict == TailVerdict.Damaged || (verdict == TailVerdict.Torn && !isNewest))
+
+        // A segment gets its name only once its head is synced.
+        if (verdict == TailVerdict.Damaged || (verdict == TailVerdict.Torn && (!isNewest || reader.Offset == 0)))
         {
             throw Corrupt(segment, reader.Offset, problem);
         }

@@ -4,7 +4,9 @@ using Netcd.Disk.Repair;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Raft;
+using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
@@ -26,6 +28,7 @@ internal sealed class Repairer(
     ValueFetcher values,
     StateFetcher fetcher,
     Snapshotter snapshots,
+    PeerProber prober,
     MemberOptions options,
     TimeProvider time,
     ILogger logger)
@@ -111,6 +114,11 @@ internal sealed class Repairer(
             case Phase.FetchingValues:
                 AwaitValues();
                 break;
+            case Phase.FetchingState when MustRestart():
+                throw new MemberStartException("db is damaged, and no peer sends one on request. This member starts again to get one")
+                {
+                    IsRepairRefused = true,
+                };
             case Phase.FetchingState:
                 fetcher.Tick();
                 break;
@@ -224,6 +232,11 @@ internal sealed class Repairer(
         directory.Repairs.KeepDamagedBackend();
         Enter(Phase.FetchingState);
     }
+
+    /// <summary>etcds send a snapshot only to a member without a log. A start drops that, if it meets the damage too.</summary>
+    private bool MustRestart() =>
+        options.RestartsForRepair && node.Role != RaftRole.Leader && ListDamage(DamagedPart.Backend).Any(static place => place.Offset >= 0)
+        && prober.Read().RepairOnlyAsLeaders;
 
     private void Renew()
     {

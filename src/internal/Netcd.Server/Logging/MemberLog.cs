@@ -507,8 +507,8 @@ internal static partial class MemberLog
     public static partial void RepairHandsOver(ILogger logger, MemberId successor);
 
     [LoggerMessage(EventId = 3985, Level = LogLevel.Error,
-        Message = "repair: no other member has sent a sound snapshot. This member keeps asking. It needs a netcd whose db is sound; "
-            + "among etcds, restart it. If no member has a sound db, restore a backup")]
+        Message = "repair: no other member has sent a sound snapshot. This member keeps asking. It needs a netcd whose db is sound. "
+            + "If no member has a sound db, restore a backup")]
     public static partial void RepairHasNoSource(ILogger logger);
 
     [LoggerMessage(EventId = 3986, Level = LogLevel.Error, Message = "repair: this member does not repair itself: {Reason}")]

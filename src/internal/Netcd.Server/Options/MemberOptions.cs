@@ -124,6 +124,9 @@ public sealed record MemberOptions
     /// <summary>Whether the member repairs its damaged files (<c>--auto-repair</c>). A repair that has begun is always finished.</summary>
     public bool Repairs { get; init; }
 
+    /// <summary>Whether the host starts the member again if it stops for a repair.</summary>
+    public bool RestartsForRepair { get; init; }
+
     /// <summary>Whether the leader logs the remaining TTLs of long leases (<c>LeaseCheckpoint</c>).</summary>
     public bool CheckpointsLeases { get; init; }
 

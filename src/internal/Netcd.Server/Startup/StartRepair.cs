@@ -115,7 +115,7 @@ internal sealed class StartRepair(
         return (note?.Identity ?? remains.Identity, urls, start ?? tail?.Start, tail);
     }
 
-    /// <summary>Waits for one netcd if the log is sound. Otherwise, and among etcds, the log must go, and that takes a quorum.</summary>
+    /// <summary>Waits for one netcd if the log is sound. Otherwise, and among etcds, the log must go: that takes a quorum.</summary>
     private async Task<(RepairPeers Peers, bool KeepsLog)> AwaitPeersAsync(
         IReadOnlyList<string> urls, WalMetadata? identity, bool isLogSound, string cause, CancellationToken cancellationToken)
     {
@@ -124,14 +124,12 @@ internal sealed class StartRepair(
         {
             if (await RepairPeers.AskAsync(urls, identity, options, inquiry, cancellationToken) is { } peers)
             {
-                var statuses = !isLogSound ? [] : await Task.WhenAll(peers.Running.SelectMany(static peer => peer.PeerUrls)
-                    .Select(url => inquiry.GetStatusAsync(url, 2 * options.ElectionTimeout, cancellationToken)));
-                if (statuses.Any(static status => status is { Length: > 0 }))
+                if (isLogSound && peers.Survey.Peers.Any(static peer => peer.Status is { SendsRepairs: true }))
                 {
                     return (peers, KeepsLog: true);
                 }
 
-                if (peers.AreQuorum && statuses.All(static status => status is not null))
+                if (peers.AreQuorum)
                 {
                     return (peers, KeepsLog: false);
                 }

@@ -14,6 +14,10 @@ internal sealed record KnownPeers(ClusterView Cluster, MemberId Self, IReadOnlyL
     public bool AreAllCurrentNetcds => Others.All(
         peer => peer.Program is { Status: not null, IsOlderNetcd: false } || (peer.Program is null && Cluster.Features.LacksV2));
 
+    /// <summary>Whether the others are all connected and are a quorum, but none of them sends anything for a repair.</summary>
+    public bool RepairOnlyAsLeaders => Others.Count(static peer => !peer.Record.IsLearner) > 1
+        && Others.All(static peer => peer.ConnectedProgram is { Status: not { SendsRepairs: true } });
+
     public KnownPeer? Find(Func<KnownPeer, bool> isSought) => Others.Where(isSought).Cast<KnownPeer?>().FirstOrDefault();
 
     /// <summary>Whether this member and the selected peers are a majority of the voters.</summary>

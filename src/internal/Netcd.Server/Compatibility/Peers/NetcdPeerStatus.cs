@@ -11,6 +11,9 @@ namespace Netcd.Server.Compatibility.Peers;
 /// <param name="KnowsWayBack">Whether it applies the record of <see cref="V2WayBack"/>.</param>
 internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? EtcdRelease, bool KnowsWayBack)
 {
+    /// <summary>Whether it sends values and snapshots to a member that repairs itself. 0.2.0 does not.</summary>
+    public bool SendsRepairs { get; init; }
+
     /// <summary>Returns null if the response is not such a status.</summary>
     public static NetcdPeerStatus? Parse(byte[] json)
     {
@@ -23,6 +26,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     root.TryGetProperty("v3AuthEnabled", out _),
                     root.TryGetProperty("etcdRelease", out var text) && EtcdVersion.TryParse($"{text}", out var release) ? release : null,
                     root.TryGetProperty("wayBackClosed", out _))
+                {
+                    SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
+                }
                 : null;
         }
         catch (JsonException)

@@ -6,7 +6,7 @@ set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages random soak chaos replace upgrade client-runtimes kubernetes kubernetes-soak chart compose backup etcd-e2e wine)
+all=(packages random soak chaos replace upgrade client-runtimes kubernetes kubernetes-soak chart compose backup alerts etcd-e2e wine)
 [ $# -gt 0 ] || set -- "${all[@]}"
 for check; do
     [[ " ${all[*]} " == *" $check "* ]] || { echo "release-check: unknown check '$check'; there are: ${all[*]}" >&2; exit 2; }
@@ -28,7 +28,7 @@ run_tests() { # check, the property of eng/tests.proj that selects projects, fil
 run_check() {
     case "$1" in
     build)
-        eng/install-test-tools.sh podman qemu-user runc && eng/etcd35.sh && eng/debian-root.sh &&
+        eng/install-test-tools.sh nghttp2-client podman qemu-user runc && eng/etcd35.sh && eng/debian-root.sh &&
             dotnet build netcd.slnx --configuration Release && eng/run.sh --version && eng/package.sh image "$target"
         ;;
     packages) run_tests packages ForRelease 'Runs=Release&FullyQualifiedName!~SoakTests&FullyQualifiedName!~Cluster.Releases.' ;;
@@ -42,6 +42,7 @@ run_check() {
             micromamba create --yes --quiet --prefix "$PWD/artifacts/seaweedfs" --override-channels --channel conda-forge seaweedfs
         unshare --net sh -c 'ip link set lo up && eng/backup-check.py' && KUBERNETES_SCRIPT=backup.py eng/kubernetes.sh
         ;;
+    alerts) eng/alerts/check.py ;;
     kubernetes-soak) eng/kubernetes.sh soak ;;
     chart | compose) eng/kubernetes.sh "$1" ;;
     *) "eng/$1.sh" ;;

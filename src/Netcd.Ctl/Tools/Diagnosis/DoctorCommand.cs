@@ -91,7 +91,7 @@ internal static class DoctorCommand
 
         bool[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seeds[0])).Select(
             pair => pair.Second.Response is { IsHealthy: true })];
-        findings.Add(CheckQuorum(voters.Length, voters.Count(isHealthy => isHealthy)));
+        findings.Add(CheckQuorum(voters.Length, voters.Count(isHealthy => isHealthy), isAnyDown: reached.Length < members.Count));
 
         string[] versions = [.. reached.Where(member => member.IsProgramKnown).Select(member => member.VersionText).Distinct()];
         if (versions.Length > 1)
@@ -187,7 +187,7 @@ internal static class DoctorCommand
         }
     }
 
-    private static Finding CheckQuorum(int members, int healthy)
+    private static Finding CheckQuorum(int members, int healthy, bool isAnyDown)
     {
         var majority = (members / 2) + 1;
         return healthy < majority
@@ -200,6 +200,6 @@ internal static class DoctorCommand
                 healthy == members ? FindingLevel.Good : FindingLevel.Warning,
                 $"{healthy} of {members} members are healthy; {healthy - majority} more may fail",
                 healthy == members ? "" : "Start the missing ones, or replace them.",
-                healthy == members ? null : Alert.NetcdMemberDown);
+                healthy < members && isAnyDown ? Alert.NetcdMemberDown : null);
     }
 }

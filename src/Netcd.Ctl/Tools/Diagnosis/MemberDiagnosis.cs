@@ -154,7 +154,7 @@ internal static class MemberDiagnosis
         { IsDiskFull: true } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: its disk is full",
-            "Free space on the disk of its --data-dir. Writes then resume automatically.",
+            "Free space on the disk of its --data-dir. Writes then resume automatically. If it has space, its log names the error.",
             Alert.NetcdRefusesWrites),
         { IsDiskStalled: true } => new(
             FindingLevel.Fault,

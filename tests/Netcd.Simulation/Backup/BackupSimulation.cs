@@ -95,6 +95,20 @@ internal sealed class BackupSimulation : IDisposable
         }
     }
 
+    /// <summary>Restarts all members of an idle cluster, without any other fault. Returns the segments that they then upload.</summary>
+    public List<LogSegmentName> RestartIdleCluster()
+    {
+        IsQuiet = true;
+        Bootstrap();
+        Settle();
+        var before = Bucket.Names.ToList();
+        Clusters[0].Hosts.ForEach(static host => host.Crash(CrashKind.KillProcess));
+        Clusters[0].Hosts.ForEach(static host => host.Start());
+        var end = Timeline.Now + TimeSpan.FromSeconds(20);
+        RunUntil(() => Timeline.Now > end, RecoveryTimeMax, "the trials to end");
+        return [.. Bucket.Names.Except(before).Select(LogSegmentName.Parse).OfType<LogSegmentName>()];
+    }
+
     /// <summary>Returns the file of a new key.</summary>
     public string CreateKey()
     {

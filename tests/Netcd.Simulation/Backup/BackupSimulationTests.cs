@@ -23,6 +23,18 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     [Fact]
     public void A_copy_and_its_original_do_not_share_an_emptied_timeline() => Run(seed: 246, BackupMistake.None);
 
+    /// <summary>A follower knows no exact times just after its start, so with its segments a reader would refuse earlier times.</summary>
+    [Fact]
+    public void After_a_restart_of_all_members_only_one_uploads()
+    {
+        using var simulation = new BackupSimulation(seed: 2, BackupMistake.None);
+
+        var segments = simulation.RestartIdleCluster();
+
+        Assert.Equal(3, simulation.Clusters[0].Hosts.Count);
+        Assert.Single(segments.DistinctBy(static name => name.Writer));
+    }
+
     [Fact]
     public void A_seed_always_produces_the_same_backup() =>
         Assert.Equal(Run(seed: 1, BackupMistake.None).Trace, Run(seed: 1, BackupMistake.None).Trace);

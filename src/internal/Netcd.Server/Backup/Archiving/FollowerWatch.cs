@@ -111,8 +111,10 @@ internal sealed class FollowerWatch(
 
         if (writer.IsOnTrial)
         {
+            // The leader was on trial too. If it has gone on since, its segments have the more exact times.
             await Task.Delay(options.TrialTime, time, stopping);
-            if (!await judge.JudgeAsync(await judge.ListAsync(writer.Claim.History), mayDecide: false, writer.Claim))
+            if ((await finder.FindContinuableAsync())?.From.Index >= last.Entry.Index
+                || !await judge.JudgeAsync(await judge.ListAsync(writer.Claim.History), mayDecide: false, writer.Claim))
             {
                 return;
             }

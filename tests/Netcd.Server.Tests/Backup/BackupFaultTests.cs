@@ -146,6 +146,35 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
+    public async Task A_later_history_is_chosen_only_until_an_earlier_one_writes_again()
+    {
+        await using var original = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
+        await PutAndWaitAsync(original, "original");
+        var own = original.Store.ListBases()[0].Chain;
+        await using (var drill = await ArchivedCluster.StartAsync(Archive, static options => options, isDown: true, "b"))
+        {
+            await drill.Cluster.StopAsync("b");
+            drill.Cluster.Clock.Jump(TimeSpan.FromMinutes(10));
+            drill.IsDown = false;
+            await drill.Cluster.RestartAsync("b");
+            await drill.PutAsync("drill", "1");
+            await PutAndWaitAsync(drill, "drill");
+        }
+
+        var duringDrill = original.ReadSpans()[^1].Last.Time;
+        Assert.NotEqual(own, Choose(new()));
+
+        original.Cluster.Clock.Jump(TimeSpan.FromHours(1));
+        await PutAndWaitAsync(original, "later");
+
+        Assert.Equal(own, Choose(new()));
+        Assert.Equal(own, Choose(new() { Time = duringDrill }));
+
+        ChainName Choose(ArchiveMoment moment) =>
+            moment.ChooseHistory(original.Store, [.. original.Store.ListBases().GroupBy(static name => name.Chain.History)])[0].Chain;
+    }
+
+    [Fact]
     public async Task A_new_key_keeps_the_history_and_what_the_old_one_sealed_expires()
     {
         var (oldKey, newKey) = (new string('a', 64), new string('b', 64));

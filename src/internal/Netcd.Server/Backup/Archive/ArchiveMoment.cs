@@ -24,18 +24,31 @@ public sealed record ArchiveMoment
     internal bool Follows(ArchivePoint point) => !IsBefore(point) && Revision != point.Revision && V2Index != point.V2Index;
 
     /// <summary>Reads the history that clients used at this time. Each restore begins one, so it is the newest that had begun.</summary>
+    /// <remarks>A clone or a restore drill begins one too. It has not replaced an older history that has outlived it.</remarks>
     /// <param name="archive">The archive.</param>
     /// <param name="histories">The bases of each history, oldest history first; at least one.</param>
     /// <returns>Its spans, which may no longer have this moment.</returns>
     public IReadOnlyList<ArchiveSpan> ChooseHistory(ArchiveStore archive, IReadOnlyList<IEnumerable<BaseName>> histories)
     {
-        var history = ArchiveSpan.Read(archive, histories[^1]);
-        for (var older = histories.Count - 2; older >= 0 && IsBefore(history[0].First) && Time < history[0].HistoryStart; older--)
+        var position = histories.Count - 1;
+        var history = ArchiveSpan.Read(archive, histories[position]);
+        while (position > 0 && BeginsLater(history))
         {
-            history = ArchiveSpan.Read(archive, histories[older]);
+            history = ArchiveSpan.Read(archive, histories[--position]);
+        }
+
+        foreach (var older in histories.Take(position).Select(bases => ArchiveSpan.TryRead(archive, bases)))
+        {
+            if (older is [.., var end] && end.Last.Time > history[^1].Last.Time && !end.Clocks.Doubts(end.Last.Id.Index)
+                && !BeginsLater(older))
+            {
+                history = older;
+            }
         }
 
         return history;
+
+        bool BeginsLater(IReadOnlyList<ArchiveSpan> spans) => IsBefore(spans[0].First) && Time < spans[0].HistoryStart;
     }
 
     /// <summary>Finds the span that has this moment.</summary>
@@ -61,7 +74,8 @@ public sealed record ArchiveMoment
     }
 
     private static string DescribeStart(ArchiveSpan span) =>
-        span.IsAfterOtherKey ? " Earlier moments have another key: add it to --backup-key-file as a further line."
+        span.IsAfterOtherKey
+            ? " Earlier moments have another key: add it to --backup-key-file as a further line. If they have none, leave out that flag."
         : span.Clocks.Doubts(span.First.Id.Index) ? " The clock of its first writes may be wrong: give --revision or --v2-index."
         : "";
 }

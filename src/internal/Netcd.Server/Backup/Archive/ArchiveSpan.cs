@@ -46,6 +46,19 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
         return spans;
     }
 
+    /// <summary>Reads the spans of another history. There are none if it has another key.</summary>
+    internal static IReadOnlyList<ArchiveSpan> TryRead(ArchiveStore archive, IEnumerable<BaseName> bases)
+    {
+        try
+        {
+            return Read(archive, bases);
+        }
+        catch (ArchiveException)
+        {
+            return [];
+        }
+    }
+
     private static IEnumerable<ArchiveSpan> ReadTimeline(ArchiveStore archive, IEnumerable<BaseName> bases, List<ArchiveException> faults)
     {
         var spans = new List<ArchiveSpan>();

@@ -12,20 +12,8 @@ public static class RestoreBump
     {
         var passed = archive.ListBases().GroupBy(static name => name.Chain.HistoryId)
             .Where(other => other.Key != history[0].Chain.HistoryId)
-            .SelectMany(other => TryReadEnd(archive, other.Last())).Concat(history)
+            .SelectMany(other => ArchiveSpan.TryRead(archive, [other.Last()])).Concat(history)
             .Max(span => Math.Max(span.Last.Revision - point.Revision, (long)span.Last.V2Index - (long)point.V2Index));
         return margin + (ulong)Math.Max(passed, 0);
-    }
-
-    private static IReadOnlyList<ArchiveSpan> TryReadEnd(ArchiveStore archive, BaseName newest)
-    {
-        try
-        {
-            return ArchiveSpan.Read(archive, [newest]);
-        }
-        catch (ArchiveException)
-        {
-            return []; // It has another key.
-        }
     }
 }

@@ -199,6 +199,16 @@ public sealed class DoctorTests
         Assert.Equal(ExitHealthy, result.ExitCode);
     }
 
+    [Fact]
+    public async Task A_member_without_metrics_is_not_said_to_be_checked()
+    {
+        using var member = new MockMember { Metrics = "" };
+
+        var run = await Netcdctl.RunAtAsync(member.Url, "doctor");
+
+        Assert.Contains("has sent no metrics, so its disk, files and quota are not checked", run.Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("netcd_server_refuses_writes 1\netcd_server_has_leader 1", "fault", "Member one takes no writes: its disk is full")]
     [InlineData("netcd_server_refuses_writes 0\netcd_server_has_leader 0", "fault", "Member one takes no writes: it has no leader")]

@@ -57,6 +57,13 @@ internal static class MemberDiagnosis
                 $"Member {NameOf(member)} serves only gRPC there, so its clock, disk and quota are not checked",
                 "To check them, add its URL of --listen-client-http-urls to --endpoints.");
         }
+        else if (probe.Metrics.IsEmpty)
+        {
+            yield return new(
+                FindingLevel.Good,
+                $"Member {NameOf(member)} has sent no metrics, so its disk, files and quota are not checked",
+                "If it serves /metrics at that URL, try again with a longer --command-timeout.");
+        }
 
         if (probe.HasSpaceAlarm)
         {

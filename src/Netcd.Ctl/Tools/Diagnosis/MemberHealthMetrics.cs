@@ -23,6 +23,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it has damaged files that it has not repaired yet; netcd only.</summary>
     public bool? IsDamaged { get; private init; }
 
+    /// <summary>Whether the member has sent none.</summary>
+    public bool IsEmpty { get; private init; }
+
     public bool? IsRepairing { get; private init; }
 
     /// <summary>The repairs that it has begun within a day; netcd only.</summary>
@@ -118,6 +121,7 @@ internal sealed record MemberHealthMetrics
             SyncSeconds = Number(
                 "etcd_disk_wal_fsync_duration_seconds_sum") / Number("etcd_disk_wal_fsync_duration_seconds_count") is { } seconds
                 && double.IsFinite(seconds) ? seconds : null,
+            IsEmpty = metrics.Length == 0,
             HasLeader = Flag("etcd_server_has_leader"),
             IsLearner = Flag("etcd_server_is_learner"),
             IsDiskFull = isDiskFull,

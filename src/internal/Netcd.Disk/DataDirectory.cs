@@ -312,9 +312,9 @@ public sealed class DataDirectory : IDisposable
             Repairs.SetDamagedBackendAside();
             _backend.Adopt(id.Index); // After a crash before this point, the next start does it.
             MarkIfHasV3Data();
-            Repairs.Finish(RepairStep.FetchState);
         }
 
+        Repairs.Finish(RepairStep.FetchState);
         _segments.Release(id.Index);
         if (backend?.HandOver(_backend.FilePath) is { } received && received != _store)
         {

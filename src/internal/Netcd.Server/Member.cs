@@ -359,7 +359,8 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
     /// <remarks>A member whose driver is busy responds after a second, without the members' progress.</remarks>
-    public async Task<ClusterStatus> ReadStatusAsync() => await _status.ReadAsync() with { Backup = BackupAnnouncement };
+    public async Task<ClusterStatus> ReadStatusAsync() =>
+        await _status.ReadAsync() with { Backup = BackupAnnouncement, DamagedRevisions = DamageAnnouncement };
 
     /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
     public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) =>
@@ -447,6 +448,9 @@ public sealed class Member : IAsyncDisposable
 
     /// <inheritdoc cref="ClusterStatus.Backup"/>
     internal string? BackupAnnouncement => _archive?.Archiver.Announcement;
+
+    /// <inheritdoc cref="ClusterStatus.DamagedRevisions"/>
+    internal string? DamageAnnouncement => Repair.Started.IsCompleted ? DamagedRevisions.Format(Damage.List()) : DamagedRevisions.Unknown;
 
     /// <summary>Whether a snapshot is being written now.</summary>
     internal bool IsSavingSnapshot => _housekeeping.IsSaving;
@@ -550,6 +554,16 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Only the leader can tell that a log has lost its end. No later start could.</summary>
     private bool TryNoteLostEntries()
     {
+        var voters = Cluster.Members.Values.Where(static member => !member.IsLearner).ToList();
+        if (voters.Count(voter => voter.Id != Id) < QuorumGuard.QuorumOf(voters.Count))
+        {
+            // No quorum lacks the other voter. So that has every committed entry, and only its match index is wrong.
+            MemberLog.RepairGivesUp(
+                _parts.Logger,
+                "the other voter alone is no quorum. Restart that one, and then start this one: it catches up in the new term");
+            return false;
+        }
+
         var urls = Cluster.Members.Values.Where(other => other.Id != Id).SelectMany(static other => other.PeerUrls);
         try
         {

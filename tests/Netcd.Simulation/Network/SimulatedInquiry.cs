@@ -32,7 +32,8 @@ internal sealed class SimulatedInquiry(
         peerUrl,
         timeout,
         member => Encoding.UTF8.GetBytes(
-            (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{") + $$"""
+            (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{")
+            + (member.DamageAnnouncement is { } damaged ? $"\"damagedRevisions\":\"{damaged}\"," : "") + $$"""
             "sendsRepairs":true,"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}
             """));
 

@@ -64,6 +64,12 @@ internal static class ClusterStatusJson
             json.Text(backup);
         }
 
+        if (status.DamagedRevisions is { } damaged)
+        {
+            json.Raw(",\"damagedRevisions\":"u8);
+            json.Text(damaged);
+        }
+
         json.Raw(",\"members\":["u8);
         var separator = ""u8;
         foreach (var member in status.Members)

@@ -1,6 +1,8 @@
+using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 
@@ -21,7 +23,7 @@ public sealed class Remains : IDisposable
         _layout = new DirectoryLayout(fileSystem, options);
         try
         {
-            foreach (var name in fileSystem.List(_layout.Wal))
+            foreach (var name in List(_layout.Wal))
             {
                 if (SegmentName.Parse(name) is { } segment)
                 {
@@ -46,23 +48,34 @@ public sealed class Remains : IDisposable
     /// <summary>Whether the last start had <c>--force-new-cluster</c>, so that the former peers are none.</summary>
     public bool WasForced => new MemberMarkers(_fileSystem, _layout.Member).Forced.IsSet;
 
+    public string WalPath => _layout.Wal;
+
+    /// <summary>Whether the WAL's directory has segments, in use or set aside. Otherwise it is the wrong one, or not mounted.</summary>
+    public bool HasLog => _segments.Count > 0 || HasLogAside;
+
+    public bool HasLogAside => List(_layout.Wal).Any(RepairFiles.IsAside);
+
+    /// <summary>Whether a repair has taken any file away.</summary>
+    public bool HasFilesAside => HasLogAside || List(_layout.Snapshots).Any(RepairFiles.IsAside);
+
+    /// <summary>Whether the log has a readable term or entry. A new one has neither until its member has heard all voters.</summary>
+    public bool IsLogUsed { get; private set; }
+
     /// <summary>Returns the index and the data of the newest sound snapshot, or null.</summary>
-    public (ulong Index, IEnumerable<ReadOnlyMemory<byte>> Data)? FindSnapshot()
+    public (ulong Index, IEnumerable<ReadOnlyMemory<byte>> Data)? FindSnapshot() =>
+        OpenSnapshot() is var (_, snapshot) ? (snapshot.Metadata.Id.Index, snapshot.ReadData(_fileSystem)) : null;
+
+    /// <summary>Returns the members that <c>db</c> and the newest sound snapshot name, as far as they can be read.</summary>
+    public IReadOnlyList<(string Path, IReadOnlyList<MemberId> Members)> ListStates()
     {
-        foreach (var name in _fileSystem.List(_layout.Snapshots).Where(static name => SnapshotName.Parse(name) is not null).Reverse())
+        var backend = Path.Combine(_layout.Snapshots, BackendFile.Name);
+        List<(string Path, IReadOnlyList<MemberId> Members)> states = [(backend, new DamagedBackend(_fileSystem, backend).ListMembers())];
+        if (OpenSnapshot() is var (path, snapshot))
         {
-            try
-            {
-                var snapshot = SnapshotFile.Open(_fileSystem, Path.Combine(_layout.Snapshots, name));
-                return (snapshot.Metadata.Id.Index, snapshot.ReadData(_fileSystem));
-            }
-            catch (IOException failure) when (Damage.Of(failure) is not null)
-            {
-                // An older one may do.
-            }
+            states.Add((path, [.. snapshot.Metadata.Voters, .. snapshot.Metadata.Learners]));
         }
 
-        return null;
+        return states.FindAll(static state => state.Members.Count > 0);
     }
 
     /// <summary>
@@ -92,6 +105,26 @@ public sealed class Remains : IDisposable
         _segments[Math.Max(0, FirstSegmentOf(_markers.DefaultIfEmpty().MaxBy(static marker => marker.Index)))..]);
 
     public void Dispose() => _segments.ForEach(static segment => segment.Dispose());
+
+    private IReadOnlyList<string> List(string directory) => _fileSystem.DirectoryExists(directory) ? _fileSystem.List(directory) : [];
+
+    private (string Path, SnapshotFile File)? OpenSnapshot()
+    {
+        foreach (var name in List(_layout.Snapshots).Where(static name => SnapshotName.Parse(name) is not null).Reverse())
+        {
+            try
+            {
+                var path = Path.Combine(_layout.Snapshots, name);
+                return (path, SnapshotFile.Open(_fileSystem, path));
+            }
+            catch (IOException failure) when (Damage.Of(failure) is not null)
+            {
+                // An older one may do.
+            }
+        }
+
+        return null;
+    }
 
     private int FirstSegmentOf(EntryId start) => _segments.FindLastIndex(segment => segment.Name.Index <= start.Index);
 
@@ -131,6 +164,7 @@ public sealed class Remains : IDisposable
         {
             for (var position = 0; reader.Next() && RecordValidator.FindProblem(reader.Type, reader.Data, position) is null; position++)
             {
+                IsLogUsed |= reader.Type is RecordType.Entry or RecordType.State;
                 if (reader.Type == RecordType.Metadata)
                 {
                     Identity = WalMetadataCodec.Decode(reader.Data);

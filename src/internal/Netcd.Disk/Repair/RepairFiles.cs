@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
@@ -100,12 +101,33 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
         ?? throw DataDirectoryException.LockedElsewhere(_layout.Member, _layout.FlagOf(_layout.Member));
 
     /// <summary>Sets <c>db</c> and the snapshots aside.</summary>
-    public void SetStateAside() => SetAside(
-        _layout.Snapshots,
-        static name => name == BackendFile.Name || SnapshotName.Parse(name) is not null
-            || name.EndsWith($"{SnapshotName.Suffix}.{BackendFile.Name}", StringComparison.Ordinal));
+    public void SetStateAside() => SetAside(_layout.Snapshots, IsState);
 
-    public void SetLogAside() => SetAside(_layout.Wal, static name => SegmentName.Parse(name) is not null);
+    public void SetLogAside() => SetAside(_layout.Wal, IsSegment);
+
+    /// <summary>Replaces the empty files of a new log with those that were set aside. The note must be back at the step before.</summary>
+    public void PutBack()
+    {
+        foreach (var directory in (string[])[_layout.Snapshots, _layout.Wal])
+        {
+            foreach (var name in fileSystem.List(directory).Where(static name => IsState(name) || IsSegment(name)))
+            {
+                fileSystem.DeleteFile(Path.Combine(directory, name));
+            }
+
+            fileSystem.SyncDirectory(directory);
+            foreach (var path in fileSystem.List(directory).Where(IsAside).Select(name => Path.Combine(directory, name)))
+            {
+                fileSystem.Rename(path, path[..^AsideSuffix.Length]);
+            }
+
+            fileSystem.SyncDirectory(directory);
+        }
+    }
+
+    /// <summary>Returns a sound value of the damaged <c>db</c>, before or after it is set aside; or null. Thread-safe.</summary>
+    public byte[]? CopyValue(RevisionId id, bool isAside) =>
+        new DamagedBackend(fileSystem, Path.Combine(_layout.Snapshots, BackendFile.Name + (isAside ? AsideSuffix : ""))).Copy(id);
 
     /// <summary>Writes a tail as the newest segment, which a start prefers at once. Then sets the others aside.</summary>
     public void ReplaceLog(SoundTail tail, WalMetadata identity)
@@ -116,12 +138,16 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
         SetAside(_layout.Wal, name => name != newest && SegmentName.Parse(name) is not null);
     }
 
-    /// <summary>Makes the next received snapshot set <c>db</c> aside, instead of deleting it. Thread-safe.</summary>
-    public void KeepDamagedBackend() => _keepsBackend = true;
+    /// <summary>Decides whether the next received snapshot sets <c>db</c> aside, instead of deleting it. Thread-safe.</summary>
+    public void KeepDamagedBackend(bool keeps = true) => _keepsBackend = keeps;
 
     /// <summary>Keeps the damaged pages of <c>db</c> at an offset. Thread-safe.</summary>
     public void KeepDamagedPages(long offset, byte[] pages) => AtomicFile.Replace(
         fileSystem, Path.Combine(_layout.Snapshots, $"{BackendFile.Name}.{offset}{AsideSuffix}"), file => file.Write(offset: 0, pages));
+
+    /// <summary>Whether a name is that of a whole file that is set aside.</summary>
+    internal static bool IsAside(string name) =>
+        name.EndsWith(AsideSuffix, StringComparison.Ordinal) && name[..^AsideSuffix.Length] is var own && (IsState(own) || IsSegment(own));
 
     internal void SetDamagedBackendAside()
     {
@@ -133,6 +159,11 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
     }
 
     private MarkerFile AttemptAt(long ms) => new(fileSystem, _layout.Member, $"{AttemptPrefix}{ms}");
+
+    private static bool IsSegment(string name) => SegmentName.Parse(name) is not null;
+
+    private static bool IsState(string name) => name == BackendFile.Name || SnapshotName.Parse(name) is not null
+        || name.EndsWith($"{SnapshotName.Suffix}.{BackendFile.Name}", StringComparison.Ordinal);
 
     private void SetAside(string directory, Func<string, bool> matches)
     {

@@ -52,7 +52,8 @@ internal sealed class MessageStepper(
             case { RejectHint: Message.RepairHint } when repairer.IsSound:
                 transfers.Offer(message);
                 break;
-            case { RejectHint: Message.ValueHint, Context.IsEmpty: true } when node.Configuration.Contains(message.From):
+            case { RejectHint: Message.ValueHint, Context.IsEmpty: true }
+                when node.Configuration.Contains(message.From) || node.AwaitsState:
                 othersValues.OnRequest(message);
                 break;
             case { RejectHint: Message.ValueHint, Context.IsEmpty: false }:

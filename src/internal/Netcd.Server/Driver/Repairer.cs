@@ -121,6 +121,7 @@ internal sealed class Repairer(
                 };
             case Phase.FetchingState:
                 fetcher.Tick();
+                KeepMending();
                 break;
             case Phase.FetchingLog:
                 AwaitLog();
@@ -233,6 +234,26 @@ internal sealed class Repairer(
         Enter(Phase.FetchingState);
     }
 
+    /// <summary>A peer that had no snapshot to send, or was down, may have the values.</summary>
+    private void KeepMending()
+    {
+        if (_leaf is not { } leaf || node.IsRestoring)
+        {
+            return;
+        }
+
+        if (values.IsDone)
+        {
+            directory.Repairs.KeepDamagedBackend(keeps: false);
+            damage.Forget(leaf);
+            Finish();
+        }
+        else if (_ticks % options.ElectionTicks == 0)
+        {
+            values.Tick(leaf);
+        }
+    }
+
     /// <summary>etcds send a snapshot only to a member without a log. A start drops that, if it meets the damage too.</summary>
     private bool MustRestart() =>
         options.RestartsForRepair && node.Role != RaftRole.Leader && ListDamage(DamagedPart.Backend).Any(static place => place.Offset >= 0)
@@ -282,6 +303,7 @@ internal sealed class Repairer(
         }
 
         fetcher.Reset();
+        _leaf = null;
         _handledCount = -1; // Other damage may be left.
         status.Finish();
         Enter(Phase.Idle);

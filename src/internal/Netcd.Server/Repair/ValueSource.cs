@@ -8,7 +8,8 @@ using Netcd.Transport;
 namespace Netcd.Server.Repair;
 
 /// <summary>Sends single values of <c>db</c> to a member whose own are damaged. Driver only.</summary>
-/// <remarks>Each is verified here and there, so a member may send some while others of its own are damaged.</remarks>
+/// <remarks>Each is verified here and there, so a member may send some while others of its own are damaged, or
+/// while it has only the <c>db</c> that it has set aside.</remarks>
 internal sealed class ValueSource(DataDirectory directory, IPeerTransport peers, DriverInbox inbox, MemberOptions options)
 {
     /// <summary>Further requests are dropped while so many are being served. Their sender repeats them.</summary>
@@ -41,7 +42,7 @@ internal sealed class ValueSource(DataDirectory directory, IPeerTransport peers,
     {
         try
         {
-            return directory.Backend.Copy(id);
+            return directory.Backend.Copy(id) ?? directory.Repairs.CopyValue(id, isAside: true);
         }
         catch (IOException)
         {

@@ -23,10 +23,22 @@ internal sealed record RepairPeers(
     WalMetadata Identity, ImmutableArray<MemberRecord> Members, ImmutableArray<MemberRecord> Running, PeerSurvey Survey)
 {
     /// <summary>Whether they can elect a leader without the damaged member.</summary>
-    public bool AreQuorum =>
-        Running.Count(static peer => !peer.IsLearner) >= QuorumGuard.QuorumOf(Members.Count(static member => !member.IsLearner));
+    public bool AreQuorum => Running.Count(static peer => !peer.IsLearner) >= Quorum;
+
+    /// <summary>Whether they could, if all ran.</summary>
+    public bool CanBeQuorum => OtherVoters.Count() >= Quorum;
+
+    /// <summary>The damaged member as each of them lists it. None does if it was removed.</summary>
+    public ImmutableArray<RemoteMember> Self { get; init; } = [];
+
+    /// <summary>The other voters that have not responded at all.</summary>
+    public ImmutableArray<MemberRecord> Silent { get; init; } = [];
 
     public IReadOnlyList<string> Urls => [.. Members.Where(peer => peer.Id != Identity.Member).SelectMany(static peer => peer.PeerUrls)];
+
+    private int Quorum => QuorumGuard.QuorumOf(Members.Count(static member => !member.IsLearner));
+
+    private IEnumerable<MemberRecord> OtherVoters => Members.Where(member => !member.IsLearner && member.Id != Identity.Member);
 
     /// <summary>Returns the peer URLs of the other members, from the files if they name any member, or else from the flags.</summary>
     public static IReadOnlyList<string> ListUrls(Remains remains, MemberOptions options)
@@ -54,7 +66,7 @@ internal sealed record RepairPeers(
             ];
     }
 
-    /// <summary>Asks at the URLs, and at those that the responses add. Returns null if nobody there lists the member.</summary>
+    /// <summary>Asks at the URLs, and at those that the responses add. Returns null if nobody of the cluster responds.</summary>
     /// <param name="urls">Where to ask.</param>
     /// <param name="identity">Null if it is lost. Then the member's name and peer URLs must match.</param>
     /// <param name="options">The member's settings.</param>
@@ -70,7 +82,8 @@ internal sealed record RepairPeers(
             from member in response.Cluster.Members
             where member.Name == options.Name && member.PeerUrls.Intersect(options.AdvertisePeerUrls ?? []).Any()
             select new WalMetadata(member.Id, response.Cluster.Id)).FirstOrDefault();
-        if (identity is not { } self || !Listed().Any(member => member.Id == self.Member))
+        identity ??= responses is [var first, ..] ? new WalMetadata(MemberId.None, first.Cluster.Id) : null;
+        if (identity is not { } self || !Listed().Any())
         {
             return null;
         }
@@ -94,7 +107,11 @@ internal sealed record RepairPeers(
         var sources = running.Zip(programs).Where(static pair => EtcdVersion.TryParse(pair.Second?.Cluster, out _)).ToList();
         return new RepairPeers(
             self, members, [.. sources.Select(static pair => pair.First)],
-            new PeerSurvey([.. sources.Select(static pair => pair.Second).OfType<PeerProgram>()]));
+            new PeerSurvey([.. sources.Select(static pair => pair.Second).OfType<PeerProgram>()]))
+        {
+            Self = [.. Listed().Where(member => member.Id == self.Member)],
+            Silent = [.. members.Except(running).Where(peer => !peer.IsLearner && peer.Id != self.Member)],
+        };
 
         IEnumerable<RemoteMember> Listed() =>
             responses.Where(response => response.Cluster.Id == identity?.Cluster).SelectMany(static response => response.Cluster.Members);
@@ -107,7 +124,8 @@ internal sealed record RepairPeers(
         }
     }
 
-    private static MemberRecord? TryRead(ConfChange change)
+    /// <summary>Returns null unless the change describes a member.</summary>
+    public static MemberRecord? TryRead(ConfChange change)
     {
         try
         {

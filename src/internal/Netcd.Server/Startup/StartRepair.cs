@@ -4,9 +4,11 @@ using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
+using Netcd.Server.Repair;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
@@ -32,9 +34,15 @@ internal sealed class StartRepair(
         }
 
         var cause = $"The repair of {options.DataDirectory} is not finished.";
-        return options.ForceNewCluster
-            ? throw new MemberStartException($"{cause} Use --force-new-cluster on a sound member.")
-            : await RunAsync(note.Step, note, cause, isNewAttempt: false, cancellationToken);
+        if (!options.ForceNewCluster)
+        {
+            return await RunAsync(note.Step, note, cause, isNewAttempt: false, cancellationToken);
+        }
+
+        using var remains = new Remains(files, directory);
+        return note.Step == RepairStep.DropLog && !remains.HasFilesAside
+            ? null
+            : throw new MemberStartException($"{cause} Use --force-new-cluster on a sound member.");
     }
 
     /// <summary>Begins to repair what a start has failed at. Returns null if the member's own log has all.</summary>
@@ -66,8 +74,10 @@ internal sealed class StartRepair(
         RepairStep step, RepairNote? note, string cause, bool isNewAttempt, CancellationToken cancellationToken)
     {
         using var locked = _repairs.Lock();
-        var (identity, urls, logStart, tail) = Examine(step, note);
-        if (logStart == EntryId.Zero && !_isOutvoted && identity is { } self)
+        var found = Examine(step, note);
+        var (identity, urls, logStart, tail, owner) = found;
+        Require(owner.CheckFiles(identity), cause);
+        if (logStart == EntryId.Zero && !_isOutvoted && identity is { } self && owner.CheckLoggedName() is null)
         {
             SetAside(new RepairNote(RepairStep.FetchState, self, urls), cause, isNewAttempt);
             _repairs.Finish(RepairStep.FetchState);
@@ -75,7 +85,7 @@ internal sealed class StartRepair(
             return null;
         }
 
-        var (peers, keepsLog) = await AwaitPeersAsync(urls, identity, isLogSound: logStart is not null, cause, cancellationToken);
+        var (peers, keepsLog) = await AwaitPeersAsync(found, isBegun: !isNewAttempt && found.HasFilesAside, cause, cancellationToken);
         var survey = peers.Survey;
         if (ClusterCompatibility.ChooseDialect(survey.ClusterVersions, options.Dialect) == Dialect.Etcd23)
         {
@@ -100,36 +110,47 @@ internal sealed class StartRepair(
             SetAside(new RepairNote(RepairStep.DropLog, peers.Identity, peers.Urls), cause, isNewAttempt);
             _repairs.Write(new RepairNote(RepairStep.FetchLog, peers.Identity, peers.Urls));
         }
+        else if (found.HasPolledInVain)
+        {
+            RequireAllVoters(peers, cause);
+        }
 
         MemberLog.RepairFetchesLog(logger);
         return new RepairPlan(RepairStep.FetchLog, peers.Identity, peers.Members, survey);
     }
 
-    private (WalMetadata? Identity, IReadOnlyList<string> Urls, EntryId? LogStart, SoundTail? Tail) Examine(
-        RepairStep step, RepairNote? note)
+    private Findings Examine(RepairStep step, RepairNote? note)
     {
         using var remains = new Remains(files, directory);
         var start = step == RepairStep.FetchState ? remains.FindLogStart(options.Memory.ReplayBytesMax) : null;
         var tail = step == RepairStep.FetchState && start is null ? remains.FindSoundTail() : null;
         var urls = note is { Identity: not null } ? note.PeerUrls : RepairPeers.ListUrls(remains, options);
-        return (note?.Identity ?? remains.Identity, urls, start ?? tail?.Start, tail);
+        return new Findings(note?.Identity ?? remains.Identity, urls, start ?? tail?.Start, tail, new RepairOwnerCheck(remains, options))
+        {
+            HasFilesAside = remains.HasFilesAside,
+            HasPolledInVain = remains is { HasLogAside: true, IsLogUsed: false },
+        };
     }
 
     /// <summary>Waits for one netcd if the log is sound. Otherwise, and among etcds, the log must go: that takes a quorum.</summary>
     private async Task<(RepairPeers Peers, bool KeepsLog)> AwaitPeersAsync(
-        IReadOnlyList<string> urls, WalMetadata? identity, bool isLogSound, string cause, CancellationToken cancellationToken)
+        Findings found, bool isBegun, string cause, CancellationToken cancellationToken)
     {
         var startedAt = time.GetTimestamp();
+        RepairPeers? peers;
         do
         {
-            if (await RepairPeers.AskAsync(urls, identity, options, inquiry, cancellationToken) is { } peers)
+            peers = await RepairPeers.AskAsync(found.Urls, found.Identity, options, inquiry, cancellationToken);
+            if (peers is { Self.IsEmpty: false })
             {
-                if (isLogSound && peers.Survey.Peers.Any(static peer => peer.Status is { SendsRepairs: true }))
+                Require(found.Owner.Check(peers), cause);
+                var sources = peers.Survey.Peers.Where(peer => isBegun || WillBeSound(peer)).ToList();
+                if (found.LogStart is not null && sources.Exists(static peer => peer.Status is { SendsRepairs: true }))
                 {
                     return (peers, KeepsLog: true);
                 }
 
-                if (peers.AreQuorum)
+                if (peers.AreQuorum && sources.Exists(peer => isBegun || peer.Status?.DamagedRevisions is null))
                 {
                     return (peers, KeepsLog: false);
                 }
@@ -139,10 +160,45 @@ internal sealed class StartRepair(
         }
         while (time.GetElapsedTime(startedAt) < PatienceTimeouts * options.ElectionTimeout);
 
-        throw Refusal(
-            cause,
-            $"that takes {(isLogSound ? "another running netcd, or " : "")}a quorum without it, and too few members of its cluster "
-            + $"respond at {string.Join(", ", urls)}. Start them, and then this member");
+        throw Refusal(cause, DescribeLack(found, peers));
+    }
+
+    /// <summary>Whether a peer is sound, or lacks only values that this member can send from the <c>db</c> that it sets aside.</summary>
+    private bool WillBeSound(PeerProgram peer) => peer.Status?.DamagedRevisions is not { } damaged
+        || DamagedRevisions.Parse(damaged).All(id => _repairs.CopyValue(id, isAside: false) is not null);
+
+    private static string DescribeLack(Findings found, RepairPeers? peers) => peers switch
+    {
+        null when found.Owner.CheckLoggedName() is { } mismatch => mismatch,
+        { Self.IsEmpty: true } =>
+            $"the other members do not list it, so it was removed{(found.Identity is null ? ", or had another name or URL" : "")}. "
+            + "To add it again, move its data directory and its log away, and start it with --rejoin",
+        { Survey.Peers: [_, ..] running } when running.All(static peer => peer.Status?.DamagedRevisions is not null) =>
+            "every member that responds is damaged too. Start a sound one, or wait until they have repaired themselves. If none is "
+            + "left, restore a backup",
+        { CanBeQuorum: false } =>
+            "that takes a quorum without it, and the other voter alone is none. Restart that one with --force-new-cluster. Then move "
+            + "this member's data directory and its log away, and start it with --rejoin",
+        _ => $"that takes {(found.LogStart is null ? "" : "another running netcd, or ")}a quorum without it, and too few members of its "
+            + $"cluster respond at {string.Join(", ", found.Urls)}. Start them, and then this member",
+    };
+
+    /// <summary>
+    /// The poll needs every voter. One that has lost its log responds only once it has set that aside, so none can wait for all before.
+    /// Instead, a poll in vain is undone.
+    /// </summary>
+    private void RequireAllVoters(RepairPeers peers, string cause)
+    {
+        if (!peers.Silent.IsEmpty)
+        {
+            _repairs.Write(new RepairNote(RepairStep.DropLog, peers.Identity, peers.Urls));
+            _repairs.PutBack();
+            var urls = peers.Silent.SelectMany(static peer => peer.PeerUrls);
+            throw Refusal(
+                cause,
+                $"that takes every other voter, and none responds at {string.Join(", ", urls)}. "
+                + "Its files are back in place. Start those members, or remove them from the cluster, and then start this one");
+        }
     }
 
     /// <summary>A stale copy of a member that runs elsewhere looks like one that has lost entries.</summary>
@@ -172,6 +228,23 @@ internal sealed class StartRepair(
         }
     }
 
+    private static void Require(string? problem, string cause)
+    {
+        if (problem is not null)
+        {
+            throw Refusal(cause, problem);
+        }
+    }
+
     private static MemberStartException Refusal(string cause, string reason) =>
         new($"{cause} The member cannot repair itself: {reason}.") { IsRepairRefused = true };
+
+    /// <summary>What the files tell. The log is sound from <c>LogStart</c> on, if that is not null.</summary>
+    private sealed record Findings(
+        WalMetadata? Identity, IReadOnlyList<string> Urls, EntryId? LogStart, SoundTail? Tail, RepairOwnerCheck Owner)
+    {
+        public bool HasFilesAside { get; init; }
+
+        public bool HasPolledInVain { get; init; }
+    }
 }

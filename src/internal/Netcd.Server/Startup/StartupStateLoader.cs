@@ -160,6 +160,7 @@ internal sealed class StartupStateLoader(
         {
             var forced = ForceNewClusterRewriter.Rewrite(options, directory, identity, state, recovered, logger);
             directory.WasForced = true;
+            directory.Repairs.Finish(RepairStep.DropLog); // It had not begun.
             return start with { State = forced };
         }
 

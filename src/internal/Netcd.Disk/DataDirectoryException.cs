@@ -46,6 +46,14 @@ public sealed class DataDirectoryException(string path, string problem, string a
     internal static DataDirectoryException BackendDamaged(string path, long? offset, string problem, string advice) =>
         new(path, problem, advice) { Damage = new(DamagedPart.Backend, path, offset, $"it {problem}") };
 
+    internal static DataDirectoryException RepairUnfinished(string path, IReadOnlyList<string> aside) => new(
+        path,
+        "lacks data, because its member has not finished a repair"
+            + (aside.Count == 0 ? "" : $", and has set aside {string.Join(", ", aside)}"),
+        "Run the member with its peers until it has caught up, or use the directory of another member. If they are lost for good, "
+            + "restore a backup. Without one, copy the directory. In the copy, delete member/repair, take \".damaged\" off the file "
+            + "names, and run \"netcdctl repair --salvage --without-peers\".");
+
     internal static DataDirectoryException LockedElsewhere(string path, string flag) =>
         new(path, "is locked by another process", AdviceOn(DiskError.Locked, flag));
 

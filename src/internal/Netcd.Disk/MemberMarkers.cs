@@ -18,6 +18,13 @@ public sealed class MemberMarkers
         _directory = directory;
     }
 
+    /// <summary>Whether the state was replaced since the CORRUPT alarm that names this member was raised.</summary>
+    public bool IsAlarmHandled
+    {
+        get => AlarmHandled.IsSet;
+        set => AlarmHandled.Set(value);
+    }
+
     /// <summary>--force-new-cluster is meant for one start only, so the same flag at the next start is a leftover.</summary>
     internal MarkerFile Forced => Marker("forced");
 
@@ -26,6 +33,8 @@ public sealed class MemberMarkers
 
     /// <summary>A netcd continues the v3 data of an etcd, users included.</summary>
     internal MarkerFile TakenOver => Marker("taken-over");
+
+    private MarkerFile AlarmHandled => Marker("alarm-handled");
 
     /// <summary>Returns whether a peer was last known to store v3 data.</summary>
     public bool IsV3Peer(MemberId peer) => V3Peer(peer).IsSet;

@@ -25,7 +25,8 @@ internal sealed class ArchiveComponents
         var timeline = new ClusterTimeline(shared.Directory.BackupHistories, shared.Membership, shared.Inquiry, threads, stopping);
         var judge = new ClaimJudge(
             archive, options, tail, shared.State.V3Store, timeline, shared.Progress, shared.Proposals, threads, logger, stopping);
-        var wal = new WalBackfill(tail, new DirectoryReader(files, shared.Options.ForDirectory(instruments: null)), threads);
+        var reader = new DirectoryReader(files, shared.Options.ForDirectory(instruments: null)) { AllowsRepair = true };
+        var wal = new WalBackfill(tail, reader, threads);
         var finder = new ChainFinder(archive, tail, wal, timeline, judge, threads, logger);
         var bases = new BaseWriter(
             archive, shared.State, shared.Node, tail, shared.Inbox, shared.Lifetime,

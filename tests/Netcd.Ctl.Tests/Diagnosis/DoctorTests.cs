@@ -104,6 +104,17 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    public async Task A_member_that_repairs_itself_at_its_start_is_recognized()
+    {
+        using var member = new MockMember { IsHeldUp = true };
+
+        var result = await Netcdctl.RunAtAsync(member.Url, "doctor");
+
+        Expect(result, ExitUnhealthy, "fault", "it repairs damaged files");
+        Assert.Contains("runbooks.md#netcdfilesdamaged", result.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task One_member_of_three_down_is_reported_with_the_failure_tolerance()
     {
         using var member = new MockMember();

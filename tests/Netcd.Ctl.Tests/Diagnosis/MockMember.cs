@@ -38,6 +38,9 @@ internal sealed class MockMember : IDisposable
 
     public bool IsHealthy { get; set; } = true;
 
+    /// <summary>Whether it refuses requests as a netcd does while it repairs itself at its start.</summary>
+    public bool IsHeldUp { get; set; }
+
     /// <summary>Whether the v3 NOSPACE alarm is active.</summary>
     public bool HasSpaceAlarm { get; set; }
 
@@ -109,6 +112,7 @@ internal sealed class MockMember : IDisposable
     {
         var body = path switch
         {
+            _ when IsHeldUp => """{"message":"netcd: this member has not caught up yet"}""",
             "/v2/members" => $$"""{"members":[{{string.Join(',', Members.Count > 0 ? Members : [Member(Id, "one", Url)])}}]}""",
             "/netcd/members"
                 when Learner.Length > 0 => $$"""{"members":[{"id":"{{Id}}","role":"voter"},{"id":"{{Learner}}","role":"learner"}]}""",
@@ -121,7 +125,8 @@ internal sealed class MockMember : IDisposable
             _ => null,
         };
         var date = (DateTimeOffset.UtcNow + ClockSkew).ToString("R", CultureInfo.InvariantCulture);
-        return $"HTTP/1.1 {(body is null ? "404 Not Found" : "200 OK")}\r\nDate: {date}\r\nConnection: close\r\n"
+        var status = IsHeldUp ? "503 Service Unavailable" : body is null ? "404 Not Found" : "200 OK";
+        return $"HTTP/1.1 {status}\r\nDate: {date}\r\nConnection: close\r\n"
             + $"Content-Length: {body?.Length ?? 0}\r\n\r\n{body}";
     }
 }

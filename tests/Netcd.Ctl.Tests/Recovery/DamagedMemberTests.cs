@@ -3,6 +3,9 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Tests.Differential;
+using Netcd.Disk;
+using Netcd.Disk.Files;
+using Netcd.Disk.Repair;
 using Netcd.Platform;
 using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.BothApisFixture;
@@ -32,6 +35,8 @@ public sealed class DamagedMemberTests : IDisposable
             Assert.Contains("no pass has ended yet", (await member.RunAsync("scrub")).Output, StringComparison.Ordinal);
             var sound = await member.RunAsync("scrub", "--now");
             Assert.True(sound.ExitCode == 0 && sound.Output.Contains("the last pass ended at 2", StringComparison.Ordinal), $"{sound}");
+            await Poll.UntilAsync("the log has the pass", () => member.Server.Log.Contains("the scrub has read", StringComparison.Ordinal));
+            Assert.DoesNotContain("found damage", member.Server.Log, StringComparison.Ordinal);
             await Poll.UntilAsync("the backup has the value", async () =>
                 (await RunAsync($"restore --backup-url {backup} --revision 2 --output-file {_directory.Child("probe")}")).ExitCode == 0
                     ? ""
@@ -87,6 +92,52 @@ public sealed class DamagedMemberTests : IDisposable
         using var forced = await TestMember.StartNetcdAsync(Data, "--force-new-cluster");
         Assert.Equal("=newer", await forced.ListAsync("key"));
         Assert.Single((await forced.V3.Members.ListAsync(new MemberListRequest())).Members);
+    }
+
+    [Fact]
+    public async Task No_tool_reads_a_directory_amid_a_repair_and_etcd_opens_what_the_printed_remedy_saves()
+    {
+        using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))
+        {
+            await etcd.V2.Keys.SetAsync("/old", "kept");
+            await etcd.PutAsync("key", "<precious>");
+            await etcd.PutAsync("other", "1");
+            await etcd.Server.StopAsync();
+        }
+
+        Flip(Directory.GetFiles(Path.Combine(Data, "member", "wal"), "*.wal").Single(), "<precious>");
+        var repairs = new RepairFiles(new PhysicalFileSystem(), new DataDirectoryOptions { Path = Data });
+        repairs.Write(new RepairNote(RepairStep.DropLog, Identity: null, PeerUrls: []));
+        repairs.SetStateAside();
+        repairs.SetLogAside();
+
+        var output = _directory.Child("output");
+        foreach (var command in (string[])
+            ["verify", "dump", "repair", "repair --salvage", $"backup --backup-dir {output}", $"restore --output-dir {output}"])
+        {
+            var refused = await RunAsync($"{command} --data-dir {Data}");
+            Assert.True(refused.ExitCode != 0, $"{command}: {refused}");
+            Assert.Contains($"a repair, and has set aside {Db}.damaged", refused.Output + refused.Errors, StringComparison.Ordinal);
+        }
+
+        File.Delete(Path.Combine(Data, "member", "repair"));
+        repairs.ListAside().ToList().ForEach(static path => File.Move(path, Path.ChangeExtension(path, extension: null)));
+        Assert.Equal(0, (await RunAsync($"repair --salvage --without-peers --data-dir {Data}")).ExitCode);
+        var snapshot = Directory.GetFiles(Path.Combine(Data, "member", "snap"), "*.snap").Single();
+        using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))
+        {
+            await etcd.PutAsync("other", "2");
+            Assert.Equal("=<precious>", await etcd.ListAsync("key"));
+            await etcd.V2.Keys.GetAsync("/old");
+            await etcd.Server.StopAsync();
+        }
+
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(snapshot, UnixFileMode.UserRead | UnixFileMode.OtherRead);
+            repairs.SetStateAside();
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode($"{snapshot}.damaged"));
+        }
     }
 
     [Fact]

@@ -237,6 +237,91 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public async Task An_alarm_is_repaired_once_across_restarts_and_the_next_one_again()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await SetAlarmAsync(cluster, isRaised: true);
+        await cluster.TickUntilAsync(() => cluster["a"].Repair.Count == 1, "the repair");
+
+        await cluster.StopAsync("a");
+        await cluster.RestartAsync("a");
+        await cluster.TickAsync(50);
+        Assert.Equal((1, false), (cluster["a"].Repair.RecentCount, cluster["a"].IsDamaged));
+
+        await SetAlarmAsync(cluster, isRaised: false);
+        await SetAlarmAsync(cluster, isRaised: true);
+        await cluster.TickUntilAsync(() => cluster["a"].Repair is { Count: 1, RecentCount: 2 }, "the second repair");
+    }
+
+    [Fact]
+    public async Task A_disarmed_alarm_is_no_damage()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await UseUpAttemptsAsync(cluster);
+        await SetAlarmAsync(cluster, isRaised: true);
+        Assert.True(cluster["a"].IsDamaged);
+
+        await SetAlarmAsync(cluster, isRaised: false);
+
+        Assert.False(cluster["a"].IsDamaged);
+    }
+
+    [Fact]
+    public async Task Waiting_for_a_leader_is_one_attempt()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await cluster.StopAsync("b");
+        await cluster.StopAsync("c");
+        Flip(cluster.DiskOf("a"), NewestSegment(cluster.DiskOf("a")));
+        cluster["a"].Scrubber.Request();
+        await cluster.TickUntilAsync(() => CountSegments() == 2, "the new segment");
+
+        await cluster.TickAsync(1300);
+
+        Assert.Equal((1, true), (cluster["a"].Repair.RecentCount, cluster["a"].Repair.IsRepairing));
+        Assert.Equal(2, CountSegments());
+        await cluster.RestartAsync("b");
+        await cluster.TickUntilAsync(() => cluster["a"].Repair.Count == 1, "the repair");
+
+        int CountSegments() => cluster.DiskOf("a").List(Wal).Count(static name => name.EndsWith(".wal", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_member_that_has_given_up_repairs_itself_once_the_attempts_have_expired()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        var log = new RecordingLog();
+        cluster.Loggers = log;
+        await UseUpAttemptsAsync(cluster);
+        Flip(cluster.DiskOf("a"), NewestSegment(cluster.DiskOf("a")));
+        cluster["a"].Scrubber.Request();
+        await cluster.TickUntilAsync(() => log.Has("too many repairs") && !cluster["a"].Repair.IsRepairing, "the refusal");
+
+        cluster.Clock.StepWallClock(TimeSpan.FromDays(1));
+
+        await cluster.TickUntilAsync(() => cluster["a"].Repair.Count == 1, "the repair");
+    }
+
+    [Fact]
+    public async Task A_member_deletes_damaged_files_a_week_after_their_repair()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a");
+        var (disk, now) = (cluster.DiskOf("a"), cluster.Clock.GetUtcNow());
+        disk.WriteAll($"{Backend}.damaged", "secret"u8);
+        var repairs = new RepairFiles(disk, new DataDirectoryOptions { Path = "/data" });
+        repairs.ExpireAside(now.AddDays(-7));
+        repairs.ExpireAside(now.AddHours(-1));
+        repairs.Write(new RepairNote(RepairStep.FetchLog, Identity: null, PeerUrls: []));
+        repairs.ExpireAside(now.AddDays(30));
+        Assert.Single(repairs.ListAside());
+
+        disk.DeleteFile("/data/member/repair");
+        cluster.Clock.Jump(TimeSpan.FromMinutes(10));
+
+        await cluster.TickUntilAsync(() => repairs.ListAside().Count == 0, "the deletion");
+    }
+
+    [Fact]
     public async Task A_member_that_the_initial_check_outvotes_starts_with_the_keys_of_the_majority()
     {
         await using var cluster = await BootstrapAsync(
@@ -261,6 +346,33 @@ public sealed class RepairTests
         await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), "k", Value);
         await cluster.TickUntilAsync(() => cluster.Members.All(static member => V3ReplicationTests.Read(member, "k") == Value), "the key");
         return cluster;
+    }
+
+    private static async Task UseUpAttemptsAsync(RunningCluster cluster)
+    {
+        await cluster.StopAsync("a");
+        var repairs = new RepairFiles(cluster.DiskOf("a"), new DataDirectoryOptions { Path = "/data" });
+        for (var attempt = 0; attempt < RepairFiles.AttemptsPerDayMax; attempt++)
+        {
+            repairs.TryBegin(cluster.Clock.GetUtcNow().AddMilliseconds(-attempt));
+        }
+
+        await cluster.RestartAsync("a");
+        await cluster.PublishedAsync();
+    }
+
+    /// <summary>Raises or disarms the CORRUPT alarm of "a".</summary>
+    private static async Task SetAlarmAsync(RunningCluster cluster, bool isRaised)
+    {
+        var request = new ArrayBufferWriter<byte>();
+        new ProtoWriter(request).Varint(field: 1, isRaised ? 1UL : 2UL);
+        new ProtoWriter(request).Varint(field: 2, cluster["a"].Id.Value);
+        new ProtoWriter(request).Varint(field: 3, (ulong)AlarmKind.Corrupt);
+        var leader = await cluster.LeaderAsync();
+        await cluster.TickUntilDoneAsync(
+            leader.Proposals.ProposeRequestAsync(EntryKind.Alarm, request.WrittenMemory, int.MaxValue, default).AsTask());
+        await cluster.TickUntilAsync(() => cluster["a"].V3.Store.Alarms.List(AlarmKind.Corrupt).Any() == isRaised, "the alarm");
+        await cluster.TickAsync(2);
     }
 
     private static async Task PutMoreAsync(RunningCluster cluster)

@@ -1,9 +1,11 @@
 using Netcd.Disk;
 using Netcd.Disk.Checking;
+using Netcd.Disk.Reading;
+using Netcd.Disk.Repair;
 using Netcd.Disk.Salvage;
-using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Options;
+using Netcd.Server.Startup;
 using Netcd.TestKit.Files;
 using static Netcd.Server.Tests.Repair.SingleMember;
 
@@ -182,21 +184,51 @@ public sealed class SalvageTests
         Assert.Null(restarted.Read("/old"));
     }
 
+    [Theory]
+    [InlineData(1000, false)]
+    [InlineData(1000, true)]
+    [InlineData(25, true)]
+    public async Task After_a_loss_no_entry_that_db_includes_is_left_to_replay_or_replicate(ulong snapshotCount, bool isValueLost)
+    {
+        await FillAndStopAsync(SingleMember.Options with { SnapshotCount = snapshotCount });
+        Flip(_files, FileWith(_files, Wal, "<value 7>"), "<value 7>");
+        if (isValueLost)
+        {
+            Flip(_files, Db, "<value 7>");
+        }
+
+        Assert.NotEmpty(Salvage());
+
+        var (stored, v3) = new DirectoryReader(_files, Directory).ReadWithV3Data();
+        using (v3)
+        using (var remains = new Remains(_files, Directory))
+        {
+            Assert.Equal(v3!.Index, stored.Content.Snapshot?.Id.Index);
+            Assert.Equal(stored.Content.Snapshot!.Id, remains.FindLogStart(long.MaxValue));
+            Assert.Equal(stored.Content.Metadata.Member, Assert.Single(stored.Content.Snapshot.Voters));
+        }
+
+        await AssertKeysAsync(missing: isValueLost ? [7] : []);
+    }
+
     [Fact]
     public async Task A_whole_directory_and_a_refused_salvage_change_nothing()
     {
         await FillAndStopAsync(SingleMember.Options);
-        Assert.Empty(DirectorySalvage.Run(_files, Directory, ClusterOf, static _ => { }).Repaired);
+        Assert.Empty(Run(_files, static _ => { }).Repaired);
         Flip(_files, Db, "<value 7>");
         var names = _files.List("/data/member/snap");
 
-        Assert.Throws<TimeoutException>(() => DirectorySalvage.Run(_files, Directory, ClusterOf, static _ => throw new TimeoutException()));
+        Assert.Throws<TimeoutException>(() => Run(_files, static _ => throw new TimeoutException()));
 
         Assert.Equal(names, _files.List("/data/member/snap"));
         Assert.Contains("\"k7\"", Assert.Single(BackendCheck.Run(_files, Db)).Describe(), StringComparison.Ordinal);
     }
 
-    private static ClusterId ClusterOf(MemberId founder) => IdentityHash.OfCluster([founder]);
+    private static (IReadOnlyList<string> Repaired, IReadOnlyList<SalvageLoss> Losses) Run(
+        MemoryFileSystem files, Action<RecoveredState?> approve) => DirectorySalvage.Run(
+        files, Directory, static founder => IdentityHash.OfCluster([founder]), static log => LogFolding.Fold(log, DateTimeOffset.UnixEpoch),
+        approve);
 
     private async Task FillAndStopAsync(MemberOptions options)
     {
@@ -204,8 +236,7 @@ public sealed class SalvageTests
         await FillAsync(running);
     }
 
-    private string[] Salvage() =>
-        [.. DirectorySalvage.Run(_files, Directory, ClusterOf, static _ => { }).Losses.Select(static loss => loss.Description)];
+    private string[] Salvage() => [.. Run(_files, static _ => { }).Losses.Select(static loss => loss.Description)];
 
     private async Task AssertKeysAsync(int[] missing)
     {

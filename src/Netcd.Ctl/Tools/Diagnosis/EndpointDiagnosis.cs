@@ -7,10 +7,23 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 /// <summary>Explains why a client URL does not respond, and suggests a fix.</summary>
 internal static class EndpointDiagnosis
 {
+    /// <summary>What a netcd responds in both APIs while its start is held up.</summary>
+    private const string NotCaughtUp = "netcd: this member has not caught up yet";
+
     public static async Task<Finding> ExplainAsync(NetcdClientOptions options, Uri url, NetcdException problem)
     {
         var failure = (problem as ClusterUnavailableException)?.Failures[^1];
-        var text = $"{url.OriginalString} does not respond like a member: {(failure?.Reason ?? problem.Message).TrimEnd('.')}";
+        var reason = failure?.Reason ?? problem.Message;
+        if (reason.Contains(NotCaughtUp, StringComparison.Ordinal))
+        {
+            return new Finding(
+                FindingLevel.Fault,
+                $"{url.OriginalString} is starting, and serves no client yet: it repairs damaged files, or its disk is full",
+                "Keep the other members running. If it takes long, its log says what it waits for.",
+                Alert.NetcdFilesDamaged);
+        }
+
+        var text = $"{url.OriginalString} does not respond like a member: {reason.TrimEnd('.')}";
         return new Finding(FindingLevel.Fault, text, await AdviseAsync(options, url, failure?.Exception ?? problem));
     }
 

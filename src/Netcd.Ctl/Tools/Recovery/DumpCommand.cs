@@ -25,6 +25,7 @@ internal static class DumpCommand
             : SourceDirectory.ReaderOf(call.Console, source);
         try
         {
+            reader.RequireNoRepair();
             var files = reader.SnapshotFiles;
             foreach (var file in files)
             {

@@ -15,10 +15,12 @@ internal static class OfflineDefrag
     public static async Task RunAsync(string dataDir, Terminal console)
     {
         var files = SourceDirectory.Files;
-        var path = new DirectoryReader(files, new DataDirectoryOptions { Path = dataDir }).Backend;
+        var reader = new DirectoryReader(files, new DataDirectoryOptions { Path = dataDir });
+        var path = reader.Backend;
         var waiting = $"waiting for etcd to close and release its lock on \"{path}\". To defrag a running etcd instance, omit --data-dir.";
         try
         {
+            reader.RequireNoRepair();
             if (!files.FileExists(path))
             {
                 throw new IOException($"open {path}: no such file or directory");

@@ -18,6 +18,7 @@ internal static class SalvageCommand
         var hasPeers = false;
         var (repaired, losses) = DirectorySalvage.Run(
             SourceDirectory.Files, options, static founder => IdentityHash.OfCluster([founder]),
+            static log => LogFolding.Fold(log, DateTimeOffset.UtcNow),
             log => hasPeers = Approve(call, options, log));
         if (repaired.Count == 0)
         {

@@ -29,6 +29,11 @@ public interface IFileSystem
     {
     }
 
+    /// <summary>Takes all rights to a file from everybody but its owner, as far as this user may.</summary>
+    void MakePrivate(string path)
+    {
+    }
+
     /// <summary>
     /// Holds a file open before it is deleted or replaced, so that freeing it does not stall the WAL. Returns null if that is
     /// unnecessary.

@@ -44,6 +44,21 @@ public sealed class PhysicalFileSystem : IFileSystem
 
     public void CopyAccess(string original, string path) => SystemErrors.Guard(path, "open", () => Files.TryCopyAccess(original, path));
 
+    public void MakePrivate(string path)
+    {
+        try
+        {
+            if (!OperatingSystem.IsWindows()) // There, a file has the rights of its private directory.
+            {
+                File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            }
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // It is another user's, or the file system has no modes.
+        }
+    }
+
     public RetiredFile? Retire(string path) => RetiredFile.TryOpen(path);
 
     public IDisposable? TryLockDirectory(string path) => SystemErrors.Guard(path, "open", () => Files.TryLockDirectory(path));

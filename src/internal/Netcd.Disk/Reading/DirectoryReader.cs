@@ -3,6 +3,7 @@ using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
+using Netcd.Disk.Repair;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 using Netcd.Wire.Buckets;
@@ -15,6 +16,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     private const int AttemptsMax = 5;
 
     private readonly DirectoryLayout _layout = new(fileSystem, options);
+
+    /// <summary>Whether an unfinished repair is no reason to refuse: for the member itself, which knows what it lacks.</summary>
+    public bool AllowsRepair { get; init; }
 
     /// <summary>The WAL directory.</summary>
     public string Wal => _layout.Wal;
@@ -46,12 +50,24 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
 
     private MemberMarkers Markers => new(fileSystem, _layout.Member);
 
+    /// <summary>Refuses a directory whose member repairs itself: its files look sound, but lack data.</summary>
+    /// <exception cref="DataDirectoryException">A repair is not finished.</exception>
+    public void RequireNoRepair()
+    {
+        var repairs = new RepairFiles(fileSystem, options);
+        if (!AllowsRepair && repairs.IsUnfinished)
+        {
+            throw DataDirectoryException.RepairUnfinished(options.Path, repairs.ListAside());
+        }
+    }
+
     /// <summary>Reads the state that a member would recover, which includes everything acknowledged before the call.</summary>
     /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>
-    /// <exception cref="DataDirectoryException">There is no WAL.</exception>
+    /// <exception cref="DataDirectoryException">There is no WAL, or a repair is not finished.</exception>
     /// <exception cref="UnknownFormatException">A newer program wrote the directory.</exception>
     public StoredMember Read()
     {
+        RequireNoRepair();
         RequireKnownVersion();
         long? tornAt = null;
         for (var attempt = 1; ; attempt++)
@@ -59,6 +75,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             try
             {
                 var stored = ReadOnce();
+                RequireNoRepair(); // A running member may have begun one.
                 if (stored.Torn?.Offset == tornAt || attempt == AttemptsMax)
                 {
                     return stored;

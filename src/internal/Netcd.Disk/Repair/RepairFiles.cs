@@ -21,10 +21,17 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
 
     internal const string AsideSuffix = ".damaged";
     private const string AttemptPrefix = "repair-at-";
+    private const string KeptPrefix = "damaged-since-";
     private const int NoteBytesMax = 1024 * 1024;
+
+    /// <summary>How long damaged files outlast their repair. They have values that were deleted since.</summary>
+    private static readonly TimeSpan AsideAgeMax = TimeSpan.FromDays(7);
 
     private readonly DirectoryLayout _layout = new(fileSystem, options);
     private volatile bool _keepsBackend;
+
+    /// <summary>Whether there is a note.</summary>
+    public bool IsUnfinished => fileSystem.FileExists(NotePath);
 
     private string NotePath => Path.Combine(_layout.Member, "repair");
 
@@ -56,25 +63,45 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
     }
 
     /// <summary>Whether an attempt was within a day of now.</summary>
-    public static bool IsRecent(long attemptMs, DateTimeOffset now) =>
-        Math.Abs(now.ToUnixTimeMilliseconds() - (double)attemptMs) < TimeSpan.FromDays(1).TotalMilliseconds;
+    public static bool IsRecent(long attemptMs, DateTimeOffset now) => IsWithin(TimeSpan.FromDays(1), attemptMs, now);
 
     /// <summary>Returns when the last repairs began, in milliseconds since 1970.</summary>
-    public IReadOnlyList<long> ListAttempts() =>
+    public IReadOnlyList<long> ListAttempts() => ListTimes(AttemptPrefix);
+
+    /// <summary>Returns the paths of the files that are set aside.</summary>
+    public IReadOnlyList<string> ListAside() =>
     [
-        .. from name in fileSystem.List(_layout.Member)
-           where name.StartsWith(AttemptPrefix, StringComparison.Ordinal)
-           select long.TryParse(name.AsSpan(AttemptPrefix.Length), CultureInfo.InvariantCulture, out var then) ? then : 0 into then
-           where then > 0
-           select then,
+        .. from directory in (string[])[_layout.Snapshots, _layout.Wal]
+           where fileSystem.DirectoryExists(directory)
+           from name in fileSystem.List(directory)
+           where name.EndsWith(AsideSuffix, StringComparison.Ordinal)
+           select Path.Combine(directory, name),
     ];
+
+    /// <summary>Deletes the files that are set aside, a week after the first call that has found their repair finished.</summary>
+    public void ExpireAside(DateTimeOffset now)
+    {
+        if (IsUnfinished || ListAside().Count == 0)
+        {
+            return;
+        }
+
+        if (ListTimes(KeptPrefix) is not [var since, ..])
+        {
+            MarkerAt(KeptPrefix, now.ToUnixTimeMilliseconds()).Set(value: true);
+        }
+        else if (!IsWithin(AsideAgeMax, since, now))
+        {
+            DeleteAside();
+        }
+    }
 
     /// <summary>Counts an attempt, and deletes what the one before has set aside. Returns false if there were too many.</summary>
     public bool TryBegin(DateTimeOffset now)
     {
         foreach (var then in ListAttempts().Where(then => !IsRecent(then, now)))
         {
-            AttemptAt(then).Set(value: false);
+            MarkerAt(AttemptPrefix, then).Set(value: false);
         }
 
         if (ListAttempts().Count >= AttemptsPerDayMax)
@@ -82,17 +109,8 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
             return false;
         }
 
-        AttemptAt(now.ToUnixTimeMilliseconds()).Set(value: true);
-        foreach (var directory in (string[])[_layout.Snapshots, _layout.Wal])
-        {
-            foreach (var name in fileSystem.List(directory).Where(static name => name.EndsWith(AsideSuffix, StringComparison.Ordinal)))
-            {
-                fileSystem.DeleteFile(Path.Combine(directory, name));
-            }
-
-            fileSystem.SyncDirectory(directory);
-        }
-
+        DeleteAside();
+        MarkerAt(AttemptPrefix, now.ToUnixTimeMilliseconds()).Set(value: true); // Last, so that a call that fails does not count.
         return true;
     }
 
@@ -158,7 +176,31 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
         }
     }
 
-    private MarkerFile AttemptAt(long ms) => new(fileSystem, _layout.Member, $"{AttemptPrefix}{ms}");
+    private static bool IsWithin(TimeSpan span, long thenMs, DateTimeOffset now) =>
+        Math.Abs(now.ToUnixTimeMilliseconds() - (double)thenMs) < span.TotalMilliseconds;
+
+    private MarkerFile MarkerAt(string prefix, long ms) => new(fileSystem, _layout.Member, $"{prefix}{ms}");
+
+    private List<long> ListTimes(string prefix) =>
+    [
+        .. from name in fileSystem.List(_layout.Member)
+           where name.StartsWith(prefix, StringComparison.Ordinal)
+           select long.TryParse(name.AsSpan(prefix.Length), CultureInfo.InvariantCulture, out var then) ? then : 0 into then
+           where then > 0
+           select then,
+    ];
+
+    private void DeleteAside()
+    {
+        foreach (var path in ListAside())
+        {
+            fileSystem.DeleteFile(path);
+        }
+
+        fileSystem.SyncDirectory(_layout.Snapshots);
+        fileSystem.SyncDirectory(_layout.Wal);
+        ListTimes(KeptPrefix).ForEach(since => MarkerAt(KeptPrefix, since).Set(value: false));
+    }
 
     private static bool IsSegment(string name) => SegmentName.Parse(name) is not null;
 
@@ -175,6 +217,7 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
             }
             else
             {
+                fileSystem.MakePrivate(path);
                 fileSystem.Rename(path, path + AsideSuffix);
             }
         }

@@ -35,7 +35,7 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
         var commits = FindCommits(file);
         if (commits.Count == 0)
         {
-            return ReadWithoutRoot(file, logStart, puts);
+            return ReadWithoutRoot(file, Math.Max(logStart, 1), puts); // No log leads to these keys, so they need a snapshot.
         }
 
         var (reader, index) = commits.Take(CommitsMax)

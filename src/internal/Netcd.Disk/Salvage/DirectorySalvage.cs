@@ -13,6 +13,10 @@ using Netcd.Raft.Log;
 namespace Netcd.Disk.Salvage;
 
 /// <summary>Rewrites the damaged files of a stopped member with all that is sound in them, and keeps the old ones beside.</summary>
+/// <remarks>
+/// After a loss, the log no longer leads to what <c>db</c> has. So a snapshot replaces the entries that <c>db</c> includes, and nobody can
+/// replay or replicate them.
+/// </remarks>
 public static class DirectorySalvage
 {
     private const string NewSuffix = ".salvaged";
@@ -20,21 +24,25 @@ public static class DirectorySalvage
     /// <param name="fileSystem">The file system.</param>
     /// <param name="options">The directory.</param>
     /// <param name="clusterOf">Returns the ID of the cluster that a member founds alone, for a log that has lost it.</param>
+    /// <param name="fold">Returns the snapshot at the end of a log.</param>
     /// <param name="approve">Gets the log as it will be, or null if none can be made, before any change. It throws to refuse.</param>
     /// <returns>The files that were rewritten or set aside, and what the directory now lacks.</returns>
-    /// <exception cref="IOException">The directory is in use.</exception>
+    /// <exception cref="IOException">The directory is in use, or its member has not finished a repair.</exception>
     public static (IReadOnlyList<string> Repaired, IReadOnlyList<SalvageLoss> Losses) Run(
-        IFileSystem fileSystem, DataDirectoryOptions options, Func<MemberId, ClusterId> clusterOf, Action<RecoveredState?> approve)
+        IFileSystem fileSystem, DataDirectoryOptions options, Func<MemberId, ClusterId> clusterOf,
+        Func<RecoveredState, SalvageSnapshot> fold, Action<RecoveredState?> approve)
     {
         var layout = new DirectoryLayout(fileSystem, options);
         var reader = new DirectoryReader(fileSystem, options);
         using var directoryLock = Lock(fileSystem, layout);
+        reader.RequireNoRepair();
         FinishReplacing(fileSystem, reader.Backend);
 
         var log = UnlessDamaged(() => reader.Read().Content);
         var wal = log is null ? new WalSalvage(fileSystem, layout) : null;
         var repaired = new List<string>();
         var losses = new List<SalvageLoss>();
+        SalvageSnapshot? folded = null;
         using (var file = fileSystem.FileExists(reader.Backend) ? fileSystem.Open(reader.Backend, FileOpenMode.Observe) : null)
         {
             var (backend, index) = ReadBackend(fileSystem, layout, reader, file, log, wal?.Start ?? log?.Snapshot?.Id ?? EntryId.Zero);
@@ -52,11 +60,18 @@ public static class DirectorySalvage
             }
 
             Invariant.Holds(log is not null);
+            losses.AddRange(backend?.Losses ?? []);
+            if (losses.Count > 0)
+            {
+                wal ??= new WalSalvage(fileSystem, layout);
+                Entry[] included = [.. log!.Entries.TakeWhile(entry => entry.Index <= index)]; // Checked above.
+                folded = included is [] ? null : fold(log with { Entries = included, State = log.State with { Commit = index } });
+            }
+
             if (backend is not null)
             {
                 BackendCheckpoint.Write(fileSystem, reader.Backend + NewSuffix, backend.Buckets, backend.Index);
                 fileSystem.CopyAccess(file?.Path ?? reader.SegmentFiles[^1], reader.Backend + NewSuffix);
-                losses.AddRange(backend.Losses);
                 repaired.Add(reader.Backend);
             }
         }
@@ -68,6 +83,7 @@ public static class DirectorySalvage
             histories.StartAfter(log!.LastIndex); // Checked above.
         }
 
+        wal?.Write(log!, folded); // Before db: after a crash, a new db beside the old log would look sound.
         if (repaired.Count > 0 && fileSystem.FileExists(reader.Backend))
         {
             fileSystem.Rename(reader.Backend, reader.Backend + SegmentSet.BrokenSuffix);
@@ -76,7 +92,7 @@ public static class DirectorySalvage
         FinishReplacing(fileSystem, reader.Backend);
         if (wal is not null)
         {
-            wal.Replace(log!); // Checked above.
+            wal.SetOldAside();
             repaired.Add(layout.Wal);
         }
 

@@ -106,18 +106,29 @@ internal sealed class WalSalvage
         }
     }
 
-    /// <summary>Writes a log as one new segment, which recovery prefers at once, and then renames the old ones.</summary>
-    public void Replace(RecoveredState log)
+    /// <summary>Writes a log as one new segment, which recovery prefers at once.</summary>
+    /// <param name="log">The log.</param>
+    /// <param name="folded">Replaces the log's first entries. Its file counts only once the segment has its marker.</param>
+    public void Write(RecoveredState log, SalvageSnapshot? folded)
     {
-        var name = new SegmentName(SegmentName.Parse(_segments[^1])!.Value.Sequence + 1, Start.Index); // Only valid names are listed.
+        var newest = Path.Combine(_layout.Wal, _segments[^1]);
+        var snapshot = folded?.Metadata ?? log.Snapshot;
+        var start = snapshot?.Id ?? EntryId.Zero;
+        if (folded is not null)
+        {
+            SnapshotWriter.Write(_fileSystem, _layout.Snapshots, folded.Metadata, Dialect.Etcd34, folded.WriteData, timed: null);
+            _fileSystem.CopyAccess(newest, Path.Combine(_layout.Snapshots, SnapshotName.Format(start)));
+        }
+
+        var name = new SegmentName(SegmentName.Parse(_segments[^1])!.Value.Sequence + 1, start.Index); // Only valid names are listed.
         AtomicFile.Replace(_fileSystem, Path.Combine(_layout.Wal, name.ToString()), file =>
         {
-            _fileSystem.CopyAccess(Path.Combine(_layout.Wal, _segments[^1]), file.Path);
+            _fileSystem.CopyAccess(newest, file.Path);
             var records = new RecordWriter();
             records.AddCrc();
             records.AddMetadata(log.Metadata);
-            records.AddSnapshotMarker(Start, _markerHasMembers ? log.Snapshot : null);
-            foreach (var entry in log.Entries)
+            records.AddSnapshotMarker(start, folded?.MarkerHasMembers ?? _markerHasMembers ? snapshot : null);
+            foreach (var entry in log.Entries.Where(entry => entry.Index > start.Index))
             {
                 records.AddEntry(entry);
                 if (records.Frames.Length >= WriteBytes)
@@ -127,9 +138,14 @@ internal sealed class WalSalvage
                 }
             }
 
-            records.AddState(log.State);
+            records.AddState(log.State with { Commit = Math.Max(log.State.Commit, start.Index) });
             file.Write(file.Length, records.Frames);
         });
+    }
+
+    /// <summary>Renames the segments that <see cref="Write"/> has replaced.</summary>
+    public void SetOldAside()
+    {
         foreach (var path in _segments.Select(old => Path.Combine(_layout.Wal, old)))
         {
             _fileSystem.Rename(path, path + SegmentSet.BrokenSuffix);

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Repair;
 using Netcd.Mvcc;
-using Netcd.Mvcc.Alarms;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
@@ -42,6 +41,10 @@ internal sealed class Repairer(
     /// <summary>So many mended leaves count as one attempt. Then the whole file is replaced.</summary>
     private const int LeavesPerAttempt = 32;
 
+    /// <summary>How often it looks for damaged files that have been kept long enough.</summary>
+    private static readonly TimeSpan ExpiryInterval = TimeSpan.FromMinutes(10);
+
+    private readonly OutvotingAlarm _alarm = new(node.Id, directory, wal, store, damage);
     private Phase _phase = node.AwaitsState ? Phase.FetchingState : status.IsRepairing ? Phase.FetchingLog : Phase.Idle;
     private Task<bool> _step = Task.FromResult(true); // What the phase waits for on the disk.
     private long _handledCount;
@@ -49,7 +52,7 @@ internal sealed class Repairer(
     private int _leavesLeft;
     private Damage? _leaf; // The one that is being mended.
     private bool _isWornOut; // Whether this db has used up its leaves.
-    private bool _wasOutvoted;
+    private long _expiredAt = time.GetTimestamp();
 
     private enum Phase
     {
@@ -67,8 +70,7 @@ internal sealed class Repairer(
     }
 
     /// <summary>Whether the state may be copied to a member that repairs itself.</summary>
-    public bool IsSound => !node.IsRestoring && !node.Abstains && !IsDamaged(DamagedPart.Backend) && !HasAlarm(MemberId.None)
-        && (!HasAlarm(node.Id) || status.Count > 0);
+    public bool IsSound => !node.IsRestoring && !node.Abstains && !IsDamaged(DamagedPart.Backend) && !_alarm.CastsDoubt;
 
     /// <summary>Whether an entry that needs a damaged value can wait for it.</summary>
     public bool WillFetch => options.Repairs && CanFetch && _phase != Phase.GivenUp;
@@ -76,7 +78,11 @@ internal sealed class Repairer(
     public void Tick()
     {
         _ticks++;
-        ReportOutvoting();
+        if (_alarm.Tick(canRepair: options.Repairs && !membership.IsAlone))
+        {
+            CancelFetch();
+        }
+
         if (_step.IsCompleted)
         {
             Advance(isStepDone: _step.GetAwaiter().GetResult()); // It is complete. This rethrows any unhandled failure.
@@ -90,6 +96,7 @@ internal sealed class Repairer(
     {
         damage.Forget(DamagedPart.Backend);
         damage.Forget(DamagedPart.Snapshot);
+        _alarm.OnSnapshotInstalled();
         _leavesLeft = 0;
         _isWornOut = false;
         if (_phase == Phase.FetchingState)
@@ -105,11 +112,21 @@ internal sealed class Repairer(
             case Phase.Idle when options.Repairs && damage.Count != _handledCount:
                 Begin();
                 break;
+            case Phase.GivenUp when status.RecentCount < RepairFiles.AttemptsPerDayMax:
+                Begin();
+                break;
+            case Phase.Idle or Phase.GivenUp when time.GetElapsedTime(_expiredAt) >= ExpiryInterval:
+                _step = ExpireAsideAsync();
+                break;
             case Phase.Beginning when isStepDone:
                 Choose();
                 break;
-            case Phase.Beginning or Phase.Renewing when _ticks > RetryTimeouts * options.ElectionTicks && snapshots.Saving.IsCompleted:
+            case Phase.Beginning when IsRetryDue:
                 Begin();
+                break;
+            case Phase.Renewing when IsRetryDue && (CanFetch || damage.Count != _handledCount):
+                _handledCount = damage.Count;
+                Choose(); // The new damage is part of this attempt.
                 break;
             case Phase.FetchingValues:
                 AwaitValues();
@@ -182,6 +199,7 @@ internal sealed class Repairer(
     {
         if (!status.IsRepairing)
         {
+            _leavesLeft = 0; // That attempt was not granted.
             Enter(Phase.GivenUp);
         }
         else if (CanFetch && _leavesLeft > 0 && ListDamage(DamagedPart.Backend).All(static place => place.Revisions is not null))
@@ -267,6 +285,11 @@ internal sealed class Repairer(
             damage.Forget(DamagedPart.Snapshot);
             Finish();
         }
+        else if (IsRetryDue && node.AppliedIndex >= snapshots.RequiredIndex)
+        {
+            snapshots.RequiredIndex = node.AppliedIndex + 1; // That snapshot has failed.
+            Enter(Phase.Renewing);
+        }
         else if (node.Last.Index < snapshots.RequiredIndex)
         {
             node.Propose(ReadOnlyMemory<byte>.Empty);
@@ -315,23 +338,40 @@ internal sealed class Repairer(
         _ticks = 0;
     }
 
-    /// <summary>A corruption check names a member only if a majority agrees on other keys. The alarm stays for the operator.</summary>
-    private void ReportOutvoting()
+    /// <summary>Ends a fetch whose only reason was an alarm that is now disarmed.</summary>
+    private void CancelFetch()
     {
-        var isOutvoted = options.Repairs && HasAlarm(node.Id);
-        if (isOutvoted && !_wasOutvoted && !membership.IsAlone)
+        if (_phase == Phase.FetchingState && !CanFetch && !node.IsRestoring)
         {
-            damage.Report(new Damage(DamagedPart.Backend, directory.BackendPath, Offset: null, "the CORRUPT alarm names this member"));
+            directory.Repairs.KeepDamagedBackend(keeps: false);
+            fetcher.Reset();
+            _leaf = null;
+            _handledCount = -1; // Other damage may be left.
+            status.IsRepairing = false;
+            Enter(Phase.Idle);
+        }
+    }
+
+    private async Task<bool> ExpireAsideAsync()
+    {
+        _expiredAt = time.GetTimestamp();
+        try
+        {
+            await options.Threads.Run(() => directory.Repairs.ExpireAside(time.GetUtcNow()));
+        }
+        catch (IOException failure)
+        {
+            MemberLog.DamagedFilesStay(logger, failure.Message);
         }
 
-        _wasOutvoted = isOutvoted;
+        return true;
     }
+
+    private bool IsRetryDue => _ticks > RetryTimeouts * options.ElectionTicks && snapshots.Saving.IsCompleted;
 
     private bool CanFetch => IsDamaged(DamagedPart.Backend) && !membership.IsAlone;
 
     private bool IsDamaged(DamagedPart part) => ListDamage(part).Any();
 
     private IEnumerable<Damage> ListDamage(DamagedPart part) => damage.List().Where(place => place.Part == part);
-
-    private bool HasAlarm(MemberId member) => store.Alarms.List(AlarmKind.Corrupt).Contains(new Alarm(member.Value, AlarmKind.Corrupt));
 }

@@ -311,12 +311,15 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3850, Level = LogLevel.Error, Message = "found damage in {Description}")]
     public static partial void FoundDamage(ILogger logger, string description);
 
-    [LoggerMessage(EventId = 3860, Level = LogLevel.Information,
-        Message = "the scrub has read {Bytes} bytes, and found damage in {Places} places")]
+    [LoggerMessage(EventId = 3860, Level = LogLevel.Information, Message = "the scrub has read {Bytes} bytes; bad places: {Places}")]
     public static partial void ScrubEnded(ILogger logger, long bytes, int places);
 
     [LoggerMessage(EventId = 3861, Level = LogLevel.Warning, Message = "the scrub could not finish, and will run again: {Reason}")]
     public static partial void ScrubFailed(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 3869, Level = LogLevel.Warning,
+        Message = "cannot delete the old *.damaged files, and will try again: {Reason}")]
+    public static partial void DamagedFilesStay(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 3862, Level = LogLevel.Error, Message = "the damage may prevent the next start. {Remedies}")]
     public static partial void DamageNeedsOperator(ILogger logger, string remedies);

@@ -20,7 +20,7 @@ public sealed record StoredMembership(WalMetadata Identity, ClusterView View)
     /// <summary>Reads the directory without locking or changing it. Throws what a start would for a damaged one.</summary>
     public static StoredMembership Read(IFileSystem files, DataDirectoryOptions directory)
     {
-        var reader = new DirectoryReader(files, directory);
+        var reader = new DirectoryReader(files, directory) { AllowsRepair = true };
         return Of(reader.Read().Content) with { WasForced = reader.WasForced };
     }
 

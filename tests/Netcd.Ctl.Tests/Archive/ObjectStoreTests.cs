@@ -38,6 +38,20 @@ public sealed class ObjectStoreTests : IDisposable
         Assert.Equal(names[3..7], store.List("log/chain/", after: names[2]));
     }
 
+    [Fact]
+    public void What_a_killed_writer_has_left_goes_with_the_last_object_of_its_folder()
+    {
+        using var store = Open(_directory.Path, new Dictionary<string, string>());
+        store.TryCreate("log/1", "one"u8.ToArray());
+        var left = _directory.Child("log/2.0123456789abcdef.netcd-part");
+        File.WriteAllText(left, "two");
+        File.SetLastWriteTimeUtc(left, DateTime.UnixEpoch);
+
+        store.Delete("log/1");
+
+        Assert.False(Directory.Exists(_directory.Child("log")));
+    }
+
     /// <summary>Runs the program itself: the SDK reads its process's variables, and loads some clients by name.</summary>
     [Theory]
     [InlineData("AssumeRole")]

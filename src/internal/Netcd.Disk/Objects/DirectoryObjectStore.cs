@@ -7,6 +7,9 @@ internal sealed class DirectoryObjectStore(string root) : IObjectStore
 {
     private const string TemporarySuffix = ".netcd-part";
 
+    /// <summary>A temporary file of this age is one that a killed writer has left.</summary>
+    private static readonly TimeSpan AbandonedAfter = TimeSpan.FromHours(1);
+
     private readonly PhysicalFileSystem _files = new();
 
     public bool TryCreate(string name, ReadOnlyMemory<byte> content) => Guard(() =>
@@ -77,8 +80,9 @@ internal sealed class DirectoryObjectStore(string root) : IObjectStore
         if (Directory.Exists(folder))
         {
             File.Delete(path);
-            if (!Directory.EnumerateFileSystemEntries(folder).Any())
+            if (Directory.EnumerateFileSystemEntries(folder).All(IsAbandoned))
             {
+                Array.ForEach([.. Directory.EnumerateFiles(folder).Where(IsAbandoned)], File.Delete);
                 Directory.Delete(folder);
             }
         }
@@ -99,6 +103,9 @@ internal sealed class DirectoryObjectStore(string root) : IObjectStore
             _files.SyncDirectory(parent);
         }
     }
+
+    private static bool IsAbandoned(string path) =>
+        path.EndsWith(TemporarySuffix, StringComparison.Ordinal) && DateTime.UtcNow - File.GetLastWriteTimeUtc(path) > AbandonedAfter;
 
     private static T Guard<T>(Func<T> access)
     {

@@ -55,7 +55,7 @@ internal abstract class UnixFiles(int closeOnExec, int directoryOnly) : SystemFi
         var directory = OpenWith(path, directoryOnly);
         if (Translate(Flock(directory)) is not (Errno.WouldBlock or Errno.AccessDenied))
         {
-            return directory; // Like etcd, also continue if the file system does not support locks.
+            return new DirectoryLock(directory); // Like etcd, also continue if the file system does not support locks.
         }
 
         directory.Dispose();
@@ -98,4 +98,19 @@ internal abstract class UnixFiles(int closeOnExec, int directoryOnly) : SystemFi
             BufferSize = 0,
             UnixCreateMode = mode,
         });
+
+    /// <summary>Unlocks before it closes. A child that another thread is starting shares the lock until its exec (flock(2)).</summary>
+    private sealed class DirectoryLock(SafeFileHandle directory) : IDisposable
+    {
+        private const int Unlock = 8;
+
+        public void Dispose()
+        {
+            if (!directory.IsClosed)
+            {
+                _ = UnixCalls.Flock(directory, Unlock);
+                directory.Dispose();
+            }
+        }
+    }
 }

@@ -7,7 +7,7 @@ using Netcd.Disk.Snapshots;
 
 namespace Netcd.Disk.Checking;
 
-/// <summary>One pass over all that a running member would need for a start, read from the device in small steps.</summary>
+/// <summary>An incremental scrub of the files that a member needs for a start. It bypasses the page cache.</summary>
 /// <remarks>It runs beside the member's writes. A file that the member has replaced or released meanwhile is not damaged.</remarks>
 internal sealed class DirectoryScrub(
     IFileSystem fileSystem, DataDirectory directory, SegmentSet segments, Purger purger, Action<Damage> report)

@@ -81,7 +81,7 @@ internal sealed class ChainFinder(
     /// Takes a timeline that no peer could tell, as beside etcd or netcd 0.2.0: one that this directory has a record of, or that has an
     /// entry from this member's own time in the cluster.
     /// </summary>
-    /// <returns>The timelines that it has passed over, and whether their last entry is in its log.</returns>
+    /// <returns>The timelines that it has skipped, and whether their last entry is in its log.</returns>
     public async Task<List<(string HistoryId, bool? IsInLog)>> AdoptAsync()
     {
         var others = new List<(string, bool?)>();

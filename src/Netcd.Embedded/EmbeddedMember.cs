@@ -33,8 +33,7 @@ public sealed class EmbeddedMember : IAsyncDisposable
         // Run these on the thread pool. In the caller's synchronization context, a caller that blocks on them would deadlock.
         _stopped = new Lazy<Task>(() => Task.Run(StopOnceAsync));
         _disposed = new Lazy<Task>(() => Task.Run(DisposeOnceAsync));
-        var refusals = new RejectedConnectionLog(TimeProvider.System, loggers.CreateLogger<EmbeddedMember>());
-        _serving = ServeAsync(new PortServer(ports, PortLimits.Default, refusals, loggers) { Abort = _kill.Token });
+        _serving = ServeAsync(CreateServer(ports, loggers, _kill.Token));
     }
 
     /// <summary>The member ID in hexadecimal.</summary>
@@ -109,7 +108,8 @@ public sealed class EmbeddedMember : IAsyncDisposable
             Listen(ports, PortKind.Client, nameof(options.ListenClientUrls), options.ListenClientUrls, clientTls);
             Listen(ports, PortKind.Peer, nameof(options.ListenPeerUrls), options.ListenPeerUrls, peerTls);
             var hostOptions = HostOptionsMapping.ToHostOptions(options, peerTls, loggers.CreateLogger<EmbeddedMember>());
-            var host = await MemberHost.StartAsync(hostOptions, dependencies, meters, loggers, cancellationToken);
+            var server = CreateServer(ports, loggers, CancellationToken.None);
+            var host = await MemberHost.StartAsync(hostOptions, dependencies, server, meters, loggers, cancellationToken);
             return new EmbeddedMember(host, ports, meters, options.Endpoints(), loggers);
         }
         catch (Exception failure)
@@ -123,6 +123,12 @@ public sealed class EmbeddedMember : IAsyncDisposable
 
             throw;
         }
+    }
+
+    private static PortServer CreateServer(ListenPorts ports, ILoggerFactory loggers, CancellationToken abort)
+    {
+        var refusals = new RejectedConnectionLog(TimeProvider.System, loggers.CreateLogger<EmbeddedMember>());
+        return new PortServer(ports, PortLimits.Default, refusals, loggers) { Abort = abort };
     }
 
     private static void Listen(ListenPorts ports, PortKind kind, string option, string urls, ITlsSource? tls)

@@ -262,7 +262,7 @@ internal sealed class NetcdProcess : IDisposable
             ServesJsonGateway = _settings.V3 is { HasGateway: true },
             PeerTls = dialing,
         };
-        return await MemberHost.StartAsync(hostOptions, dependencies, _meters, _loggers, CancellationToken.None);
+        return await MemberHost.StartAsync(hostOptions, dependencies, CreateServer(ports), _meters, _loggers, CancellationToken.None);
     }
 
     private LoginFile? ReadRejoinLogin() => _settings.RejoinLoginFile.Length > 0

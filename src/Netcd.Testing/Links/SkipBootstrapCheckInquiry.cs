@@ -22,6 +22,10 @@ internal sealed class SkipBootstrapCheckInquiry(IClusterInquiry inner) : ICluste
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         inner.GetStatusAsync(peerUrl, timeout, cancellationToken);
 
+    public Task<byte[]?> GetPiecesAsync(
+        string peerUrl, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
+        inner.GetPiecesAsync(peerUrl, request, timeout, cancellationToken);
+
     public Task<byte[]?> SendLeaseRequestAsync(
         string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
         inner.SendLeaseRequestAsync(peerUrl, path, request, timeout, cancellationToken);

@@ -23,6 +23,7 @@ public sealed class PeerApi : IHttpHandler
     private readonly ClusterStatusEndpoint _status;
     private readonly PeerHashEndpoint _hashes;
     private readonly DowngradeStatusEndpoint _downgrade;
+    private readonly PiecesEndpoint _pieces;
 
     public PeerApi(Member member, PeerEndpoints raft)
     {
@@ -37,6 +38,7 @@ public sealed class PeerApi : IHttpHandler
         _status = new ClusterStatusEndpoint(member);
         _hashes = new PeerHashEndpoint(member, _clusterId);
         _downgrade = new DowngradeStatusEndpoint(member, _clusterId);
+        _pieces = new PiecesEndpoint(member.ServePieces);
     }
 
     public async ValueTask HandleAsync(HttpExchange exchange)
@@ -63,6 +65,10 @@ public sealed class PeerApi : IHttpHandler
         else if (exchange.Path.SequenceEqual(ClusterStatusEndpoint.Path))
         {
             return _status.HandlePeerAsync(exchange);
+        }
+        else if (exchange.Path.SequenceEqual(PiecesEndpoint.Path))
+        {
+            return _pieces.HandleAsync(exchange);
         }
         else if (_member.Version.Features.HasV3Api)
         {

@@ -60,6 +60,7 @@ public sealed class DataDirectory : IDisposable
         Markers = new MemberMarkers(fileSystem, layout.Member);
         _recovery = new BackendRecovery(_backend, Markers, logger);
         Repairs = new RepairFiles(fileSystem, options);
+        Pieces = new SoundPieces(fileSystem, options);
         EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);
     }
 
@@ -91,6 +92,8 @@ public sealed class DataDirectory : IDisposable
     public MemberMarkers Markers { get; }
 
     public RepairFiles Repairs { get; }
+
+    public SoundPieces Pieces { get; }
 
     /// <summary>Called on the thread of a read or a commit that meets damage in <see cref="Backend"/>.</summary>
     public Action<Damage>? OnDamage { get; set; }

@@ -47,11 +47,11 @@ public sealed class MemberHost : IAsyncDisposable
     /// <summary>Handles all client requests but gRPC.</summary>
     public IHttpHandler ClientApi => _clientApi;
 
-    /// <summary>Opens the data directory and starts Raft. Nothing is served until <see cref="ServeAsync"/>.</summary>
+    /// <summary>Opens the data directory and starts Raft. Only a repair serves anything before <see cref="ServeAsync"/>.</summary>
     /// <exception cref="IOException">The data directory cannot be used.</exception>
     /// <exception cref="Server.Lifecycle.MemberStartException">The options do not fit the data directory or the cluster.</exception>
     public static async Task<MemberHost> StartAsync(
-        MemberHostOptions options, HostDependencies dependencies, MeterReader meters, ILoggerFactory loggers,
+        MemberHostOptions options, HostDependencies dependencies, PortServer server, MeterReader meters, ILoggerFactory loggers,
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -63,9 +63,14 @@ public sealed class MemberHost : IAsyncDisposable
         Member? member = null;
         try
         {
+            var hosted = options.Member with
+            {
+                Meter = meters.Meter,
+                ServePieces = pieces => server.ServePeersMeanwhileAsync(new PiecesEndpoint(pieces)),
+            };
             member = await Member.StartAsync(
-                options.Member with { Meter = meters.Meter }, dependencies.Files, dependencies.Time, loggers, CreateTransport,
-                dependencies.WrapInquiry(inquiry), cancellationToken);
+                hosted, dependencies.Files, dependencies.Time, loggers, CreateTransport, dependencies.WrapInquiry(inquiry),
+                cancellationToken);
             return new MemberHost(
                 member, raft ?? throw new UnreachableException("A started member has a transport."), inquiry, options, meters, loggers);
         }

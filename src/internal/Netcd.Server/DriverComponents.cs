@@ -39,10 +39,9 @@ internal sealed class DriverComponents
         Housekeeping = new Housekeeping(node, state, Snapshots, backend, log);
         var installer = new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger);
 
-        var ownValues = new ValueFetcher(node, directory, membership, peers, options);
-        var othersValues = new ValueSource(directory, peers, shared.Inbox, options);
+        var values = new ValueFetcher(node.Id, directory, membership, shared.Inquiry, options);
         var repairer = new Repairer(
-            node, directory, shared.Wal, state.V3Store, membership, shared.Damage, shared.Repair, ownValues,
+            node, directory, shared.Wal, state.V3Store, membership, shared.Damage, shared.Repair, values,
             new StateFetcher(node, membership, peers, () => shared.Receiver.IsReceivingSnapshot, options.ElectionTicks, logger),
             Snapshots, shared.Mixed.Prober, options, shared.Time, logger);
 
@@ -70,8 +69,7 @@ internal sealed class DriverComponents
         Driver = new MemberDriver(
             node,
             shared.Inbox,
-            new MessageStepper(
-                node, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping, repairer, transfers, ownValues, othersValues),
+            new MessageStepper(node, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping, repairer, transfers),
             new RaftLogWriter(node, shared.Wal, installer, shared.Disk, shared.SlowDisk, pending, shared.WriteSteps, logger),
             sender,
             applied,

@@ -54,6 +54,8 @@ public sealed class Member : IAsyncDisposable
         _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Clock));
         _handover = new(RunHandoverAsync);
         V3 = new V3Components(parts);
+        ServePieces = new PieceSource(parts.Directory.Pieces, ClusterId, id => Cluster.Members.ContainsKey(id), parts.Options.Threads)
+            .ServeAsync;
         Statistics = new MemberStatistics(
             Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
             parts.Clock);
@@ -227,6 +229,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Looks for damage in the member's files.</summary>
     public Scrubber Scrubber => _parts.Scrubber;
 
+    /// <summary>Sends revisions and entries to damaged peers.</summary>
+    public PieceResponder ServePieces { get; }
+
     /// <summary>How far the continuous backup is; null without one.</summary>
     public ArchiveStatus? ArchiveStatus => _archive?.Archiver.Status;
 
@@ -254,27 +259,27 @@ public sealed class Member : IAsyncDisposable
         var logger = loggers.CreateLogger("etcdserver");
         var instruments = options.Meter is { } meter ? new MemberInstruments(meter, options.DataDirectory) : null;
         var repair = new StartRepair(options, files, options.ForDirectory(instruments: null), inquiry, time, logger);
-        var unfinished = await repair.ResumeAsync(cancellationToken);
-        try
+        var plan = await repair.ResumeAsync(cancellationToken);
+        while (true)
         {
-            return await StartOnceAsync(unfinished);
-        }
-        catch (Exception failure) when (options is { Repairs: true, ForceNewCluster: false } && DamageAtStart(failure) is { } damage)
-        {
-            if (!repair.HasPeers())
+            try
             {
-                throw;
+                return await StartAsync(options, files, time, loggers, connect, inquiry, instruments, plan, cancellationToken);
             }
+            catch (Exception failure) when (repair.MayBegin && DamageAtStart(failure) is { } damage)
+            {
+                if (!repair.HasPeers())
+                {
+                    throw;
+                }
 
-            return await StartOnceAsync(await repair.BeginAsync(failure, damage, cancellationToken));
+                plan = await repair.BeginAsync(failure, damage, cancellationToken);
+            }
         }
 
         Damage? DamageAtStart(Exception failure) => failure is MemberStartException { IsOutvoted: true }
             ? new Damage(DamagedPart.Backend, options.DataDirectory, Offset: null, "a majority of the members has other v3 keys")
             : DamageOf(failure);
-
-        Task<Member> StartOnceAsync(RepairPlan? plan) =>
-            StartAsync(options, files, time, loggers, connect, inquiry, instruments, plan, cancellationToken);
     }
 
     private static Damage? DamageOf(Exception failure) =>
@@ -360,7 +365,7 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
     /// <remarks>A member whose driver is busy responds after a second, without the members' progress.</remarks>
     public async Task<ClusterStatus> ReadStatusAsync() =>
-        await _status.ReadAsync() with { Backup = BackupAnnouncement, DamagedRevisions = DamageAnnouncement };
+        await _status.ReadAsync() with { Backup = BackupAnnouncement, IsStateDamaged = IsStateDamaged };
 
     /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
     public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) =>
@@ -449,8 +454,8 @@ public sealed class Member : IAsyncDisposable
     /// <inheritdoc cref="ClusterStatus.Backup"/>
     internal string? BackupAnnouncement => _archive?.Archiver.Announcement;
 
-    /// <inheritdoc cref="ClusterStatus.DamagedRevisions"/>
-    internal string? DamageAnnouncement => Repair.Started.IsCompleted ? DamagedRevisions.Format(Damage.List()) : DamagedRevisions.Unknown;
+    /// <inheritdoc cref="ClusterStatus.IsStateDamaged"/>
+    internal bool IsStateDamaged => !Repair.Started.IsCompleted || Damage.List().Any(static place => place.Part == DamagedPart.Backend);
 
     /// <summary>Whether a snapshot is being written now.</summary>
     internal bool IsSavingSnapshot => _housekeeping.IsSaving;

@@ -75,6 +75,7 @@ public sealed class RepairTests
     {
         await using var cluster = await BootstrapAsync(static options => options);
         await PutMoreAsync(cluster);
+        WithholdPieces(cluster); // As if it had purged that part of its WAL.
         foreach (var name in (string[])["a", "b"])
         {
             await cluster.StopAsync(name);
@@ -149,6 +150,7 @@ public sealed class RepairTests
         await PutMoreAsync(cluster);
         await cluster.StopAsync("a");
         cluster.Network.Status = Encoding.UTF8.GetBytes(status);
+        WithholdPieces(cluster);
         Flip(cluster.DiskOf("a"), NewestSegment(cluster.DiskOf("a")));
         var log = new RecordingLog();
         cluster.Loggers = log;
@@ -347,6 +349,9 @@ public sealed class RepairTests
         await cluster.TickUntilAsync(() => cluster.Members.All(static member => V3ReplicationTests.Read(member, "k") == Value), "the key");
         return cluster;
     }
+
+    private static void WithholdPieces(RunningCluster cluster) =>
+        cluster.Network.ServePieces = static (_, _) => Task.FromResult<byte[]?>(null);
 
     private static async Task UseUpAttemptsAsync(RunningCluster cluster)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text;
 using Microsoft.Extensions.Logging;
@@ -8,6 +9,7 @@ using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Events;
+using Netcd.TestKit;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
@@ -21,6 +23,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     private const int MaxTicks = 20_000;
 
     private readonly SortedDictionary<string, Node> _nodes = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, PieceResponder> _pieces = new(StringComparer.Ordinal); // By peer URL.
     private readonly Func<MemberOptions, MemberOptions> _adapt;
     private readonly Func<string, TimeSpan> _skewOf;
 
@@ -28,7 +31,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         _adapt = adapt;
         _skewOf = skewOf;
-        Network = new MemoryNetwork(Clock) { ServeHashRequest = HashAsync };
+        Network = new MemoryNetwork(Clock) { ServeHashRequest = HashAsync, ServePieces = ServePiecesAsync };
     }
 
     public TestClock Clock { get; } = new(new DateTimeOffset(2026, 11, 20, 12, 0, 0, TimeSpan.Zero));
@@ -93,11 +96,17 @@ internal sealed class RunningCluster : IAsyncDisposable
             AdvertiseClientUrls = [$"http://{name}:2379"],
             AdvertisePeerUrls = [UrlOf(name)],
             Seed = node.Seed,
+            ServePieces = respond =>
+            {
+                _pieces[UrlOf(name)] = respond;
+                return Task.FromResult<IAsyncDisposable>(new AsyncCleanup(() => _pieces.TryRemove(UrlOf(name), out _)));
+            },
         }));
         var member = await Member.StartAsync(
             options, node.Disk, new OffsetClock(Clock, _skewOf(name)), Loggers, Network.Connect,
             Network, CancellationToken.None);
         (node.Member, node.Options) = (member, options);
+        _pieces[UrlOf(name)] = member.ServePieces;
         Network.SetResponses(UrlOf(name), () => InquiryResponses.MembersOf(member), () => InquiryResponses.VersionOf(member));
         return member;
     }
@@ -112,6 +121,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         await TickUntilAsync(() => node.Member.Completion.IsCompleted, $"{name} to stop"); // A leader waits for a successor.
         await stopping;
         node.Member = null;
+        _pieces.TryRemove(UrlOf(name), out _);
         Network.ClearResponses(UrlOf(name));
     }
 
@@ -220,6 +230,9 @@ internal sealed class RunningCluster : IAsyncDisposable
         _nodes.GetValueOrDefault(new Uri(peerUrl).Host)?.Member is { } member
             ? (await member.V3.Hashes.ComputeForPeerAsync(revision, CancellationToken.None)).Hash
             : null;
+
+    private async Task<byte[]?> ServePiecesAsync(string peerUrl, ReadOnlyMemory<byte> request) =>
+        _pieces.TryGetValue(peerUrl, out var respond) ? await respond(request) : null;
 
     private sealed class Node
     {

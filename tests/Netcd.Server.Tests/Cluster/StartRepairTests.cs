@@ -73,7 +73,7 @@ public sealed class StartRepairTests
     {
         await using var cluster = await RunningCluster.BootstrapAsync(
             static options => Repairing(options) with { ServesV3 = false, AllowV3Keys = true }, "a", "b");
-        cluster.Network.Status = StatusOf(damaged: null);
+        cluster.Network.Status = StatusOf(isDamaged: false);
         await cluster.PutAsync(await cluster.LeaderAsync(), "/k", "v");
         await cluster.StopAsync("a");
         PreventReplay(cluster.DiskOf("a"));
@@ -91,10 +91,11 @@ public sealed class StartRepairTests
     [InlineData("b")]
     public async Task A_stopped_and_a_running_member_heal_each_other(string leader)
     {
-        await using var cluster = await DamageBothAsync("two value", leader);
+        await using var cluster = await DamageBothAsync("two", leader);
 
         await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
         await cluster.PublishedAsync();
+        await cluster.TickUntilAsync(() => cluster["b"].Repair.Count == 1, "the repair");
 
         Assert.All(cluster.Members, static member => Assert.Equal(
             (false, ValueOf("one"), ValueOf("two")),
@@ -104,7 +105,7 @@ public sealed class StartRepairTests
     [Fact]
     public async Task A_member_keeps_its_files_if_its_peer_lacks_the_same_value()
     {
-        await using var cluster = await DamageBothAsync("one value", "b");
+        await using var cluster = await DamageBothAsync("one", "b");
 
         await AssertRefusedAsync(cluster, "a", "every member that responds is damaged too");
     }
@@ -213,14 +214,14 @@ public sealed class StartRepairTests
 
     private static string ValueOf(string key) => $"{key} value".PadRight(100);
 
-    private static byte[] StatusOf(string? damaged) => Encoding.UTF8.GetBytes(
+    private static byte[] StatusOf(bool isDamaged) => Encoding.UTF8.GetBytes(
         """{"v3Revision":1,"v3AuthEnabled":false,"sendsRepairs":true"""
-        + (damaged is null ? "}" : $",\"damagedRevisions\":\"{damaged}\"}}"));
+        + (isDamaged ? ",\"stateDamaged\":true}" : "}"));
 
     private static async Task<RunningCluster> BootstrapAsync(params string[] names)
     {
         var cluster = await RunningCluster.BootstrapAsync(Repairing, names);
-        cluster.Network.Status = StatusOf(damaged: null);
+        cluster.Network.Status = StatusOf(isDamaged: false);
         await PutAsync(cluster, "one");
         await PutAsync(cluster, "two");
         return cluster;
@@ -252,13 +253,17 @@ public sealed class StartRepairTests
         await LeadAsync(cluster, leader);
         await cluster.StopAsync("a");
         PreventReplay(cluster.DiskOf("a"));
-        SingleMember.Flip(cluster.DiskOf("a"), Backend, "one value");
-        SingleMember.Flip(cluster.DiskOf("b"), Backend, lostByB);
+        foreach (var (name, key) in ((string, string)[])[("a", "one"), ("b", lostByB)])
+        {
+            SingleMember.Flip(cluster.DiskOf(name), Backend, $"{key} value");
+            SingleMember.Flip(cluster.DiskOf(name), Backend, $"\n\x03{key[..2]}"); // Without its key, the put is not found in the WAL.
+        }
+
         cluster["b"].Scrubber.Request();
         await cluster.TickUntilAsync(() => cluster["b"].Repair.RecentCount > 0, "the repair");
         await cluster.TickAsync(100);
         var status = await cluster.TickUntilDoneAsync(cluster["b"].ReadStatusAsync());
-        cluster.Network.StatusAt[RunningCluster.UrlOf("b")] = StatusOf(status.DamagedRevisions);
+        cluster.Network.StatusAt[RunningCluster.UrlOf("b")] = StatusOf(status.IsStateDamaged);
         return cluster;
     }
 

@@ -1,4 +1,5 @@
 using Netcd.Raft.Messages;
+using Netcd.Server.Options;
 using Netcd.Simulation.Bugs;
 using Netcd.Simulation.Running;
 
@@ -33,6 +34,9 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
 
     /// <summary>Called when a forwarded renewal of a lease reaches a member.</summary>
     public Action<Server.Member, long>? RenewalArrived { get; set; }
+
+    /// <summary>The hosts whose start waits for a repair, and serves pieces meanwhile.</summary>
+    public Dictionary<int, (SimulatedProcess? Process, PieceResponder Respond)> Waiting { get; } = [];
 
     /// <summary>Adds a host and returns its number.</summary>
     public int AddHost(string peerUrl)

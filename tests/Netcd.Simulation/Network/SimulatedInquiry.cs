@@ -33,9 +33,39 @@ internal sealed class SimulatedInquiry(
         timeout,
         member => Encoding.UTF8.GetBytes(
             (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{")
-            + (member.DamageAnnouncement is { } damaged ? $"\"damagedRevisions\":\"{damaged}\"," : "") + $$"""
+            + (member.IsStateDamaged ? "\"stateDamaged\":true," : "") + $$"""
             "sendsRepairs":true,"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}
             """));
+
+    /// <summary>A host responds if its member runs, or waits for a repair.</summary>
+    public Task<byte[]?> GetPiecesAsync(string peerUrl, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var source = new TaskCompletionSource<byte[]?>();
+        process.After(timeout, () => source.TrySetResult(null));
+        network.Timeline.After(RoundTrip / 2, () =>
+        {
+            if (network.FindHost([peerUrl]) is not { } to || network[host, to].IsCut || network[to, host].IsCut)
+            {
+                return;
+            }
+
+            var (server, respond) = memberOn(to) is { } member
+                ? (network.FindReachable(host, to)?.Process, member.ServePieces)
+                : network.Waiting.GetValueOrDefault(to);
+            if (server is null or { IsDead: true })
+            {
+                process.After(RoundTrip / 2, () => source.TrySetResult(null));
+                return;
+            }
+
+            server.Spawn(async () =>
+            {
+                var response = await respond(request);
+                process.After(RoundTrip / 2, () => source.TrySetResult(response));
+            });
+        });
+        return source.Task;
+    }
 
     /// <summary>Serves forwarded lease requests as the peer API does.</summary>
     public Task<byte[]?> SendLeaseRequestAsync(

@@ -6,6 +6,7 @@ using Netcd.Server.Options;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Disk;
 using Netcd.Simulation.Network;
+using Netcd.TestKit;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation.Running;
@@ -182,7 +183,7 @@ internal sealed class Host
         {
             var time = new ProcessClock(_simulation.Timeline, Clock, process);
             var member = await Member.StartAsync(
-                Options with { Threads = process, Seed = Options.Seed + (ulong)_starts },
+                Options with { Threads = process, Seed = Options.Seed + (ulong)_starts, ServePieces = ServePiecesAsync },
                 disk,
                 time,
                 NullLoggerFactory.Instance,
@@ -228,6 +229,12 @@ internal sealed class Host
 
             _simulation.Fail(Rule.MembersRun, $"{Name} cannot start: {failure.Message}", failure);
         }
+    }
+
+    private Task<IAsyncDisposable> ServePiecesAsync(PieceResponder respond)
+    {
+        _simulation.Network.Waiting[Number] = (Process, respond);
+        return Task.FromResult<IAsyncDisposable>(new AsyncCleanup(() => _simulation.Network.Waiting.Remove(Number)));
     }
 
     /// <summary>Only a member with an empty disk asks its peers for the membership: at its first start, or after a power failure.</summary>

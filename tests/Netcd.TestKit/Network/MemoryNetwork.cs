@@ -106,6 +106,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     /// <summary>Serves the hash of a revision at a peer URL. By default nobody responds.</summary>
     public Func<string, long, Task<RemoteHash?>> ServeHashRequest { get; set; } = static (_, _) => Task.FromResult<RemoteHash?>(null);
 
+    /// <summary>Serves a request for pieces at a peer URL. By default nobody responds.</summary>
+    public Func<string, ReadOnlyMemory<byte>, Task<byte[]?>> ServePieces { get; set; } = static (_, _) => Task.FromResult<byte[]?>(null);
+
     /// <summary>The leader's response to a request for a promotion. Default: false, since a netcd leader needs none.</summary>
     public bool? PromotionVerdict { get; set; } = false;
 
@@ -144,6 +147,10 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         var status = StatusAt.GetValueOrDefault(peerUrl, Status); // Only the API layer has a real one.
         return Task.FromResult(ResponderAt(peerUrl) is null ? null : IsEtcd(peerUrl) ? [] : status);
     }
+
+    public Task<byte[]?> GetPiecesAsync(
+        string peerUrl, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
+        ServePieces(peerUrl, request);
 
     public Task<byte[]?> SendLeaseRequestAsync(
         string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>

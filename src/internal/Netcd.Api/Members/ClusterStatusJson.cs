@@ -64,10 +64,9 @@ internal static class ClusterStatusJson
             json.Text(backup);
         }
 
-        if (status.DamagedRevisions is { } damaged)
+        if (status.IsStateDamaged)
         {
-            json.Raw(",\"damagedRevisions\":"u8);
-            json.Text(damaged);
+            json.Raw(",\"stateDamaged\":true"u8);
         }
 
         json.Raw(",\"members\":["u8);

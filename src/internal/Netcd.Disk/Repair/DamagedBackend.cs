@@ -3,6 +3,8 @@ using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
+using Netcd.Disk.Salvage;
+using Netcd.Disk.Segments;
 using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
@@ -11,6 +13,9 @@ namespace Netcd.Disk.Repair;
 /// <summary>Looks things up in a <c>db</c> that may be damaged anywhere, or missing. It changes nothing.</summary>
 internal sealed class DamagedBackend(IFileSystem fileSystem, string path)
 {
+    /// <summary>Ends a search in a tree whose damage has made a cycle.</summary>
+    private const int NodesMax = 4096;
+
     /// <summary>Returns none if they are not readable.</summary>
     public IReadOnlyList<MemberId> ListMembers() => Read<List<MemberId>>(static reader =>
     [
@@ -20,28 +25,58 @@ internal sealed class DamagedBackend(IFileSystem fileSystem, string path)
            select new MemberId(id),
     ]) ?? [];
 
-    /// <summary>Returns the value of a revision, even from a leaf in which others are damaged. Null if it is absent or damaged.</summary>
-    public byte[]? Copy(RevisionId id) => Read(reader =>
+    /// <summary>Returns the first sound revisions of a range, even from a leaf in which others are damaged.</summary>
+    /// <param name="first">The first revision.</param>
+    /// <param name="last">The last one.</param>
+    /// <param name="log">If not null, it mends damaged values.</param>
+    public IReadOnlyList<RevisionCopy> Copy(RevisionId first, RevisionId last, LoggedPuts? log)
     {
-        var wanted = id.WriteTo(new byte[RevisionKey.BytesMax], isTombstone: true).ToArray(); // The greater of its two forms.
-        var node = new NodeReader(reader);
-        var next = reader.FindBucket(BackendSchema.KeyBucket);
-        for (var depth = 0; depth < BoltReader.DepthMax && next is { } place && node.TryParse(place) && node.Count > 0; depth++)
+        var found = new List<(RevisionCopy Copy, Func<byte[], bool> IsSound)>();
+        var lowest = first.WriteTo(new byte[RevisionKey.BytesMax], isTombstone: false).ToArray();
+        var highest = last.WriteTo(new byte[RevisionKey.BytesMax], isTombstone: true).ToArray(); // The greater of its two forms.
+        var (bytesLeft, nodesLeft) = (SoundPieces.BytesMax, NodesMax);
+        _ = Read(reader =>
         {
-            var found = Enumerable.Range(0, node.Count).LastOrDefault(element => node.KeyAt(element).SequenceCompareTo(wanted) <= 0);
-            if (node.IsLeaf)
-            {
-                var isUsable = RevisionId.Read(node.KeyAt(found), out _) == id && (!node.HasChecksum || node.IsSound(found));
-                return isUsable ? node.ValueAt(found).ToArray() : null;
-            }
+            Visit(reader, reader.FindBucket(BackendSchema.KeyBucket), depth: 0);
+            return found;
+        });
+        log?.Mend(from next in found where !next.IsSound(next.Copy.Value) select (next.Copy.Value, next.IsSound));
+        return [.. from next in found where next.IsSound(next.Copy.Value) select next.Copy];
 
-            next = node.ChildAt(found);
+        void Visit(BoltReader reader, NodePlace? place, int depth)
+        {
+            var node = new NodeReader(reader);
+            var isReadable = place is { } known && depth < BoltReader.DepthMax && --nodesLeft >= 0 && node.TryParse(known);
+            for (var i = 0; isReadable && i < node.Count && bytesLeft > 0; i++)
+            {
+                if (node.IsLeaf)
+                {
+                    Add(node, i);
+                }
+                else if (node.KeyAt(i).SequenceCompareTo(highest) <= 0
+                    && (i + 1 == node.Count || node.KeyAt(i + 1).SequenceCompareTo(lowest) > 0))
+                {
+                    Visit(reader, node.ChildAt(i), depth + 1);
+                }
+            }
         }
 
-        return null;
-    });
+        void Add(NodeReader leaf, int element)
+        {
+            var (key, sum) = (leaf.KeyAt(element).ToArray(), leaf.PairSumAt(element));
+            if (RevisionId.Read(key, out var isTombstone) is { } id && !id.IsBefore(first) && !last.IsBefore(id))
+            {
+                var isSound = !leaf.HasChecksum || leaf.IsSound(element);
+                bytesLeft -= key.Length + leaf.ValueAt(element).Length;
+                found.Add((
+                    new RevisionCopy(id, isTombstone, leaf.ValueAt(element).ToArray()),
+                    value => isSound || NodeChecksum.OfPair(key, Crc32C.Update(0, value)) == sum));
+            }
+        }
+    }
 
-    private T? Read<T>(Func<BoltReader, T?> read)
+    /// <summary>Returns null if the file is missing, or the function meets damage.</summary>
+    public T? Read<T>(Func<BoltReader, T?> read)
         where T : class
     {
         try

@@ -65,6 +65,9 @@ public sealed class Remains : IDisposable
     public (ulong Index, IEnumerable<ReadOnlyMemory<byte>> Data)? FindSnapshot() =>
         OpenSnapshot() is var (_, snapshot) ? (snapshot.Metadata.Id.Index, snapshot.ReadData(_fileSystem)) : null;
 
+    /// <summary>Returns the last entry of the newest sound snapshot; <see cref="EntryId.Zero"/> if there is none.</summary>
+    public EntryId FindSnapshotId() => OpenSnapshot()?.File.Metadata.Id ?? EntryId.Zero;
+
     /// <summary>Returns the members that <c>db</c> and the newest sound snapshot name, as far as they can be read.</summary>
     public IReadOnlyList<(string Path, IReadOnlyList<MemberId> Members)> ListStates()
     {

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Netcd.Disk.Backend;
-using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
@@ -142,10 +141,6 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
             fileSystem.SyncDirectory(directory);
         }
     }
-
-    /// <summary>Returns a sound value of the damaged <c>db</c>, before or after it is set aside; or null. Thread-safe.</summary>
-    public byte[]? CopyValue(RevisionId id, bool isAside) =>
-        new DamagedBackend(fileSystem, Path.Combine(_layout.Snapshots, BackendFile.Name + (isAside ? AsideSuffix : ""))).Copy(id);
 
     /// <summary>Writes a tail as the newest segment, which a start prefers at once. Then sets the others aside.</summary>
     public void ReplaceLog(SoundTail tail, WalMetadata identity)

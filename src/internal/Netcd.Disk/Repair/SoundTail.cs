@@ -1,5 +1,6 @@
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 
@@ -21,6 +22,13 @@ public sealed class SoundTail
 
     /// <summary>A committed entry. Any snapshot from here on replaces all that is lost.</summary>
     public EntryId Start => _entries[0].Id;
+
+    /// <summary>Whether an etcd wrote the last records. A log that is written again no longer shows that.</summary>
+    internal bool IsFromEtcd { get; private set; }
+
+    internal ulong Commit => _state.Commit;
+
+    internal IReadOnlyList<Entry> Entries => _entries;
 
     /// <summary>Returns null if the damage is too near the end.</summary>
     /// <param name="segments">The last segments of the log, oldest first.</param>
@@ -45,6 +53,31 @@ public sealed class SoundTail
         return crc is not null && tail._entries is [var first, ..] && first.Index <= commit && commit <= tail._entries[^1].Index
             ? tail
             : null;
+    }
+
+    /// <summary>Adds the entry of a record to those of the records before it.</summary>
+    internal static void Append(List<Entry> entries, Entry entry)
+    {
+        var kept = entries.FindLastIndex(earlier => earlier.Index < entry.Index) + 1;
+        if (kept > 0 && entries[kept - 1].Index + 1 < entry.Index)
+        {
+            kept = 0; // A snapshot lies between.
+        }
+
+        entries.RemoveRange(kept, entries.Count - kept); // A new leader overwrote the end of the log (Raft §5.3).
+        entries.Add(entry);
+    }
+
+    /// <summary>Returns the tail that begins at a snapshot instead.</summary>
+    /// <param name="snapshot">A committed entry.</param>
+    /// <param name="between">The entries after it and before <see cref="Start"/>.</param>
+    internal SoundTail From(EntryId snapshot, IEnumerable<Entry> between)
+    {
+        var longer = new SoundTail { _state = _state };
+        longer._entries.Add(new Entry { Type = EntryType.Normal, Id = snapshot });
+        longer._entries.AddRange(between.Concat(_entries.Where(entry => entry.Index > snapshot.Index)));
+        Invariant.Holds(longer._entries.Index().All(next => next.Item.Index == snapshot.Index + (ulong)next.Index));
+        return longer;
     }
 
     /// <summary>Writes it as a segment that needs no other.</summary>
@@ -85,6 +118,7 @@ public sealed class SoundTail
                 lastSave.Add(reader);
             }
 
+            IsFromEtcd = reader.EndsPadded ?? IsFromEtcd;
             var (verdict, _) = TailExaminer.Examine(file, reader, lastSave.HasMarks);
             if (reader.Offset > 0 && (verdict == TailVerdict.Clean || (verdict == TailVerdict.Torn && isNewest)))
             {
@@ -123,23 +157,11 @@ public sealed class SoundTail
         }
         else if (reader.Type == RecordType.Entry)
         {
-            Add(EntryCodec.Decode(reader.Data));
+            Append(_entries, EntryCodec.Decode(reader.Data));
         }
         else if (SnapshotMarkerCodec.Decode(reader.Data) is var marker && !_entries.Exists(entry => entry.Id == marker))
         {
             _floor = Math.Max(_floor, marker.Index); // A leader's snapshot may have replaced the entries up to there.
         }
-    }
-
-    private void Add(Entry entry)
-    {
-        var kept = _entries.FindLastIndex(earlier => earlier.Index < entry.Index) + 1;
-        if (kept > 0 && _entries[kept - 1].Index + 1 < entry.Index)
-        {
-            kept = 0; // A snapshot lies between.
-        }
-
-        _entries.RemoveRange(kept, _entries.Count - kept); // A new leader overwrote the end of the log (Raft §5.3).
-        _entries.Add(entry);
     }
 }

@@ -11,6 +11,7 @@ internal sealed class LoggedPuts(IFileSystem fileSystem, IReadOnlyList<string> s
     private const int KeyField = 1;
     private const int PutValueField = 2;
     private const int RecordValueField = 5;
+    private const int WindowBytes = 1 << 20;
 
     /// <summary>Changes those records that it can mend, in place.</summary>
     public void Mend(IEnumerable<(byte[] Record, Func<byte[], bool> IsSound)> damaged)
@@ -18,8 +19,13 @@ internal sealed class LoggedPuts(IFileSystem fileSystem, IReadOnlyList<string> s
         var left = damaged.ToList();
         foreach (var path in segments.Reverse().TakeWhile(_ => left.Count > 0))
         {
-            var log = WalSalvage.ReadAll(fileSystem, path);
-            left.RemoveAll(next => TryMend(next.Record, log, next.IsSound));
+            using var file = fileSystem.Open(path, FileOpenMode.Observe);
+            for (var start = 0L; start < file.Length && left.Count > 0; start += WindowBytes)
+            {
+                // A put is shorter than its record, so each is whole in the window in which it begins.
+                var log = WalSalvage.ReadTolerantly(file, start, WindowBytes + left.Max(static next => next.Record.Length));
+                left.RemoveAll(next => TryMend(next.Record, log, next.IsSound));
+            }
         }
     }
 

@@ -154,17 +154,16 @@ internal sealed class WalSalvage
         _fileSystem.SyncDirectory(_layout.Wal);
     }
 
-    /// <summary>Reads a segment. What the device cannot read stays zero.</summary>
-    public static byte[] ReadAll(IFileSystem fileSystem, string path)
+    /// <summary>Reads a part of a segment. What the device cannot read stays zero.</summary>
+    public static byte[] ReadTolerantly(IFile file, long start, long bytesMax)
     {
         const int PageBytes = 4096;
-        using var file = fileSystem.Open(path, FileOpenMode.Observe);
-        var bytes = new byte[file.Length];
+        var bytes = new byte[Math.Clamp(file.Length - start, 0, bytesMax)];
         for (var offset = 0; offset < bytes.Length; offset += PageBytes)
         {
             try
             {
-                file.Read(offset, bytes.AsSpan(offset, Math.Min(PageBytes, bytes.Length - offset)));
+                file.Read(start + offset, bytes.AsSpan(offset, Math.Min(PageBytes, bytes.Length - offset)));
             }
             catch (DiskFailedException failure) when (failure.Error == DiskError.InputOutput)
             {
@@ -199,7 +198,8 @@ internal sealed class WalSalvage
     /// </summary>
     private void ReadSegment(string path)
     {
-        var bytes = ReadAll(_fileSystem, path);
+        using var file = _fileSystem.Open(path, FileOpenMode.Observe);
+        var bytes = ReadTolerantly(file, start: 0, file.Length);
         var end = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
         var soundEnd = 0;
         uint crc = 0;

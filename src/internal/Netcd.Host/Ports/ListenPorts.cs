@@ -9,6 +9,7 @@ namespace Netcd.Host.Ports;
 public sealed class ListenPorts(Func<EndPoint, Socket> listen) : IDisposable
 {
     private readonly List<ListenPort> _ports = [];
+    private readonly Dictionary<PortKind, string> _settings = [];
 
     public IReadOnlyList<ListenPort> this[PortKind kind] => _ports.FindAll(port => port.Kind == kind);
 
@@ -21,6 +22,7 @@ public sealed class ListenPorts(Func<EndPoint, Socket> listen) : IDisposable
     public void Open(PortKind kind, IEnumerable<HostUrl> urls, string setting, ITlsSource? tls)
     {
         var before = _ports.Count;
+        _settings[kind] = setting;
         try
         {
             foreach (var group in ListenAddress.Group(urls, setting))
@@ -44,6 +46,15 @@ public sealed class ListenPorts(Func<EndPoint, Socket> listen) : IDisposable
             port.Socket.Dispose();
             _ports.Remove(port);
         }
+    }
+
+    /// <summary>Listens again at the ports of one kind, after a server has closed their sockets.</summary>
+    /// <exception cref="ListenException">Another process has taken an address meanwhile.</exception>
+    public void Reopen(PortKind kind)
+    {
+        var closed = this[kind];
+        Close(kind);
+        _ports.AddRange([.. closed.Select(port => port with { Socket = Listen(port.EndPoint, port.Urls[0], _settings[kind]) })]);
     }
 
     public void Dispose() => _ports.ForEach(static port => port.Socket.Dispose());

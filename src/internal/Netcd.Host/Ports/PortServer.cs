@@ -27,6 +27,10 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
 
     public Task<HttpListeners> ServePeersAsync(IHttpHandler api) => ServeAsync(limits.Peers, Bind(PortKind.Peer, api, http2: null));
 
+    /// <summary>Serves the peer ports for a member that has not started. Afterwards they listen again.</summary>
+    public async Task<IAsyncDisposable> ServePeersMeanwhileAsync(IHttpHandler api) =>
+        new BorrowedPeerPorts(await ServePeersAsync(api), ports);
+
     public Task<HttpListeners> ServeMetricsAsync(IHttpHandler api) => ServeAsync(limits.Metrics, Bind(PortKind.Metrics, api, http2: null));
 
     /// <summary>Serves the client and console ports, which share one connection limit.</summary>
@@ -81,6 +85,15 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
             : port.Kind == PortKind.Peer && AcceptsPlainPeersUntil.CanBeCanceled ? new ExpiringHandler(http, https, AcceptsPlainPeersUntil)
             : null;
         return plain is null ? https : new ProtocolMultiplexer([(TlsHandshake, https)], plain, time);
+    }
+
+    private sealed class BorrowedPeerPorts(HttpListeners listeners, ListenPorts ports) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync()
+        {
+            await listeners.DisposeAsync();
+            ports.Reopen(PortKind.Peer);
+        }
     }
 
     private sealed class AbortableHandler(ConnectionHandler inner, CancellationToken abort) : ConnectionHandler

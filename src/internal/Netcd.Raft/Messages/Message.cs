@@ -13,12 +13,6 @@ public sealed record Message
     /// </summary>
     public const ulong RepairHint = 2;
 
-    /// <summary>
-    /// The <see cref="RejectHint"/> of a heartbeat response that asks any member for one v3 value, and of the one that has it as its
-    /// <see cref="Context"/>. <see cref="Previous"/> names the revision. Raft sees neither.
-    /// </summary>
-    public const ulong ValueHint = 3;
-
     public required MessageType Type { get; init; }
 
     /// <summary>Zero in a message that must not be sent.</summary>

@@ -1,7 +1,6 @@
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Proposals;
-using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 
 namespace Netcd.Server.Driver;
@@ -15,18 +14,20 @@ internal sealed class MessageStepper(
     DiskWatchdog disk,
     Housekeeping housekeeping,
     Repairer repairer,
-    SnapshotTransfers transfers,
-    ValueFetcher ownValues,
-    ValueSource othersValues)
+    SnapshotTransfers transfers)
 {
     private bool IsBackedUp => disk.IsOverdue || disk.IsAtByteLimit || housekeeping.IsBackendFarBehind;
 
     public void Step(Message message)
     {
         inFlight.OnMessageFrom(message.From);
-        if (message is { Type: MessageType.HeartbeatResponse, RejectHint: Message.RepairHint or Message.ValueHint })
+        if (message is { Type: MessageType.HeartbeatResponse, RejectHint: Message.RepairHint })
         {
-            StepRepair(message);
+            if (repairer.IsSound)
+            {
+                transfers.Offer(message);
+            }
+
             return;
         }
 
@@ -43,22 +44,5 @@ internal sealed class MessageStepper(
         clockSync.ReadVote(message);
         node.Step(message);
         clockSync.ReadHeartbeat(message);
-    }
-
-    private void StepRepair(Message message)
-    {
-        switch (message)
-        {
-            case { RejectHint: Message.RepairHint } when repairer.IsSound:
-                transfers.Offer(message);
-                break;
-            case { RejectHint: Message.ValueHint, Context.IsEmpty: true }
-                when node.Configuration.Contains(message.From) || node.AwaitsState:
-                othersValues.OnRequest(message);
-                break;
-            case { RejectHint: Message.ValueHint, Context.IsEmpty: false }:
-                ownValues.OnCopy(message);
-                break;
-        }
     }
 }

@@ -521,8 +521,12 @@ internal static partial class MemberLog
     public static partial void RepairFinished(ILogger logger);
 
     [LoggerMessage(EventId = 3988, Level = LogLevel.Warning,
-        Message = "repair: writing a damaged page of db again, with values from other members. The old one is kept as db.*.damaged")]
+        Message = "repair: mending a page of db with values from other members or the WAL. The old one is kept as db.*.damaged")]
     public static partial void RepairFetchesValues(ILogger logger);
+
+    [LoggerMessage(EventId = 3979, Level = LogLevel.Warning,
+        Message = "repair: {File} is whole again, with pieces from other members or the WAL. What was damaged is kept as *.damaged")]
+    public static partial void RepairHasPatched(ILogger logger, string file);
 
     [LoggerMessage(EventId = 3604, Level = LogLevel.Information, Message = "the cluster has been downgraded to {Target}")]
     public static partial void Downgraded(ILogger logger, string target);

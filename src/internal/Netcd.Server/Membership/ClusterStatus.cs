@@ -38,8 +38,8 @@ public sealed record ClusterStatus
     /// <summary>The reporting member's tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
     public string? Backup { get; init; }
 
-    /// <summary>What keeps the reporting member from sending its state to a peer; null if that is sound.</summary>
-    public string? DamagedRevisions { get; init; }
+    /// <summary>Whether damage keeps the reporting member from sending a snapshot to a peer.</summary>
+    public bool IsStateDamaged { get; init; }
 
     /// <summary>Why the reporting member refuses v2 writes, or null.</summary>
     public string? V2Refusal { get; init; }

@@ -124,6 +124,9 @@ public sealed record MemberOptions
     /// <summary>Whether the member repairs its damaged files (<c>--auto-repair</c>). A repair that has begun is always finished.</summary>
     public bool Repairs { get; init; }
 
+    /// <summary>Serves the peer port until the result is disposed, while the start of a damaged member waits for its peers.</summary>
+    public Func<PieceResponder, Task<IAsyncDisposable>>? ServePieces { get; init; }
+
     /// <summary>Whether the host starts the member again if it stops for a repair.</summary>
     public bool RestartsForRepair { get; init; }
 

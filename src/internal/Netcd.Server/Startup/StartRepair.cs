@@ -13,7 +13,7 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>Sets aside what keeps a member from starting, and plans how it gets that back (decision 72).</summary>
+/// <summary>Patches what keeps a member from starting, or sets it aside and plans how it gets that back (decision 72).</summary>
 /// <remarks>It changes no file before it knows a source: the member's own log, or peers that run.</remarks>
 internal sealed class StartRepair(
     MemberOptions options, IFileSystem files, DataDirectoryOptions directory, IClusterInquiry inquiry, TimeProvider time, ILogger logger)
@@ -22,7 +22,13 @@ internal sealed class StartRepair(
     private const int PatienceTimeouts = 10;
 
     private readonly RepairFiles _repairs = new(files, directory);
+    private readonly SoundPieces _pieces = new(files, directory);
+    private readonly HashSet<DamagedPart> _patched = [];
+    private int _begun;
     private bool _isOutvoted; // Then the own log may be what is wrong.
+
+    /// <summary>Whether damage may begin a repair. After a patch, the next start may find another file damaged.</summary>
+    public bool MayBegin => options is { Repairs: true, ForceNewCluster: false } && _begun == _patched.Count;
 
     /// <summary>Continues an unfinished repair, whatever the flags say. Returns null if the member starts as usual.</summary>
     /// <exception cref="MemberStartException">The repair is not possible now.</exception>
@@ -36,7 +42,7 @@ internal sealed class StartRepair(
         var cause = $"The repair of {options.DataDirectory} is not finished.";
         if (!options.ForceNewCluster)
         {
-            return await RunAsync(note.Step, note, cause, isNewAttempt: false, cancellationToken);
+            return await RunAsync(note.Step, note, cause, part: null, cancellationToken);
         }
 
         using var remains = new Remains(files, directory);
@@ -45,7 +51,7 @@ internal sealed class StartRepair(
             : throw new MemberStartException($"{cause} Use --force-new-cluster on a sound member.");
     }
 
-    /// <summary>Begins to repair what a start has failed at. Returns null if the member's own log has all.</summary>
+    /// <summary>Begins to repair what a start has failed at. Returns null if the member starts as usual.</summary>
     /// <param name="failure">Why the start has failed.</param>
     /// <param name="damage">The damage behind it.</param>
     /// <param name="cancellationToken">Cancels the wait for peers.</param>
@@ -53,6 +59,7 @@ internal sealed class StartRepair(
     public Task<RepairPlan?> BeginAsync(Exception failure, Damage damage, CancellationToken cancellationToken)
     {
         var note = _repairs.ReadNote();
+        _begun++;
         _isOutvoted = failure is MemberStartException { IsOutvoted: true };
 
         // A log that db is ahead of reads well, but has lost its end.
@@ -60,7 +67,7 @@ internal sealed class StartRepair(
         var description = damage.Describe();
         MemberLog.FoundDamage(logger, description);
         var step = isLogLost ? RepairStep.DropLog : RepairStep.FetchState;
-        return RunAsync(step, note, failure.Message, isNewAttempt: true, cancellationToken);
+        return RunAsync(step, note, failure.Message, damage.Part, cancellationToken);
     }
 
     /// <summary>Whether the member has or had peers. A single one is left as it is, for its operator.</summary>
@@ -71,8 +78,9 @@ internal sealed class StartRepair(
     }
 
     private async Task<RepairPlan?> RunAsync(
-        RepairStep step, RepairNote? note, string cause, bool isNewAttempt, CancellationToken cancellationToken)
+        RepairStep step, RepairNote? note, string cause, DamagedPart? part, CancellationToken cancellationToken)
     {
+        var isNewAttempt = part is not null && _patched.Count == 0;
         using var locked = _repairs.Lock();
         var found = Examine(step, note);
         var (identity, urls, logStart, tail, owner) = found;
@@ -85,7 +93,17 @@ internal sealed class StartRepair(
             return null;
         }
 
-        var (peers, keepsLog) = await AwaitPeersAsync(found, isBegun: !isNewAttempt && found.HasFilesAside, cause, cancellationToken);
+        var patcher = note is null && part is { } damaged ? PlanPatch(found, damaged) : null;
+        var isBegun = part is null && found.HasFilesAside;
+        if (await AwaitPeersAsync(found, patcher, isBegun, cause, cancellationToken) is not var (peers, keepsLog))
+        {
+            CountAttempt(cause, isNewAttempt);
+            patcher!.Write(_repairs); // Only a patcher ends the wait without peers.
+            _patched.Add(part!.Value);
+            MemberLog.RepairHasPatched(logger, part == DamagedPart.Wal ? "the WAL" : "db");
+            return null;
+        }
+
         var survey = peers.Survey;
         if (ClusterCompatibility.ChooseDialect(survey.ClusterVersions, options.Dialect) == Dialect.Etcd23)
         {
@@ -127,30 +145,62 @@ internal sealed class StartRepair(
         var urls = note is { Identity: not null } ? note.PeerUrls : RepairPeers.ListUrls(remains, options);
         return new Findings(note?.Identity ?? remains.Identity, urls, start ?? tail?.Start, tail, new RepairOwnerCheck(remains, options))
         {
+            Snapshot = tail is null ? default : remains.FindSnapshotId(),
             HasFilesAside = remains.HasFilesAside,
             HasPolledInVain = remains is { HasLogAside: true, IsLogUsed: false },
         };
     }
 
-    /// <summary>Waits for one netcd if the log is sound. Otherwise, and among etcds, the log must go: that takes a quorum.</summary>
-    private async Task<(RepairPeers Peers, bool KeepsLog)> AwaitPeersAsync(
-        Findings found, bool isBegun, string cause, CancellationToken cancellationToken)
+    /// <summary>Returns null if the damage is of a kind that pieces do not mend.</summary>
+    private StartPatcher? PlanPatch(Findings found, DamagedPart part)
     {
+        if (found is not { Identity: { } self, LogStart: not null } || _isOutvoted || _patched.Contains(part)
+            || found.Owner.CheckLoggedName() is not null)
+        {
+            return null;
+        }
+
+        var patcher = new StartPatcher(self, found.Urls, _pieces, inquiry, options)
+        {
+            Backend = part == DamagedPart.Backend ? BackendPatch.Begin(files, directory) : null,
+            Log = part == DamagedPart.Wal && found.Tail is { } tail
+                ? LogPatch.Begin(tail, found.Snapshot, _pieces, options.Memory.ReplayBytesMax)
+                : null,
+        };
+        return patcher is { Backend: null, Log: null } ? null : patcher;
+    }
+
+    /// <summary>
+    /// Waits for the pieces of a patch, and then returns null. Or else for one sound netcd if the log is sound. Otherwise, and among
+    /// etcds, the log must go: that takes a quorum.
+    /// </summary>
+    private async Task<(RepairPeers Peers, bool KeepsLog)?> AwaitPeersAsync(
+        Findings found, StartPatcher? patcher, bool isBegun, string cause, CancellationToken cancellationToken)
+    {
+        await using var serving = found.Identity is { } self && options.ServePieces is { } serve
+            ? await serve(new PieceSource(_pieces, self.Cluster, static _ => true, options.Threads).ServeAsync)
+            : null;
         var startedAt = time.GetTimestamp();
         RepairPeers? peers;
         do
         {
+            // In this order, a peer that has just started is asked for pieces before it is asked for more.
             peers = await RepairPeers.AskAsync(found.Urls, found.Identity, options, inquiry, cancellationToken);
+            if (patcher is not null && await patcher.TryCollectAsync(cancellationToken))
+            {
+                return null;
+            }
+
             if (peers is { Self.IsEmpty: false })
             {
                 Require(found.Owner.Check(peers), cause);
-                var sources = peers.Survey.Peers.Where(peer => isBegun || WillBeSound(peer)).ToList();
+                var sources = peers.Survey.Peers.Where(peer => isBegun || peer.Status is not { IsStateDamaged: true }).ToList();
                 if (found.LogStart is not null && sources.Exists(static peer => peer.Status is { SendsRepairs: true }))
                 {
                     return (peers, KeepsLog: true);
                 }
 
-                if (peers.AreQuorum && sources.Exists(peer => isBegun || peer.Status?.DamagedRevisions is null))
+                if (peers.AreQuorum && sources.Count > 0)
                 {
                     return (peers, KeepsLog: false);
                 }
@@ -163,17 +213,13 @@ internal sealed class StartRepair(
         throw Refusal(cause, DescribeLack(found, peers));
     }
 
-    /// <summary>Whether a peer is sound, or lacks only values that this member can send from the <c>db</c> that it sets aside.</summary>
-    private bool WillBeSound(PeerProgram peer) => peer.Status?.DamagedRevisions is not { } damaged
-        || DamagedRevisions.Parse(damaged).All(id => _repairs.CopyValue(id, isAside: false) is not null);
-
     private static string DescribeLack(Findings found, RepairPeers? peers) => peers switch
     {
         null when found.Owner.CheckLoggedName() is { } mismatch => mismatch,
         { Self.IsEmpty: true } =>
             $"the other members do not list it, so it was removed{(found.Identity is null ? ", or had another name or URL" : "")}. "
             + "To add it again, move its data directory and its log away, and start it with --rejoin",
-        { Survey.Peers: [_, ..] running } when running.All(static peer => peer.Status?.DamagedRevisions is not null) =>
+        { Survey.Peers: [_, ..] running } when running.All(static peer => peer.Status is { IsStateDamaged: true }) =>
             "every member that responds is damaged too. Start a sound one, or wait until they have repaired themselves. If none is "
             + "left, restore a backup",
         { CanBeQuorum: false } =>
@@ -213,13 +259,17 @@ internal sealed class StartRepair(
         }
     }
 
-    private void SetAside(RepairNote note, string cause, bool isNewAttempt)
+    private void CountAttempt(string cause, bool isNewAttempt)
     {
         if (isNewAttempt && !_repairs.TryBegin(time.GetUtcNow()))
         {
             throw Refusal(cause, RepairFiles.TooManyAttempts);
         }
+    }
 
+    private void SetAside(RepairNote note, string cause, bool isNewAttempt)
+    {
+        CountAttempt(cause, isNewAttempt);
         _repairs.Write(note);
         _repairs.SetStateAside();
         if (note.Step == RepairStep.DropLog)
@@ -243,6 +293,9 @@ internal sealed class StartRepair(
     private sealed record Findings(
         WalMetadata? Identity, IReadOnlyList<string> Urls, EntryId? LogStart, SoundTail? Tail, RepairOwnerCheck Owner)
     {
+        /// <summary>The newest sound snapshot, if there is a <c>Tail</c>.</summary>
+        public EntryId Snapshot { get; init; }
+
         public bool HasFilesAside { get; init; }
 
         public bool HasPolledInVain { get; init; }

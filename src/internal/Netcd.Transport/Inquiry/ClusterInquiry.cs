@@ -19,6 +19,9 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
     /// <summary>A lease response may list all keys of the lease.</summary>
     private const int LeaseResponseBytesMax = 1024 * 1024 * 1024;
 
+    /// <summary>Room for two entries of the greatest size.</summary>
+    private const int PiecesBytesMax = 129 * 1024 * 1024;
+
     /// <summary>The number of log lines allowed per path and peer every 30 s.</summary>
     private const int LinesMax = 3;
 
@@ -71,13 +74,25 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
             timeout,
             cancellationToken);
 
+    public Task<byte[]?> GetPiecesAsync(
+        string peerUrl, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
+        QueryAsync(
+            peerUrl,
+            HttpMethod.Post,
+            "/netcd/pieces",
+            ProtobufOf(request),
+            static (response, body) => response.StatusCode == HttpStatusCode.OK ? body : null,
+            timeout,
+            cancellationToken,
+            PiecesBytesMax);
+
     public Task<byte[]?> SendLeaseRequestAsync(
         string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
         QueryAsync(
             peerUrl,
             HttpMethod.Post,
             path,
-            new ReadOnlyMemoryContent(request) { Headers = { ContentType = new MediaTypeHeaderValue("application/protobuf") } },
+            ProtobufOf(request),
             static (response, body) => response.StatusCode switch
             {
                 HttpStatusCode.OK => body,
@@ -184,8 +199,16 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
         }
     }
 
+    private static ReadOnlyMemoryContent ProtobufOf(ReadOnlyMemory<byte> message) =>
+        new(message) { Headers = { ContentType = new MediaTypeHeaderValue("application/protobuf") } };
+
     private static RemoteCluster ReadMembers(HttpResponseMessage response, byte[] body)
     {
+        if (response.StatusCode == HttpStatusCode.ServiceUnavailable)
+        {
+            throw new FormatException("it is not ready (status 503)");
+        }
+
         var clusterId = PeerHeaders.Value(response, PeerHeaders.ClusterId)
             ?? throw new FormatException("the response has no X-Etcd-Cluster-ID; is it a member's peer URL?");
         using var json = JsonDocument.Parse(body);

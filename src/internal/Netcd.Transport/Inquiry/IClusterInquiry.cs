@@ -27,6 +27,9 @@ public interface IClusterInquiry
     /// <returns>The response body; empty if the member does not serve it, as an etcd; null on a timeout or any other failure.</returns>
     Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken);
 
+    /// <summary>Asks the netcd at <paramref name="peerUrl"/> for revisions or entries (<c>POST /netcd/pieces</c>).</summary>
+    Task<byte[]?> GetPiecesAsync(string peerUrl, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken);
+
     /// <summary>Forwards a v3 lease request to the leader at <paramref name="peerUrl"/>, as etcd 3.4 does.</summary>
     /// <param name="peerUrl">The leader's peer URL.</param>
     /// <param name="path"><c>/leases</c> or <c>/leases/internal</c>.</param>

@@ -150,15 +150,6 @@ public sealed class BackendStore : IDisposable
         return ValueRead.Gone;
     }
 
-    /// <summary>Returns the verified value of a revision, for a member that has lost it. Null if there is none. Any thread.</summary>
-    /// <exception cref="IOException">The value is damaged or cannot be read.</exception>
-    public byte[]? Copy(RevisionId id)
-    {
-        var position = default(KeyTree.Position);
-        var value = _current.Keys.TryFind(id, ref position, out var stored, out _) ? new byte[stored.Bytes] : null;
-        return value is not null && Read(id, value, mayBlock: true) == ValueRead.Done ? value : null;
-    }
-
     /// <summary>Repairs a damaged leaf of the keys in place. Durable on return. Any thread.</summary>
     /// <param name="damage">What a read, a commit or the scrub has found.</param>
     /// <param name="copies">Values from other members. One that has the wrong checksum is ignored.</param>

@@ -14,8 +14,8 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>Whether it sends values and snapshots to a member that repairs itself. 0.2.0 does not.</summary>
     public bool SendsRepairs { get; init; }
 
-    /// <summary>What its state lacks; null if that is sound.</summary>
-    public string? DamagedRevisions { get; init; }
+    /// <summary>Whether damage keeps it from sending a snapshot.</summary>
+    public bool IsStateDamaged { get; init; }
 
     /// <summary>Returns null if the response is not such a status.</summary>
     public static NetcdPeerStatus? Parse(byte[] json)
@@ -31,7 +31,7 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     root.TryGetProperty("wayBackClosed", out _))
                 {
                     SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
-                    DamagedRevisions = root.TryGetProperty("damagedRevisions", out var damaged) ? $"{damaged}" : null,
+                    IsStateDamaged = root.TryGetProperty("stateDamaged", out _),
                 }
                 : null;
         }

@@ -1,0 +1,70 @@
+using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Files;
+using Netcd.Disk.Salvage;
+using Netcd.Disk.Segments;
+using Netcd.Raft.Log;
+using Netcd.Raft.Wire;
+
+namespace Netcd.Disk.Repair;
+
+/// <summary>Reads sound revisions and entries from files that may be damaged elsewhere, or in use. Thread-safe.</summary>
+public sealed class SoundPieces(IFileSystem fileSystem, DataDirectoryOptions options)
+{
+    /// <summary>A result ends with the piece that reaches this size.</summary>
+    public const int BytesMax = 4 << 20;
+
+    private readonly DirectoryLayout _layout = new(fileSystem, options);
+
+    private string BackendPath => Path.Combine(_layout.Snapshots, BackendFile.Name);
+
+    /// <summary>Returns the first revisions of a range, from <c>db</c> or else from the one that is set aside.</summary>
+    public IReadOnlyList<RevisionCopy> ReadRevisions(RevisionId first, RevisionId last) =>
+        new DamagedBackend(fileSystem, BackendPath).Copy(first, last, log: null) is { Count: > 0 } copies
+            ? copies
+            : new DamagedBackend(fileSystem, BackendPath + RepairFiles.AsideSuffix).Copy(first, last, log: null);
+
+    /// <summary>Like <see cref="ReadRevisions"/>, but also searches the whole WAL for the puts of damaged values.</summary>
+    public IReadOnlyList<RevisionCopy> RecoverRevisions(RevisionId first, RevisionId last) =>
+        new DamagedBackend(fileSystem, BackendPath).Copy(first, last, new LoggedPuts(fileSystem, ListSegments(firstIndex: 0)));
+
+    /// <summary>Returns the last committed entries of a range that follow each other. Empty if the very last is not among them.</summary>
+    public IReadOnlyList<Entry> ReadEntries(ulong first, ulong last)
+    {
+        var run = new Queue<Entry>();
+        var (bytes, end) = (0L, 0UL);
+        foreach (var entry in ReadCommitted(first).Where(entry => entry.Index <= last))
+        {
+            if (entry.Index != end + 1)
+            {
+                run.Clear();
+                bytes = 0;
+            }
+
+            run.Enqueue(entry);
+            (bytes, end) = (bytes + EntryCodec.SizeBytes(entry), entry.Index);
+            while (bytes > BytesMax && run.Count > 2) // The reader has the last one, and needs another.
+            {
+                bytes -= EntryCodec.SizeBytes(run.Dequeue());
+            }
+
+            if (end == last)
+            {
+                return [.. run];
+            }
+        }
+
+        return [];
+    }
+
+    /// <summary>Returns the entries from an index on that the WAL shows to be committed. Damage leaves gaps.</summary>
+    internal IEnumerable<Entry> ReadCommitted(ulong first) =>
+        CommittedEntries.Read(fileSystem, ListSegments(first)).Where(entry => entry.Index >= first);
+
+    private List<string> ListSegments(ulong firstIndex)
+    {
+        var segments = fileSystem.List(_layout.Wal).Select(SegmentName.Parse).OfType<SegmentName>().ToList();
+        var skipped = segments.FindLastIndex(segment => segment.Index <= firstIndex);
+        return [.. segments.Skip(skipped).Select(segment => Path.Combine(_layout.Wal, segment.ToString()))];
+    }
+}

@@ -1,0 +1,204 @@
+using Netcd.Disk;
+using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Repair;
+using Netcd.Raft;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Repair;
+using Netcd.Server.Tests.Repair;
+using Netcd.TestKit.Files;
+
+namespace Netcd.Server.Tests.Cluster;
+
+/// <summary>Members make their files whole with single revisions and entries, even if none of them can start.</summary>
+public sealed class PatchTests
+{
+    private const string Backend = "/data/member/snap/db";
+    private const string Wal = "/data/member/wal";
+    private const int Keys = 24;
+
+    private static readonly string[] Names = ["a", "b", "c"];
+
+    [Theory]
+    [InlineData(2, 10, 23)] // The last leaf has no known end.
+    [InlineData(0, 1, 12)]
+    [InlineData(0, 0, 12)] // Only one has that leaf.
+    public async Task Stopped_members_that_have_each_lost_a_page_of_db_heal_each_other(int a, int b, int c)
+    {
+        await using var cluster = await FillAndStopAsync();
+        foreach (var (name, key) in Names.Zip([a, b, c]))
+        {
+            SingleMember.Zero(cluster.DiskOf(name), Backend, TextOf(key));
+        }
+
+        await RestartAllAsync(cluster);
+
+        await AssertWholeAsync(cluster);
+    }
+
+    [Theory]
+    [InlineData(2, 10, 20)]
+    [InlineData(5, 6, 7)]
+    [InlineData(5, 5, 12)]
+    public async Task Stopped_members_that_have_each_lost_an_entry_heal_each_other(int a, int b, int c)
+    {
+        await using var cluster = await FillAndStopAsync();
+        foreach (var (name, key) in Names.Zip([a, b, c]))
+        {
+            SingleMember.Flip(cluster.DiskOf(name), SegmentOf(cluster.DiskOf(name)), TextOf(key));
+        }
+
+        await RestartAllAsync(cluster);
+
+        await AssertWholeAsync(cluster);
+    }
+
+    [Fact]
+    public async Task Every_member_may_have_damage_in_both_files()
+    {
+        await using var cluster = await FillAndStopAsync();
+        foreach (var (number, name) in Names.Index())
+        {
+            SingleMember.Zero(cluster.DiskOf(name), Backend, TextOf(8 * number));
+            SingleMember.Flip(cluster.DiskOf(name), SegmentOf(cluster.DiskOf(name)), TextOf((5 * number) + 3));
+        }
+
+        await RestartAllAsync(cluster);
+
+        await AssertWholeAsync(cluster);
+    }
+
+    [Fact]
+    public async Task Both_files_of_a_member_are_one_repair_from_a_running_peer()
+    {
+        await using var cluster = await FillAndStopAsync();
+        await cluster.RestartAsync("b");
+        SingleMember.Zero(cluster.DiskOf("a"), Backend, TextOf(4));
+        SingleMember.Flip(cluster.DiskOf("a"), SegmentOf(cluster.DiskOf("a")), TextOf(4));
+
+        var member = await cluster.RestartAsync("a");
+
+        Assert.Equal((ValueOf(4), 1), (V3ReplicationTests.Read(member, "k4"), member.Repair.RecentCount));
+        Assert.Equal(2, new RepairFiles(cluster.DiskOf("a"), new DataDirectoryOptions { Path = "/data" }).ListAside().Count);
+    }
+
+    [Fact]
+    public async Task A_start_takes_a_value_from_its_own_wal()
+    {
+        await using var cluster = await FillAndStopAsync();
+        SingleMember.Flip(cluster.DiskOf("a"), Backend, TextOf(7));
+
+        var member = await cluster.RestartAsync("a");
+
+        Assert.Equal((ValueOf(7), 1), (V3ReplicationTests.Read(member, "k7"), member.Repair.RecentCount));
+    }
+
+    [Fact]
+    public async Task A_running_member_takes_a_value_from_its_own_wal_if_no_peer_has_it()
+    {
+        await using var cluster = await FillAndStopAsync();
+        var member = await cluster.StartAsync(
+            "a", static options => options with { Memory = options.Memory with { ValueCacheBytes = 0 } });
+
+        SingleMember.Flip(cluster.DiskOf("a"), Backend, TextOf(7));
+        member.Scrubber.Request();
+        await cluster.TickUntilAsync(() => member.Repair.Count == 1, "the repair");
+
+        Assert.Equal(ValueOf(7), V3ReplicationTests.Read(member, "k7"));
+    }
+
+    [Theory]
+    [InlineData(Backend)]
+    [InlineData(Wal)]
+    public async Task What_all_have_lost_keeps_all_from_starting(string where)
+    {
+        await using var cluster = await FillAndStopAsync();
+        foreach (var disk in Names.Select(cluster.DiskOf))
+        {
+            SingleMember.Zero(disk, where == Wal ? SegmentOf(disk) : Backend, TextOf(9));
+        }
+
+        var starts = Names.Select(cluster.RestartAsync).ToList();
+        await cluster.TickUntilAsync(() => starts.TrueForAll(static start => start.IsCompleted), "the refusals");
+
+        Assert.All(starts, static start => Assert.IsType<MemberStartException>(start.Exception?.InnerException));
+        Assert.DoesNotContain(
+            Names.SelectMany(name => cluster.DiskOf(name).List("/data/member")),
+            static file => file.StartsWith("repair", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Only_members_of_the_cluster_get_pieces()
+    {
+        await using var cluster = await FillAndStopAsync();
+        var member = await cluster.RestartAsync("a");
+        var peer = member.Cluster.Members.Keys.First(id => id != member.Id);
+
+        Assert.Equal(3, PieceRequest.DecodeResponse(await AskAsync(peer, member.ClusterId)).Revisions.Count);
+        Assert.Null(await AskAsync(new MemberId(7), member.ClusterId));
+        Assert.Null(await AskAsync(peer, new ClusterId(7)));
+        Assert.Null(await member.ServePieces("no request"u8.ToArray()));
+
+        Task<byte[]?> AskAsync(MemberId from, ClusterId of) => member.ServePieces(
+            new PieceRequest(new WalMetadata(from, of), IsForEntries: false, new RevisionId(3, 0), new RevisionId(5, 0)).Encode());
+    }
+
+    private static string TextOf(int key) => $"value {key:00}";
+
+    private static string ValueOf(int key) => TextOf(key).PadRight(900, '.');
+
+    private static string SegmentOf(MemoryFileSystem disk) =>
+        $"{Wal}/{disk.List(Wal).Single(static name => name.EndsWith(".wal", StringComparison.Ordinal))}";
+
+    private static async Task<RunningCluster> FillAndStopAsync()
+    {
+        var cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true, Repairs = true }, Names);
+        for (var key = 0; key < Keys; key++)
+        {
+            await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), $"k{key}", ValueOf(key));
+            await cluster.TickUntilAsync(() => cluster.Members.All(member => V3ReplicationTests.Read(member, $"k{key}") != null), "a key");
+        }
+
+        foreach (var name in Names)
+        {
+            await cluster.StopAsync(name);
+            cluster.DiskOf(name).WriteAll("/data/member/taken-over", []); // So that the log is not replayed from its first entry.
+        }
+
+        return cluster;
+    }
+
+    /// <summary>Starts all at once, and again if they give up, as a supervisor does.</summary>
+    private static Task<Member[]> RestartAllAsync(RunningCluster cluster)
+    {
+        return cluster.TickUntilDoneAsync(Task.WhenAll(Names.Select(SuperviseAsync)));
+
+        async Task<Member> SuperviseAsync(string name)
+        {
+            while (true)
+            {
+                try
+                {
+                    return await cluster.RestartAsync(name);
+                }
+                catch (MemberStartException refusal) when (refusal.IsRepairRefused)
+                {
+                    await Task.Yield();
+                }
+            }
+        }
+    }
+
+    private static async Task AssertWholeAsync(RunningCluster cluster)
+    {
+        await cluster.PublishedAsync();
+        foreach (var name in Names)
+        {
+            await cluster.StopAsync(name);
+            var member = await cluster.StartAsync(name, static options => options with { Repairs = false });
+
+            Assert.All(Enumerable.Range(0, Keys), key => Assert.Equal(ValueOf(key), V3ReplicationTests.Read(member, $"k{key}")));
+        }
+
+        Assert.Equal(0, cluster.Network.SnapshotCount);
+    }
+}

@@ -9,6 +9,7 @@ import contextlib
 import http.client
 import json
 import mmap
+import shutil
 import subprocess
 import tempfile
 import threading
@@ -78,6 +79,10 @@ class Member:
         self.process.terminate()
         self.process.wait()
 
+    def rejoin(self) -> None:
+        self.command.append(f"--rejoin=http://127.0.0.1:{PORTS[0]}")
+        self.restart_after(lambda: shutil.rmtree(self.files))
+
     def restart_after(self, damage: Callable[[], None]) -> None:
         self.stop()
         damage()
@@ -132,8 +137,10 @@ def main() -> None:
         print("| Damage | Serves again after | Median put | Slowest put | Failed puts |\n| --- | --- | --- | --- | --- |")
         measure("none: a restart", lambda: victim.restart_after(lambda: None))
         measure("a value, while running", lambda: flip(db, b"<value 0>"))
+        measure("a value, at a start", lambda: victim.restart_after(lambda: flip(db, b"<value 0>")))
         measure("`db` is lost", lambda: victim.restart_after(db.unlink))
-        measure("the WAL", lambda: victim.restart_after(lambda: flip(max((victim.files / "wal").glob("*.wal")), b"<small>")))
+        measure("the end of the WAL", lambda: victim.restart_after(lambda: flip(max((victim.files / "wal").glob("*.wal")), b"<small>")))
+        measure("none: it joins as a new member", victim.rejoin)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,6 @@ using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;

@@ -97,6 +97,9 @@ internal static partial class HostLog
     [LoggerMessage(EventId = 5015, Level = LogLevel.Warning, Message = "{Text}")]
     public static partial void Warning(ILogger logger, string text);
 
+    [LoggerMessage(EventId = 5059, Level = LogLevel.Error, Message = "{Text}")]
+    public static partial void Error(ILogger logger, string text);
+
     [LoggerMessage(EventId = 5016, Level = LogLevel.Warning,
         Message = "failed to notify systemd for readiness: {Problem} (is NOTIFY_SOCKET of the unit right?)")]
     public static partial void SystemdFailed(ILogger logger, string problem);

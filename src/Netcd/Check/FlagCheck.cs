@@ -13,7 +13,7 @@ internal static class FlagCheck
         CheckFinding[] findings =
         [
             .. command.Outcome is CommandLine.Invalid refused ? refused.Syntax.Concat(refused.Problems).Select(CheckFinding.Stop) : [],
-            .. command.Notes.Where(static note => note.Level == LogLevel.Warning || note.IsAboutIgnoredFlag)
+            .. command.Notes.Where(static note => note.Level >= LogLevel.Warning || note.IsAboutIgnoredFlag)
                 .Select(static note => CheckFinding.Warning(note.Text)),
         ];
         return [.. findings.DefaultIfEmpty(CheckFinding.Ok("every flag acts")), .. Differences(command.Flags, command.Settings)];

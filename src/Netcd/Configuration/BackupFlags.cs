@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.Logging;
 using Netcd.AzureBlobs;
 using Netcd.Disk.Objects;
 using Netcd.Flags;
@@ -27,13 +28,27 @@ internal static class BackupFlags
         ? new ArchiveOptions(url) { KeyFile = flags.Get(KeyFile), Retention = flags.Get(Retention), OpenBucket = OpenBucket }
         : null;
 
-    public static IEnumerable<string> Problems(FlagValues flags) => flags.Get(Url) is { Length: > 0 } url
-        ? ObjectStores.FindProblem(url) is { } problem ? [$"{flags.NameOf(Url)} is invalid: {problem}"] : flags.LateProblems(Retention)
-        : flags.Get(KeyFile).Length > 0 ? [$"{flags.NameOf(KeyFile)} has no effect without {Url}: there would be no backup"]
-        : [];
+    /// <summary>A mistyped URL stops only a new member, since netcd 0.2.0 started with it.</summary>
+    public static IEnumerable<string> Problems(FlagValues flags, bool isNewMember)
+    {
+        var url = flags.Get(Url);
+        if (url.Length == 0)
+        {
+            return flags.Get(KeyFile).Length > 0 ? [$"{flags.NameOf(KeyFile)} has no effect without {Url}: there would be no backup"] : [];
+        }
 
-    public static IEnumerable<string> Warnings(FlagValues flags) =>
-        flags.Get(Url) is { Length: > 0 } url && ObjectStores.FindWarning(url) is { } warning ? [$"{flags.NameOf(Url)}: {warning}"] : [];
+        return ObjectStores.FindProblem(url) is { } problem && (isNewMember || !ObjectStores.IsMistyped(url))
+            ? [$"{flags.NameOf(Url)} is invalid: {problem}"]
+            : flags.LateProblems(Retention);
+    }
+
+    public static IEnumerable<StartupNote> Notes(FlagValues flags) => flags.Get(Url) switch
+    {
+        "" => [],
+        var url when ObjectStores.FindProblem(url) is { } problem =>
+            [new(LogLevel.Error, $"{flags.NameOf(Url)} is invalid: {problem}. This member writes no backup until you correct the flag")],
+        var url => ObjectStores.FindWarning(url) is { } warning ? [new(LogLevel.Warning, $"{flags.NameOf(Url)}: {warning}")] : [],
+    };
 
     private static IObjectStore OpenBucket(BucketUrl url) =>
         url.IsAzure ? new AzureObjectStore(url, ReadVariable) : new S3ObjectStore(url, ReadVariable);

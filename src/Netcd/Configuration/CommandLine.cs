@@ -99,7 +99,7 @@ internal abstract record CommandLine
                 .. ClusterFlagWarnings.All(flags, settings, memberExists), .. ProxyFlags.Notes(flags, settings),
                 .. TlsSettingsValidator.Notes(settings),
                 .. AccessFlags.Notes(flags, settings), .. LogFlags.Notes(flags), .. V3DiscoveryFlags.Notes(flags),
-                .. PasswordFileNotes(settings)]);
+                .. BackupFlags.Notes(flags), .. PasswordFileNotes(settings)]);
     }
 
     /// <summary>A pod has no other users, and reads its secrets through a group, on a volume that it cannot change.</summary>
@@ -119,6 +119,7 @@ internal abstract record CommandLine
         return
         [
             .. SettingsValidator.CombinationProblems(flags, settings),
+            .. BackupFlags.Problems(flags, isNewMember: !memberExists && !settings.RunsAsProxy),
             .. settings.RunsAsProxy ? ProxyFlags.Problems(flags, settings)
                 : startsCluster ? SettingsValidator.NewClusterProblems(settings) : [],
         ];
@@ -143,7 +144,7 @@ internal abstract record CommandLine
         .. WithoutEffect(UnsupportedEtcdFlags.IgnoredWithWarning, LogLevel.Warning, flags),
         .. WithoutEffect(UnsupportedEtcdFlags.WithoutEffect, LogLevel.Information, flags),
         .. ShortHistory(flags),
-        .. V3Flags.Warnings(flags).Concat(BackupFlags.Warnings(flags)).Select(static warning => new StartupNote(LogLevel.Warning, warning)),
+        .. V3Flags.Warnings(flags).Select(static warning => new StartupNote(LogLevel.Warning, warning)),
         .. WithoutEffect(V3Flags.WithoutEffect(flags), LogLevel.Information, flags),
     ];
 

@@ -9,12 +9,13 @@ internal static class CommandLineErrorWriter
 {
     private static readonly string Package = PackageName.Of(typeof(CommandLineErrorWriter).FullName ?? "");
 
-    /// <summary>Writes the warnings that a server with these settings would log at startup.</summary>
+    /// <summary>Writes the warnings and errors that a server with these settings would log at startup.</summary>
     public static void WriteWarnings(IEnumerable<StartupNote> notes, TextWriter stderr, TimeProvider time)
     {
-        foreach (var note in notes.Where(note => note.Level == LogLevel.Warning))
+        foreach (var note in notes.Where(note => note.Level >= LogLevel.Warning))
         {
-            stderr.Write(LogLine.Format(time.GetLocalNow(), EtcdLevel.Warning, Package, note.Text));
+            var level = note.Level == LogLevel.Error ? EtcdLevel.Error : EtcdLevel.Warning;
+            stderr.Write(LogLine.Format(time.GetLocalNow(), level, Package, note.Text));
         }
     }
 

@@ -22,7 +22,7 @@ internal static class SettingsValidator
     public static IEnumerable<string> CombinationProblems(FlagValues flags, NetcdSettings settings) =>
     [
         .. settings.RunsAsProxy ? [] : CheckAdvertiseUrls(flags), .. DiscoveryFlags.Problems(flags), .. V3Flags.Problems(flags),
-        .. ConsistencyFlags.Problems(flags), .. BackupFlags.Problems(flags), .. StatefulSetFlags.Problems(flags),
+        .. ConsistencyFlags.Problems(flags), .. StatefulSetFlags.Problems(flags),
         .. V3DiscoveryFlags.Problems(flags), .. V2Deprecation.Problems(flags), .. CheckHeartbeatRatio(flags, settings),
         .. CheckSharedPorts(flags, settings), .. CheckRecoveryFlags(settings),
     ];

@@ -16,7 +16,11 @@ internal static class StartupLog
     {
         foreach (var note in notes)
         {
-            if (note.Level == LogLevel.Warning)
+            if (note.Level == LogLevel.Error)
+            {
+                HostLog.Error(logger, note.Text);
+            }
+            else if (note.Level == LogLevel.Warning)
             {
                 HostLog.Warning(logger, note.Text);
             }

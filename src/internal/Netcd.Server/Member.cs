@@ -298,7 +298,7 @@ public sealed class Member : IAsyncDisposable
     {
         var logger = loggers.CreateLogger("etcdserver");
         var directoryOptions = options.ForDirectory(instruments?.Disk);
-        var archive = options.Archive is { } wanted ? ArchiveStore.Open(wanted, time).ForWriting() : null;
+        var archive = options.Archive is { } wanted ? ArchiveStore.OpenForWriting(wanted, time) : null;
         var directory = DataDirectory.Open(files, directoryOptions, loggers.CreateLogger("wal"));
         IPeerTransport? peers = null;
         try

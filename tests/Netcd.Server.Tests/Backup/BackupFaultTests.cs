@@ -354,13 +354,29 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_member_that_does_not_see_the_writers_objects_says_so()
+    public async Task A_leader_with_a_mistyped_url_serves_and_its_backup_falls_behind()
+    {
+        var url = _directory.Child("s3:/bucket");
+        await using var run = await ArchivedCluster.StartAsync(
+            Archive, options => options with { Archive = options.Archive! with { Url = url } }, isDown: false, "a");
+
+        await run.PutAsync("key", "value");
+        await run.UntilAsync("a reports it", () => run.Log.Count("--backup-url is invalid: it looks like a mistyped URL") > 0);
+
+        Assert.True(run.Cluster["a"].ArchiveStatus is { IsWriter: true, BehindSince: not null, LastWrite: null });
+        Assert.False(Directory.Exists(url));
+    }
+
+    [Theory]
+    [InlineData("local")]
+    [InlineData("s3:/bucket")]
+    public async Task A_member_that_does_not_see_the_writers_objects_says_so(string folder)
     {
         await using var run = await ArchivedCluster.StartAsync(
             Archive,
             options => options.Name != "c" ? options : options with
             {
-                Archive = options.Archive! with { Url = _directory.Child("local") },
+                Archive = options.Archive! with { Url = _directory.Child(folder) },
                 AvoidsLeadership = true,
             },
             "a", "b", "c");

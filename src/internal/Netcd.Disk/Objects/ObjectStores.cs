@@ -18,7 +18,7 @@ public static class ObjectStores
     /// <summary>Returns what is wrong with a URL, without repeating it: it may have a password. Null if it is valid.</summary>
     public static string? FindProblem(string url)
     {
-        if (url.Any(char.IsControl) || url != url.Trim())
+        if (HasStrayCharacter(url))
         {
             return "it has a control character, or a space at an end";
         }
@@ -28,7 +28,8 @@ public static class ObjectStores
             return bucket.IsValid ? null : bucket.IsAzure ? AzureForm : S3Form;
         }
 
-        if (PathOf(url) is not { Length: > 0 } path || path.Contains("://", StringComparison.Ordinal))
+        var path = PathOf(url);
+        if (!IsPath(path))
         {
             return url.Contains(".core.windows.net", StringComparison.OrdinalIgnoreCase) ? AzureForm
                 : url.StartsWith("gs:", StringComparison.OrdinalIgnoreCase)
@@ -38,6 +39,10 @@ public static class ObjectStores
 
         return FindTypo(path) is { } typo && !Directory.Exists(Path.Combine(path, ManifestFolder)) ? $"{typo}; {Forms}" : null;
     }
+
+    /// <summary>Whether a URL is a valid path that nobody means as one. netcd 0.2.0 started with those.</summary>
+    public static bool IsMistyped(string url) =>
+        !HasStrayCharacter(url) && BucketUrl.Parse(url) is null && IsPath(PathOf(url)) && FindTypo(PathOf(url)) is not null;
 
     /// <summary>Returns a warning for a mistyped URL that is accepted because a backup lies there. Null for all others.</summary>
     public static string? FindWarning(string url) =>
@@ -51,6 +56,10 @@ public static class ObjectStores
     /// <exception cref="IOException">The settings of that cloud are invalid.</exception>
     public static IObjectStore Open(string url, Func<BucketUrl, IObjectStore> openBucket) =>
         BucketUrl.Parse(url) is { } bucket ? openBucket(bucket) : new DirectoryObjectStore(Path.GetFullPath(PathOf(url)));
+
+    private static bool HasStrayCharacter(string url) => url.Any(char.IsControl) || url != url.Trim();
+
+    private static bool IsPath(string path) => path.Length > 0 && !path.Contains("://", StringComparison.Ordinal);
 
     private static string PathOf(string url) => url.StartsWith(FileScheme, StringComparison.OrdinalIgnoreCase)
         ? Uri.TryCreate(url, UriKind.Absolute, out var file) && file.Host.Length == 0 ? file.LocalPath : ""

@@ -50,14 +50,20 @@ public sealed class ArchiveStore : IDisposable
     /// <inheritdoc cref="Open(ArchiveOptions)"/>
     internal static ArchiveStore Open(ArchiveOptions options, TimeProvider clock)
     {
-        var seal = new ObjectSeal(options.KeyFile.Length > 0 ? ObjectSeal.ReadKeys(options.KeyFile) : []);
-        return ObjectStores.FindProblem(options.Url) is { } problem
-            ? throw new IOException($"--backup-url is invalid: {problem}")
-            : new ArchiveStore(ObjectStores.Open(options.Url, options.OpenBucket), seal, clock) { ReadAheadBytes = options.ReadAheadBytes };
+        var seal = ReadSeal(options);
+        return new ArchiveStore(OpenObjects(options), seal, clock) { ReadAheadBytes = options.ReadAheadBytes };
     }
 
-    /// <summary>Returns this store without the old keys. A writer then continues no chain of theirs, so each chain has one key.</summary>
-    internal ArchiveStore ForWriting() => new(Objects, _seal.WithoutOldKeys(), _clock);
+    /// <summary>Opens a member's store, without the old keys. It then continues no chain of theirs, so each chain has one key.</summary>
+    /// <remarks>A mistyped URL fails each upload, and not the start.</remarks>
+    internal static ArchiveStore OpenForWriting(ArchiveOptions options, TimeProvider clock)
+    {
+        var seal = ReadSeal(options).WithoutOldKeys();
+        var objects = ObjectStores.IsMistyped(options.Url) && FindUrlProblem(options) is { } problem
+            ? new RefusingObjectStore(problem)
+            : OpenObjects(options);
+        return new ArchiveStore(objects, seal, clock);
+    }
 
     internal IReadOnlyList<BaseName> ListAllBases() =>
     [
@@ -154,6 +160,15 @@ public sealed class ArchiveStore : IDisposable
         write(output);
         return Seal(name, content.GetBuffer().AsSpan(0, (int)content.Length));
     }
+
+    private static ObjectSeal ReadSeal(ArchiveOptions options) =>
+        new(options.KeyFile.Length > 0 ? ObjectSeal.ReadKeys(options.KeyFile) : []);
+
+    private static IObjectStore OpenObjects(ArchiveOptions options) =>
+        FindUrlProblem(options) is { } problem ? throw new IOException(problem) : ObjectStores.Open(options.Url, options.OpenBucket);
+
+    private static string? FindUrlProblem(ArchiveOptions options) =>
+        ObjectStores.FindProblem(options.Url) is { } problem ? $"--backup-url is invalid: {problem}" : null;
 
     private static T Decode<T>(string name, byte[] content, Func<BinaryReader, T> read)
     {

@@ -108,8 +108,7 @@ gather() {
     cp "$sdk/ThirdPartyNotices.txt" "$folder/licenses/dotnet-third-party.txt"
     cat "${NUGET_PACKAGES:-$HOME/.nuget/packages}"/bouncycastle.cryptography/*/LICENSE.md >"$folder/licenses/bouncycastle.txt"
     cp packaging/licenses/*.txt "$folder/licenses"
-    cp -r "$work/completions" packaging/monitoring LICENSE CHANGELOG.md "$folder"
-    cp docs/runbooks.md "$folder/monitoring"
+    cp -r "$work/completions" packaging/monitoring docs LICENSE CHANGELOG.md "$folder"
     case "$2" in
     win-* | osx-*)
         cp -r "$work/$2/." "$folder"
@@ -145,6 +144,7 @@ debian() {
         gzip --no-name --best <"$from/$page" >"$root/usr/share/man/man1/$page.gz"
     done
     install -D -m 644 --target-directory "$root/usr/share/doc/netcd/monitoring" "$from"/monitoring/*
+    cp -r "$from/docs" "$root/usr/share/doc/netcd"
     cat "$from/LICENSE" "$from"/licenses/* >"$root/usr/share/doc/netcd/copyright"
     gzip --no-name --best <"$from/CHANGELOG.md" >"$root/usr/share/doc/netcd/changelog.gz"
     install -m 755 packaging/debian/postinst packaging/debian/prerm packaging/debian/postrm "$root/DEBIAN"

@@ -17,6 +17,7 @@ expect "$(hostname)" "$(netcdctl member list | sed 's/.* name=\([^ ]*\) .*/\1/')
 . /usr/share/bash-completion/completions/netcdctl
 complete -p netcdctl
 [ -e /usr/share/doc/netcd/monitoring/prometheus.yml ]
+[ -e /usr/share/doc/netcd/docs/runbooks.md ]
 
 # What an operator changed survives an upgrade, which goes on with the new version.
 echo 'ETCD_SNAPSHOT_COUNT=50000' >>/etc/default/netcd

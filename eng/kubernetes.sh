@@ -1,10 +1,10 @@
 #!/bin/sh
 # Runs a real Kubernetes control plane on netcd, with the commands of docs/kubernetes.md. Takes a few minutes.
-#   eng/kubernetes.sh [--etcd FOLDER] [stacked] [external] [replace] [kubeadm]      the scenarios to run; default: all
+#   eng/kubernetes.sh [--etcd FOLDER] [stacked] [external] [certificates] [replace] [kubeadm]      the scenarios to run; default: all
 # FOLDER has etcd and etcdctl of the release that "replace" and "kubeadm" begin with; default: Debian's 3.5.
 #   eng/kubernetes.sh soak [--minutes N]      30 minutes of steady load, in which memory and file size must level off
 #   eng/kubernetes.sh chart | compose         the Helm chart, or the compose file; both need the image of eng/package.sh, and runc
-# NETCD_PROGRAM names the netcd to test; without it, one is built. Needs root, micromamba, Python 3.11, curl and ip.
+# NETCD_PROGRAM and NETCDCTL_PROGRAM name the programs; else they are built. Needs root, micromamba, Python 3.11, curl and ip.
 # Installs Kubernetes from conda-forge into artifacts/kubernetes, and leaves the logs in artifacts/kubernetes-run.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -63,6 +63,12 @@ if [ -z "${NETCD_PROGRAM:-}" ]; then
     NETCD_PROGRAM=$root/src/Netcd/bin/Release/net10.0/netcd
 fi
 netcd=$(realpath "$NETCD_PROGRAM")
+if [ -z "${NETCDCTL_PROGRAM:-}" ]; then
+    dotnet build "$root/src/Netcd.Ctl" --configuration Release --verbosity quiet --nologo
+    NETCDCTL_PROGRAM=$root/src/Netcd.Ctl/bin/Release/net10.0/netcdctl
+fi
+NETCDCTL_PROGRAM=$(realpath "$NETCDCTL_PROGRAM")
+export NETCDCTL_PROGRAM
 
 # kubeadm fixes ports and paths. The namespaces keep them off this machine, and end all processes at the exit.
 rm -rf "$work"

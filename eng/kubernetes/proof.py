@@ -2,6 +2,7 @@
 
 import argparse
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -36,6 +37,36 @@ def external(machines: list[Machine]) -> None:
     report("kubeadm accepts netcd as an external etcd")
     Members(machines).check()
     check_control_plane(connect(machines[0]))
+
+
+def certificates(machines: list[Machine]) -> None:
+    """Two netcds and an etcd start from the files of "netcdctl cert", and the API server gets one of its client certificates."""
+    first, netcdctl = machines[0], os.environ["NETCDCTL_PROGRAM"]
+    cluster = ",".join(f"{machine.name}=https://{machine.address}:2380" for machine in machines)
+    first.shell(f'"{netcdctl}" cert init --initial-cluster {cluster} --install-root "$HOME/certs/members" --data-root /var/lib/etcd')
+    first.follow("With netcdctl's certificates", lambda commands: commands.replace("netcdctl", f'"{netcdctl}"'))
+    for machine, image in zip(machines, ("netcd", "netcd", "upstream")):
+        settings = first.home / "certs/members" / machine.name / "netcd.yml"
+        settings.write_text(settings.read_text() + "heartbeat-interval: 250\nelection-timeout: 5000\n")  # For a busy machine.
+        container = {"name": "etcd", "image": f"registry.example.com/{image}/etcd", "command": ["etcd", "--config-file", str(settings)]}
+        pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "etcd"}, "spec": {"containers": [container]}}
+        (machine.config / "manifests/etcd.yaml").write_text(json.dumps(pod))
+    client = "certs/clients/kube-apiserver"
+    curl = f"curl -fsS --cacert {client}/client-ca.pem --cert {client}/client.pem --key {client}/client-key.pem"
+    for machine in machines:
+        first.shell(f"{curl} --retry 60 --retry-delay 1 --retry-all-errors https://{machine.address}:2379/health")
+    start_control_plane(first)
+    api = connect(first)
+    check_control_plane(api)
+
+    first.shell(f'"{netcdctl}" cert renew')
+    process = first.process_id("kube-apiserver")
+    with (first.config / "manifests/kube-apiserver.yaml").open("a") as manifest:
+        manifest.write("# A change restarts the pod, so that it meets the renewed certificates.\n")
+    first.shell(f"while kill -0 {process}; do sleep 1; done\n"
+                "until kubectl --kubeconfig /etc/kubernetes/super-admin.conf get --raw /readyz; do sleep 1; done")
+    api.check_lists()
+    report("the API server accepts the certificates of netcdctl cert, also after a renewal")
 
 
 def replace(machines: list[Machine]) -> None:
@@ -139,8 +170,12 @@ def start_external(machines: list[Machine], edit: Callable[[str], str]) -> None:
         machine.follow("The members", edit)
     for machine in machines:
         wait_until(f"the probes of {machine.name}", machine.passes_probes)
-    machines[0].follow("The control plane")
-    preflight = (machines[0].home / "preflight.log").read_text()
+    start_control_plane(machines[0])
+
+
+def start_control_plane(machine: Machine) -> None:
+    machine.follow("The control plane")
+    preflight = (machine.home / "preflight.log").read_text()
     require("validating the external etcd version" in preflight, f"kubeadm did not check the version:\n{preflight}")
     require("ExternalEtcd" not in preflight, "kubeadm refuses the members:\n" + "\n".join(
         line for line in preflight.splitlines() if "ExternalEtcd" in line))
@@ -185,7 +220,7 @@ def isolate(work: Path) -> None:
 
 
 def main() -> int:
-    scenarios = {scenario.__name__: scenario for scenario in (stacked, external, replace, kubeadm)}
+    scenarios = {scenario.__name__: scenario for scenario in (stacked, external, certificates, replace, kubeadm)}
     parser = argparse.ArgumentParser(prog="eng/kubernetes.sh")
     parser.add_argument("--netcd", type=Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--work", type=Path, required=True, help=argparse.SUPPRESS)

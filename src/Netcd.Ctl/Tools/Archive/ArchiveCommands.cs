@@ -17,7 +17,7 @@ internal static class ArchiveCommands
         IsEtcdctlCommand = false,
         Subcommands =
         [
-            new("list", "list the moments that can be restored")
+            new("list", "list the points in time that can be restored")
             {
                 Arguments = " ",
                 IsEtcdctlCommand = false,
@@ -39,8 +39,8 @@ internal static class ArchiveCommands
                 [
                     .. ArchiveFlags.Source,
                     Api,
-                    new(FlagKind.Text, "since", "the first moment: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
-                    new(FlagKind.Text, "until", "the last moment"),
+                    new(FlagKind.Text, "since", "the start: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
+                    new(FlagKind.Text, "until", "the end, in the same form"),
                 ],
                 Run = ChangesCommand.RunAsync,
             },

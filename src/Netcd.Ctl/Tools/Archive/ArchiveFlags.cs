@@ -25,9 +25,9 @@ internal static class ArchiveFlags
 
     public static IReadOnlyList<CommandFlag> Moment { get; } =
     [
-        new(FlagKind.Text, "at", "the moment: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
-        new(FlagKind.Unsigned, "revision", "the moment: a v3 revision"),
-        new(FlagKind.Unsigned, "v2-index", "the moment: a v2 index"),
+        new(FlagKind.Text, "at", "the point in time, such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
+        new(FlagKind.Unsigned, "revision", "the point in time, as a v3 revision"),
+        new(FlagKind.Unsigned, "v2-index", "the point in time, as a v2 index"),
     ];
 
     public static ArchiveMoment MomentOf(Invocation call) => Moment.Count(flag => call.Flags.IsGiven(flag.Name)) > 1

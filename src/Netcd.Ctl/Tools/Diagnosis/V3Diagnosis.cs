@@ -95,7 +95,7 @@ internal static class V3Diagnosis
     private static Finding CorruptAlarmFinding(AlarmMember alarm) => new(
         FindingLevel.Fault,
         $"The alarm CORRUPT stands{(alarm.MemberID == 0 ? "" : $" for member {alarm.MemberID:x}")}: v3 writes are rejected",
-        "Replace the member whose keys differ: remove it, and add it with an empty data directory. Then run netcdctl alarm disarm.",
+        "A netcd repairs itself. Replace any other member whose keys differ with an empty one. Then run netcdctl alarm disarm.",
         Alert.NetcdAlarmRaised);
 
     private static async Task<Finding> CheckAccessAsync(NetcdClientOptions cluster, MemberProbeResult probe)

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Netcd.Client;
 using Netcd.Ctl.Tests.Differential;
@@ -91,6 +93,30 @@ public sealed class DoctorTests
 
         Expect(await Netcdctl.RunAtAsync(options.SecureClientUrl, "--ca-file", certificates.Authority.File, "doctor"),
             ExitUnhealthy, "fault", advice);
+    }
+
+    [Fact]
+    public async Task The_look_at_a_certificate_is_no_connection_that_a_member_rejects()
+    {
+        using var certificates = new CertificateFolder();
+        using var pair = X509Certificate2.CreateFromPemFile(certificates.Good.CertFile, certificates.Good.KeyFile);
+        using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Take());
+        listener.Start();
+        var fetch = PresentedCertificate.FetchAsync(
+            new NetcdClientOptions { Certificate = pair, ConnectTimeout = TimeSpan.FromMinutes(1) },
+            new Uri($"https://{listener.LocalEndpoint}"));
+
+        using var connection = await listener.AcceptTcpClientAsync();
+        await using var tls = new SslStream(connection.GetStream());
+        await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+        {
+            ServerCertificate = pair,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = (_, presented, _, _) => presented?.GetCertHashString() == pair.Thumbprint,
+        });
+
+        Assert.True(tls.IsMutuallyAuthenticated);
+        Assert.NotNull(await fetch);
     }
 
     [Fact]

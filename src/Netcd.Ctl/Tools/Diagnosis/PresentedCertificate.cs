@@ -24,10 +24,12 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyEr
         try
         {
             using var socket = await TcpConnector.ConnectAsync(new DnsEndPoint(url.Host, url.Port), timeout.Token);
+            using var own = TlsClientCertificate.Of(options.Certificate, options.Intermediates, nameof(options));
             await using var tls = new SslStream(new NetworkStream(socket));
             var settings = new SslClientAuthenticationOptions
             {
                 TargetHost = url.Host,
+                ClientCertificateContext = own?.Context, // Without it, the member would log a rejected connection.
                 CertificateChainPolicy = PolicyOf(options),
                 // Accept any certificate: this connection only inspects it and carries no data.
 #pragma warning disable CA5359

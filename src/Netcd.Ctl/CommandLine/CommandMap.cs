@@ -109,6 +109,7 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "restore --backup-url s3://bucket/prod --output-dir new --initial-cluster n1=http://10.0.0.1:2380",
         "verify --data-dir /var/lib/etcd/default",
         "repair --data-dir /var/lib/etcd/default",
+        "repair --salvage --data-dir /var/lib/etcd/default",
         "dump --data-dir /var/lib/etcd/default",
         "export --api 3 /app app.json",
         "import --api 3 --dry-run app.json /app",

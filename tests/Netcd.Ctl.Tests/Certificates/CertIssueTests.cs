@@ -102,6 +102,7 @@ public sealed class CertIssueTests : IDisposable
     [InlineData("does not have the form \"host:port\"", "n1=https://a")]
     [InlineData("needs a port", "n1=https://a:70000")]
     [InlineData("write an IPv6 address as", "n1=https://fd00::1:2380")]
+    [InlineData("separate them with commas", "n1=https://a:2380 n2=https://b:2380")]
     [InlineData("has a zone", "n1=https://[fe80::1%25eth0]:2380")]
     [InlineData("nobody can connect", "n1=https://0.0.0.0:2380")]
     [InlineData("no valid host name", "n1=https://010.0.0.1:2380")]
@@ -118,6 +119,24 @@ public sealed class CertIssueTests : IDisposable
     [InlineData("--ca-days is 99999999", Cluster, "--ca-days", "99999999")]
     public Task Bad_input_is_refused_with_its_cause(string reason, string cluster, params string[] flags) =>
         _certs.AssertRefusedAsync(reason, ["init", "--initial-cluster", cluster, .. flags]);
+
+    [Fact]
+    public async Task The_line_that_member_add_prints_can_be_pasted_whole()
+    {
+        await _certs.RunAsync("init", "--initial-cluster", "n1=https://a:2380");
+        await _certs.RunAsync("add-member", "n2", "--initial-cluster", "ETCD_INITIAL_CLUSTER=\"n1=https://a:2380,n2=https://b:2380\"\r");
+
+        Assert.Contains(
+            "initial-cluster: 'n1=https://a:2380,n2=https://b:2380'", _certs.Read("members/n2/netcd.yml"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_tilde_that_no_shell_has_replaced_is_no_directory()
+    {
+        var result = await Netcdctl.RunAsync("netcdctl", ["cert", "renew", "--dir=~/certs"], input: "");
+
+        Assert.Contains("begins with ~", result.Errors, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task Nothing_is_overwritten()

@@ -80,6 +80,11 @@ internal static class CertCommands
     private static Task<int> Run(Invocation call, Action<Invocation, CertDirectory> run)
     {
         var path = call.Flags.Text("dir") is { Length: > 0 } given ? given : throw Error("--dir is empty");
+        if (path.StartsWith('~'))
+        {
+            throw Error($"--dir {path} begins with ~, which only a shell would replace; give the whole path");
+        }
+
         try
         {
             using var directory = new CertDirectory(path);

@@ -7,13 +7,16 @@ internal sealed class ClusterPlan
 {
     private const string Flag = "initial-cluster";
 
+    /// <summary>How the line of <c>member add</c> or of a unit's settings begins, which people paste whole.</summary>
+    private const string Assignment = "ETCD_INITIAL_CLUSTER=";
+
     private readonly Invocation _call;
     private readonly MemberValues _peerUrls;
 
     public ClusterPlan(Invocation call)
     {
         _call = call;
-        _peerUrls = new MemberValues(Flag, [call.Flags.Text(Flag)]);
+        _peerUrls = new MemberValues(Flag, [call.Flags.Text(Flag).Replace(Assignment, "", StringComparison.Ordinal)]);
         if (_peerUrls.All.Count == 0 || _peerUrls.All.Any(url => url.Member.Length == 0))
         {
             throw CertCommands.Error($"--{Flag} must give each member as name=URL, such as n1=https://10.0.0.1:2380");

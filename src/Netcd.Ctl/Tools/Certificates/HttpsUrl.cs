@@ -23,6 +23,11 @@ internal sealed record HttpsUrl(HostName Host, int Port, string HostText)
             throw CertCommands.Error($"--{flag}: {text} is not a URL such as https://10.0.0.1:2380");
         }
 
+        if (authority.Contains("://", StringComparison.Ordinal))
+        {
+            throw CertCommands.Error($"--{flag}: {text} has several URLs; separate them with commas");
+        }
+
         if (authority.StartsWith('[') && authority.Contains('%'))
         {
             throw CertCommands.Error(

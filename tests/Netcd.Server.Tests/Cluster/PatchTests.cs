@@ -1,3 +1,4 @@
+using System.Text;
 using Netcd.Disk;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Repair;
@@ -82,6 +83,24 @@ public sealed class PatchTests
     }
 
     [Fact]
+    public async Task A_member_keeps_its_pieces_while_its_only_sound_peer_is_behind()
+    {
+        await using var cluster = await FillAndStopAsync(keysOfC: 2);
+        var behind = await cluster.RestartAsync("c");
+        cluster.Network.Status = Encoding.UTF8.GetBytes($$"""{"sendsRepairs":true,"commitIndex":{{behind.Progress.CommitIndex}}}""");
+        SingleMember.Flip(cluster.DiskOf("a"), SegmentOf(cluster.DiskOf("a")), TextOf(5));
+        SingleMember.Flip(cluster.DiskOf("b"), SegmentOf(cluster.DiskOf("b")), TextOf(15));
+
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => cluster.TickUntilDoneAsync(cluster.RestartAsync("a")));
+        await cluster.StopAsync("c");
+        await RestartAllAsync(cluster);
+
+        Assert.Contains("too far behind", refusal.Message, StringComparison.Ordinal);
+        await cluster.TickUntilAsync(() => V3ReplicationTests.Read(cluster["c"], $"k{Keys - 1}") is not null, "all keys");
+        await AssertWholeAsync(cluster);
+    }
+
+    [Fact]
     public async Task A_start_takes_a_value_from_its_own_wal()
     {
         await using var cluster = await FillAndStopAsync();
@@ -149,19 +168,24 @@ public sealed class PatchTests
     private static string SegmentOf(MemoryFileSystem disk) =>
         $"{Wal}/{disk.List(Wal).Single(static name => name.EndsWith(".wal", StringComparison.Ordinal))}";
 
-    private static async Task<RunningCluster> FillAndStopAsync()
+    private static async Task<RunningCluster> FillAndStopAsync(int keysOfC = Keys)
     {
         var cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true, Repairs = true }, Names);
         for (var key = 0; key < Keys; key++)
         {
             await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), $"k{key}", ValueOf(key));
             await cluster.TickUntilAsync(() => cluster.Members.All(member => V3ReplicationTests.Read(member, $"k{key}") != null), "a key");
+            if (key + 1 == keysOfC)
+            {
+                await cluster.StopAsync("c");
+            }
         }
 
-        foreach (var name in Names)
+        await cluster.StopAsync("a");
+        await cluster.StopAsync("b");
+        foreach (var disk in Names.Select(cluster.DiskOf))
         {
-            await cluster.StopAsync(name);
-            cluster.DiskOf(name).WriteAll("/data/member/taken-over", []); // So that the log is not replayed from its first entry.
+            disk.WriteAll("/data/member/taken-over", []); // So that the log is not replayed from its first entry.
         }
 
         return cluster;

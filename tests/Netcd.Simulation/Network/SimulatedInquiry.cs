@@ -33,7 +33,8 @@ internal sealed class SimulatedInquiry(
         timeout,
         member => Encoding.UTF8.GetBytes(
             (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{")
-            + (member.IsStateDamaged ? "\"stateDamaged\":true," : "") + $$"""
+            + (member.IsStateDamaged ? "\"stateDamaged\":true," : "")
+            + $"\"commitIndex\":{member.Progress.CommitIndex}," + $$"""
             "sendsRepairs":true,"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}
             """));
 

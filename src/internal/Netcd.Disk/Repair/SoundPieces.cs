@@ -26,14 +26,22 @@ public sealed class SoundPieces(IFileSystem fileSystem, DataDirectoryOptions opt
 
     /// <summary>Like <see cref="ReadRevisions"/>, but also searches the whole WAL for the puts of damaged values.</summary>
     public IReadOnlyList<RevisionCopy> RecoverRevisions(RevisionId first, RevisionId last) =>
-        new DamagedBackend(fileSystem, BackendPath).Copy(first, last, new LoggedPuts(fileSystem, ListSegments(firstIndex: 0)));
+        new DamagedBackend(fileSystem, BackendPath).Copy(first, last, new LoggedPuts(fileSystem, ListSegments(firstIndex: 0, suffix: "")));
 
     /// <summary>Returns the last committed entries of a range that follow each other. Empty if the very last is not among them.</summary>
-    public IReadOnlyList<Entry> ReadEntries(ulong first, ulong last)
+    /// <remarks>The segments that are set aside may have more.</remarks>
+    public IReadOnlyList<Entry> ReadEntries(ulong first, ulong last) =>
+        ReadRun(first, last, suffix: "") is { Count: > 1 } entries ? entries : ReadRun(first, last, RepairFiles.AsideSuffix);
+
+    /// <summary>Returns the entries from an index on that the WAL shows to be committed. Damage leaves gaps.</summary>
+    internal IEnumerable<Entry> ReadCommitted(ulong first, string suffix = "") =>
+        CommittedEntries.Read(fileSystem, ListSegments(first, suffix)).Where(entry => entry.Index >= first);
+
+    private List<Entry> ReadRun(ulong first, ulong last, string suffix)
     {
         var run = new Queue<Entry>();
         var (bytes, end) = (0L, 0UL);
-        foreach (var entry in ReadCommitted(first).Where(entry => entry.Index <= last))
+        foreach (var entry in ReadCommitted(first, suffix).Where(entry => entry.Index <= last))
         {
             if (entry.Index != end + 1)
             {
@@ -57,14 +65,11 @@ public sealed class SoundPieces(IFileSystem fileSystem, DataDirectoryOptions opt
         return [];
     }
 
-    /// <summary>Returns the entries from an index on that the WAL shows to be committed. Damage leaves gaps.</summary>
-    internal IEnumerable<Entry> ReadCommitted(ulong first) =>
-        CommittedEntries.Read(fileSystem, ListSegments(first)).Where(entry => entry.Index >= first);
-
-    private List<string> ListSegments(ulong firstIndex)
+    private List<string> ListSegments(ulong firstIndex, string suffix)
     {
-        var segments = fileSystem.List(_layout.Wal).Select(SegmentName.Parse).OfType<SegmentName>().ToList();
+        var segments = fileSystem.List(_layout.Wal).Where(name => name.EndsWith(suffix, StringComparison.Ordinal))
+            .Select(name => SegmentName.Parse(name[..^suffix.Length])).OfType<SegmentName>().ToList();
         var skipped = segments.FindLastIndex(segment => segment.Index <= firstIndex);
-        return [.. segments.Skip(skipped).Select(segment => Path.Combine(_layout.Wal, segment.ToString()))];
+        return [.. segments.Skip(skipped).Select(segment => Path.Combine(_layout.Wal, $"{segment}{suffix}"))];
     }
 }

@@ -194,12 +194,13 @@ internal sealed class StartRepair(
             {
                 Require(found.Owner.Check(peers), cause);
                 var sources = peers.Survey.Peers.Where(peer => isBegun || peer.Status is not { IsStateDamaged: true }).ToList();
-                if (found.LogStart is not null && sources.Exists(static peer => peer.Status is { SendsRepairs: true }))
+                var senders = sources.FindAll(peer => found.LogStart is not null && peer.Status is { SendsRepairs: true });
+                if (senders.Exists(peer => isBegun || !(peer.Status?.CommitIndex < found.LogStart?.Index)))
                 {
                     return (peers, KeepsLog: true);
                 }
 
-                if (peers.AreQuorum && sources.Count > 0)
+                if (senders.Count == 0 && peers.AreQuorum && sources.Count > 0) // A sender that is behind will catch up.
                 {
                     return (peers, KeepsLog: false);
                 }
@@ -221,6 +222,8 @@ internal sealed class StartRepair(
         { Survey.Peers: [_, ..] running } when running.All(static peer => peer.Status is { IsStateDamaged: true }) =>
             "every member that responds is damaged too. Start a sound one, or wait until they have repaired themselves. If none is "
             + "left, restore a backup",
+        { Survey.Peers: [_, ..] running } when running.All(peer => peer.Status?.CommitIndex < found.LogStart?.Index) =>
+            "every member that responds is too far behind. Start the others, even if they are damaged too, and then this member",
         { CanBeQuorum: false } =>
             "that takes a quorum without it, and the other voter alone is none. Restart that one with --force-new-cluster. Then move "
             + "this member's data directory and its log away, and start it with --rejoin",

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Transport;
@@ -17,6 +18,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>Whether damage keeps it from sending a snapshot.</summary>
     public bool IsStateDamaged { get; init; }
 
+    /// <summary>No snapshot that it sends is newer than this; null if it does not say.</summary>
+    public ulong? CommitIndex { get; init; }
+
     /// <summary>Returns null if the response is not such a status.</summary>
     public static NetcdPeerStatus? Parse(byte[] json)
     {
@@ -32,6 +36,8 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                 {
                     SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
                     IsStateDamaged = root.TryGetProperty("stateDamaged", out _),
+                    CommitIndex = root.TryGetProperty("commitIndex", out var commit)
+                        && ulong.TryParse($"{commit}", CultureInfo.InvariantCulture, out var index) ? index : null,
                 }
                 : null;
         }

@@ -1,8 +1,11 @@
 #!/usr/bin/python3
-"""Measures the figures of docs/performance.md and the READMEs, and writes them there: bench/figures.py [--only PATTERNS] NETCD
+"""Measures the figures of docs/performance.md, bench/README.md and the READMEs, and writes them there.
 
-A row names its own source in its last cell, or in a comment there: "`WORKLOAD OPTIONS`: METRIC" is a row of Netcd.LoadTest. The tables
-of disks.py and neighbours.py follow a comment with the script's name. All of it takes half an hour, as root on an idle machine.
+    bench/figures.py [--only PATTERNS] NETCD
+
+A row names its own source in its last cell, or in a comment there: "`WORKLOAD OPTIONS`: METRIC" is a row of Netcd.LoadTest. In
+bench/README.md, a row begins with workload and metric, and the command above its table has the options. The tables of disks.py and
+neighbours.py follow a comment with the script's name. All of it takes an hour, as root on an idle machine.
 """
 import argparse
 import re
@@ -14,9 +17,11 @@ from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-PAGES = [ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "README.zh-CN.md"]
+PAGES = [ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "README.zh-CN.md", ROOT / "bench/README.md"]
 ETCD = str(ROOT / "artifacts/etcd-3.5/etcd")
 SOURCE = re.compile(r"`([^`]+)`: ([^|]+?)(?: -->)? \|$")
+COMMAND = re.compile(r"^dotnet run .*Netcd.LoadTest -- --only '?([^' ]+)'? ?(.*)$")
+DEFAULTS = re.compile(r" --rounds 3\b| --seconds 2\b")
 SCRIPT_TABLE = re.compile(r"(<!-- (\w+\.py) -->\n\n.*\n.*\n)(?:\|.*\n)+")
 FLOODS = {
     "small puts": "2,000 small puts in flight",
@@ -28,7 +33,13 @@ FLOODS = {
 
 def run(*command: str) -> str:
     print("figures:", *command, file=sys.stderr)
-    return subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False).stdout
+    output = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False).stdout
+    print(output, file=sys.stderr)
+    return output
+
+
+def is_match(name: str, patterns: str) -> bool:
+    return any(fnmatch(name, pattern) for pattern in patterns.split(","))
 
 
 def split_cells(row: str) -> list[str]:
@@ -47,18 +58,36 @@ def run_workload(netcd: str, source: str) -> dict[str, list[str]]:
     return rows
 
 
+def measure(netcd: str, source: str, metric: str) -> list[str]:
+    """Returns the cells of a row: netcd's value, etcd's, the ratio and its range."""
+    if not (values := run_workload(netcd, source).get(metric)):
+        raise SystemExit(f"figures: {source} has no metric '{metric}'")
+    ours, theirs, ratio, spread = values
+    return [ours, theirs, f"**{ratio}**" if ratio.startswith("0.") else ratio, "one round" if "--rounds 1" in source else spread]
+
+
+def fill_workload_row(row: str, above: list[str], netcd: str, is_chosen: Callable[[str], bool]) -> str:
+    """Replaces the cells after a workload and its metric, if the table compares with etcd and a command of its section runs that."""
+    section = above[max((number for number, line in enumerate(above) if line.startswith("#")), default=0):]
+    if not row.startswith("| ") or not any(line.startswith("| workload | metric | netcd | etcd |") for line in section):
+        return row
+    title, metric, *old = split_cells(row)
+    workload = title.removesuffix(", TLS")
+    for command in filter(None, map(COMMAND.match, section)):
+        if is_match(workload, command[1]) and ("--tls" in command[2]) == (title != workload) and is_chosen(workload):
+            source = DEFAULTS.sub("", f"{workload} {command[2]}").strip()
+            return f"| {' | '.join([title, metric, *measure(netcd, source, metric)[:len(old)]])} |"
+    return row
+
+
 def fill_row(row: str, netcd: str, is_chosen: Callable[[str], bool]) -> str:
     """Replaces the cells between a row's title and its source."""
     if not (match := SOURCE.search(row)) or not is_chosen(match[1]):
         return row
-    if not (values := run_workload(netcd, match[1]).get(match[2])):
-        raise SystemExit(f"figures: {match[1]} has no metric '{match[2]}'")
-    ours, theirs, ratio, spread = values
+    ours, theirs, ratio, spread = measure(netcd, match[1], match[2])
     title, *old, last = split_cells(row)
-    ratio = f"**{ratio}**" if ratio.startswith("0.") else ratio
     if last.endswith("-->"):
         return f"| {title} | {ours} | {theirs} | {ratio} {last[last.index('<!--'):]} |"
-    spread = "one round" if "--rounds 1" in match[1] else spread
     return f"| {' | '.join([title, *[ours, theirs, ratio, spread][:len(old)], last])} |"
 
 
@@ -88,7 +117,7 @@ def main() -> None:
     scripts = {"disks.py": measure_disks, "neighbours.py": measure_neighbours}
 
     def is_chosen(source: str) -> bool:
-        return any(fnmatch(source.split()[0], pattern) for pattern in options.only.split(","))
+        return is_match(source.split()[0], options.only)
 
     def fill_table(match: re.Match[str]) -> str:
         if not is_chosen(match[2]):
@@ -101,7 +130,7 @@ def main() -> None:
     for page in PAGES:
         rows = page.read_text(encoding="utf-8").split("\n")
         for number, row in enumerate(rows):
-            rows[number] = fill_row(row, options.netcd, is_chosen)
+            rows[number] = fill_workload_row(fill_row(row, options.netcd, is_chosen), rows[:number], options.netcd, is_chosen)
             page.write_text("\n".join(rows), encoding="utf-8")  # An interrupted run keeps what it has measured.
         page.write_text(SCRIPT_TABLE.sub(fill_table, "\n".join(rows)), encoding="utf-8")
 

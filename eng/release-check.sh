@@ -1,12 +1,15 @@
 #!/bin/bash
 # Runs what a release needs beyond eng/test.sh, and ends with one table. Takes about two hours; needs root, Debian and micromamba.
-#   eng/release-check.sh [CHECK...]      default: all, as listed below
-# It builds the packages first, and tests their native file. Each check has its log in artifacts/release-check.
+#   eng/release-check.sh [--no-build] [CHECK...]      default: all, as listed below
+# It builds the packages first, and tests their native file. --no-build goes on with the files and the table of the last run, if that
+# was of the same commit. Each check has its log in artifacts/release-check.
 set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 all=(packages random soak chaos replace upgrade client-runtimes kubernetes kubernetes-soak chart compose backup alerts etcd-e2e wine)
+first=(build)
+[ "${1:-}" != --no-build ] || { first=(); shift; }
 [ $# -gt 0 ] || set -- "${all[@]}"
 for check; do
     [[ " ${all[*]} " == *" $check "* ]] || { echo "release-check: unknown check '$check'; there are: ${all[*]}" >&2; exit 2; }
@@ -49,27 +52,38 @@ run_check() {
     esac
 }
 
-rm -rf "$logs"
-mkdir -p "$logs"
-row='%-16s %-8s %8s  %s\n'
-# shellcheck disable=SC2059 # The format is the constant above.
-table=$(printf "$row" check result seconds log)
+commit=$(git rev-parse HEAD)
+if [ ${#first[@]} -gt 0 ]; then
+    rm -rf "$logs"
+    mkdir -p "$logs"
+    echo "$commit" >"$logs/commit"
+elif [ "$(cat "$logs/commit" 2>/dev/null)" != "$commit" ] || ! grep -qs ^passed "$logs/build.result"; then
+    echo "release-check: --no-build needs a run that has built this commit" >&2
+    exit 2
+fi
+
 status=0
-is_built=true
-for check in build "$@"; do
+for check in "${first[@]}" "$@"; do
     echo "release-check: $check"
-    started=$SECONDS
-    if ! $is_built; then
-        result='not run'
-    elif run_check "$check" >"$logs/$check.log" 2>&1; then
-        result=passed
-    else
+    started=$SECONDS result=passed
+    rm -rf "${logs:?}/$check"
+    if ! run_check "$check" >"$logs/$check.log" 2>&1; then
         result=FAILED status=1
         tail -n 20 "$logs/$check.log"
-        [ "$check" != build ] || is_built=false
     fi
-    # shellcheck disable=SC2059
-    table+=$'\n'$(printf "$row" "$check" "$result" $((SECONDS - started)) "$logs/$check.log")
+    echo "$result $((SECONDS - started))" >"$logs/$check.result"
+    [ "$check $result" != "build FAILED" ] || break
 done
-echo "$table"
+
+print_row() { printf '%-16s %-8s %8s  %s\n' "$@"; }
+echo "commit $commit"
+print_row check result seconds log
+for check in build "${all[@]}"; do
+    if [ -f "$logs/$check.result" ]; then
+        read -r result seconds <"$logs/$check.result"
+        print_row "$check" "$result" "$seconds" "$logs/$check.log"
+    else
+        print_row "$check" 'not run' '' ''
+    fi
+done
 exit "$status"

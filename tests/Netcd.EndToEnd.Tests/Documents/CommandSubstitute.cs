@@ -36,7 +36,7 @@ internal sealed partial record CommandSubstitute(string Command, string Replacem
         new("dotnet run -c Release --project bench/Netcd.PauseTest", "check_program bench/Netcd.PauseTest/Program.cs",
             "It fills 2.5 GB of memory."),
         new("bench/disks.py", "check_program bench/disks.py", "It measures for minutes."),
-        new("bench/figures.py", "check_program bench/figures.py", "It measures for half an hour."),
+        new("bench/figures.py", "check_program bench/figures.py", "It measures for an hour."),
         new("bench/neighbours.py", "check_program bench/neighbours.py", "It measures for minutes."),
         new("bench/kubernetes.sh", "check_script bench/kubernetes.sh", "It downloads Kubernetes and measures for minutes."),
         new("dotnet run --project tests/Netcd.Simulation -c Release", "simulate_once", "One seed will do."),

@@ -277,8 +277,8 @@ public sealed class Member : IAsyncDisposable
             }
         }
 
-        Damage? DamageAtStart(Exception failure) => failure is MemberStartException { IsOutvoted: true }
-            ? new Damage(DamagedPart.Backend, options.DataDirectory, Offset: null, "a majority of the members has other v3 keys")
+        Damage? DamageAtStart(Exception failure) => failure is MemberStartException { Outvoting: { } finding }
+            ? new Damage(DamagedPart.Backend, options.DataDirectory, Offset: null, finding)
             : DamageOf(failure);
     }
 

@@ -331,10 +331,13 @@ public sealed class RepairTests
         await CorruptionCheckTests.DivergeAsync(cluster, member => member == cluster["a"] ? "damaged" : "right");
         await PutMoreAsync(cluster);
         await cluster.StopAsync("a");
+        var log = new RecordingLog();
+        cluster.Loggers = log;
 
         var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
         await cluster.PublishedAsync();
 
+        Assert.True(log.Has($"{member.Id} found data inconsistency with peers"), log.All); // etcd's words, which monitors look for.
         Assert.Equal("right", V3ReplicationTests.Read(member, "diverged"));
     }
 

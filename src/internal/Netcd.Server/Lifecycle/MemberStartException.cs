@@ -6,6 +6,6 @@ public sealed class MemberStartException(string message) : InvalidOperationExcep
     /// <summary>Whether the member is damaged, and cannot repair itself now. A later start may.</summary>
     internal bool IsRepairRefused { get; init; }
 
-    /// <summary>Whether a majority has other v3 keys than this member.</summary>
-    internal bool IsOutvoted { get; init; }
+    /// <summary>What the corruption check has found, if a majority has other v3 keys than this member.</summary>
+    internal string? Outvoting { get; init; }
 }

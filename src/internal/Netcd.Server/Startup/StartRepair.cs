@@ -59,7 +59,7 @@ internal sealed class StartRepair(
     {
         var note = _repairs.ReadNote();
         _begun++;
-        _isOutvoted = failure is MemberStartException { IsOutvoted: true };
+        _isOutvoted = failure is MemberStartException { Outvoting: not null };
 
         // A log that db is ahead of reads well, but has lost its end.
         var isLogLost = note?.Step == RepairStep.FetchLog || (damage.Part == DamagedPart.Wal && failure is DataDirectoryException);

@@ -23,11 +23,11 @@ internal static class InitialCorruptionCheck
         }
         else if (dispute.Blamed.Contains(peers.Self) || dispute.Blamed.Contains(MemberId.None))
         {
+            var finding = $"{peers.Self} found data inconsistency with peers at revision {hash.Revision}: {dispute.Description}";
             throw new MemberStartException(
-                $"{peers.Self} found data inconsistency with peers at revision {hash.Revision}: {dispute.Description}. "
-                + "Remove the damaged member and add it again with an empty data directory, or restore the cluster from a backup")
+                $"{finding}. Remove the damaged member and add it again with an empty data directory, or restore the cluster from a backup")
             {
-                IsOutvoted = dispute.Blamed.Contains(peers.Self),
+                Outvoting = dispute.Blamed.Contains(peers.Self) ? finding : null,
             };
         }
         else

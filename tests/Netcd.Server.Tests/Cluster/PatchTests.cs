@@ -1,12 +1,15 @@
 using System.Text;
 using Netcd.Disk;
 using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Reading;
 using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 using Netcd.Server.Repair;
 using Netcd.Server.Tests.Repair;
 using Netcd.TestKit.Files;
+using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -51,6 +54,68 @@ public sealed class PatchTests
         await RestartAllAsync(cluster);
 
         await AssertWholeAsync(cluster);
+    }
+
+    [Theory]
+    [InlineData(Backend)]
+    [InlineData(Wal)]
+    public async Task Stopped_members_that_each_cannot_read_a_sector_heal_each_other(string where)
+    {
+        await using var cluster = await FillAndStopAsync();
+        foreach (var (number, disk) in Names.Select(cluster.DiskOf).Index())
+        {
+            SingleMember.Break(disk, where == Wal ? SegmentOf(disk) : Backend, TextOf((6 * number) + 4));
+        }
+
+        await RestartAllAsync(cluster);
+
+        await AssertWholeAsync(cluster);
+    }
+
+    [Fact]
+    public async Task A_running_member_mends_a_sector_that_it_cannot_read()
+    {
+        await using var cluster = await FillAndStopAsync();
+        var member = (await RestartAllAsync(cluster))[0];
+
+        SingleMember.Break(cluster.DiskOf("a"), Backend, TextOf(7));
+        member.Scrubber.Request();
+        await cluster.TickUntilAsync(() => member.Repair.Count == 1, "the repair");
+
+        await AssertWholeAsync(cluster);
+    }
+
+    [Theory]
+    [InlineData(4)]
+    [InlineData(5)]
+    public async Task A_patched_log_names_the_members_of_its_snapshot_from_cluster_version_3_5_on(int minor)
+    {
+        await using var cluster = await FillAndStopAsync(
+            options => options with { SnapshotCount = 20, RequestedVersion = new Version(3, minor) });
+        var disk = cluster.DiskOf("a");
+        var reader = new DirectoryReader(disk, new DataDirectoryOptions { Path = "/data" });
+        var marker = ReadLastMarker();
+        SingleMember.Flip(disk, SegmentOf(disk), TextOf(3));
+
+        await cluster.RestartAsync("a");
+
+        Assert.Single(reader.ReadRecords(), static record => record.Snapshot is not null);
+        Assert.Equal(marker, ReadLastMarker());
+        Assert.Equal(minor == 5, marker is [0x08, _, 0x10, _, 0x1a, ..]);
+
+        // The data of its record: index, term and members.
+        byte[] ReadLastMarker()
+        {
+            var records = reader.ReadRecords().ToList();
+            var at = records.FindLastIndex(static record => record.Snapshot is not null);
+            var frame = new ProtoReader(disk.ReadAll(records[at].File).AsSpan((int)(records[at].Offset + 8)..(int)records[at + 1].Offset));
+            while (frame.Next() && frame.Field != 3)
+            {
+                frame.Skip();
+            }
+
+            return frame.Bytes().ToArray();
+        }
     }
 
     [Fact]
@@ -168,9 +233,11 @@ public sealed class PatchTests
     private static string SegmentOf(MemoryFileSystem disk) =>
         $"{Wal}/{disk.List(Wal).Single(static name => name.EndsWith(".wal", StringComparison.Ordinal))}";
 
-    private static async Task<RunningCluster> FillAndStopAsync(int keysOfC = Keys)
+    private static Task<RunningCluster> FillAndStopAsync(int keysOfC = Keys) => FillAndStopAsync(static options => options, keysOfC);
+
+    private static async Task<RunningCluster> FillAndStopAsync(Func<MemberOptions, MemberOptions> adapt, int keysOfC = Keys)
     {
-        var cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true, Repairs = true }, Names);
+        var cluster = await RunningCluster.BootstrapAsync(options => adapt(options with { ServesV3 = true, Repairs = true }), Names);
         for (var key = 0; key < Keys; key++)
         {
             await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), $"k{key}", ValueOf(key));

@@ -77,6 +77,10 @@ internal static class SingleMember
     public static void Zero(MemoryFileSystem files, string path, string text) =>
         OffsetsOf(files, path, text).ForEach(offset => Write(files, path, offset / PageBytes * PageBytes, new byte[PageBytes]));
 
+    /// <summary>Makes each sector unreadable that has a text.</summary>
+    public static void Break(MemoryFileSystem files, string path, string text) =>
+        OffsetsOf(files, path, text).ForEach(offset => files.BreakSector(path, offset));
+
     public static void Write(MemoryFileSystem files, string path, long offset, ReadOnlySpan<byte> bytes)
     {
         using var file = files.Open(path, FileOpenMode.Edit);

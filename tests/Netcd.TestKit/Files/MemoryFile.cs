@@ -20,6 +20,11 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
         }
 
         var count = (int)Math.Min(buffer.Length, content.Length - offset);
+        if (node.BadSectors.Exists(sector => Overlaps(sector, offset, count)))
+        {
+            throw FaultCounter.CreateError("read", Path, offset, DiskError.InputOutput);
+        }
+
         content.Slice((int)offset, count).CopyTo(buffer);
         return count;
     }
@@ -36,6 +41,7 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
                 }
 
                 node.Write(offset, copy);
+                node.BadSectors = node.BadSectors.RemoveAll(sector => Overlaps(sector, offset, copy.Length));
             },
             onFailure: () => node.Write(offset, copy.AsSpan(0, PartialWriteLength(offset, copy.Length))));
     }
@@ -59,6 +65,9 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
             node.LockedBy = null;
         }
     }
+
+    private static bool Overlaps(long sector, long offset, int bytes) =>
+        sector < offset + bytes && offset < sector + MemoryNode.SectorBytes;
 
     /// <summary>Returns how many bytes a failing write stores: about half, up to a sector boundary.</summary>
     private static int PartialWriteLength(long offset, int bytes)

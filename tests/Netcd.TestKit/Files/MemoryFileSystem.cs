@@ -126,6 +126,15 @@ public sealed class MemoryFileSystem : IFileSystem
         }
     }
 
+    /// <summary>Fails every read of the sector at an offset, until it is written again or the machine crashes.</summary>
+    public void BreakSector(string path, long offset)
+    {
+        lock (_gate)
+        {
+            _names[path].BadSectors = _names[path].BadSectors.Add(offset - (offset % MemoryNode.SectorBytes));
+        }
+    }
+
     internal void CountSync(string path)
     {
         Interlocked.Increment(ref _syncs);

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Netcd.TestKit.Files;
 
 /// <summary>One simulated file or directory: its visible content, its durable content, and the unsynced changes between the two.</summary>
@@ -22,6 +24,9 @@ internal sealed class MemoryNode(bool isDirectory)
 
     /// <summary>The open file that holds the lock.</summary>
     public MemoryFile? LockedBy { get; set; }
+
+    /// <summary>The offsets of the sectors that cannot be read.</summary>
+    public ImmutableList<long> BadSectors { get; set; } = [];
 
     public ReadOnlySpan<byte> Content => _content.Span;
 

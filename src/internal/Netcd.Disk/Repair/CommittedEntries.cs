@@ -16,7 +16,7 @@ internal static class CommittedEntries
         uint? crc = null;
         foreach (var path in segments)
         {
-            using var file = fileSystem.Open(path, FileOpenMode.Observe);
+            using var file = new TolerantFile(fileSystem.Open(path, FileOpenMode.Observe));
             var reader = new SegmentReader(file, crc); // One that ends early breaks the chain of checksums at the next.
             while (true)
             {

@@ -7,20 +7,13 @@ public sealed class LogPatch
 {
     private readonly SoundTail _tail;
     private readonly EntryId _snapshot;
+    private readonly SnapshotMetadata? _members;
     private readonly Dictionary<ulong, Entry> _own = [];
     private readonly Stack<Entry> _found = [];
     private long _bytesLeft;
 
-    private LogPatch(SoundTail tail, EntryId snapshot, IEnumerable<Entry> own, long bytesMax)
-    {
-        (_tail, _snapshot, _bytesLeft) = (tail, snapshot, bytesMax);
-        foreach (var entry in own.Where(entry => entry.Index < tail.Start.Index))
-        {
-            _own[entry.Index] = entry;
-        }
-
-        AddOwn();
-    }
+    private LogPatch(SoundTail tail, EntryId snapshot, SnapshotMetadata? members, long bytesMax) =>
+        (_tail, _snapshot, _members, _bytesLeft) = (tail, snapshot, members, bytesMax);
 
     /// <summary>The newest entries that are missing, and the one after them; null if none is.</summary>
     public (ulong First, ulong Last)? Wanted => Oldest.Index <= _snapshot.Index + 1
@@ -32,22 +25,31 @@ public sealed class LogPatch
     /// <summary>Returns null if the log cannot be made whole in this way.</summary>
     /// <param name="tail">The end of the log.</param>
     /// <param name="snapshot">The newest sound snapshot.</param>
+    /// <param name="members">Its members in a cluster of version 3.5 or later, otherwise null.</param>
     /// <param name="own">Has the rest of the log.</param>
-    /// <param name="bytesMax">It takes no more than about this from others.</param>
-    public static LogPatch? Begin(SoundTail tail, EntryId snapshot, SoundPieces own, long bytesMax)
+    /// <param name="bytesMax">It collects no more than about this.</param>
+    public static LogPatch? Begin(SoundTail tail, EntryId snapshot, SnapshotMetadata? members, SoundPieces own, long bytesMax)
     {
         ArgumentNullException.ThrowIfNull(tail);
         ArgumentNullException.ThrowIfNull(own);
-        try
+        if (tail.IsFromEtcd || snapshot.Index > tail.Commit)
         {
-            return tail.IsFromEtcd || snapshot.Index > tail.Commit
-                ? null
-                : new LogPatch(tail, snapshot, own.ReadCommitted(snapshot.Index + 1), bytesMax);
+            return null;
         }
-        catch (IOException failure) when (Damage.Of(failure) is not null)
+
+        var patch = new LogPatch(tail, snapshot, members, bytesMax);
+        foreach (var entry in own.ReadCommitted(snapshot.Index + 1).Where(entry => entry.Index < tail.Start.Index))
         {
-            return null; // The device cannot read an earlier segment.
+            patch._own[entry.Index] = entry;
+            patch._bytesLeft -= entry.Data.Length;
+            if (patch._bytesLeft < 0)
+            {
+                return null; // Newer snapshots are lost.
+            }
         }
+
+        patch.AddOwn();
+        return patch;
     }
 
     /// <summary>Takes entries of another member. Returns false unless they end with one of this log, which vouches for them.</summary>
@@ -72,7 +74,7 @@ public sealed class LogPatch
     }
 
     /// <summary>Returns the whole log from the snapshot on. Nothing may be <see cref="Wanted"/>.</summary>
-    public SoundTail Finish() => _tail.From(_snapshot, _found);
+    public SoundTail Finish() => _tail.From(_snapshot, _members, _found);
 
     private void AddOwn()
     {

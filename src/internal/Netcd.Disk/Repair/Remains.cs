@@ -28,7 +28,7 @@ public sealed class Remains : IDisposable
                 if (SegmentName.Parse(name) is { } segment)
                 {
                     _segments.Add(new LockedSegment(segment, fileSystem.Open(Path.Combine(_layout.Wal, name), FileOpenMode.Read)));
-                    Scan(_segments[^1].File);
+                    Scan(new TolerantFile(_segments[^1].File));
                 }
             }
         }
@@ -65,8 +65,8 @@ public sealed class Remains : IDisposable
     public (ulong Index, IEnumerable<ReadOnlyMemory<byte>> Data)? FindSnapshot() =>
         OpenSnapshot() is var (_, snapshot) ? (snapshot.Metadata.Id.Index, snapshot.ReadData(_fileSystem)) : null;
 
-    /// <summary>Returns the last entry of the newest sound snapshot; <see cref="EntryId.Zero"/> if there is none.</summary>
-    public EntryId FindSnapshotId() => OpenSnapshot()?.File.Metadata.Id ?? EntryId.Zero;
+    /// <summary>Returns the last entry and the members of the newest sound snapshot, or null.</summary>
+    public SnapshotMetadata? FindSnapshotMetadata() => OpenSnapshot()?.File.Metadata;
 
     /// <summary>Returns the members that <c>db</c> and the newest sound snapshot name, as far as they can be read.</summary>
     public IReadOnlyList<(string Path, IReadOnlyList<MemberId> Members)> ListStates()
@@ -90,11 +90,11 @@ public sealed class Remains : IDisposable
     {
         var isFromEtcd = new MemberMarkers(_fileSystem, _layout.Member).TakenOver.IsSet;
         var starts = _markers.Distinct().OrderBy(static marker => marker.Index).ToLookup(marker => MeasureFrom(marker) <= bytesMax);
-        var failedIn = new HashSet<int>();
+        var damagedFrom = int.MinValue;
         foreach (var start in starts[true].Concat(starts[false].Reverse()))
         {
             // An etcd's db may have data that is in no log, as after "etcdctl migrate".
-            if (TryRead(start, failedIn) is { } log && !(start == EntryId.Zero && (isFromEtcd || log.IsFromEtcd)))
+            if (TryRead(start, ref damagedFrom) is { } log && !(start == EntryId.Zero && (isFromEtcd || log.IsFromEtcd)))
             {
                 return start;
             }
@@ -104,8 +104,9 @@ public sealed class Remains : IDisposable
     }
 
     /// <summary>Returns what follows the damage in the part of the log that a start reads, or null if that is of no use.</summary>
-    public SoundTail? FindSoundTail() => SoundTail.Find(
-        _segments[Math.Max(0, FirstSegmentOf(_markers.DefaultIfEmpty().MaxBy(static marker => marker.Index)))..]);
+    /// <param name="bytesMax">If its entries take more, it begins at a later snapshot.</param>
+    public SoundTail? FindSoundTail(long bytesMax) => SoundTail.Find(
+        _segments[Math.Max(0, FirstSegmentOf(_markers.DefaultIfEmpty().MaxBy(static marker => marker.Index)))..], bytesMax);
 
     public void Dispose() => _segments.ForEach(static segment => segment.Dispose());
 
@@ -134,10 +135,10 @@ public sealed class Remains : IDisposable
     private long MeasureFrom(EntryId start) => _segments.Skip(FirstSegmentOf(start)).Sum(static segment => segment.File.Length);
 
     /// <param name="start">The marker.</param>
-    /// <param name="failedIn">The first segments of the reads that met a damaged record. No other marker there can do better.</param>
-    private WalContents? TryRead(EntryId start, HashSet<int> failedIn)
+    /// <param name="damagedFrom">The first segment of a read that met a damaged record. No marker up to there can do better.</param>
+    private WalContents? TryRead(EntryId start, ref int damagedFrom)
     {
-        if (failedIn.Contains(FirstSegmentOf(start)))
+        if (FirstSegmentOf(start) <= damagedFrom)
         {
             return null;
         }
@@ -153,7 +154,7 @@ public sealed class Remains : IDisposable
         {
             if (!reader.HasGap)
             {
-                failedIn.Add(FirstSegmentOf(start));
+                damagedFrom = FirstSegmentOf(start);
             }
 
             return null;
@@ -163,28 +164,21 @@ public sealed class Remains : IDisposable
     private void Scan(IFile segment)
     {
         var reader = new SegmentReader(segment, crc: null);
-        try
+        for (var position = 0; reader.Next() && RecordValidator.FindProblem(reader.Type, reader.Data, position) is null; position++)
         {
-            for (var position = 0; reader.Next() && RecordValidator.FindProblem(reader.Type, reader.Data, position) is null; position++)
+            IsLogUsed |= reader.Type is RecordType.Entry or RecordType.State;
+            if (reader.Type == RecordType.Metadata)
             {
-                IsLogUsed |= reader.Type is RecordType.Entry or RecordType.State;
-                if (reader.Type == RecordType.Metadata)
-                {
-                    Identity = WalMetadataCodec.Decode(reader.Data);
-                }
-                else if (reader.Type == RecordType.SnapshotMarker)
-                {
-                    _markers.Add(SnapshotMarkerCodec.Decode(reader.Data));
-                }
-                else if (reader.Type == RecordType.Entry && EntryCodec.Decode(reader.Data) is { Type: EntryType.ConfChange } change)
-                {
-                    _confChanges.Add(change);
-                }
+                Identity = WalMetadataCodec.Decode(reader.Data);
             }
-        }
-        catch (DiskFailedException failure) when (Damage.Of(failure) is not null)
-        {
-            // The records before it were read.
+            else if (reader.Type == RecordType.SnapshotMarker)
+            {
+                _markers.Add(SnapshotMarkerCodec.Decode(reader.Data));
+            }
+            else if (reader.Type == RecordType.Entry && EntryCodec.Decode(reader.Data) is { Type: EntryType.ConfChange } change)
+            {
+                _confChanges.Add(change);
+            }
         }
     }
 }

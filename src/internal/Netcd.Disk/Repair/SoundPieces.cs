@@ -39,6 +39,11 @@ public sealed class SoundPieces(IFileSystem fileSystem, DataDirectoryOptions opt
 
     private List<Entry> ReadRun(ulong first, ulong last, string suffix)
     {
+        if (!ListSegmentNames(suffix).Exists(segment => segment.Index <= last))
+        {
+            return []; // They are purged.
+        }
+
         var run = new Queue<Entry>();
         var (bytes, end) = (0L, 0UL);
         foreach (var entry in ReadCommitted(first, suffix).Where(entry => entry.Index <= last))
@@ -65,10 +70,15 @@ public sealed class SoundPieces(IFileSystem fileSystem, DataDirectoryOptions opt
         return [];
     }
 
+    private List<SegmentName> ListSegmentNames(string suffix) =>
+    [
+        .. fileSystem.List(_layout.Wal).Where(name => name.EndsWith(suffix, StringComparison.Ordinal))
+            .Select(name => SegmentName.Parse(name[..^suffix.Length])).OfType<SegmentName>(),
+    ];
+
     private List<string> ListSegments(ulong firstIndex, string suffix)
     {
-        var segments = fileSystem.List(_layout.Wal).Where(name => name.EndsWith(suffix, StringComparison.Ordinal))
-            .Select(name => SegmentName.Parse(name[..^suffix.Length])).OfType<SegmentName>().ToList();
+        var segments = ListSegmentNames(suffix);
         var skipped = segments.FindLastIndex(segment => segment.Index <= firstIndex);
         return [.. segments.Skip(skipped).Select(segment => Path.Combine(_layout.Wal, $"{segment}{suffix}"))];
     }

@@ -13,12 +13,12 @@ public sealed class SoundTail
     private const int WriteBytes = 1 << 20;
 
     private readonly List<Entry> _entries = [];
+    private readonly long _bytesMax;
     private HardState _state;
+    private SnapshotMetadata? _members; // For the marker of the start.
     private ulong _floor; // The tail must begin after this index.
 
-    private SoundTail()
-    {
-    }
+    private SoundTail(long bytesMax) => _bytesMax = bytesMax;
 
     /// <summary>A committed entry. Any snapshot from here on replaces all that is lost.</summary>
     public EntryId Start => _entries[0].Id;
@@ -32,20 +32,14 @@ public sealed class SoundTail
 
     /// <summary>Returns null if the damage is too near the end.</summary>
     /// <param name="segments">The last segments of the log, oldest first.</param>
-    internal static SoundTail? Find(IReadOnlyList<LockedSegment> segments)
+    /// <param name="bytesMax">If the entries take more, the tail begins at a later snapshot.</param>
+    internal static SoundTail? Find(IReadOnlyList<LockedSegment> segments, long bytesMax)
     {
-        var tail = new SoundTail();
+        var tail = new SoundTail(bytesMax);
         uint? crc = null;
-        try
+        foreach (var segment in segments)
         {
-            foreach (var segment in segments)
-            {
-                crc = tail.ReadSegment(segment.File, crc, isNewest: segment == segments[^1]);
-            }
-        }
-        catch (DiskFailedException failure) when (failure.Error == DiskError.InputOutput)
-        {
-            return null;
+            crc = tail.ReadSegment(new TolerantFile(segment.File), crc, isNewest: segment == segments[^1]);
         }
 
         tail._entries.RemoveAll(entry => entry.Index <= tail._floor);
@@ -70,10 +64,11 @@ public sealed class SoundTail
 
     /// <summary>Returns the tail that begins at a snapshot instead.</summary>
     /// <param name="snapshot">A committed entry.</param>
+    /// <param name="members">Its members in a cluster of version 3.5 or later, otherwise null.</param>
     /// <param name="between">The entries after it and before <see cref="Start"/>.</param>
-    internal SoundTail From(EntryId snapshot, IEnumerable<Entry> between)
+    internal SoundTail From(EntryId snapshot, SnapshotMetadata? members, IEnumerable<Entry> between)
     {
-        var longer = new SoundTail { _state = _state };
+        var longer = new SoundTail(_bytesMax) { _state = _state, _members = members };
         longer._entries.Add(new Entry { Type = EntryType.Normal, Id = snapshot });
         longer._entries.AddRange(between.Concat(_entries.Where(entry => entry.Index > snapshot.Index)));
         Invariant.Holds(longer._entries.Index().All(next => next.Item.Index == snapshot.Index + (ulong)next.Index));
@@ -86,7 +81,7 @@ public sealed class SoundTail
         var records = new RecordWriter();
         records.AddCrc();
         records.AddMetadata(identity);
-        records.AddSnapshotMarker(Start);
+        records.AddSnapshotMarker(Start, _members);
         foreach (var entry in _entries.Skip(1))
         {
             records.AddEntry(entry);
@@ -106,7 +101,7 @@ public sealed class SoundTail
     }
 
     /// <summary>Returns the checksum at the end of the segment, or null if that is damaged. A missing segment breaks the chain.</summary>
-    private uint? ReadSegment(IFile file, uint? crc, bool isNewest)
+    private uint? ReadSegment(TolerantFile file, uint? crc, bool isNewest)
     {
         var reader = new SegmentReader(file, crc);
         var lastSave = new LastSaveTracker();
@@ -120,7 +115,8 @@ public sealed class SoundTail
 
             IsFromEtcd = reader.EndsPadded ?? IsFromEtcd;
             var (verdict, _) = TailExaminer.Examine(file, reader, lastSave.HasMarks);
-            if (reader.Offset > 0 && (verdict == TailVerdict.Clean || (verdict == TailVerdict.Torn && isNewest)))
+            var isTorn = verdict == TailVerdict.Torn && isNewest && file.UnreadableEnd <= reader.Offset; // That may hide later writes.
+            if (reader.Offset > 0 && (verdict == TailVerdict.Clean || isTorn))
             {
                 return reader.Crc;
             }
@@ -162,6 +158,10 @@ public sealed class SoundTail
         else if (SnapshotMarkerCodec.Decode(reader.Data) is var marker && !_entries.Exists(entry => entry.Id == marker))
         {
             _floor = Math.Max(_floor, marker.Index); // A leader's snapshot may have replaced the entries up to there.
+        }
+        else if (_entries.Sum(static entry => (long)entry.Data.Length) > _bytesMax)
+        {
+            _entries.RemoveAll(entry => entry.Index < Math.Min(marker.Index, _state.Commit));
         }
     }
 }

@@ -11,80 +11,38 @@ internal static class LaterWriteScanner
         Complete,
     }
 
-    /// <summary>Returns the offset in <paramref name="tail"/> of the first record of a later write, or null if there is none.</summary>
-    /// <param name="tail">The bytes after the start of the bad record.</param>
+    /// <summary>Returns the offset of the first record of a later write, or null if there is none.</summary>
+    /// <param name="frames">Those after the start of the bad record.</param>
     /// <param name="hasMarks">Whether writes may have overlapped their syncs. Then only a second sync mark is proof.</param>
-    public static int? Find(ReadOnlySpan<byte> tail, bool hasMarks)
+    public static long? Find(FrameScanner frames, bool hasMarks)
     {
         var phase = WritePhase.Commits;
         var markCount = 0;
-        ReadOnlySpan<byte> previousState = [];
-        for (var offset = 0; offset < tail.Length - FrameHeader.Bytes;)
+        byte[] previousState = [];
+        for (var previousEnd = 0L; frames.Next(); previousEnd = frames.End)
         {
-            if (!TryParseFrame(tail[offset..], out var type, out var data, out var frameBytes))
-            {
-                previousState = [];
-                offset++;
-                continue;
-            }
-
-            if (type == RecordType.State && !data.IsEmpty && data.SequenceEqual(previousState))
+            var state = frames.Record.Type == RecordType.State ? frames.DataHead.ToArray() : [];
+            if (state is not [] && frames.Offset == previousEnd && state.AsSpan().SequenceEqual(previousState))
             {
                 if (++markCount == 2)
                 {
-                    return offset;
+                    return frames.Offset;
                 }
             }
             else if (!hasMarks)
             {
-                if (Next(phase, type) is not { } next)
+                if (Next(phase, frames.Record.Type) is not { } next)
                 {
-                    return offset;
+                    return frames.Offset;
                 }
 
                 phase = next;
             }
 
-            previousState = type == RecordType.State ? data : [];
-            offset += frameBytes;
+            previousState = state;
         }
 
         return null;
-    }
-
-    /// <summary>Returns the end and the checksum of the first frame, which need not be sound; null if there is none.</summary>
-    public static (int End, uint Crc)? FindFrame(ReadOnlySpan<byte> bytes)
-    {
-        for (var offset = 0; offset < bytes.Length - FrameHeader.Bytes; offset++)
-        {
-            if (TryParseFrame(bytes[offset..], out _, out _, out var frameBytes)
-                && FrameHeader.TryParse(bytes[offset..], out var header)
-                && RecordLayout.TryParse(bytes.Slice(offset + FrameHeader.Bytes, header.RecordBytes), out var layout))
-            {
-                return (offset + frameBytes, layout.Crc);
-            }
-        }
-
-        return null;
-    }
-
-    private static bool TryParseFrame(ReadOnlySpan<byte> input, out RecordType type, out ReadOnlySpan<byte> data, out int frameBytes)
-    {
-        type = default;
-        data = [];
-        frameBytes = 0;
-        if (!FrameHeader.TryParse(input, out var header) || header.RecordBytes == 0 ||
-            header.FrameBytes > input.Length ||
-            !RecordLayout.TryParse(input.Slice(FrameHeader.Bytes, header.RecordBytes), out var layout) ||
-            layout.Bytes != header.RecordBytes)
-        {
-            return false;
-        }
-
-        type = layout.Type;
-        data = input.Slice(FrameHeader.Bytes, header.RecordBytes)[layout.DataStart..];
-        frameBytes = (int)header.FrameBytes;
-        return true;
     }
 
     /// <summary>Returns the phase after a record of this type, or null if the record starts another write.</summary>

@@ -9,12 +9,18 @@ namespace Netcd.Disk.Segments;
 /// <param name="Bytes">The length of the record, derived from its fields rather than from the frame header.</param>
 internal readonly record struct RecordLayout(RecordType Type, uint Crc, int DataStart, int Bytes)
 {
+    /// <summary>The fields before the data take no more than this.</summary>
+    public const int HeadBytesMax = 33;
+
     private const byte TypeTag = 0x08;
     private const byte CrcTag = 0x10;
     private const byte DataTag = 0x1a;
 
     /// <summary>Parses the fields in the order in which every etcd writes them. Returns false for anything else.</summary>
-    public static bool TryParse(ReadOnlySpan<byte> input, out RecordLayout layout)
+    public static bool TryParse(ReadOnlySpan<byte> input, out RecordLayout layout) => TryParse(input, input.Length, out layout);
+
+    /// <summary>Parses the fields from the first bytes of a record, whose data may extend to <paramref name="bytesMax"/>.</summary>
+    public static bool TryParse(ReadOnlySpan<byte> input, int bytesMax, out RecordLayout layout)
     {
         layout = default;
         var position = 0;
@@ -26,7 +32,7 @@ internal readonly record struct RecordLayout(RecordType Type, uint Crc, int Data
 
         ulong dataBytes = 0;
         if (position < input.Length && input[position] == DataTag &&
-            (!TryReadField(input, DataTag, ref position, out dataBytes) || dataBytes > (ulong)(input.Length - position)))
+            (!TryReadField(input, DataTag, ref position, out dataBytes) || dataBytes > (ulong)(bytesMax - position)))
         {
             return false;
         }

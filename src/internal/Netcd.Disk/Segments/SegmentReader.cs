@@ -82,14 +82,14 @@ internal sealed class SegmentReader(IFile file, uint? crc)
     /// <returns>False if there is no such frame.</returns>
     public bool TrySkipDamage()
     {
-        var available = Fill((int)Math.Min(file.Length - Offset, Array.MaxLength));
-        if (available == 0 || LaterWriteScanner.FindFrame(View(available)[1..]) is not var (end, crcThere))
+        var frames = new FrameScanner(file, Offset + 1, file.Length);
+        if (!frames.Next())
         {
             return false;
         }
 
-        Offset += 1 + end;
-        Crc = crcThere;
+        (Offset, Crc) = (frames.End, frames.Record.Crc);
+        (_bufferOffset, _bufferCount) = (Offset, 0);
         Problem = null;
         return true;
     }

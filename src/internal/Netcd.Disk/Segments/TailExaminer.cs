@@ -13,10 +13,11 @@ internal sealed class TailExaminer
     private const int SectorBytes = 512;
     private const int ChunkBytes = 1024 * 1024;
 
-    private readonly byte[] _tail; // Extends to one zero sector past the last non-zero byte.
+    private readonly IFile _file;
     private readonly long _offset;
+    private readonly int _bytes; // The tail extends to one zero sector past the last non-zero byte.
 
-    private TailExaminer(byte[] tail, long offset) => (_tail, _offset) = (tail, offset);
+    private TailExaminer(IFile file, long offset, int bytes) => (_file, _offset, _bytes) = (file, offset, bytes);
 
     /// <summary>Classifies what follows the offset at which <paramref name="reader"/> stopped.</summary>
     public static (TailVerdict Verdict, string Problem) Examine(IFile file, SegmentReader reader, bool hasMarks) =>
@@ -42,10 +43,7 @@ internal sealed class TailExaminer
 
         // Read past the last non-zero sector, to distinguish a missing sector from a missing end.
         var tailEnd = Math.Min(file.Length, (end + (2 * SectorBytes)) / SectorBytes * SectorBytes);
-        var tail = new byte[tailEnd - reader.Offset];
-        var count = file.Read(reader.Offset, tail);
-        Raft.Invariant.Holds(count == tail.Length);
-        return new TailExaminer(tail, reader.Offset);
+        return new TailExaminer(file, reader.Offset, (int)Math.Min(tailEnd - reader.Offset, int.MaxValue));
     }
 
     /// <summary>Returns the offset after the last non-zero byte, but at least <paramref name="start"/>.</summary>
@@ -71,14 +69,14 @@ internal sealed class TailExaminer
     {
         if (FindIntactRecord(reader.Crc) is { } recordBytes)
         {
-            var field = Convert.ToHexStringLower(_tail.AsSpan(0, FrameHeader.Bytes));
+            var field = Convert.ToHexStringLower(Read(0, FrameHeader.Bytes));
             return (TailVerdict.Damaged, $"the length field is {field}, but a whole record of {recordBytes} bytes follows");
         }
 
         var problem = reader.Problem ?? "the length field is zero, but other bytes follow";
-        if (LaterWriteScanner.Find(_tail.AsSpan(1), hasMarks) is { } later)
+        if (LaterWriteScanner.Find(new FrameScanner(_file, _offset + 1, _offset + _bytes), hasMarks) is { } later)
         {
-            return (TailVerdict.Damaged, $"{problem}, and records that were written later follow at byte {_offset + 1 + later}");
+            return (TailVerdict.Damaged, $"{problem}, and records that were written later follow at byte {later}");
         }
 
         return (HasMissingSector() ? TailVerdict.Torn : TailVerdict.Damaged, problem);
@@ -87,13 +85,13 @@ internal sealed class TailExaminer
     /// <summary>Returns the length of the record at this offset, if its fields and CRC prove it intact.</summary>
     private int? FindIntactRecord(uint? crc)
     {
-        if (_tail.Length <= FrameHeader.Bytes ||
-            !RecordLayout.TryParse(_tail.AsSpan(FrameHeader.Bytes), out var layout))
+        if (_bytes <= FrameHeader.Bytes ||
+            !RecordLayout.TryParse(Read(FrameHeader.Bytes, RecordLayout.HeadBytesMax), _bytes - FrameHeader.Bytes, out var layout))
         {
             return null;
         }
 
-        var data = _tail.AsSpan(FrameHeader.Bytes, layout.Bytes)[layout.DataStart..];
+        var data = Read(FrameHeader.Bytes + layout.DataStart, layout.Bytes - layout.DataStart);
         return layout.Crc == Crc32C.Update(crc ?? 0, data) ? layout.Bytes : null;
     }
 
@@ -107,20 +105,20 @@ internal sealed class TailExaminer
         var header = new FrameHeader(recordBytes, PaddingBytes: 0); // As netcd writes it.
         Span<byte> field = stackalloc byte[FrameHeader.Bytes];
         header.WriteTo(field);
-        return field[lostBytes..].SequenceEqual(_tail.AsSpan(lostBytes, FrameHeader.Bytes - lostBytes)) ? header : null;
+        return field[lostBytes..].SequenceEqual(Read(lostBytes, FrameHeader.Bytes - lostBytes)) ? header : null;
     }
 
     private bool HasMissingSector()
     {
-        if (_tail.Length < FrameHeader.Bytes)
+        if (_bytes < FrameHeader.Bytes)
         {
             return true;
         }
 
-        var isHeader = FrameHeader.TryParse(_tail, out var header);
-        if (isHeader && header.FrameBytes > _tail.Length)
+        var isHeader = FrameHeader.TryParse(Read(0, FrameHeader.Bytes), out var header);
+        if (isHeader && header.FrameBytes > _bytes)
         {
-            return true; // The rest of the frame is past the end of the file, or in the zeros that the buffer omits.
+            return true; // The rest of the frame is past the end of the file, or in the zeros after the tail.
         }
 
         var frameBytes = isHeader ? header.FrameBytes : FrameHeader.Bytes;
@@ -139,7 +137,15 @@ internal sealed class TailExaminer
     private bool IsZeroSector(int start)
     {
         var from = Math.Max(0, start);
-        var to = Math.Min(_tail.Length, start + SectorBytes);
-        return !_tail.AsSpan(from, to - from).ContainsAnyExcept((byte)0);
+        return !Read(from, start + SectorBytes - from).AsSpan().ContainsAnyExcept((byte)0);
+    }
+
+    /// <summary>Returns bytes of the tail, fewer at its end. A whole tail may be as large as a segment.</summary>
+    private byte[] Read(int start, int bytesMax)
+    {
+        var bytes = new byte[Math.Min(bytesMax, _bytes - start)];
+        var count = _file.Read(_offset + start, bytes);
+        Raft.Invariant.Holds(count == bytes.Length);
+        return bytes;
     }
 }

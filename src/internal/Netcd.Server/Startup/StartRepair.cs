@@ -8,6 +8,7 @@ using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Repair;
+using Netcd.Server.State;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
@@ -62,7 +63,8 @@ internal sealed class StartRepair(
         _isOutvoted = failure is MemberStartException { Outvoting: not null };
 
         // A log that db is ahead of reads well, but has lost its end.
-        var isLogLost = note?.Step == RepairStep.FetchLog || (damage.Part == DamagedPart.Wal && failure is DataDirectoryException);
+        var isLogLost = note?.Step == RepairStep.FetchLog
+            || (damage is { Part: DamagedPart.Wal, Offset: null } && failure is DataDirectoryException);
         var description = damage.Describe();
         MemberLog.FoundDamage(logger, description);
         var step = isLogLost ? RepairStep.DropLog : RepairStep.FetchState;
@@ -140,11 +142,13 @@ internal sealed class StartRepair(
     {
         using var remains = new Remains(files, directory);
         var start = step == RepairStep.FetchState ? remains.FindLogStart(options.Memory.ReplayBytesMax) : null;
-        var tail = step == RepairStep.FetchState && start is null ? remains.FindSoundTail() : null;
+        var tail = step == RepairStep.FetchState && start is null ? remains.FindSoundTail(options.Memory.ReplayBytesMax) : null;
         var urls = note is { Identity: not null } ? note.PeerUrls : RepairPeers.ListUrls(remains, options);
         return new Findings(note?.Identity ?? remains.Identity, urls, start ?? tail?.Start, tail, new RepairOwnerCheck(remains, options))
         {
-            Snapshot = tail is null ? default : remains.FindSnapshotId(),
+            Snapshot = tail is null ? null : remains.FindSnapshotMetadata(),
+            MarkerHasMembers = tail is not null
+                && AppliedState.Load(remains.FindSnapshot()?.Data, readBackend: null).Cluster.View.Features.StoresRaftState,
             HasFilesAside = remains.HasFilesAside,
             HasPolledInVain = remains is { HasLogAside: true, IsLogUsed: false },
         };
@@ -163,7 +167,9 @@ internal sealed class StartRepair(
         {
             Backend = part == DamagedPart.Backend ? BackendPatch.Begin(files, directory) : null,
             Log = part == DamagedPart.Wal && found.Tail is { } tail
-                ? LogPatch.Begin(tail, found.Snapshot, _pieces, options.Memory.ReplayBytesMax)
+                ? LogPatch.Begin(
+                    tail, found.Snapshot?.Id ?? EntryId.Zero, found.MarkerHasMembers ? found.Snapshot : null, _pieces,
+                    2 * options.Memory.ReplayBytesMax)
                 : null,
         };
         return patcher is { Backend: null, Log: null } ? null : patcher;
@@ -296,7 +302,10 @@ internal sealed class StartRepair(
         WalMetadata? Identity, IReadOnlyList<string> Urls, EntryId? LogStart, SoundTail? Tail, RepairOwnerCheck Owner)
     {
         /// <summary>The newest sound snapshot, if there is a <c>Tail</c>.</summary>
-        public EntryId Snapshot { get; init; }
+        public SnapshotMetadata? Snapshot { get; init; }
+
+        /// <summary>Whether the cluster's version stores the members of that snapshot in the WAL too.</summary>
+        public bool MarkerHasMembers { get; init; }
 
         public bool HasFilesAside { get; init; }
 

@@ -4,6 +4,6 @@ namespace Netcd.Raft;
 public sealed class InvariantViolatedException(string condition)
     : InvalidOperationException($"Invariant violated: {condition}")
 {
-    /// <summary>Whether the cause is that this member's disk has lost entries that it had acknowledged.</summary>
-    public bool HasLostEntries { get; init; }
+    /// <summary>If this member's disk has lost entries that it had acknowledged, what shows that; otherwise null.</summary>
+    public string? LostEntries { get; init; }
 }

@@ -312,7 +312,7 @@ public sealed class Member : IAsyncDisposable
             }
 
             var isRestart = directory.IsInitialized && repair is null;
-            var loader = new StartupStateLoader(options, directory, inquiry, logger);
+            var loader = new StartupStateLoader(options, directory, new WalOwnerCheck(options, files), inquiry, logger);
             var start = repair is null ? await loader.LoadAsync(cancellationToken) : loader.Load(repair);
             if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).Features.HasV3Api)
             {
@@ -544,14 +544,24 @@ public sealed class Member : IAsyncDisposable
 
     private void OnFailed(Exception failure)
     {
+        var repairs = RepairsFromPeers && Dialect == Dialect.Etcd34;
+        StoppedForRepair = repairs && (failure is MemberStartException { IsRepairRefused: true } || DamageOf(failure) is not null);
+        if (failure is InvariantViolatedException { LostEntries: { } proof })
+        {
+            // If no quorum lacks the other voter, that has every committed entry, and only its match index is wrong.
+            var voters = Cluster.Members.Values.Where(static member => !member.IsLearner).ToList();
+            var isOneOfTwo = voters.Count == 2 && voters.Exists(voter => voter.Id == Id);
+            StoppedForRepair = repairs && !isOneOfTwo && TryNoteLostEntries();
+            var remedy = StoppedForRepair ? "The member fetches them from its peers when it starts again"
+                : isOneOfTwo ? "The other voter has them. Restart that one, and then start this one: it catches up in the new term"
+                : null;
+            failure = remedy is null
+                ? failure
+                : new IOException($"the data directory has lost entries, or was replaced by an older copy. {proof}. {remedy}.", failure);
+        }
+
         var reason = failure is OutOfMemoryException ? _describeShortage() : failure.Message;
         MemberLog.Failed(_parts.Logger, reason);
-        StoppedForRepair = RepairsFromPeers && Dialect == Dialect.Etcd34 && failure switch
-        {
-            InvariantViolatedException { HasLostEntries: true } => TryNoteLostEntries(),
-            MemberStartException { IsRepairRefused: true } => true,
-            _ => DamageOf(failure) is not null,
-        };
         Release();
         _parts.Lifetime.Complete(failure);
     }
@@ -559,16 +569,6 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Only the leader can tell that a log has lost its end. No later start could.</summary>
     private bool TryNoteLostEntries()
     {
-        var voters = Cluster.Members.Values.Where(static member => !member.IsLearner).ToList();
-        if (voters.Count(voter => voter.Id != Id) < QuorumGuard.QuorumOf(voters.Count))
-        {
-            // No quorum lacks the other voter. So that has every committed entry, and only its match index is wrong.
-            MemberLog.RepairGivesUp(
-                _parts.Logger,
-                "the other voter alone is no quorum. Restart that one, and then start this one: it catches up in the new term");
-            return false;
-        }
-
         var urls = Cluster.Members.Values.Where(other => other.Id != Id).SelectMany(static other => other.PeerUrls);
         try
         {

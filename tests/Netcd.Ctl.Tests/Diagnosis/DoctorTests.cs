@@ -248,6 +248,7 @@ public sealed class DoctorTests
 
     [Theory]
     [InlineData("netcd_server_refuses_writes 1\netcd_server_has_leader 1", "fault", "Member one takes no writes: its disk is full")]
+    [InlineData("netcd_server_refuses_writes 1\nnetcd_server_disk_failed 1", "fault", "Member one takes no writes: it cannot write db")]
     [InlineData("netcd_server_refuses_writes 0\netcd_server_has_leader 0", "fault", "Member one takes no writes: it has no leader")]
     [InlineData("etcd_server_has_leader 1\netcd_server_is_learner 1", "warning", "Member one still catches up")]
     [InlineData("etcd_server_has_leader 1\nnetcd_server_slow_disk 1", "fault", "Member one takes no writes: it waits for its disk")]

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Netcd.Client.V3.Messages;
@@ -6,7 +5,7 @@ using Netcd.Ctl.Tests.Differential;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
-using Netcd.Platform;
+using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.BothApisFixture;
 
@@ -31,7 +30,7 @@ public sealed class DamagedMemberTests : IDisposable
         using (var member = await TestMember.StartNetcdAsync(Data, "--backup-url", backup, "--enable-v2=false"))
         {
             await member.PutAsync("key", "<precious>");
-            await Poll.UntilAsync("db has the value", () => OffsetsOf(Db, "<precious>").Count > 0);
+            await Poll.UntilAsync("db has the value", () => FileText.Has(Db, "<precious>"));
             Assert.Contains("no pass has ended yet", (await member.RunAsync("scrub")).Output, StringComparison.Ordinal);
             var sound = await member.RunAsync("scrub", "--now");
             Assert.True(sound.ExitCode == 0 && sound.Output.Contains("the last pass ended at 2", StringComparison.Ordinal), $"{sound}");
@@ -42,7 +41,7 @@ public sealed class DamagedMemberTests : IDisposable
                     ? ""
                     : null, () => member.Server.Log);
 
-            Flip(Db, "<precious>");
+            FileText.Flip(Db, "<precious>");
             var damaged = await member.RunAsync("--output", "json", "scrub", "--now");
 
             Assert.Equal(5, damaged.ExitCode);
@@ -81,7 +80,7 @@ public sealed class DamagedMemberTests : IDisposable
 
         var wal = Path.Combine(Data, "member", "wal");
         var segment = Directory.GetFiles(wal, "*.wal").Single();
-        Flip(segment, "<lost>");
+        FileText.Flip(segment, "<lost>");
 
         var refused = await RunAsync($"repair --salvage --data-dir {Data}");
         Assert.True(refused.ExitCode == 5 && refused.Errors.Contains("add --without-peers", StringComparison.Ordinal), $"{refused}");
@@ -105,7 +104,7 @@ public sealed class DamagedMemberTests : IDisposable
             await etcd.Server.StopAsync();
         }
 
-        Flip(Directory.GetFiles(Path.Combine(Data, "member", "wal"), "*.wal").Single(), "<precious>");
+        FileText.Flip(Directory.GetFiles(Path.Combine(Data, "member", "wal"), "*.wal").Single(), "<precious>");
         var repairs = new RepairFiles(new PhysicalFileSystem(), new DataDirectoryOptions { Path = Data });
         repairs.Write(new RepairNote(RepairStep.DropLog, Identity: null, PeerUrls: []));
         repairs.SetStateAside();
@@ -141,6 +140,35 @@ public sealed class DamagedMemberTests : IDisposable
     }
 
     [Fact]
+    public async Task No_tool_reads_a_db_amid_a_repair()
+    {
+        using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))
+        {
+            await etcd.PutAsync("key", "value");
+            await etcd.Server.StopAsync();
+        }
+
+        new RepairFiles(new PhysicalFileSystem(), new DataDirectoryOptions { Path = Data })
+            .Write(new RepairNote(RepairStep.FetchLog, Identity: null, PeerUrls: []));
+
+        var output = _directory.Child("output");
+        foreach (var line in (string[])
+        [
+            $"etcdutl snapshot status {Db}", $"etcdutl hashkv {Db}", $"etcdutl snapshot restore {Db} --skip-hash-check --data-dir {output}",
+            $"etcdutl defrag --data-dir {Data}", $"etcdutl backup --data-dir {Data} --backup-dir {output}",
+            $"etcdutl check v2store --data-dir {Data}", $"netcdctl du --snapshot {Db}", $"netcdctl verify --snapshot {Db}",
+            $"netcdctl restore --snapshot {Db} --output-dir {output}",
+        ])
+        {
+            var words = line.Split(' ');
+            var refused = await Netcdctl.RunAsync(words[0], words[1..], input: "");
+            Assert.True(
+                refused.ExitCode != 0 && (refused.Output + refused.Errors).Contains("has not finished a repair", StringComparison.Ordinal),
+                $"{line}: {refused}");
+        }
+    }
+
+    [Fact]
     public async Task Scrub_says_if_no_member_responds()
     {
         var result = await Netcdctl.RunAtAsync($"http://127.0.0.1:{FreePorts.Take()}", "--no-sync", "scrub");
@@ -149,19 +177,4 @@ public sealed class DamagedMemberTests : IDisposable
     }
 
     private static Task<CtlResult> RunAsync(string line) => Netcdctl.RunAsync("netcdctl", line.Trim().Split(' '), input: "");
-
-    /// <summary>Searches the first megabyte, also of a file that a member has locked.</summary>
-    private static List<int> OffsetsOf(string path, string text)
-    {
-        using var file = SystemFiles.Current.OpenUnlocked(path, FileAccess.Read);
-        var bytes = new byte[1 << 20];
-        var content = Encoding.Latin1.GetString(bytes, 0, RandomAccess.Read(file, bytes, fileOffset: 0));
-        return [.. Regex.Matches(content, Regex.Escape(text)).Select(static match => match.Index)];
-    }
-
-    private static void Flip(string path, string text)
-    {
-        using var file = SystemFiles.Current.OpenUnlocked(path, FileAccess.Write);
-        OffsetsOf(path, text).ForEach(offset => RandomAccess.Write(file, "!"u8, offset + 1));
-    }
 }

@@ -130,6 +130,7 @@ public sealed class StartRepairTests
 
         Assert.False(member.StoppedForRepair || cluster.DiskOf("a").FileExists(Note));
         Assert.True(log.Has("Restart that one, and then start this one"), log.All);
+        Assert.False(log.Has("Invariant violated") || log.Has("remove that member"), log.All);
         await cluster.StopAsync("a");
         await cluster.StopAsync("b");
         await cluster.RestartAsync("b");

@@ -101,7 +101,8 @@ public sealed class PeerMessageFuzzTests
     }
 
     private static bool IsLogConflict(Exception failure) =>
-        failure is InvariantViolatedException && failure.Message.Contains("add it again with an empty", StringComparison.Ordinal);
+        failure.GetBaseException() is InvariantViolatedException conflict
+        && conflict.Message.Contains("add it again with an empty", StringComparison.Ordinal);
 
     private static async Task<bool> TrySendAsync(ScriptedMember follower, Message message, byte[] data, byte[] backend)
     {

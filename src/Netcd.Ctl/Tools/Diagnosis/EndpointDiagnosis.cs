@@ -18,7 +18,7 @@ internal static class EndpointDiagnosis
         {
             return new Finding(
                 FindingLevel.Fault,
-                $"{url.OriginalString} is starting, and serves no client yet: it repairs damaged files, or its disk is full",
+                $"{url.OriginalString} is starting, and serves no client yet: it repairs damaged files, or cannot write to its disk",
                 "Keep the other members running. If it takes long, its log says what it waits for.",
                 Alert.NetcdFilesDamaged);
         }

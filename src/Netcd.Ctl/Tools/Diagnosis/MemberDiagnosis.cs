@@ -161,7 +161,12 @@ internal static class MemberDiagnosis
         { IsDiskFull: true } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: its disk is full",
-            "Free space on the disk of its --data-dir. Writes then resume automatically. If it has space, its log names the error.",
+            "Free space on the disk of its --data-dir. Writes then resume automatically.",
+            Alert.NetcdRefusesWrites),
+        { HasDiskFailed: true } => new(
+            FindingLevel.Fault,
+            $"Member {name} takes no writes: it cannot write db",
+            "Its log names the error. Check the disk of its --data-dir and the kernel's log. It keeps trying.",
             Alert.NetcdRefusesWrites),
         { IsDiskStalled: true } => new(
             FindingLevel.Fault,
@@ -185,7 +190,7 @@ internal static class MemberDiagnosis
         _ => new(
             FindingLevel.Fault,
             $"Member {name} responds, but accepts no writes",
-            "It has no leader, or its disk is full: its log names the cause."),
+            "It has no leader, or cannot write to its disk: its log names the cause."),
     };
 
     private static Finding? DamageFinding(string name, MemberHealthMetrics metrics) => metrics switch

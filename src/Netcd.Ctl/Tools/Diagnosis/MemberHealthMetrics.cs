@@ -17,6 +17,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether its disk is full. Only netcd reports this, and it resumes when there is space.</summary>
     public bool? IsDiskFull { get; private init; }
 
+    /// <summary>Whether it cannot write <c>db</c> for another reason, such as an I/O error; netcd only.</summary>
+    public bool HasDiskFailed { get; private init; }
+
     /// <summary>Whether it has recently handed the leadership over because its disk was slow; netcd only.</summary>
     public bool? HasSlowDisk { get; private init; }
 
@@ -112,7 +115,8 @@ internal sealed record MemberHealthMetrics
         bool? Flag(string name) => Number(name) is { } number ? number != 0 : null;
         double? Counter(string name) => Number($"etcd_mvcc_{name}") ?? Number($"etcd_debugging_mvcc_{name}");
 
-        var isDiskFull = Flag("netcd_server_refuses_writes");
+        var hasDiskFailed = Flag("netcd_server_disk_failed") == true;
+        var isDiskFull = hasDiskFailed ? false : Flag("netcd_server_refuses_writes");
 
         // Older netcd versions export these under names that etcd uses for v3 keys.
         var used = isDiskFull is null ? null : Number("netcd_data_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes");
@@ -125,6 +129,7 @@ internal sealed record MemberHealthMetrics
             HasLeader = Flag("etcd_server_has_leader"),
             IsLearner = Flag("etcd_server_is_learner"),
             IsDiskFull = isDiskFull,
+            HasDiskFailed = hasDiskFailed,
             IsDiskStalled = Flag("netcd_server_disk_stalled"),
             CommitWaitSeconds = Number("netcd_disk_backend_wait_seconds"),
             HasSlowDisk = Flag("netcd_server_slow_disk"),

@@ -1,6 +1,7 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
+using Netcd.Disk.Reading;
 using Netcd.Server.Backup;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -18,6 +19,7 @@ internal static class DatabaseFile
 
         try
         {
+            DirectoryReader.RequireNoRepairOf(SourceDirectory.Files, path);
             using var file = SourceDirectory.Files.Open(path, FileOpenMode.Observe);
             return CompressedFileException.FindFormat(file) is { } format
                 ? throw V3Exit.Fail(new CompressedFileException(path, format).Message)

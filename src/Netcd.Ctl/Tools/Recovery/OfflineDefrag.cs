@@ -30,6 +30,7 @@ internal static class OfflineDefrag
             using var netcdLock = await FileLockWaiter.AcquireAsync(
                 () => files.TryLockDirectory(Path.Combine(dataDir, "member")), () => Warn(console, waiting));
             using var etcdLock = await FileLockWaiter.AcquireAsync(() => LockedBackend.TryLock(files, path), () => Warn(console, waiting));
+            reader.RequireNoRepair(); // The member may have begun one meanwhile.
             using var file = files.Open(path, FileOpenMode.Observe);
             var database = new BoltFile(file);
             var before = file.Length;

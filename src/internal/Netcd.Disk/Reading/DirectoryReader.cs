@@ -61,6 +61,18 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         }
     }
 
+    /// <summary>Does the same for a file that is the <c>db</c> of a data directory. Any other file passes.</summary>
+    /// <exception cref="DataDirectoryException">A repair is not finished.</exception>
+    public static void RequireNoRepairOf(IFileSystem fileSystem, string file)
+    {
+        var path = Path.GetFullPath(file);
+        var reader = new DirectoryReader(fileSystem, new DataDirectoryOptions { Path = Path.GetFullPath(Path.Combine(path, "../../..")) });
+        if (reader.Backend == path)
+        {
+            reader.RequireNoRepair();
+        }
+    }
+
     /// <summary>Reads the state that a member would recover, which includes everything acknowledged before the call.</summary>
     /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>
     /// <exception cref="DataDirectoryException">There is no WAL, or a repair is not finished.</exception>

@@ -104,7 +104,7 @@ internal sealed class FollowerHandler(RaftNodeState member)
         $"a follower's log matches its leader's. Leader {message.From} {problem}. A data directory has lost entries, or was replaced "
         + "by an older copy: remove that member from the cluster, and add it again with an empty data directory.")
     {
-        HasLostEntries = isLostHere,
+        LostEntries = isLostHere ? $"Leader {message.From} {problem}" : null,
     };
 
     private void InstallSnapshot(SnapshotMetadata snapshot)

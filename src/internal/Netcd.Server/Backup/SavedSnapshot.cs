@@ -4,6 +4,7 @@ using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
+using Netcd.Disk.Reading;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
 using Netcd.Raft.Log;
@@ -32,9 +33,10 @@ public sealed class SavedSnapshot : IDisposable
     public Version? StorageVersion => Disk.Backend.Schema.StorageVersion.Read(DataCopy.Files, _file.Path);
 
     /// <summary>Opens a file.</summary>
-    /// <exception cref="IOException">The file cannot be opened, or is compressed.</exception>
+    /// <exception cref="IOException">The file cannot be opened, is compressed, or is a <c>db</c> amid a repair.</exception>
     public static SavedSnapshot Open(string path, IFileSystem files)
     {
+        DirectoryReader.RequireNoRepairOf(files, path);
         var file = Directory.Exists(path)
             ? throw new DataDirectoryException(path, "is a directory", "Name a file from \"etcdctl snapshot save\".")
             : files.Open(path, FileOpenMode.Observe);

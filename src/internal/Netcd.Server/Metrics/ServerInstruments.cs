@@ -25,6 +25,9 @@ internal static class ServerInstruments
             "netcd_server_refuses_writes", () => OneIf(member.RejectsWrites),
             unit: null, "Whether or not writes are refused, since the disk is full or db cannot be written. 1 if they are, 0 otherwise.");
         meter.CreateObservableGauge(
+            "netcd_server_disk_failed", () => OneIf(member.BackendRefusal is not null && !member.IsDiskFull),
+            unit: null, "Whether or not db cannot be written although the disk is not full. 1 if so, 0 otherwise.");
+        meter.CreateObservableGauge(
             "netcd_server_slow_disk", () => OneIf(member.HasSlowDisk),
             unit: null, "1 for ten minutes after this member has handed the leadership over because its disk was slow.");
         meter.CreateObservableGauge(

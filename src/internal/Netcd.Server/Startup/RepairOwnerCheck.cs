@@ -12,7 +12,7 @@ namespace Netcd.Server.Startup;
 /// <remarks>Each method returns what is wrong and what to do, or null.</remarks>
 internal sealed class RepairOwnerCheck(Remains remains, MemberOptions options)
 {
-    private const string Remedy = "Give the --wal-dir with which this member was started before, and check that it is mounted";
+    public const string Remedy = "Give the --wal-dir with which this member was started before, and check that it is mounted";
 
     private readonly string _wal = remains.WalPath;
     private readonly bool _hasLog = remains.HasLog;

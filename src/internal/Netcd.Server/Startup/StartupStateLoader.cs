@@ -17,7 +17,7 @@ namespace Netcd.Server.Startup;
 
 /// <summary>Chooses between bootstrapping a cluster, joining one, restarting, and forcing a new cluster.</summary>
 internal sealed class StartupStateLoader(
-    MemberOptions options, DataDirectory directory, IClusterInquiry inquiry, ILogger logger)
+    MemberOptions options, DataDirectory directory, WalOwnerCheck owner, IClusterInquiry inquiry, ILogger logger)
 {
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(1);
 
@@ -112,6 +112,7 @@ internal sealed class StartupStateLoader(
         var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         applied.Cluster.LearnersMax = options.LearnersMax;
         var recovered = PreviewLog(state, applied, releases);
+        owner.Run(identity.Member, state, recovered.View);
         var survey = await CheckPeersAsync(identity, recovered.View, cancellationToken);
         if (options is { CorruptionChecks.ChecksAtStart: true, ForceNewCluster: false }
             && directory is { KeepsV3Data: true, IsFromEtcd: true })

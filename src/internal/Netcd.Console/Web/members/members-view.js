@@ -82,7 +82,7 @@ export function membersView(page) {
       figure('version', detail?.version, (version) =>
         (detail.netcdVersion ? h('span', { title: `etcd ${version}, commit ${detail.commit}` }, `netcd ${detail.netcdVersion}`) : version)),
       figure('clock', clockOf(detail), clockText, Math.abs(clockOf(detail)) > clockMaxMs),
-      figure('disk', detail?.usedBytes, (used) => t(detail.isDiskFull ? 'diskFull' : 'diskUse', { used: bytes(used), free: bytes(detail.freeBytes) }), detail?.isDiskFull),
+      figure('disk', detail?.usedBytes, (used) => t(detail.hasDiskFailed ? 'diskFailed' : detail.refusesWrites ? 'diskFull' : 'diskUse', { used: bytes(used), free: bytes(detail.freeBytes) }), detail?.refusesWrites),
       figure('sync', detail?.syncMs, (ms) => `${number(ms, 1)} ms`, detail?.syncMs > syncMaxMs),
       cell('addresses', member.clientURLs.map((url) => h('div', null, named(url))), 'urls'),
       h('td', { role: 'cell', class: 'wide' }, h('div', { class: 'actions' },

@@ -244,6 +244,7 @@ export default {
   diskUse: '{used}, {free} free',
   inStep: 'in sync',
   diskFull: 'full',
+  diskFailed: 'cannot be written',
   clients: 'Clients',
   clientsHint: 'The totals of the clients of the member that serves this page. netcdctl top shows their rates at all members.',
   clients_client: 'Client',

@@ -233,6 +233,7 @@ export default {
   diskUse: '已用 {used}，剩余 {free}',
   inStep: '一致',
   diskFull: '已满',
+  diskFailed: '无法写入',
   clients: '客户端',
   clientsHint: '提供本页面的成员上各客户端的累计用量。netcdctl top 可显示所有成员上的速率。',
   clients_client: '客户端',

@@ -1,12 +1,14 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Api.Metrics;
+using Netcd.Disk;
 using Netcd.Embedded.Tls;
 using Netcd.Host;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Server;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Startup;
 
 namespace Netcd.Embedded;
 
@@ -65,7 +67,9 @@ public sealed class EmbeddedMember : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="ArgumentException">The options are invalid. The message lists all problems.</exception>
     /// <exception cref="IOException">A port or the data directory is unusable. The message says which and why.</exception>
-    /// <exception cref="InvalidOperationException">The options do not match the data directory or the running cluster.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The options do not match the data directory or the running cluster, or a damaged member does not reach the peers that it needs.
+    /// </exception>
     public static Task<EmbeddedMember> StartAsync(
         EmbeddedMemberOptions options, ILoggerFactory? loggers = null, CancellationToken cancellationToken = default) =>
         Task.Run(
@@ -119,6 +123,12 @@ public sealed class EmbeddedMember : IAsyncDisposable
             if (failure is MemberStartException)
             {
                 throw new InvalidOperationException(failure.Message, failure);
+            }
+
+            if (Damage.Of(failure) is { } damage)
+            {
+                var member = HostOptionsMapping.ToMemberOptions(options);
+                throw new IOException(DamagedStart.Describe(failure, damage, member, dependencies.Files), failure);
             }
 
             throw;

@@ -22,7 +22,7 @@ internal static class HostOptionsMapping
         PeerTls = peerTls is null ? null : new PeerTls(peerTls, TimeProvider.System),
     };
 
-    private static MemberOptions ToMemberOptions(EmbeddedMemberOptions options)
+    public static MemberOptions ToMemberOptions(EmbeddedMemberOptions options)
     {
         var cluster = UrlList.ParseCluster(options.InitialCluster);
         var listenPeerUrls = UrlList.Parse(options.ListenPeerUrls);

@@ -4,6 +4,8 @@ using Netcd.Api;
 using Netcd.Api.Metrics;
 using Netcd.Configuration;
 using Netcd.Discovery;
+using Netcd.Disk;
+using Netcd.Disk.Files;
 using Netcd.Flags;
 using Netcd.Host;
 using Netcd.Host.Ports;
@@ -18,6 +20,7 @@ using Netcd.Rejoining;
 using Netcd.Server;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Startup;
 using Netcd.Server.V2.Auth;
 using Netcd.StatefulSets;
 using Netcd.Telemetry;
@@ -166,7 +169,9 @@ internal sealed class NetcdProcess : IDisposable
         }
         catch (Exception failure) when (failure is IOException or MemberStartException or EntryNotApplicableException)
         {
-            var reason = StartFailure.Describe(failure, _settings);
+            var reason = Damage.Of(failure) is { } damage
+                ? DamagedStart.Describe(failure, damage, MemberOptionsFactory.Create(_settings), new PhysicalFileSystem())
+                : failure.Message;
             HostLog.CannotStart(_logger, reason);
             return Failure;
         }

@@ -1,25 +1,16 @@
-using Netcd.Configuration;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Server.Options;
 using Netcd.Server.Repair;
-using Netcd.Server.Startup;
 
-namespace Netcd.Hosting;
+namespace Netcd.Server.Startup;
 
-/// <summary>Words the last line of a start that has failed.</summary>
-internal static class StartFailure
+/// <summary>Words the failure of a start that has met damage.</summary>
+public static class DamagedStart
 {
-    /// <summary>Returns the failure's message. For a damaged member without peers, it adds the keys and the remedies.</summary>
-    public static string Describe(Exception failure, NetcdSettings settings)
+    /// <summary>Returns the failure's message. For a member without peers, it adds the keys and the remedies.</summary>
+    public static string Describe(Exception failure, Damage damage, MemberOptions options, IFileSystem files)
     {
-        if (Damage.Of(failure) is not { } damage)
-        {
-            return failure.Message;
-        }
-
-        var files = new PhysicalFileSystem();
-        var options = MemberOptionsFactory.Create(settings);
         try
         {
             return IsAlone(files, options) ? $"{failure.Message} {DamageAdvice.AtStart(damage, options, files)}" : failure.Message;
@@ -30,7 +21,7 @@ internal static class StartFailure
         }
     }
 
-    private static bool IsAlone(PhysicalFileSystem files, MemberOptions options)
+    private static bool IsAlone(IFileSystem files, MemberOptions options)
     {
         try
         {

@@ -19,7 +19,7 @@ from store import Store, encode
 
 PASSWORD = "a secret"
 BACKUP_LAG_SECONDS = 10
-SCENARIOS = ("life", "adopt", "copy", "dependency")
+SCENARIOS = ("life", "repair", "adopt", "copy", "dependency")
 SLOW_ELECTIONS = "--set 'extraArgs={--election-timeout=3000}'"
 
 # There is no node, and these would take the pods of one that is missing.
@@ -192,6 +192,48 @@ def lose_quorum_and_restore(space: Namespace, store: Store) -> None:
     excuse_last_writes(space, store, written, lost_at, BACKUP_LAG_SECONDS)
 
 
+def repair_damaged_pods(space: Namespace, home: Path) -> None:
+    """With TLS and users on. No flag names the peers, so a pod that has lost its whole log must find them by their names."""
+    store = Store(space.kubelet, issue_certificate(space, home), PASSWORD)
+    store.start()
+    space.follow("Install", f"--set tls.issuerRef.name=proof {SLOW_ELECTIONS}")
+    before = store.check(3)
+    damage_and_await_repair(space, "store-netcd-1", is_log_lost=False)
+    require(store.check(3) == before, "the repair of db and of the middle of the log has replaced a member")
+    damage_and_await_repair(space, "store-netcd-0", is_log_lost=True)
+    require(store.check(3) == before, "the repair of db and of the whole log has replaced a member")
+    store.stop()
+    require(200 not in store.anonymous_statuses, "a pod has served an anonymous write")
+    report(f"damaged pods have repaired themselves, with the same members and all {len(store.acknowledged)} writes")
+
+
+def damage_and_await_repair(space: Namespace, name: str, is_log_lost: bool) -> None:
+    pod, log = space.kubelet.pods()[name], space.kubelet.log_of(name)
+    member = space.kubelet.folder_of(f"data-{name}") / "data/member"
+    restarts = pod.restarts
+    pod.container.signal("STOP")
+    for path, length in ((member / "snap/db", None), (max(member.glob("wal/*.wal")), None if is_log_lost else 1)):
+        with path.open("r+b") as file:
+            content = file.read(1 << 20)
+            file.seek(content.index(b"/w/") if length else 0)
+            file.write(b"!" * (length or len(content)))
+    pod.container.signal("KILL")
+    was_live = False
+
+    def is_repaired() -> bool:
+        """A kubelet waits for the first sign of life, and kills a container that loses it."""
+        nonlocal was_live
+        is_live = pod.restarts > restarts and pod.passes("livenessProbe")
+        require(is_live or not was_live, f"{name} has failed its liveness probe during the repair")
+        was_live = is_live
+        return is_live and "repair: finished" in log.read_text()
+
+    wait_until(f"{name} to repair itself", is_repaired)
+    way = "fetching all data" if is_log_lost else "fetching a snapshot"
+    require(f"repair: {way}" in log.read_text(), f"{name} was not repaired by {way}")
+    require(pod.restarts == restarts + 1, f"{name} has needed {pod.restarts - restarts} starts")
+
+
 def adopt_volumes(space: Namespace) -> None:
     """Begins with etcd in a StatefulSet that has the names, the paths and the user of Bitnami's chart."""
     domain = f"store-etcd-headless.{space.name}.svc.cluster.local"
@@ -312,6 +354,8 @@ def main() -> int:
         for scenario in arguments.scenarios or SCENARIOS:
             if scenario == "life":
                 run_life_cycle(enter("new"), machine.home)
+            elif scenario == "repair":
+                repair_damaged_pods(enter("damaged"), machine.home)
             elif scenario == "adopt":
                 adopt_volumes(enter("old"))
             elif scenario == "copy":

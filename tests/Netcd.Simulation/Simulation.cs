@@ -255,6 +255,11 @@ internal sealed class Simulation
             V3Watchers.Add(new SimulatedV3Watcher(this, random.Fork(), number: 1, SimulatedV3Keys.DrawPrefix(random)));
         }
 
+        if (Damage is not null)
+        {
+            _clients.Add(new SimulatedColdClient(this, random.Fork()));
+        }
+
         // A planted bug may fork the log, and must break its own rule rather than one that replays the log.
         if (_parameters is { ServesV3: true, HasV3Users: true } && _options.Bug is null)
         {

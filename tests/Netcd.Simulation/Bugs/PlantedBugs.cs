@@ -32,6 +32,7 @@ internal static class PlantedBugs
         ["forget-abstention"] = _ => new ForgottenAbstention(),
         ["skip-term-poll"] = _ => new UnpolledTerm(),
         ["vote-without-log"] = _ => new VoteWithoutLog(),
+        ["mend-wrong-page"] = _ => new WrongPage(),
     };
 
     public static IReadOnlyCollection<string> Names => Known.Keys;

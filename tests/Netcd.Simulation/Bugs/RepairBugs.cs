@@ -1,3 +1,4 @@
+using Netcd.Disk.Files;
 using Netcd.Raft.Messages;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Network;
@@ -48,4 +49,21 @@ internal sealed class VoteWithoutLog : RepairBug
             MessageType.PreVoteResponse => [message with { Reject = false, Term = message.Term + 1 }],
             _ => [message],
         };
+}
+
+/// <summary>A mended leaf is written one page too far.</summary>
+internal sealed class WrongPage : RepairBug
+{
+    private const int PageBytes = 4096;
+
+    private bool _isMending;
+
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.RepairsMend];
+
+    /// <summary>The write before it keeps the old page.</summary>
+    public override void OnWrite(IFile file, long offset, ReadOnlySpan<byte> data)
+    {
+        file.Write(_isMending && file.Path.EndsWith("/db", StringComparison.Ordinal) ? offset + PageBytes : offset, data);
+        _isMending = file.Path.Contains(".damaged", StringComparison.Ordinal);
+    }
 }

@@ -8,6 +8,7 @@ namespace Netcd.Simulation.Checks;
 internal sealed class AllChecks
 {
     private readonly Simulation _simulation;
+    private readonly RepairChecks? _repairs;
 
     public AllChecks(Simulation simulation, TimeSpan electionTimeout, TimeSpan clockDifferenceMax)
     {
@@ -16,6 +17,11 @@ internal sealed class AllChecks
         Clients = new V2ResponseChecks(History, clockDifferenceMax);
         Members.NewEvent = storeEvent => Clients.OnEvent(storeEvent, simulation.Timeline.Now);
         simulation.Network.Sent = Members.OnSend;
+        if (simulation.Damage is { } damage)
+        {
+            _repairs = new RepairChecks(damage.CountHarms);
+            simulation.Network.Sent += _repairs.OnSend;
+        }
     }
 
     public V2ReferenceHistory History { get; } = new();
@@ -28,6 +34,7 @@ internal sealed class AllChecks
 
     public void OnStart(Host host)
     {
+        _repairs?.OnStart(host);
         Members.OnStart(host);
         V3.OnStart(host);
         V3.Observe(host, host.Member!, _simulation.Timeline.Now); // It has just started.
@@ -36,6 +43,7 @@ internal sealed class AllChecks
 
     public void AfterIteration(Host host, Member member)
     {
+        _repairs?.AfterIteration(host, member);
         Members.AfterIteration(host, member);
         V3.Observe(host, member, _simulation.Timeline.Now);
         PollWatchers(host);

@@ -84,6 +84,12 @@ internal enum Rule
     /// <summary>No two objects of a backup are uploaded with the same name, whatever the store does about it.</summary>
     NoObjectOverwritten,
 
+    /// <summary>A fetched snapshot leaves the acknowledged entries after it in the log.</summary>
+    RepairsKeepTheLog,
+
+    /// <summary>What a member has repaired in <c>db</c> is not found again, unless the disk has damaged it anew.</summary>
+    RepairsMend,
+
     /// <summary>After all faults are healed, members accept writes and converge.</summary>
     Recovery,
 }

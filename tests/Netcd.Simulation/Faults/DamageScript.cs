@@ -1,5 +1,8 @@
 using Netcd.Disk.Files;
+using Netcd.Raft.Messages;
 using Netcd.Server;
+using Netcd.Simulation.Clients.V3;
+using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
 using Netcd.TestKit.Files;
 
@@ -24,14 +27,16 @@ internal sealed class DamageScript(Simulation simulation, ulong seed)
 
     public void Start(TimeSpan until)
     {
+        simulation.Network.Arriving = _random.Percent(50) ? WithholdCommit : null;
         for (var count = 1 + _random.Below(4); count > 0 && until > FirstAt; count--)
         {
+            Action<Host> harm = _random.Percent(25) ? PrepareColdValue : Prepare;
             var hostCount = _random.Percent(60) ? 1 : 2 + _random.Below(2);
             simulation.Timeline.At(_random.Between(FirstAt, until), () =>
             {
                 for (var i = 0; i < hostCount; i++)
                 {
-                    Prepare(_random.Pick(simulation.Hosts));
+                    harm(_random.Pick(simulation.Hosts));
                 }
             });
         }
@@ -39,6 +44,8 @@ internal sealed class DamageScript(Simulation simulation, ulong seed)
 
     /// <summary>Whether a host may have damage that it has not repaired.</summary>
     public bool IsHarmed(Host host) => _harms.Exists(harm => harm.Host == host && !harm.IsHealed);
+
+    public int CountHarms(Host host) => _harms.Count(harm => harm.Host == host);
 
     /// <summary>Call it after each iteration of a member.</summary>
     public void Observe(Host host, Member member)
@@ -84,13 +91,19 @@ internal sealed class DamageScript(Simulation simulation, ulong seed)
 
     private static bool IsScrubbedClean(Member member) => member.Scrubber.Status is { IsRunning: false, Damage: [], Failure: null };
 
+    /// <summary>A leader may tell late what is committed. Then a fetched snapshot lies amid entries that are only acknowledged.</summary>
+    private static Message WithholdCommit(SimulatedTransport at, Message message) =>
+        message.Type is MessageType.Append or MessageType.Heartbeat && at.Process.Driver?.Node is { AwaitsState: true } node
+            ? message with { Commit = Math.Min(message.Commit, node.CommitIndex) }
+            : message;
+
     /// <summary>Remembers what <c>db</c> holds now, for a write that will be lost.</summary>
     private void Prepare(Host host)
     {
         var earlier = host.Files.FileExists(Backend) ? host.Files.ReadAll(Backend) : [];
         simulation.Timeline.After(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(1.5)), () =>
         {
-            if (simulation.IsQuiet || !host.HasPublished || _harms.Count(harm => harm.Host == host) >= PerHostMax)
+            if (simulation.IsQuiet || !host.HasPublished || CountHarms(host) >= PerHostMax)
             {
                 return;
             }
@@ -115,29 +128,55 @@ internal sealed class DamageScript(Simulation simulation, ulong seed)
             if (names.Count > 0)
             {
                 var name = _random.Percent(70) ? names[^1] : _random.Pick(names);
-                Damage(host, $"/data/member/{folder}/{name}", suffix == "db" ? earlier : [], isNewest: name == names[^1]);
+                for (var count = folder == "wal" && _random.Percent(40) ? 2 : 1; count > 0 && CountHarms(host) < PerHostMax; count--)
+                {
+                    Damage(host, $"/data/member/{folder}/{name}", suffix == "db" ? earlier : [], isNewest: name == names[^1]);
+                }
             }
         });
     }
 
-    private void Damage(Host host, string path, byte[] earlier, bool isNewest)
+    /// <summary>Restarts a member, since it keeps its newest values in memory. Then hits one that entries compare.</summary>
+    private void PrepareColdValue(Host host)
     {
-        var kind = _random.Pick(Enum.GetValues<DamageKind>());
-        var content = host.Files.FileExists(path) ? host.Files.ReadAll(path) : [];
-        if (FileDamage.Draw(kind, path, content, earlier, _random) is not var (offset, bytes))
+        if (simulation.IsQuiet || !host.HasPublished || !host.CutPower(CrashKind.LoseUnsynced))
         {
             return;
         }
 
-        var isInLog = path.EndsWith(".wal", StringComparison.Ordinal);
-        if (isInLog && _harms.Exists(harm => harm.Host == host && harm.Path == path && !harm.IsHealed))
+        host.Start();
+        simulation.Timeline.After(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(1.5)), () =>
         {
-            return; // It might hit the sync marks that tell the first damage from a torn write.
+            if (!simulation.IsQuiet && host.Member is not null && !host.Files.IsFull && CountHarms(host) < PerHostMax)
+            {
+                Damage(host, Backend, earlier: [], isNewest: true, SimulatedColdClient.Filler);
+            }
+        });
+    }
+
+    private void Damage(Host host, string path, byte[] earlier, bool isNewest, ReadOnlySpan<byte> aim = default)
+    {
+        var kind = _random.Pick(Enum.GetValues<DamageKind>());
+        var content = host.Files.FileExists(path) ? host.Files.ReadAll(path) : [];
+        var isInLog = path.EndsWith(".wal", StringComparison.Ordinal);
+        var others = _harms.Where(harm => isInLog && harm.Host == host && harm.Path == path).Select(static harm => harm.Change)
+            .Where(other => other.IsIn(content)).ToList();
+        var sound = content.ToArray();
+        others.ForEach(other => other.Sound.CopyTo(sound, other.Offset));
+        if (FileDamage.Draw(kind, path, sound, earlier, aim, _random) is not var (offset, bytes))
+        {
+            return;
+        }
+
+        var change = new FileChange(kind, offset, sound[offset..(offset + bytes.Length)], bytes);
+        if (others.Count > 0 && FileDamage.MayLookTorn(sound, [.. others, change]))
+        {
+            return;
         }
 
         var keepsTail = isInLog && isNewest && kind != DamageKind.MisdirectedWrite && !IsHarmed(host)
             && FileDamage.CommitsAnEntryAfter(content, offset + bytes.Length);
-        _harms.Add(new Harm(host, path, LosesLog: isInLog && !keepsTail, host.Member));
+        _harms.Add(new Harm(host, path, LosesLog: isInLog && !keepsTail, host.Member) { Change = change });
         Notes.Add($"{kind} in {host.Name}:{path} at byte {offset}, at {simulation.Timeline.Now.TotalSeconds:F3} s");
         if (host.Member is null)
         {
@@ -156,6 +195,8 @@ internal sealed class DamageScript(Simulation simulation, ulong seed)
     /// <param name="Member">The member that was running then, if any.</param>
     private sealed record Harm(Host Host, string Path, bool LosesLog, Member? Member)
     {
+        public required FileChange Change { get; init; }
+
         public bool IsHealed { get; set; }
     }
 }

@@ -16,6 +16,12 @@ internal enum DamageKind
     MisdirectedWrite,
 }
 
+/// <summary>The damage of one block, with its bytes before and after.</summary>
+internal sealed record FileChange(DamageKind Kind, int Offset, byte[] Sound, byte[] Damaged)
+{
+    public bool IsIn(byte[] content) => Offset < content.Length && content.AsSpan(Offset).StartsWith(Damaged);
+}
+
 /// <summary>Draws the damage of one block of a file.</summary>
 internal static class FileDamage
 {
@@ -30,15 +36,23 @@ internal static class FileDamage
     /// <param name="path">The file.</param>
     /// <param name="content">Its content.</param>
     /// <param name="earlier">What it held some time ago.</param>
+    /// <param name="aim">What must follow the place; empty for any place.</param>
     /// <param name="random">Draws the place.</param>
-    public static (int Offset, byte[] Bytes)? Draw(DamageKind kind, string path, byte[] content, byte[] earlier, SimulationRandom random)
+    public static (int Offset, byte[] Bytes)? Draw(
+        DamageKind kind, string path, byte[] content, byte[] earlier, ReadOnlySpan<byte> aim, SimulationRandom random)
     {
         var isWal = path.EndsWith(".wal", StringComparison.Ordinal);
         var blockBytes = kind == DamageKind.Flip ? 1 : path.EndsWith("db", StringComparison.Ordinal) ? PageBytes : SectorBytes;
         var end = isWal && kind != DamageKind.Flip ? FindProvenEnd(content) - blockBytes : content.Length;
         for (var tries = 0; end > 0 && tries < 200; tries++)
         {
-            var offset = random.Below(end) / blockBytes * blockBytes;
+            var place = random.Below(end);
+            if (!content.AsSpan(place).StartsWith(aim))
+            {
+                continue;
+            }
+
+            var offset = place / blockBytes * blockBytes;
             var old = content.AsSpan(offset, Math.Min(blockBytes, content.Length - offset));
             var bytes = new byte[old.Length];
             var source = kind switch
@@ -57,6 +71,11 @@ internal static class FileDamage
 
         return null;
     }
+
+    /// <summary>Whether one change may hit the sync marks that tell another from a torn write.</summary>
+    public static bool MayLookTorn(byte[] segment, IReadOnlyList<FileChange> changes) =>
+        changes.Any(static change => change.Kind != DamageKind.Flip)
+        && changes.Max(static change => change.Offset + change.Damaged.Length) > FindProvenEnd(segment);
 
     /// <summary>Whether a segment goes on after an offset with an entry that it then commits, and with no snapshot.</summary>
     public static bool CommitsAnEntryAfter(byte[] segment, int offset)

@@ -32,6 +32,9 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
     /// <summary>Called for every message sent.</summary>
     public Action<SimulatedTransport, Message>? Sent { get; set; }
 
+    /// <summary>Replaces a message that arrives at a member.</summary>
+    public Func<SimulatedTransport, Message, Message>? Arriving { get; set; }
+
     /// <summary>Called when a forwarded renewal of a lease reaches a member.</summary>
     public Action<Server.Member, long>? RenewalArrived { get; set; }
 
@@ -202,7 +205,7 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
         trace.Add(((ulong)message.Type << 32) ^ message.Term ^ (message.Previous.Index << 8), timeline.Now);
         other.Process.Execute(() =>
         {
-            foreach (var delivered in bug.OnArrival(this, other, message))
+            foreach (var delivered in bug.OnArrival(this, other, Arriving?.Invoke(other, message) ?? message))
             {
                 if (!other.Receiver.TryReceive(delivered))
                 {

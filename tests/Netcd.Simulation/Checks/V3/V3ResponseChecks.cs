@@ -43,7 +43,7 @@ internal sealed class V3ResponseChecks(V3ReferenceHistory history)
         RequireSame(expected, response.Kvs, request, $"at revision {at}");
     }
 
-    /// <param name="request">A transaction that compares revisions.</param>
+    /// <param name="request">A transaction that compares revisions or values.</param>
     /// <param name="response">The member's response.</param>
     /// <param name="known">The highest revision that any client had seen before.</param>
     public void OnTxn(TxnRequest request, TxnResponse response, long known)

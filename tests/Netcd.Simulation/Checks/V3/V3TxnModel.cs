@@ -13,9 +13,14 @@ internal sealed class V3TxnModel(IEnumerable<V3KeyState> before, long revision)
     /// <summary>The changes so far.</summary>
     public List<V3KeyState> Changes { get; } = [];
 
-    /// <summary>Evaluates a comparison of a key's mod revision.</summary>
-    public bool Evaluate(Compare compare) =>
-        (_keys.GetValueOrDefault(compare.Key.ToStringUtf8())?.Modified ?? 0) == compare.ModRevision;
+    /// <summary>Evaluates whether a key's mod revision is equal, or its value is greater.</summary>
+    public bool Evaluate(Compare compare)
+    {
+        var key = _keys.GetValueOrDefault(compare.Key.ToStringUtf8());
+        return compare.Target == Compare.Types.CompareTarget.Value
+            ? key is not null && string.CompareOrdinal(key.Value, compare.Value.ToStringUtf8()) > 0
+            : (key?.Modified ?? 0) == compare.ModRevision;
+    }
 
     /// <summary>Executes a request and returns the keys that its response must contain.</summary>
     public IReadOnlyList<V3KeyState> Execute(RequestOp request)
@@ -42,7 +47,8 @@ internal sealed class V3TxnModel(IEnumerable<V3KeyState> before, long revision)
     {
         var key = put.Key.ToStringUtf8();
         var old = _keys.GetValueOrDefault(key);
-        var updated = new V3KeyState(key, put.Value.ToStringUtf8(), old?.Created ?? revision, revision, (old?.Version ?? 0) + 1, put.Lease);
+        var value = put.IgnoreValue ? old!.Value : put.Value.ToStringUtf8(); // Otherwise the request fails.
+        var updated = new V3KeyState(key, value, old?.Created ?? revision, revision, (old?.Version ?? 0) + 1, put.Lease);
         _keys[key] = updated;
         Changes.Add(updated);
         return old is null ? [] : [old];

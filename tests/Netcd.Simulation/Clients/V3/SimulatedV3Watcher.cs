@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Netcd.Api.V3.Messages;
+using Netcd.Server.State;
 using Netcd.Simulation.Checks.V3;
 using Netcd.Simulation.Running;
 
@@ -48,9 +49,7 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
 
         var stream = new Stream(host.Process!); // A running member has a process.
         _stream = stream;
-        stream.Process.Spawn(() => new InProcessV3Api(member, AuthModel.Root)
-            .Watch(response => ReceiveAsync(stream, response, member.V3.Store.CurrentRevision))
-            .RunAsync(stream.Requests.Reader, CancellationToken.None));
+        stream.Process.Spawn(() => ServeAsync(stream, member));
         Send(stream, new WatchRequest
         {
             CreateRequest = new WatchCreateRequest
@@ -61,6 +60,20 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
                 PrevKv = random.Percent(50),
             },
         });
+    }
+
+    private async Task ServeAsync(Stream stream, Server.Member member)
+    {
+        try
+        {
+            await new InProcessV3Api(member, AuthModel.Root)
+                .Watch(response => ReceiveAsync(stream, response, member.V3.Store.CurrentRevision))
+                .RunAsync(stream.Requests.Reader, CancellationToken.None);
+        }
+        catch (ValueUnavailableException) when (member.IsDamaged)
+        {
+            _stream = _stream == stream ? null : _stream; // The dispatcher makes it "unavailable", and the client resumes.
+        }
     }
 
     /// <returns>A task that completes when the client has read the response, which may take a while.</returns>

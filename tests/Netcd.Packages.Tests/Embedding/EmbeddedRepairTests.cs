@@ -6,7 +6,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Packages.Tests.Embedding;
 
 /// <summary>A damaged member repairs itself, or tells its program why it cannot.</summary>
-public sealed class DamagedMemberTests : IAsyncLifetime, IDisposable
+public sealed class EmbeddedRepairTests : IAsyncLifetime, IDisposable
 {
     private const string Value = "<precious>";
 

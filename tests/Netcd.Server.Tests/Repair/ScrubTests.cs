@@ -87,6 +87,19 @@ public sealed class ScrubTests
     }
 
     [Fact]
+    public async Task A_flipped_record_type_is_found_although_no_checksum_covers_it()
+    {
+        await using var running = await StartFilledAsync();
+        var segment = FileWith(_files, Wal, "<v2 new>");
+        var second = sizeof(long) + _files.ReadAll(segment)[0];
+        Write(_files, segment, second + sizeof(long) + 1, [33]); // The metadata has type 1.
+
+        var damage = Assert.Single((await ScrubAsync(running)).Damage);
+
+        Assert.Equal((segment, second), (damage.File, damage.Offset));
+    }
+
+    [Fact]
     public async Task Damage_in_an_older_segment_and_in_the_snapshot_is_found_in_one_pass()
     {
         await using var running = await StartFilledAsync();

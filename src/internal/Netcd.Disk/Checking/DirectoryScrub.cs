@@ -53,8 +53,13 @@ internal sealed class DirectoryScrub(
             using var file = fileSystem.Open(path, FileOpenMode.Uncached);
             var reader = new SegmentReader(file, crc: null);
             var counted = 0L;
-            while ((path != newest || reader.Offset < end) && reader.Next())
+            for (var position = 0; (path != newest || reader.Offset < end) && reader.Next(); position++)
             {
+                if (RecordValidator.FindProblem(reader.Type, reader.Data, position) is { } problem)
+                {
+                    throw new WalCorruptException(path, reader.FrameOffset, problem); // The checksum does not cover the type.
+                }
+
                 if (reader.FrameOffset == 0 && previous is { } before && before.Crc != reader.Crc)
                 {
                     throw new WalCorruptException(before.Path, before.Offset, "the next segment does not continue it");

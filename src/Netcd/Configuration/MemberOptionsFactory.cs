@@ -76,7 +76,11 @@ internal static class MemberOptionsFactory
     };
 
     /// <summary>Returns the options to start the member with, now that its directories can be examined.</summary>
-    public static MemberOptions Create(NetcdSettings settings) => settings.Member with { WalDirectory = ResolveWalDirectory(settings) };
+    public static MemberOptions Create(NetcdSettings settings) => settings.Member with
+    {
+        WalDirectory = ResolveWalDirectory(settings),
+        RestartDelayMax = settings.Pod is null ? TimeSpan.Zero : TimeSpan.FromMinutes(5), // The kubelet's back-off.
+    };
 
     /// <summary>Returns the value of --initial-cluster, which defaults to this member alone.</summary>
     public static string InitialClusterText(FlagValues flags) => flags.IsSet(EtcdFlags.InitialCluster)

@@ -166,6 +166,19 @@ public sealed class PatchTests
     }
 
     [Fact]
+    public async Task A_start_waits_for_a_peer_that_its_supervisor_restarts_late()
+    {
+        await using var cluster = await FillAndStopAsync();
+        SingleMember.Zero(cluster.DiskOf("a"), Backend, TextOf(4));
+
+        var start = cluster.StartAsync("a", static options => options with { RestartDelayMax = TimeSpan.FromDays(1) });
+        await cluster.TickAsync(600);
+        await cluster.RestartAsync("b");
+
+        Assert.Equal(ValueOf(4), V3ReplicationTests.Read(await cluster.TickUntilDoneAsync(start), "k4"));
+    }
+
+    [Fact]
     public async Task A_start_takes_a_value_from_its_own_wal()
     {
         await using var cluster = await FillAndStopAsync();

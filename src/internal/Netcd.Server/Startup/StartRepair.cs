@@ -185,6 +185,7 @@ internal sealed class StartRepair(
         await using var serving = found.Identity is { } self && options.ServePieces is { } serve
             ? await serve(new PieceSource(_pieces, self.Cluster, static _ => true, options.Threads).ServeAsync)
             : null;
+        var patience = (PatienceTimeouts * options.ElectionTimeout) + (patcher is null ? TimeSpan.Zero : options.RestartDelayMax);
         var startedAt = time.GetTimestamp();
         RepairPeers? peers;
         do
@@ -214,7 +215,7 @@ internal sealed class StartRepair(
 
             await Task.Delay(options.ElectionTimeout / 4, time, cancellationToken);
         }
-        while (time.GetElapsedTime(startedAt) < PatienceTimeouts * options.ElectionTimeout);
+        while (time.GetElapsedTime(startedAt) < patience);
 
         throw Refusal(cause, DescribeLack(found, peers));
     }

@@ -41,6 +41,11 @@ public sealed class SeedTests(ITestOutputHelper output)
         Assert.NotEqual(0, sum.Repairs);
     }
 
+    [Theory]
+    [InlineData(229)] // A member with a damaged head of its log waited for a snapshot, although its log was whole.
+    public void A_seed_that_has_found_a_fault_in_the_repair_passes(ulong seed) =>
+        Assert.Equal(0, SeedRun.Run(new SimulationOptions { Seed = seed, Damages = true }).Stops);
+
     [Fact]
     [Trait("Takes", "Long")]
     public void A_seed_always_produces_the_same_run()

@@ -94,9 +94,11 @@ internal sealed class StartRepair(
             return null;
         }
 
-        var patcher = note is null && part is { } damaged ? PlanPatch(found, damaged) : null;
+        StartPatcher? patcher = null;
+        StartPatcher? Plan(WalMetadata? member) =>
+            patcher = note is null && part is { } damaged ? PlanPatch(found with { Identity = member }, damaged) : null;
         var isBegun = part is null && found.HasFilesAside;
-        if (await AwaitPeersAsync(found, patcher, isBegun, cause, cancellationToken) is not var (peers, keepsLog))
+        if (await AwaitPeersAsync(found, Plan, isBegun, cause, cancellationToken) is not var (peers, keepsLog))
         {
             CountAttempt(cause, isNewAttempt);
             patcher!.Write(_repairs); // Only a patcher ends the wait without peers.
@@ -180,8 +182,9 @@ internal sealed class StartRepair(
     /// etcds, the log must go: that takes a quorum.
     /// </summary>
     private async Task<(RepairPeers Peers, bool KeepsLog)?> AwaitPeersAsync(
-        Findings found, StartPatcher? patcher, bool isBegun, string cause, CancellationToken cancellationToken)
+        Findings found, Func<WalMetadata?, StartPatcher?> plan, bool isBegun, string cause, CancellationToken cancellationToken)
     {
+        var patcher = plan(found.Identity);
         await using var serving = found.Identity is { } self && options.ServePieces is { } serve
             ? await serve(new PieceSource(_pieces, self.Cluster, static _ => true, options.Threads).ServeAsync)
             : null;
@@ -192,6 +195,12 @@ internal sealed class StartRepair(
         {
             // In this order, a peer that has just started is asked for pieces before it is asked for more.
             peers = await RepairPeers.AskAsync(found.Urls, found.Identity, options, inquiry, cancellationToken);
+            if (found.Identity is null && patcher is null && peers is { Self.IsEmpty: false })
+            {
+                Require(found.Owner.Check(peers), cause);
+                patcher = plan(peers.Identity); // The head of the log is damaged, and the peers know who this is.
+            }
+
             if (patcher is not null && await patcher.TryCollectAsync(cancellationToken))
             {
                 return null;

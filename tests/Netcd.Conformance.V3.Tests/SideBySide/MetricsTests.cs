@@ -181,6 +181,7 @@ public sealed class MetricsTests : IDisposable
             {
                 var lines = (await server.ReadMetricsAsync()).Split('\n');
                 return ValueOf(lines, "etcd_debugging_lease_revoked_total") == "2"
+                    && ValueOf(lines, "etcd_debugging_server_lease_expired_total") == "1" // etcd counts it after the revocation.
                     && ValueOf(lines, "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count") == "1"
                         ? lines
                         : null;

@@ -18,6 +18,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = [ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "README.zh-CN.md", ROOT / "bench/README.md"]
+LOAD_TEST = "bench/Netcd.LoadTest"
 ETCD = str(ROOT / "artifacts/etcd-3.5/etcd")
 SOURCE = re.compile(r"`([^`]+)`: ([^|]+?)(?: -->)? \|$")
 COMMAND = re.compile(r"^dotnet run .*Netcd.LoadTest -- --only '?([^' ]+)'? ?(.*)$")
@@ -50,7 +51,7 @@ def split_cells(row: str) -> list[str]:
 def run_workload(netcd: str, source: str) -> dict[str, list[str]]:
     """Returns netcd's value, etcd's, the ratio and its range, by metric. Failed requests of netcd end the run."""
     workload, *options = source.split()
-    output = run("dotnet", "run", "-c", "Release", "--project", "bench/Netcd.LoadTest", "--", "--netcd", netcd, "--only", workload,
+    output = run("dotnet", "run", "-c", "Release", "--no-build", "--project", LOAD_TEST, "--", "--netcd", netcd, "--only", workload,
                  "--rounds", "3", "--seconds", "2", *options)
     rows = {cells[1]: cells[2:] for cells in map(split_cells, output.splitlines()) if cells[0] == workload}
     if rows.get("INVALID: errors", ["0"])[0] != "0":
@@ -127,6 +128,7 @@ def main() -> None:
         return match[1] + "".join(f"{row}\n" for row in rows)
 
     run("eng/etcd35.sh")
+    subprocess.run(["dotnet", "build", "-c", "Release", LOAD_TEST], cwd=ROOT, check=True)
     for page in PAGES:
         rows = page.read_text(encoding="utf-8").split("\n")
         for number, row in enumerate(rows):

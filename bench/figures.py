@@ -102,10 +102,10 @@ def measure_neighbours(netcd: str) -> list[str]:
             raise SystemExit(f"figures: neighbours.py has printed no {pattern}:\n{output}")
         return match[1]
 
-    patterns = {f"p99 beside {title}, ms": rf"^{name} .* p99 +(\S+)" for name, title in FLOODS.items()}
+    patterns = {f"p99 beside {title}, ms": rf"^{name} .*? p99 +(\S+)" for name, title in FLOODS.items()}
     patterns = {"p99 alone, ms": r"^alone .* p99 +(\S+)", **patterns,
                 "median from 3 s after the leader's syncs begin to take 200 ms, ms": r"^slow leader .*\n.* p50 +(\S+)",
-                "longest wait when the leader's disk stalls, ms": r"^stalled leader .* max +(\S+)"}
+                "longest wait from 0.5 s after the leader's disk stalls, ms": r"^stalled leader .* max +(\S+)"}
     outputs = [run("bench/neighbours.py", server, "--only", ",".join([*FLOODS, "*leader"])) for server in (netcd, ETCD)]
     return [f"| {title} | {' | '.join(find(output, pattern) for output in outputs)} |" for title, pattern in patterns.items()]
 

@@ -5,11 +5,12 @@
 #   eng/kubernetes.sh soak [--minutes N]      30 minutes of steady load, in which memory and file size must level off
 #   eng/kubernetes.sh chart | compose         the Helm chart, or the compose file; both need the image of eng/package.sh, and runc
 # NETCD_PROGRAM and NETCDCTL_PROGRAM name the programs; else they are built. Needs root, micromamba, Python 3.11, curl and ip.
-# Installs Kubernetes from conda-forge into artifacts/kubernetes, and leaves the logs in a folder of artifacts/kubernetes-run.
+# Installs Kubernetes from conda-forge into artifacts/kubernetes, and leaves the logs in artifacts/kubernetes-run.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 version=1.34.3
 programs=$root/artifacts/kubernetes
+work=$root/artifacts/kubernetes-run
 
 fail() {
     echo "kubernetes: $1" >&2
@@ -69,11 +70,8 @@ fi
 NETCDCTL_PROGRAM=$(realpath "$NETCDCTL_PROGRAM")
 export NETCDCTL_PROGRAM
 
-script=${KUBERNETES_SCRIPT:-proof.py}
-work=$root/artifacts/kubernetes-run/${script%.py}
-
 # kubeadm fixes ports and paths. The namespaces keep them off this machine, and end all processes at the exit.
 rm -rf "$work"
 mkdir -p "$work"
 exec unshare --net --mount --pid --fork --kill-child --mount-proc \
-    python3 "$root/eng/kubernetes/$script" --netcd "$netcd" --work "$work" "$@"
+    python3 "$root/eng/kubernetes/${KUBERNETES_SCRIPT:-proof.py}" --netcd "$netcd" --work "$work" "$@"

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Measures how long a member of three takes to repair itself under writes, and what a client of another member sees meanwhile.
 
-Usage: bench/repair.py SERVER [--megabytes N]. SERVER is a netcd. The three directories, and a damaged copy, lie in TMPDIR.
+Usage: bench/repair.py SERVER [--megabytes N] [--pairs N]. SERVER is a netcd. The three directories, and a damaged copy, lie in TMPDIR.
 """
 import argparse
 import base64
@@ -123,6 +123,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("server")
     parser.add_argument("--megabytes", type=int, default=2000)
+    parser.add_argument("--pairs", type=int, default=0, help="only alternates a join and a lost db, so many times")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stops:
         members = [Member(options.server, Path(folder), port) for port in PORTS]
@@ -135,6 +136,11 @@ def main() -> None:
         db = victim.files / "snap" / "db"
         await_key(victim.port, b"0")
         print("| Damage | Serves again after | Median put | Slowest put | Failed puts |\n| --- | --- | --- | --- | --- |")
+        for _ in range(options.pairs):
+            measure("none: it joins as a new member", victim.rejoin)
+            measure("`db` is lost", lambda: victim.restart_after(db.unlink))
+        if options.pairs:
+            return
         measure("none: a restart", lambda: victim.restart_after(lambda: None))
         measure("a value, while running", lambda: flip(db, b"<value 0>"))
         measure("a value, at a start", lambda: victim.restart_after(lambda: flip(db, b"<value 0>")))

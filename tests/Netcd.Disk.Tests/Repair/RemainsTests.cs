@@ -3,6 +3,7 @@ using Netcd.Disk.Repair;
 using Netcd.Disk.Segments;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Raft.Wire;
 using Netcd.TestKit.Files;
 using static Netcd.Disk.Tests.TestDirectory;
 
@@ -105,6 +106,31 @@ public sealed class RemainsTests
         for (var offset = lost; offset <= end; offset += 4096)
         {
             _disk.BreakSector(FirstSegment, offset);
+        }
+
+        using var remains = new Remains(_disk, Directory);
+
+        Assert.Null(remains.FindSoundTail(LogBytes));
+    }
+
+    [Fact]
+    public void A_vote_whose_type_has_flipped_to_metadata_is_not_skipped()
+    {
+        using (var directory = Create(_disk, Directory))
+        {
+            directory.Wal.Save(State(term: 1, commit: 1), [Entry(term: 1, index: 1, EntryBytes)]);
+            directory.Wal.Save(State(term: 2, commit: 1), []);
+        }
+
+        using (var file = _disk.Open(FirstSegment, FileOpenMode.Edit))
+        {
+            for (var reader = new SegmentReader(file, crc: 0); reader.Next();)
+            {
+                if (reader.Type == RecordType.State && HardStateCodec.Decode(reader.Data).Term == 2)
+                {
+                    file.Write(reader.FrameOffset + FrameHeader.Bytes + 1, [(byte)RecordType.Metadata]);
+                }
+            }
         }
 
         using var remains = new Remains(_disk, Directory);

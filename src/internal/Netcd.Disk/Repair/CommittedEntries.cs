@@ -48,7 +48,7 @@ internal static class CommittedEntries
     /// <summary>Returns the entries that a record commits.</summary>
     private static List<Entry> Accept(SegmentReader reader, List<Entry> pending)
     {
-        if (reader.Type is RecordType.Crc or RecordType.Metadata)
+        if (reader.IsHeadRecord)
         {
             return [];
         }

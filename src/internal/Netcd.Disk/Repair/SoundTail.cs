@@ -138,7 +138,7 @@ public sealed class SoundTail
 
     private void Accept(SegmentReader reader)
     {
-        if (reader.Type is RecordType.Crc or RecordType.Metadata)
+        if (reader.IsHeadRecord)
         {
             return;
         }

@@ -9,6 +9,7 @@ internal sealed class SegmentReader(IFile file, uint? crc)
 {
     private const int BufferBytesMin = 4096;
     private const int BufferBytesMax = 1024 * 1024;
+    private const int CrcFrameBytesMax = FrameHeader.Bytes + 8;
 
     private byte[] _buffer = new byte[(int)Math.Clamp(file.Length, BufferBytesMin, BufferBytesMax)];
     private long _bufferOffset;
@@ -26,6 +27,9 @@ internal sealed class SegmentReader(IFile file, uint? crc)
 
     /// <summary>The offset of the last valid record's frame.</summary>
     public long FrameOffset { get; private set; }
+
+    /// <summary>Whether the record is one of the two that begin a segment. Later metadata is a record whose type is damaged.</summary>
+    public bool IsHeadRecord => Type == RecordType.Crc || (Type == RecordType.Metadata && FrameOffset <= CrcFrameBytesMax);
 
     /// <summary>The data of the last valid record. Usable until the next call to <see cref="Next"/>.</summary>
     public ReadOnlySpan<byte> Data => _buffer.AsSpan(_dataStart, _dataBytes);

@@ -179,6 +179,22 @@ public sealed class PatchTests
     }
 
     [Fact]
+    public async Task The_damaged_log_of_another_member_is_not_patched()
+    {
+        await using var cluster = await FillAndStopAsync();
+        await cluster.RestartAsync("c");
+        var (disk, segment) = (cluster.DiskOf("a"), SegmentOf(cluster.DiskOf("a")));
+        disk.WriteAll(segment, cluster.DiskOf("b").ReadAll(segment));
+        SingleMember.Flip(disk, segment, "http://b:2380"); // So that the log does not name its member.
+        var before = disk.ReadAll(segment);
+
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => cluster.TickUntilDoneAsync(cluster.RestartAsync("a")));
+
+        Assert.Contains("and neither --name", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(before, disk.ReadAll(segment));
+    }
+
+    [Fact]
     public async Task A_start_takes_a_value_from_its_own_wal()
     {
         await using var cluster = await FillAndStopAsync();

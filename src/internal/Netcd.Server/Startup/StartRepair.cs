@@ -188,17 +188,20 @@ internal sealed class StartRepair(
         await using var serving = found.Identity is { } self && options.ServePieces is { } serve
             ? await serve(new PieceSource(_pieces, self.Cluster, static _ => true, options.Threads).ServeAsync)
             : null;
-        var patience = (PatienceTimeouts * options.ElectionTimeout) + (patcher is null ? TimeSpan.Zero : options.RestartDelayMax);
+        var patience = PatienceTimeouts * options.ElectionTimeout;
         var startedAt = time.GetTimestamp();
         RepairPeers? peers;
         do
         {
             // In this order, a peer that has just started is asked for pieces before it is asked for more.
             peers = await RepairPeers.AskAsync(found.Urls, found.Identity, options, inquiry, cancellationToken);
-            if (found.Identity is null && patcher is null && peers is { Self.IsEmpty: false })
+            if (peers is { Self.IsEmpty: false })
             {
                 Require(found.Owner.Check(peers), cause);
-                patcher = plan(peers.Identity); // The head of the log is damaged, and the peers know who this is.
+                if (found.Identity is null)
+                {
+                    patcher ??= plan(peers.Identity); // The head of the log is damaged, and the peers know who this is.
+                }
             }
 
             if (patcher is not null && await patcher.TryCollectAsync(cancellationToken))
@@ -208,7 +211,6 @@ internal sealed class StartRepair(
 
             if (peers is { Self.IsEmpty: false })
             {
-                Require(found.Owner.Check(peers), cause);
                 var sources = peers.Survey.Peers.Where(peer => isBegun || peer.Status is not { IsStateDamaged: true }).ToList();
                 var senders = sources.FindAll(peer => found.LogStart is not null && peer.Status is { SendsRepairs: true });
                 if (senders.Exists(peer => isBegun || !(peer.Status?.CommitIndex < found.LogStart?.Index)))
@@ -224,7 +226,7 @@ internal sealed class StartRepair(
 
             await Task.Delay(options.ElectionTimeout / 4, time, cancellationToken);
         }
-        while (time.GetElapsedTime(startedAt) < patience);
+        while (time.GetElapsedTime(startedAt) < patience + (patcher is null ? TimeSpan.Zero : options.RestartDelayMax));
 
         throw Refusal(cause, DescribeLack(found, peers));
     }

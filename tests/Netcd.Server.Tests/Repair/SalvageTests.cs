@@ -87,6 +87,35 @@ public sealed class SalvageTests
     }
 
     [Fact]
+    public async Task A_marker_whose_type_has_flipped_to_metadata_does_not_rename_the_member()
+    {
+        const byte Marker = 5, Metadata = 1;
+        await FillAndStopAsync(SingleMember.Options with { SnapshotCount = 25, SegmentBytes = 1 << 20 });
+        var identity = Identity();
+        var segment = FileWith(_files, Wal, "<value 0>");
+        var bytes = _files.ReadAll(segment);
+        var typeOffsets = new List<int>();
+        for (var frame = 0; frame < bytes.Length && BitConverter.ToInt32(bytes, frame) is > 0 and var length; frame += 8 + length)
+        {
+            typeOffsets.Add(frame + 9);
+        }
+
+        Write(_files, segment, typeOffsets.Last(offset => bytes[offset] == Marker), [Metadata]);
+
+        var losses = Salvage();
+
+        Assert.Equal(identity, Identity());
+        Assert.Contains(losses, static loss => loss.StartsWith("the records between", StringComparison.Ordinal));
+        await AssertKeysAsync(missing: []);
+
+        WalMetadata? Identity()
+        {
+            using var remains = new Remains(_files, Directory);
+            return remains.Identity;
+        }
+    }
+
+    [Fact]
     public async Task A_damaged_snapshot_that_the_log_cannot_replace_costs_no_v3_key()
     {
         await FillAndStopAsync(SingleMember.Options);

@@ -216,7 +216,8 @@ internal sealed class WalSalvage
             }
 
             var data = rest.Slice(FrameHeader.Bytes, record.Bytes)[record.DataStart..];
-            if (offset == 0 ? record.Type == RecordType.Crc : record.Crc == Crc32C.Update(crc, data) && TryAccept(record.Type, data))
+            if (offset == 0 ? record.Type == RecordType.Crc
+                : record.Crc == Crc32C.Update(crc, data) && TryAccept(record.Type, data, offset))
             {
                 Skip(offset);
                 soundEnd = offset + (int)frame.FrameBytes;
@@ -243,9 +244,10 @@ internal sealed class WalSalvage
         }
     }
 
-    private bool TryAccept(RecordType type, ReadOnlySpan<byte> data)
+    private bool TryAccept(RecordType type, ReadOnlySpan<byte> data, int offset)
     {
-        if (RecordValidator.FindProblem(type, data, position: type == RecordType.Metadata ? 1 : 2) is not null)
+        var isHead = type == RecordType.Metadata && offset <= SegmentReader.CrcFrameBytesMax; // No checksum covers the type.
+        if (RecordValidator.FindProblem(type, data, position: isHead ? 1 : 2) is not null)
         {
             return false;
         }

@@ -7,9 +7,11 @@ namespace Netcd.Disk.Segments;
 /// <param name="crc">The running CRC at the end of the previous segment; null to accept the one at the start of this segment.</param>
 internal sealed class SegmentReader(IFile file, uint? crc)
 {
+    /// <summary>The size of a segment's first frame. Its metadata begins no later.</summary>
+    public const int CrcFrameBytesMax = FrameHeader.Bytes + 8;
+
     private const int BufferBytesMin = 4096;
     private const int BufferBytesMax = 1024 * 1024;
-    private const int CrcFrameBytesMax = FrameHeader.Bytes + 8;
 
     private byte[] _buffer = new byte[(int)Math.Clamp(file.Length, BufferBytesMin, BufferBytesMax)];
     private long _bufferOffset;

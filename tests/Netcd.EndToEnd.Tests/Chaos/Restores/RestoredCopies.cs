@@ -12,8 +12,9 @@ namespace Netcd.EndToEnd.Tests.Chaos.Restores;
 /// Copies members' data directories during chaos and runs each copy as a separate cluster: started with --force-new-cluster, killed,
 /// and restarted. The contents of the copies are verified at the end of the run.
 /// </summary>
+/// <param name="etcd">The release that also starts the backups. An older one refuses their cluster version.</param>
 /// <param name="observedIndexOf">Returns the highest store index that a member has returned to clients.</param>
-internal sealed class RestoredCopies(Func<ProcessMember, ulong> observedIndexOf) : IDisposable
+internal sealed class RestoredCopies(ServerProgram etcd, Func<ProcessMember, ulong> observedIndexOf) : IDisposable
 {
     private const string MarkerKey = "/v2/keys/restored";
 
@@ -67,7 +68,7 @@ internal sealed class RestoredCopies(Func<ProcessMember, ulong> observedIndexOf)
         }
 
         // A plain copy keeps its member's IDs, and etcd would contact the old peers before it learns that it is alone.
-        var program = copy.IsBackup ? TestServers.Etcd : TestServers.Netcd;
+        var program = copy.IsBackup ? etcd : TestServers.Netcd;
         using (var second = await ServerProcess.StartAsync(program, options with { Extra = ["--enable-v2"] }))
         {
             await RecordContentsAsync(copy, second);
@@ -84,7 +85,7 @@ internal sealed class RestoredCopies(Func<ProcessMember, ulong> observedIndexOf)
     private DirectoryCopy NewCopy(ProcessMember member, bool isBackup)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"copy-{++_count}-of-{member.Name}");
-        return new DirectoryCopy(name, _directory.Child(name), isBackup, member.Program == TestServers.Etcd ? 0 : observedIndexOf(member));
+        return new DirectoryCopy(name, _directory.Child(name), isBackup, member.Program == etcd ? 0 : observedIndexOf(member));
     }
 
     private async Task RecordContentsAsync(DirectoryCopy copy, ServerProcess server)

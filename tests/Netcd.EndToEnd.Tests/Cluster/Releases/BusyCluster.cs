@@ -216,12 +216,17 @@ internal sealed class BusyCluster : IAsyncDisposable
 
         await root.CallAsync("lease/grant", $$"""{"ID":{{++_lease}},"TTL":3600}""");
         var revision = await root.PutAsync($"app/leased-{_lease}", "v", _lease);
-        await Task.WhenAll(Members.Select(static member => member.AsAsync("root")));
-        var hashes = JsonNode.Parse(
-            await RunAsync(TestReleases.Etcd.Tool("etcdctl"), Members, "endpoint", "hashkv", $"--rev={revision}", "-w", "json"))?.AsArray();
-        Assert.Equal(Members.Count, hashes?.Count);
-        Assert.Single(hashes!.Select(static hash => $"{hash?["HashKV"]?["hash"]} from {hash?["HashKV"]?["compact_revision"]}").Distinct());
+        Assert.Single((await Task.WhenAll(Members.Select(member => HashAsync(member, revision)))).Distinct());
         await Task.WhenAll(_watches.Select(watch => watch.WaitForAsync(revision)));
         await root.CallAsync("kv/compaction", $$"""{"revision":{{revision}},"physical":true}""");
+    }
+
+    /// <summary>Logs in at the member itself: etcd 3.5 refuses the token of a login that it has not applied yet.</summary>
+    private async Task<string> HashAsync(ProcessMember member, ulong revision)
+    {
+        var output = await RunAsync(TestReleases.Etcd.Tool("etcdctl"), [member], "endpoint", "hashkv", $"--rev={revision}", "-w", "json");
+        var hash = JsonNode.Parse(output)?[0]?["HashKV"];
+        Assert.NotNull(hash?["hash"]);
+        return $"{hash["hash"]} from {hash["compact_revision"]}";
     }
 }

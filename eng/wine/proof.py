@@ -11,6 +11,7 @@ import signal
 import ssl
 import subprocess
 import sys
+import termios
 import threading
 import time
 import traceback
@@ -206,6 +207,8 @@ def prompt() -> None:
             screen.extend(os.read(terminal, 4096))
         return text.encode() in screen
 
+    # Wine takes the terminal over at the first read, after the prompt. Until then Linux would echo, and translate the Enter key.
+    wait_until("Wine reads the terminal", lambda: not termios.tcgetattr(console)[3] & termios.ICANON)
     for text in ("jürgen:", "confirmation:"):
         wait_until(f"the console shows {text}", lambda: shows(text))
         os.write(terminal, "secret-ß\r".encode())

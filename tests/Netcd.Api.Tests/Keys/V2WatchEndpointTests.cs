@@ -50,7 +50,8 @@ public sealed class V2WatchEndpointTests
         await watcher.ReadHeadAsync();
 
         var idle = watcher.ReadChunkAsync();
-        while (!idle.IsCompleted)
+        var seconds = 0;
+        for (; !idle.IsCompleted; seconds++)
         {
             server.Clock.Advance(TimeSpan.FromSeconds(1));
             await Task.Yield();
@@ -58,7 +59,15 @@ public sealed class V2WatchEndpointTests
 
         Assert.Equal("\n", await idle);
         await server.SendAsync("PUT", "/v2/keys/a", "value=1");
-        Assert.Contains("\"action\":\"set\"", await watcher.ReadChunkAsync(), StringComparison.Ordinal);
+
+        // The clock ran on while the first keep-alive was in transit. Each 30 seconds may have sent one.
+        var chunk = await watcher.ReadChunkAsync();
+        for (var keepAlives = 1; chunk == "\n" && keepAlives < seconds / 30; keepAlives++)
+        {
+            chunk = await watcher.ReadChunkAsync();
+        }
+
+        Assert.Contains("\"action\":\"set\"", chunk, StringComparison.Ordinal);
     }
 
     [Fact]

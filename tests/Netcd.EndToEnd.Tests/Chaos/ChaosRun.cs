@@ -44,7 +44,8 @@ internal sealed class ChaosRun : IAsyncDisposable
         (_options, _report, _disks, _cluster) = (options, report, disks, cluster);
         _random = new Random(options.Seed);
         _load = new ChaosLoad(cluster, options);
-        _copies = new RestoredCopies(options.Etcds > 0 ? options.Etcd : TestServers.Etcd, _load.ObservedIndexes.HighestOf);
+        var etcd = options.Etcds > 0 ? options.Etcd : TestServers.Etcd; // netcds alone stay at cluster version 3.4.
+        _copies = new RestoredCopies(etcd, _load.ObservedIndexes.HighestOf);
         _handOver = options.Release is { ServesV2: false } release ? new HandOverChecker(release.Version.Minor) : null;
     }
 

@@ -7,7 +7,7 @@ namespace Netcd.Disk.Segments;
 /// <param name="crc">The running CRC at the end of the previous segment; null to accept the one at the start of this segment.</param>
 internal sealed class SegmentReader(IFile file, uint? crc)
 {
-    /// <summary>The size of a segment's first frame. Its metadata begins no later.</summary>
+    /// <summary>The largest size of a segment's first frame, and so the last offset at which its metadata can begin.</summary>
     public const int CrcFrameBytesMax = FrameHeader.Bytes + 8;
 
     private const int BufferBytesMin = 4096;

@@ -54,7 +54,10 @@ public sealed class DoctorTests
 
     [Fact]
     public async Task A_refused_connection_is_a_fault() => Expect(
-        await Netcdctl.RunAtAsync(DeadEndpoint, "doctor"), ExitUnhealthy, "fault", "Nothing listens there. Start the member");
+        await Netcdctl.RunAtAsync(DeadEndpoint, "doctor"),
+        ExitUnhealthy,
+        "fault",
+        "Nothing listens there. Start the member, or check its --listen-client-urls. Runbook: runbooks.md#netcdmemberdown");
 
     [Theory]
     [InlineData("http", true, "It speaks TLS. Use https://127.0.0.1:")]

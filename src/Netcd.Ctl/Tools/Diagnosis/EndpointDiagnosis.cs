@@ -10,6 +10,11 @@ internal static class EndpointDiagnosis
     /// <summary>What a netcd responds in both APIs while its start is held up.</summary>
     private const string NotCaughtUp = "netcd: this member has not caught up yet";
 
+    private const string NothingListens = "Nothing listens there. Start the member, or check its --listen-client-urls.";
+
+    private const string HostUnreachable =
+        "The host is unreachable. Check that it is up, that its address is correct, and that no firewall blocks it.";
+
     public static async Task<Finding> ExplainAsync(NetcdClientOptions options, Uri url, NetcdException problem)
     {
         var failure = (problem as ClusterUnavailableException)?.Failures[^1];
@@ -24,7 +29,8 @@ internal static class EndpointDiagnosis
         }
 
         var text = $"{url.OriginalString} does not respond like a member: {reason.TrimEnd('.')}";
-        return new Finding(FindingLevel.Fault, text, await AdviseAsync(options, url, failure?.Exception ?? problem));
+        var advice = await AdviseAsync(options, url, failure?.Exception ?? problem);
+        return new Finding(FindingLevel.Fault, text, advice, advice is NothingListens or HostUnreachable ? Alert.NetcdMemberDown : null);
     }
 
     private static async Task<string> AdviseAsync(NetcdClientOptions options, Uri url, Exception problem)
@@ -41,11 +47,11 @@ internal static class EndpointDiagnosis
                 return "It serves neither the v2 nor the v3 API. Check that it is a member's client URL, and not its peer URL. "
                     + "Without v2, a URL of --listen-client-http-urls is not enough: add one of --listen-client-urls.";
             case HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }:
-                return "Nothing listens there. Start the member, or check its --listen-client-urls.";
+                return NothingListens;
             case HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }:
                 return "The host name does not resolve. Check the spelling, /etc/hosts and DNS.";
             case OperationCanceledException { InnerException: TimeoutException }:
-                return "The host is unreachable. Check that it is up, that its address is correct, and that no firewall blocks it.";
+                return HostUnreachable;
         }
 
         var certificate = await PresentedCertificate.FetchAsync(options, url);

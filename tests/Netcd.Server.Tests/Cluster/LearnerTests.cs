@@ -322,7 +322,7 @@ public class LearnerTests
         var (netcd, etcd) = (cluster["a"], cluster["c"]);
         await cluster.TickAsync(60);
         AssertDone(await AddLearnerAsync(cluster, netcd, "d"));
-        cluster.Network.Status = [];
+        cluster.Network.IsEtcd = static url => url == RunningCluster.UrlOf("c");
         cluster.Network.SetResponses(RunningCluster.UrlOf("c"), () => InquiryResponses.MembersOf(etcd), () => new(release, "3.4.0"));
 
         var second = await AddLearnerAsync(cluster, netcd, "e");

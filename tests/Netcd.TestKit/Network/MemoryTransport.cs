@@ -34,7 +34,6 @@ internal sealed class MemoryTransport(
 
     public void Send(IReadOnlyList<Message> messages)
     {
-        network.Count(messages.Count);
         foreach (var message in messages)
         {
             if (!_peers.TryGetValue(message.To, out var peer) || network.ShouldDrop(message))
@@ -47,6 +46,8 @@ internal sealed class MemoryTransport(
                 receiver.ReportUnreachable(message.To);
             }
         }
+
+        network.Count(messages.Count); // Only now: a test that sees the count must find these messages in the inboxes.
     }
 
     public void SendSnapshot(Message message, ISnapshotContent content)

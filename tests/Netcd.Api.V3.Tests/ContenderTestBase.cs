@@ -100,7 +100,7 @@ public abstract class ContenderTestBase : IAsyncLifetime
         }
 
         await AtLeaderAsync(new CompactionRequest { Revision = Leader.V3.Store.CurrentRevision });
-        await Cluster.TickUntilAsync(() => !Leader.IsSavingSnapshot, "the leader's snapshot");
+        await Cluster.SnapshotsSavedAsync(Leader);
         await Cluster.TickAsync(count: 2);
         Cluster.Network.Reconnect(Follower.Id);
         await Cluster.TickUntilAsync(() => Follower.Progress.AppliedIndex >= Leader.Progress.AppliedIndex, "the follower to catch up");

@@ -158,6 +158,13 @@ internal sealed class RunningCluster : IAsyncDisposable
             && Members.All(member => member.Cluster.Version is not null),
         "all members to publish themselves");
 
+    /// <summary>Waits for the snapshot that is being saved, and for one that has become due meanwhile.</summary>
+    public async Task SnapshotsSavedAsync(Member member)
+    {
+        await TickUntilAsync(() => !member.IsSavingSnapshot, "the running snapshot");
+        await TickUntilAsync(() => !member.IsSavingSnapshot, "the next snapshot"); // It starts in the driver's next iteration.
+    }
+
     /// <summary>Ticks until the condition holds. All members process each tick before the next.</summary>
     public async Task TickUntilAsync(Func<bool> condition, string what)
     {

@@ -230,7 +230,7 @@ public class SnapshotTransferTests
             await cluster.TickUntilDoneAsync(Task.WhenAll(puts));
         }
 
-        await cluster.TickUntilAsync(() => !leader.IsSavingSnapshot, "the leader's snapshot");
+        await cluster.SnapshotsSavedAsync(leader);
         await cluster.PutAsync(leader, "/last", "x");
         await cluster.TickAsync(2);
     }

@@ -47,7 +47,7 @@ public sealed class V3ReplicationTests
         }
 
         // The leader keeps all entries until its snapshot is saved.
-        await cluster.TickUntilAsync(() => !leader.IsSavingSnapshot, "the leader's snapshot");
+        await cluster.SnapshotsSavedAsync(leader);
         await cluster.TickAsync(2);
         cluster.Network.Reconnect(lagging.Id);
         await cluster.TickUntilAsync(() => Read(lagging, "k59") == "x", "the follower to catch up");

@@ -132,7 +132,7 @@ public sealed class V3UserReplicationTests
             Assert.IsType<V3Result.Done>(applied.Result);
         }
 
-        await cluster.TickUntilAsync(() => !leader.IsSavingSnapshot, "the leader's snapshot");
+        await cluster.SnapshotsSavedAsync(leader);
         await cluster.TickAsync(count: 2);
         return name;
     }

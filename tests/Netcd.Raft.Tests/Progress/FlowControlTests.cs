@@ -260,9 +260,52 @@ public sealed class FlowControlTests
         Assert.Equal([FakePeers.Two, FakePeers.Three], member.Node.Progress().Select(progress => progress.Id));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_heartbeats_of_reads_cause_no_retransmissions(bool isReplicating)
+    {
+        Assert.Equal(BytesResent(readsPerTick: 1), BytesResent(readsPerTick: 50));
+
+        long BytesResent(int readsPerTick)
+        {
+            var options = RaftClusterOptions.Etcd34 with { InflightMax = 2, AppendBytesMax = 10_000 };
+            var member = isReplicating
+                ? MemberUnderTest.LeadingCaughtUp(voterCount: 3, options)
+                : MemberUnderTest.Leading(voterCount: 3, options);
+            Enumerable.Range(0, 100).ToList().ForEach(_ => member.Propose(new string('x', 1000)));
+            return RunWithoutAcks(member, ticks: 5, readsPerTick);
+        }
+    }
+
+    [Theory]
+    [InlineData(1000, 1000)]
+    [InlineData(1, 1_000_000)]
+    public void A_follower_that_acknowledges_nothing_gets_little(int entryCount, int entryBytes)
+    {
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
+        member.BecomeLeader();
+        member.Step(FakePeers.Ack(FakePeers.Two, term: 1, index: 1));
+        Enumerable.Range(0, entryCount).ToList().ForEach(_ => member.Propose(new string('x', entryBytes)));
+        member.Do(node => node.ReportUnreachable(FakePeers.Two));
+
+        var firstBytes = RunWithoutAcks(member, ticks: 1, readsPerTick: 1);
+        var repeatedBytes = RunWithoutAcks(member, ticks: 28, readsPerTick: 10);
+
+        Assert.Equal(1_000_000, firstBytes);
+        Assert.InRange(repeatedBytes, 1, entryCount == 1 ? 4_000_000 : 100_000);
+    }
+
     [Fact]
     public void Only_a_leader_tracks_progress() =>
         Assert.Empty(MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34).Node.Progress());
+
+    /// <summary>Returns the bytes of entries that a follower is sent while it responds only to heartbeats.</summary>
+    private static long RunWithoutAcks(MemberUnderTest leader, int ticks, int readsPerTick) => Enumerable.Range(0, ticks)
+        .SelectMany(_ => leader.Tick(1).Concat(
+            Enumerable.Range(0, readsPerTick).SelectMany(_ => leader.Step(FakePeers.HeartbeatReply(FakePeers.Two, term: 1)))))
+        .Where(static message => message.To == FakePeers.Two)
+        .Sum(static message => message.Entries.Sum(static entry => (long)entry.Data.Length));
 
     private static (ProgressState State, ulong Match, ulong Next) ProgressOf(MemberUnderTest member)
     {

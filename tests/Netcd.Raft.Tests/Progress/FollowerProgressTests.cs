@@ -12,7 +12,7 @@ public class FollowerProgressTests
         var progress = New(next: 5);
 
         Assert.False(progress.IsPaused);
-        progress.OnEntriesSent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9, bytes: 0);
         Assert.True(progress.IsPaused);
         Assert.Equal(5UL, progress.Next); // Next does not advance, because the probe may not match.
         progress.Resume();
@@ -23,7 +23,7 @@ public class FollowerProgressTests
     public void An_acknowledged_probe_switches_to_the_Replicate_state()
     {
         var progress = New(next: 5);
-        progress.OnEntriesSent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9, bytes: 0);
 
         Assert.True(progress.Acknowledge(9));
 
@@ -36,17 +36,17 @@ public class FollowerProgressTests
     public void A_full_window_waits_for_acknowledgements_and_each_frees_all_before_it()
     {
         var progress = Replicating(match: 4);
-        progress.OnEntriesSent(lastIndex: 5);
-        progress.OnEntriesSent(lastIndex: 6);
+        progress.OnEntriesSent(lastIndex: 5, bytes: 0);
+        progress.OnEntriesSent(lastIndex: 6, bytes: 0);
         Assert.False(progress.IsPaused);
-        progress.OnEntriesSent(lastIndex: 7);
+        progress.OnEntriesSent(lastIndex: 7, bytes: 0);
         Assert.True(progress.IsPaused);
         Assert.Equal(8UL, progress.Next);
 
         progress.Acknowledge(6);
-        progress.OnEntriesSent(lastIndex: 8);
+        progress.OnEntriesSent(lastIndex: 8, bytes: 0);
         Assert.False(progress.IsPaused);
-        progress.OnEntriesSent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9, bytes: 0);
 
         Assert.True(progress.IsPaused); // 7, 8 and 9 are in flight.
     }
@@ -57,12 +57,12 @@ public class FollowerProgressTests
         var progress = Replicating(match: 4);
         for (var index = 5UL; index < 8; index++)
         {
-            progress.OnEntriesSent(index);
+            progress.OnEntriesSent(index, bytes: 0);
         }
 
         progress.OnHeartbeatResponse(context: []);
         Assert.False(progress.IsPaused);
-        progress.OnEntriesSent(lastIndex: 8);
+        progress.OnEntriesSent(lastIndex: 8, bytes: 0);
         Assert.True(progress.IsPaused);
     }
 
@@ -84,7 +84,7 @@ public class FollowerProgressTests
         ulong index, bool isFresh, ProgressState state)
     {
         var progress = Replicating(match: 4);
-        progress.OnEntriesSent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9, bytes: 0);
 
         Assert.Equal(isFresh, progress.Reject(index, hint: 4));
 
@@ -101,7 +101,7 @@ public class FollowerProgressTests
     public void A_rejected_probe_backtracks_to_the_end_of_the_shorter_log(ulong index, ulong hint, ulong next)
     {
         var progress = New(next: 10);
-        progress.OnEntriesSent(lastIndex: 10);
+        progress.OnEntriesSent(lastIndex: 10, bytes: 0);
 
         Assert.True(progress.Reject(index, hint));
 
@@ -113,7 +113,7 @@ public class FollowerProgressTests
     public void A_rejection_of_another_probe_is_stale()
     {
         var progress = New(next: 10);
-        progress.OnEntriesSent(lastIndex: 10);
+        progress.OnEntriesSent(lastIndex: 10, bytes: 0);
 
         Assert.False(progress.Reject(index: 8, hint: 1));
 
@@ -125,7 +125,7 @@ public class FollowerProgressTests
     public void An_unreachable_follower_returns_to_the_Probe_state()
     {
         var progress = Replicating(match: 4);
-        progress.OnEntriesSent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9, bytes: 0);
 
         progress.ReportUnreachable();
 

@@ -3,8 +3,12 @@ namespace Netcd.Raft.Progress;
 /// <summary>The leader's replication state and flow control for one member (etcd's Progress: probe, replicate, snapshot).</summary>
 internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
 {
+    /// <summary>A probe without a response is repeated after a tick for each so many of its bytes.</summary>
+    private const int ProbeBytesPerTick = 128 * 1024;
+
     private readonly Inflights _inflights = new(inflightMax);
     private bool _isProbeSent;
+    private long _probeWaitTicks;
     private ulong _pendingSnapshot; // The index of the snapshot in flight, or 0.
 
     public MemberId Id => id;
@@ -39,6 +43,9 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
     /// <summary>The ticks since its last heartbeat response; null before the first.</summary>
     public int? SilentTicks { get; private set; }
 
+    /// <summary>Whether the next append repeats a probe that got no response. The follower may be dropping them (backpressure).</summary>
+    public bool IsProbeRepeated { get; private set; }
+
     public bool IsPaused => State switch
     {
         ProgressState.Probe => _isProbeSent,
@@ -58,7 +65,7 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
     }
 
     /// <summary>Records that entries up to <paramref name="lastIndex"/> were sent.</summary>
-    public void OnEntriesSent(ulong lastIndex)
+    public void OnEntriesSent(ulong lastIndex, long bytes)
     {
         if (State == ProgressState.Replicate)
         {
@@ -68,6 +75,7 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
         else
         {
             _isProbeSent = true;
+            _probeWaitTicks = bytes / ProbeBytesPerTick;
         }
     }
 
@@ -125,29 +133,46 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
 
         Next = Math.Max(1, Math.Min(index, hint + 1));
         _isProbeSent = false;
+        IsProbeRepeated = false;
         return true;
     }
 
-    /// <summary>Handles a heartbeat response. Frees one slot of a full in-flight window.</summary>
-    public void OnHeartbeatResponse(ReadOnlySpan<byte> context)
+    /// <summary>Handles a heartbeat response. The first in a tick frees one slot of a full in-flight window.</summary>
+    /// <returns>Whether it is the first in this tick. Each read brings a heartbeat, so only that one may cause a retransmission.</returns>
+    public bool OnHeartbeatResponse(ReadOnlySpan<byte> context)
     {
+        var isFirstInTick = SilentTicks != 0;
         EchoesContext = context.Length > 0;
         SilentTicks = 0;
-        if (State == ProgressState.Replicate && _inflights.IsFull)
+        if (isFirstInTick && State == ProgressState.Replicate && _inflights.IsFull)
         {
             _inflights.FreeFirst();
         }
+
+        return isFirstInTick;
     }
 
-    public void Tick() => SilentTicks++;
+    public void Tick()
+    {
+        SilentTicks++;
+        _probeWaitTicks--;
+    }
 
-    /// <summary>Allows the next probe without a response to the last one.</summary>
-    public void Resume() => _isProbeSent = false;
+    /// <summary>Allows the next probe without a response to the last one, once that has had time to arrive.</summary>
+    public void Resume()
+    {
+        if (_isProbeSent && _probeWaitTicks <= 0)
+        {
+            _isProbeSent = false;
+            IsProbeRepeated = true;
+        }
+    }
 
     /// <summary>Handles the loss of a message to this follower.</summary>
     public void ReportUnreachable()
     {
         EchoesContext = false;
+        _probeWaitTicks = 0;
         if (State == ProgressState.Replicate)
         {
             BecomeProbe();
@@ -177,6 +202,8 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
     {
         State = state;
         _isProbeSent = false;
+        _probeWaitTicks = 0;
+        IsProbeRepeated = false;
         _pendingSnapshot = 0;
         _inflights.Clear();
     }

@@ -7,6 +7,9 @@ namespace Netcd.Raft.Progress;
 /// <summary>Replicates the leader's log to each follower, starting at the follower's next index.</summary>
 internal sealed class Replicator(RaftNodeState member)
 {
+    /// <summary>An append has at least one entry, whatever its size.</summary>
+    private const int RepeatedProbeBytesMax = 4096;
+
     private readonly RaftLog _log = member.Log;
 
     /// <summary>Sends the due appends to a follower that is not paused, until it has all entries or its window is full.</summary>
@@ -24,9 +27,10 @@ internal sealed class Replicator(RaftNodeState member)
             return;
         }
 
+        var bytesMax = Math.Min(member.Config.AppendBytesMax, follower.IsProbeRepeated ? RepeatedProbeBytesMax : int.MaxValue);
         do
         {
-            var entries = _log.EntriesFrom(follower.Next, member.Config.AppendBytesMax);
+            var entries = _log.EntriesFrom(follower.Next, bytesMax);
             if (entries.Count > 0 || due == AppendDue.EvenIfEmpty)
             {
                 SendAppend(follower, entries);
@@ -63,7 +67,7 @@ internal sealed class Replicator(RaftNodeState member)
         });
         if (entries.Count > 0)
         {
-            follower.OnEntriesSent(entries[^1].Index);
+            follower.OnEntriesSent(entries[^1].Index, entries.Sum(static entry => (long)entry.Data.Length));
         }
     }
 

@@ -128,19 +128,11 @@ internal sealed class LeaderState
             return;
         }
 
-        // Each read brings a round of heartbeats. One check for lost appends in a tick is enough.
-        var isChecked = follower is { SilentTicks: 0, State: ProgressState.Replicate } && follower.Next > _log.LastIndex;
         follower.IsRecentlyActive = true;
         follower.AvoidsLeadership = response.RejectHint == Message.AvoidsLeadershipHint;
-        follower.OnHeartbeatResponse(response.Context.Span);
-        if (_member.Config.Dialect == Dialect.Etcd34)
+        if (follower.OnHeartbeatResponse(response.Context.Span))
         {
-            follower.Resume(); // In the 2.3 dialect, each tick resumes it.
-        }
-
-        if (follower.Match < _log.LastIndex && !isChecked)
-        {
-            follower.MarkDue(AppendDue.EvenIfEmpty); // If earlier appends were lost, the rejection of this one reveals it.
+            Retransmit(follower);
         }
 
         _reads.RecordAck(follower, response.Context.Span);
@@ -199,6 +191,19 @@ internal sealed class LeaderState
         foreach (var follower in _followers.All)
         {
             _replicator.SendDue(follower);
+        }
+    }
+
+    private void Retransmit(FollowerProgress follower)
+    {
+        if (_member.Config.Dialect == Dialect.Etcd34)
+        {
+            follower.Resume(); // In the 2.3 dialect, each tick resumes it.
+        }
+
+        if (follower.Match < _log.LastIndex)
+        {
+            follower.MarkDue(AppendDue.EvenIfEmpty); // If earlier appends were lost, the rejection of this one reveals it.
         }
     }
 

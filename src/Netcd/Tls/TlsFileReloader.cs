@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
+using System.Net;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 using Netcd.Host.Tls;
+using Netcd.Srv;
 
 namespace Netcd.Tls;
 
@@ -61,6 +63,8 @@ internal sealed class TlsFileReloader : ITlsSource
             return _current ??= TlsLoader.Load(_settings, _time.GetUtcNow());
         }
     }
+
+    public string[] ListHostNames(IPAddress address) => ReverseLookup.ListNames(address);
 
     private void Reload()
     {

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Netcd.SharedSource;
 
-/// <summary>Connects to the first address of a host that accepts (Happy Eyeballs). Both clients and the transport compile this.</summary>
+/// <summary>Connects to the first address of a host that accepts (Happy Eyeballs). Both clients and the server compile this.</summary>
 /// <remarks>
 /// .NET tries one address after another, so a silent one uses up the connect timeout. On Windows that includes <c>localhost</c>: its IPv6
 /// address comes first, a member binds only IPv4, and the refusal takes 2 s.
@@ -15,11 +15,16 @@ internal static class TcpConnector
 
     /// <summary>Resolves a host and connects to it, with Nagle's algorithm off.</summary>
     /// <exception cref="SocketException">The host is unknown, or all its addresses failed.</exception>
-    public static async Task<Socket> ConnectAsync(DnsEndPoint host, CancellationToken cancellationToken)
+    public static Task<Socket> ConnectAsync(DnsEndPoint host, CancellationToken cancellationToken) =>
+        ConnectAsync(host, Dns.GetHostAddressesAsync, cancellationToken);
+
+    /// <inheritdoc cref="ConnectAsync(DnsEndPoint, CancellationToken)"/>
+    public static async Task<Socket> ConnectAsync(
+        DnsEndPoint host, Func<string, CancellationToken, Task<IPAddress[]>> resolve, CancellationToken cancellationToken)
     {
         // As in Go, 0.0.0.0 and :: mean this machine; Dns throws for them. The system's resolver may ignore the token.
         IPAddress[] addresses = !IPAddress.TryParse(host.Host, out var literal)
-            ? await Dns.GetHostAddressesAsync(host.Host, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false)
+            ? await resolve(host.Host, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false)
             : [literal.Equals(IPAddress.Any) ? IPAddress.Loopback : literal.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : literal];
         var usable = addresses.Where(static address => address.AddressFamily == AddressFamily.InterNetwork || Socket.OSSupportsIPv6);
         return await ConnectAsync([.. usable.Select(address => new IPEndPoint(address, host.Port))], cancellationToken)

@@ -5,10 +5,11 @@ using System.Text;
 
 namespace Netcd.Tests.Discovery;
 
-/// <summary>Serves SRV queries on a loopback UDP port (RFC 1035, RFC 2782).</summary>
+/// <summary>Serves SRV and PTR queries on a loopback UDP port (RFC 1035, RFC 2782).</summary>
 internal sealed class FakeDnsServer : IDisposable
 {
     private const int HeaderBytes = 12;
+    private const ushort PtrType = 12;
     private const ushort SrvType = 33;
 
     private readonly UdpClient _socket = new(new IPEndPoint(IPAddress.Loopback, 0));
@@ -53,7 +54,15 @@ internal sealed class FakeDnsServer : IDisposable
         {
             byte[] target =
                 [.. host.Split('.').SelectMany(label => new[] { (byte)label.Length }.Concat(Encoding.ASCII.GetBytes(label))), 0];
-            Write(response, 0xC00C, SrvType, 1, 0, 60, (ushort)(6 + target.Length), 0, 0, port);
+            if (BinaryPrimitives.ReadUInt16BigEndian(request.AsSpan(end)) == PtrType)
+            {
+                Write(response, 0xC00C, PtrType, 1, 0, 60, (ushort)target.Length);
+            }
+            else
+            {
+                Write(response, 0xC00C, SrvType, 1, 0, 60, (ushort)(6 + target.Length), 0, 0, port);
+            }
+
             response.Write(target);
         }
 

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Sockets;
+using Netcd.SharedSource;
 
 namespace Netcd.Disk.Objects;
 
@@ -17,7 +19,13 @@ public sealed class StallTimeoutHandler(HttpMessageHandler inner, TimeProvider t
     /// <summary>Creates the client that a cloud's SDK sends its requests with.</summary>
     public static HttpClient CreateClient()
     {
-        var sockets = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
+        var sockets = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+            ConnectCallback = static async (context, token) =>
+                new NetworkStream(await TcpConnector.ConnectAsync(context.DnsEndPoint, HostAddresses.FindAsync, token), ownsSocket: true),
+        };
         return new HttpClient(new StallTimeoutHandler(sockets, TimeProvider.System)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 

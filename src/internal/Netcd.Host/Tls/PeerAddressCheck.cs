@@ -1,15 +1,19 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.SharedSource;
 
 namespace Netcd.Host.Tls;
 
 /// <summary>Verifies a peer's address against the SANs of its certificate, as etcd does.</summary>
-internal static class PeerAddressCheck
+/// <param name="listNames">Returns all host names of an address. It may block.</param>
+/// <param name="time">The clock.</param>
+internal sealed class PeerAddressCheck(Func<IPAddress, string[]> listNames, TimeProvider time)
 {
+    private readonly NameLookups<string[]> _reverseLookups = new(address => listNames(IPAddress.Parse(address)), time);
+
     /// <summary>Returns null if a SAN matches the address, or if the certificate has none.</summary>
-    public static async ValueTask<string?> FindProblemAsync(
-        X509Certificate2 certificate, IPAddress from, CancellationToken cancellationToken)
+    public async ValueTask<string?> FindProblemAsync(X509Certificate2 certificate, IPAddress from, CancellationToken cancellationToken)
     {
         var extension = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
         var address = from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from;
@@ -30,40 +34,48 @@ internal static class PeerAddressCheck
             : $"tls: \"{address}\" does not match any of DNSNames [{string.Join(' ', names.Select(name => $"\"{name}\""))}]";
     }
 
-    private static async Task<bool> MatchesAnyAsync(IPAddress address, string[] names, CancellationToken cancellationToken)
+    /// <summary>Looks in both directions at once, since the name server may respond in only one.</summary>
+    private async Task<bool> MatchesAnyAsync(IPAddress address, string[] names, CancellationToken cancellationToken)
     {
-        if (await ReverseLookupAsync(address, cancellationToken) is { } found && names.Any(name => Matches(name, found)))
+        Task<bool>[] checks = [HasNameAsync(address, names, cancellationToken), HasAddressAsync(names, address, cancellationToken)];
+        await foreach (var check in Task.WhenEach(checks))
         {
-            return true;
-        }
-
-        foreach (var name in names.Where(name => !name.StartsWith("*.", StringComparison.Ordinal)))
-        {
-            try
+            if (await check)
             {
-                if ((await Dns.GetHostAddressesAsync(name, cancellationToken)).Contains(address))
-                {
-                    return true;
-                }
-            }
-            catch (SocketException)
-            {
-                // A name that does not resolve does not match.
+                return true;
             }
         }
 
         return false;
     }
 
-    private static async Task<string?> ReverseLookupAsync(IPAddress address, CancellationToken cancellationToken)
+    private async Task<bool> HasNameAsync(IPAddress address, string[] names, CancellationToken cancellationToken) =>
+        (await OrEmptyAsync(_reverseLookups.FindAsync(address.ToString(), cancellationToken)))
+        .Any(host => names.Any(name => Matches(name, host.TrimEnd('.'))));
+
+    private static async Task<bool> HasAddressAsync(string[] names, IPAddress address, CancellationToken cancellationToken)
+    {
+        foreach (var name in names.Where(name => !name.StartsWith("*.", StringComparison.Ordinal)))
+        {
+            if ((await OrEmptyAsync(HostAddresses.FindAsync(name, cancellationToken))).Contains(address))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>What does not resolve does not match. Neither does a SAN that is no host name.</summary>
+    private static async Task<T[]> OrEmptyAsync<T>(Task<T[]> lookup)
     {
         try
         {
-            return (await Dns.GetHostEntryAsync(address.ToString(), cancellationToken)).HostName.TrimEnd('.');
+            return await lookup;
         }
-        catch (SocketException)
+        catch (Exception failure) when (failure is SocketException or ArgumentException)
         {
-            return null;
+            return [];
         }
     }
 

@@ -14,6 +14,8 @@ internal sealed class TlsServer(ITlsSource source, TimeProvider time, bool serve
     /// <summary>Prefers HTTP/2, as etcd does: proxies offer both protocols for gRPC.</summary>
     private static readonly List<SslApplicationProtocol> AlpnProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
 
+    private readonly PeerAddressCheck _addresses = new(source.ListHostNames, time);
+
     public ServerHandshake Begin()
     {
         var material = source.Current;
@@ -38,6 +40,6 @@ internal sealed class TlsServer(ITlsSource source, TimeProvider time, bool serve
     public async ValueTask<string?> CheckAsync(
         X509Certificate2? client, EndPoint? from, CancellationToken cancellationToken) =>
         source.Policy.VerifiesClientAddress && client is not null && from is IPEndPoint remote
-            ? await PeerAddressCheck.FindProblemAsync(client, remote.Address, cancellationToken)
+            ? await _addresses.FindProblemAsync(client, remote.Address, cancellationToken)
             : null;
 }

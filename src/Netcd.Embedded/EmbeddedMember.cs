@@ -111,7 +111,7 @@ public sealed class EmbeddedMember : IAsyncDisposable
         {
             Listen(ports, PortKind.Client, nameof(options.ListenClientUrls), options.ListenClientUrls, clientTls);
             Listen(ports, PortKind.Peer, nameof(options.ListenPeerUrls), options.ListenPeerUrls, peerTls);
-            var hostOptions = HostOptionsMapping.ToHostOptions(options, peerTls, loggers.CreateLogger<EmbeddedMember>());
+            var hostOptions = HostOptionsMapping.ToHostOptions(options, peerTls, dependencies.Time, loggers.CreateLogger<EmbeddedMember>());
             var server = CreateServer(ports, loggers, CancellationToken.None);
             var host = await MemberHost.StartAsync(hostOptions, dependencies, server, meters, loggers, cancellationToken);
             return new EmbeddedMember(host, ports, meters, options.Endpoints(), loggers);

@@ -10,9 +10,10 @@ namespace Netcd.Embedded;
 /// <summary>Maps validated options to those of the host.</summary>
 internal static class HostOptionsMapping
 {
-    public static MemberHostOptions ToHostOptions(EmbeddedMemberOptions options, ITlsSource? peerTls, ILogger logger) => new()
+    public static MemberHostOptions ToHostOptions(
+        EmbeddedMemberOptions options, ITlsSource? peerTls, TimeProvider time, ILogger logger) => new()
     {
-        Member = ToMemberOptions(options),
+        Member = ToMemberOptions(options) with { DetectsPauses = time == TimeProvider.System },
         Api = new ApiOptions
         {
             ClientCertAuth = options.ClientTls is { RequiresClientCertificate: true },

@@ -70,6 +70,7 @@ internal static class MemberOptionsFactory
         CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
         PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
         StartsCollections = true,
+        DetectsPauses = true,
         Archive = BackupFlags.Read(flags),
         WatchHistory = flags.Get(EtcdFlags.WatchHistory),
         Seed = (ulong)Random.Shared.NextInt64(),

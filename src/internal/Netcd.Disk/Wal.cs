@@ -38,6 +38,7 @@ public sealed class Wal : IDisposable
     private ulong _lastSnapshotIndex;
     private long _writeCount;
     private long _syncedCount;
+    private long _lastSyncTicks;
     private long? _markedWrite; // The write that ended with the last sync mark; null before this process has written one.
     private volatile DiskFailedException? _failure;
 
@@ -58,6 +59,9 @@ public sealed class Wal : IDisposable
         _state = contents.State;
         _lastIndex = contents.LastIndex;
     }
+
+    /// <summary>How long the last sync took. Any thread.</summary>
+    public TimeSpan LastSyncTime => new(Volatile.Read(ref _lastSyncTicks));
 
     /// <summary>Appends entries and the hard state, and returns once they are durable.</summary>
     /// <param name="state">The hard state after the entries. Written if it is not empty and has changed.</param>
@@ -110,6 +114,7 @@ public sealed class Wal : IDisposable
             var start = Stopwatch.GetTimestamp();
             RunOrFail(static wal => wal._tail.Sync());
             var elapsed = Stopwatch.GetElapsedTime(start);
+            Volatile.Write(ref _lastSyncTicks, elapsed.Ticks);
             _options.LogSynced?.Invoke(elapsed);
             var elapsedMs = (long)elapsed.TotalMilliseconds;
             if (elapsedMs > SlowSyncLimitMs)

@@ -42,7 +42,8 @@ internal sealed class DriverComponents
         var values = new ValueFetcher(node.Id, directory, membership, shared.Inquiry, options);
         var repairer = new Repairer(
             node, directory, shared.Wal, state.V3Store, membership, shared.Damage, shared.Repair, values,
-            new StateFetcher(node, membership, peers, () => shared.Receiver.IsReceivingSnapshot, options.ElectionTicks, logger),
+            new StateFetcher(
+                node, membership, peers, shared.Successors, () => shared.Receiver.IsReceivingSnapshot, options.ElectionTicks, logger),
             Snapshots, shared.Mixed.Prober, options, shared.Time, logger);
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
@@ -143,6 +144,7 @@ internal sealed class DriverComponents
         new V2ExpirySweep(
             _shared.State.V2Store,
             _shared.Options.ElectionTimeout,
+            _shared.Options.TickGapMax,
             alwaysSyncs: () => _shared.Version.Features.NeedsSyncEntries && !_shared.Membership.IsAlone),
         _shared.Mixed.V2Gate,
         v3.LeaseExpiry,
@@ -158,6 +160,7 @@ internal sealed class DriverComponents
         [
             _shared.ClockSync.Tick,
             v3.Quota.Tick,
+            v3.LeaseClocks.Tick,
             _shared.Mixed.Prober.ProbeInBackground,
             v3.Corruption.Tick,
             () => members.Promoter.Observe(_shared.Node),
@@ -168,7 +171,7 @@ internal sealed class DriverComponents
         ];
         if (_shared.Options.AvoidsLeadership)
         {
-            jobs.Add(new LeadershipReturn(_shared.Node, _shared.Options.ElectionTicks, _shared.Logger).Tick);
+            jobs.Add(new LeadershipReturn(_shared.Node, _shared.Successors, _shared.Options.ElectionTicks, _shared.Logger).Tick);
         }
 
         return jobs;

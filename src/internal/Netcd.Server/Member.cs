@@ -368,8 +368,7 @@ public sealed class Member : IAsyncDisposable
         await _status.ReadAsync() with { Backup = BackupAnnouncement, IsStateDamaged = IsStateDamaged };
 
     /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
-    public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) =>
-        _status.FetchFromLeaderAsync(Progress.Leader, cancellationToken);
+    public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) => _status.FetchFromLeaderAsync(cancellationToken);
 
     /// <summary>
     /// Whether there is a leader, writes are accepted, and this member makes progress within <paramref name="timeout"/>. A learner is
@@ -439,9 +438,8 @@ public sealed class Member : IAsyncDisposable
     }
 
     /// <summary>Transfers leadership to another voter. Returns false if that does not succeed within 1.5 election timeouts.</summary>
-    public Task<bool> TransferLeadershipAsync(MemberId successor) => CreateHandover().RunAsync(
-        successor, _driver.TransferLeadershipToFirst, _parts.Peers.ActiveSince, 1.5 * _parts.Options.ElectionTimeout,
-        _parts.Options.HeartbeatInterval);
+    public Task<bool> TransferLeadershipAsync(MemberId successor) =>
+        CreateHandover().RunAsync(successor, 1.5 * _parts.Options.ElectionTimeout, _parts.Options.HeartbeatInterval);
 
     public async ValueTask DisposeAsync()
     {
@@ -473,12 +471,11 @@ public sealed class Member : IAsyncDisposable
 
     private Task RunHandoverAsync() => Completion.IsFaulted
         ? Task.CompletedTask // The reason for the failure should stay the last log line.
-        : CreateHandover().RunAsync(
-            _driver.TransferLeadershipToFirst, _parts.Peers.ActiveSince, _parts.Options.RequestTimeout, _parts.Options.ElectionTimeout,
-            _parts.Options.HeartbeatInterval);
+        : CreateHandover().RunAsync(_parts.Options.RequestTimeout, _parts.Options.ElectionTimeout, _parts.Options.HeartbeatInterval);
 
-    private LeadershipHandover CreateHandover() =>
-        new(_parts.Membership, _parts.Inbox, _parts.Leaders, _parts.Lifetime, _parts.Clock, _parts.Logger);
+    private LeadershipHandover CreateHandover() => new(
+        _parts.Node, _parts.Successors, _parts.Peers, _parts.Membership, _parts.Inbox, _parts.Leaders, _parts.Lifetime, _parts.Clock,
+        _parts.Logger);
 
     private void Run()
     {

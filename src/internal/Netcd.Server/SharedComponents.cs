@@ -77,10 +77,11 @@ internal sealed class SharedComponents
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
         Mixed = new MixedCluster(
             Membership, State, Played, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
-        SlowDisk = new SlowDiskHandover(Node, Disk, options, time, logger);
+        Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
+        SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, Membership, logger);
         Clients = new ClientTable(options.ElectionTicks, time, logger);
-        Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, time);
+        Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, () => directory.Wal.LastSyncTime, time);
         Proposals = new Proposer(
             Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Disk.Refusal, Mixed,
             V2Quota, Writes);
@@ -158,6 +159,8 @@ internal sealed class SharedComponents
     public PendingProposals Pending { get; }
 
     public RequestIdSequence RequestIds { get; }
+
+    public SuccessorChoice Successors { get; }
 
     public SlowDiskHandover SlowDisk { get; }
 

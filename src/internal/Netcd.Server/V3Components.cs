@@ -42,7 +42,7 @@ public sealed class V3Components
     internal V3Components(SharedComponents shared)
     {
         (_node, _state, _inbox, _life) = (shared.Node, shared.State, shared.Inbox, shared.Lifetime);
-        var (options, id, clock) = (shared.Options, shared.Id, shared.Clock);
+        var (options, clock) = (shared.Options, shared.Clock);
         (_directory, _time) = (shared.Directory, shared.Time);
         IsServed = options.ServesV3 && shared.Directory.KeepsV3Data;
         IsKept = shared.Directory.KeepsV3Data;
@@ -66,10 +66,10 @@ public sealed class V3Components
         Passwords = new PasswordAuthenticator(Users, clock);
         Quota = new StorageQuota(shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.Logger);
         _taskOptions = options.Threads.CompletionOptions;
-        LeaseClocks = new LeaseClocks(Store, clock, options.ElectionTimeout);
+        LeaseClocks = new LeaseClocks(Store, clock, options.ElectionTimeout, options.TickGapMax);
         LeaseTimes = new LeaseTtlService(
-            id, Store, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock,
-            options.RequestTimeout);
+            Store, LeaseClocks, new LeaseForwarder(shared.Progress, shared.Membership, shared.Inquiry), shared.Leaders, shared.Proposals,
+            clock, options);
         Applier = new V3Applier(
             shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.Mixed.Rules, clock, options.ElectionTimeout, shared.Logger);
         _etcdReleases = shared.Mixed.Releases;

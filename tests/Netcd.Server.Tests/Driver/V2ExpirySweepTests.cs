@@ -12,7 +12,8 @@ public class V2ExpirySweepTests
     private readonly V2ExpirySweep _sweep;
     private bool _isSteady;
 
-    public V2ExpirySweepTests() => _sweep = new V2ExpirySweep(_store, TimeSpan.FromSeconds(1), alwaysSyncs: () => _isSteady);
+    public V2ExpirySweepTests() =>
+        _sweep = new V2ExpirySweep(_store, TimeSpan.FromSeconds(1), gapMax: TimeSpan.MaxValue, alwaysSyncs: () => _isSteady);
 
     [Fact]
     public void Nothing_is_proposed_while_nothing_is_due()
@@ -43,6 +44,17 @@ public class V2ExpirySweepTests
         Assert.Null(_sweep.NextTime(NowNs + SecondNs - 1));
         Assert.False(_sweep.IsBehind);
         Assert.Equal(NowNs + SecondNs, _sweep.NextTime(NowNs + SecondNs));
+    }
+
+    [Fact]
+    public void After_a_pause_refreshes_get_one_grace_period_to_be_read()
+    {
+        var sweep = new V2ExpirySweep(_store, TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(300), alwaysSyncs: static () => false);
+        Add("/1/k", NowNs + SecondNs);
+        Assert.Null(sweep.NextTime(NowNs));
+
+        Assert.Null(sweep.NextTime(NowNs + (12 * SecondNs)));
+        Assert.Equal(NowNs + (24 * SecondNs), sweep.NextTime(NowNs + (24 * SecondNs)));
     }
 
     [Fact]

@@ -1,3 +1,7 @@
+using System.Collections.Concurrent;
+using Netcd.Raft;
+using Netcd.Raft.Messages;
+using Netcd.Raft.Roles;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
@@ -59,6 +63,43 @@ public sealed class StalledDiskTests
 
         Assert.Equal(1, running.Log.Count("a commit to db in /data has been running"));
         Assert.IsType<ProposalResult.V3Applied>(await member.Proposals.ProposeRequestAsync(EntryKind.Put, put, int.MaxValue, default));
+    }
+
+    [Fact]
+    public async Task A_leader_whose_disk_hangs_tries_each_live_follower_once_and_then_steps_down()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c", "d", "e");
+        var leader = await cluster.LeaderAsync();
+        var followers = cluster.Members.Where(member => member != leader).OrderBy(static member => member.Id).ToList();
+        var targets = new ConcurrentQueue<MemberId>();
+        cluster.Network.ShouldDrop = message =>
+        {
+            if (message.Type == MessageType.TimeoutNow)
+            {
+                targets.Enqueue(message.To);
+            }
+
+            return message.Type == MessageType.TimeoutNow;
+        };
+        using (new SyncStall(cluster.DiskOf(leader.Statistics.Self.Name)))
+        {
+            await leader.Proposals.ProposeAsync(RunningMember.Put("/a", "1"), CancellationToken.None);
+            await Task.WhenAll(followers.Select(static follower => follower.DrainInboxAsync())); // All have synced it.
+            cluster.Network.Isolate(followers[0].Id);
+
+            for (var tick = 0; tick < 100 && leader.Progress.Role == RaftRole.Leader; tick++)
+            {
+                cluster.Clock.Advance(TimeSpan.FromMilliseconds(100));
+                await leader.ReadStatusAsync();
+                await leader.ReadStatusAsync(); // The tick's heartbeats are sent by now.
+                await Task.WhenAll(followers.Select(static follower => follower.DrainInboxAsync()));
+            }
+
+            Assert.NotEqual(RaftRole.Leader, leader.Progress.Role);
+            Assert.Equal(followers.Skip(1).Select(static follower => follower.Id), targets.Order());
+        }
+
+        cluster.Network.ShouldDrop = static _ => false;
     }
 
     [Fact]

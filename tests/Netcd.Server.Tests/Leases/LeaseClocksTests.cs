@@ -15,7 +15,7 @@ public sealed class LeaseClocksTests
     private readonly MvccStore _store = new();
     private readonly LeaseClocks _clocks;
 
-    public LeaseClocksTests() => _clocks = new LeaseClocks(_store, _clock, grace: TimeSpan.FromSeconds(1));
+    public LeaseClocksTests() => _clocks = new LeaseClocks(_store, _clock, grace: TimeSpan.FromSeconds(1), gapMax: TimeSpan.MaxValue);
 
     [Fact]
     public void A_lease_expires_exactly_when_its_TTL_has_passed()
@@ -116,6 +116,41 @@ public sealed class LeaseClocksTests
         _clocks.Remove(7);
         _clock.Advance(Retry);
         Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
+    }
+
+    [Fact]
+    public void A_pause_of_the_process_does_not_count()
+    {
+        var clocks = new LeaseClocks(_store, _clock, grace: TimeSpan.FromSeconds(1), gapMax: TimeSpan.FromMilliseconds(300));
+        clocks.Start();
+        clocks.Add(GrantInStore(id: 7, ttlSeconds: 5));
+        clocks.Add(GrantInStore(id: 8, ttlSeconds: 5));
+
+        _clock.Advance(TimeSpan.FromSeconds(12));
+        Assert.Equal(5, clocks.Renew(7)); // It may be read before the driver runs.
+        for (var tick = 0; tick < 49; tick++)
+        {
+            Assert.Empty(clocks.TakeExpired(ManyLeases, Retry));
+            _clock.Advance(TimeSpan.FromMilliseconds(100));
+        }
+
+        Assert.Equal([8], clocks.TakeExpired(ManyLeases, Retry));
+    }
+
+    [Fact]
+    public void A_lease_ends_on_a_member_that_pauses_all_the_time()
+    {
+        var clocks = new LeaseClocks(_store, _clock, grace: TimeSpan.FromSeconds(1), gapMax: TimeSpan.FromMilliseconds(300));
+        clocks.Start();
+        clocks.Add(GrantInStore(id: 7, ttlSeconds: 5));
+
+        for (var tick = 0; tick < 50; tick++)
+        {
+            _clock.Advance(TimeSpan.FromSeconds(1));
+            clocks.Tick();
+        }
+
+        Assert.Equal([7], clocks.TakeExpired(ManyLeases, Retry));
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class WriteSchedulerTests : IDisposable
     {
         _pending = new PendingProposals(_clock, TimeSpan.FromSeconds(7), static _ => ProposalResult.TimedOut);
         _clients = new ClientTable(PeriodTicks, _clock, _log);
-        _writes = new WriteScheduler(_inbox, _pending, _clients, PeriodTicks, _clock);
+        _writes = new WriteScheduler(_inbox, _pending, _clients, PeriodTicks, readSyncTime: static () => TimeSpan.Zero, _clock);
     }
 
     public void Dispose()

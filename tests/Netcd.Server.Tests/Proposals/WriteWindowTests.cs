@@ -20,10 +20,25 @@ public sealed class WriteWindowTests
         {
             inFlight = CountFitting(window);
             window.OnCompleted(TimeSpan.FromMilliseconds(Math.Max(roundTripMs, 1000.0 * inFlight / writesPerSecond)));
-            window.Tick(isContended: true, isHolding: inFlight < Wanted, inFlight * Requester.RequestCost);
+            window.Tick(isContended: true, isHolding: inFlight < Wanted, inFlight * Requester.RequestCost, syncTime: TimeSpan.Zero);
         }
 
         Assert.InRange(inFlight, least, most);
+    }
+
+    /// <summary>The first writes find the disk idle. Under load, each also waits for the sync that runs.</summary>
+    [Fact]
+    public void Waiting_for_a_running_sync_is_not_taken_for_a_queue()
+    {
+        var window = new WriteWindow();
+        var sync = TimeSpan.FromMilliseconds(60);
+        for (var tick = 0; tick < 30; tick++)
+        {
+            window.OnCompleted(tick % 5 == 0 ? sync : 2 * sync);
+            window.Tick(isContended: true, isHolding: true, CountFitting(window) * Requester.RequestCost, sync);
+        }
+
+        Assert.Equal(Wanted, CountFitting(window));
     }
 
     [Fact]
@@ -31,10 +46,10 @@ public sealed class WriteWindowTests
     {
         var window = new WriteWindow();
         window.OnCompleted(TimeSpan.FromMilliseconds(100));
-        window.Tick(isContended: false, isHolding: false, Wanted * Requester.RequestCost);
+        window.Tick(isContended: false, isHolding: false, Wanted * Requester.RequestCost, syncTime: TimeSpan.Zero);
 
         window.OnCompleted(TimeSpan.FromMilliseconds(100));
-        window.Tick(isContended: true, isHolding: true, WriteWindow.FullCost);
+        window.Tick(isContended: true, isHolding: true, WriteWindow.FullCost, syncTime: TimeSpan.Zero);
 
         Assert.Equal(128, CountFitting(window));
     }

@@ -56,6 +56,6 @@ public sealed class PipeliningTests
             _started.Add(request);
             return _responses[request].Task;
         },
-        static () => 2,
+        window: 2,
         CancellationToken.None);
 }

@@ -13,11 +13,11 @@ internal sealed class StaleRenewal : PlantedBug
     /// <summary>Followers apply what a leader with a full disk cannot.</summary>
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.FullDisk];
 
-    public override ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease)
+    public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, long[] leases)
     {
-        var renewal = base.OnRenewal(leader, lease);
-        return leader.V3.LeaseClocks.IsRunning && leader.V3.Store.Leases.TryFind(lease, out var found)
-            ? new(new LeaseTtl(found.TtlSeconds, found.TtlSeconds, Keys: []))
+        var renewal = base.OnRenewal(leader, leases);
+        return leader.V3.LeaseClocks.IsRunning && leases.All(lease => leader.V3.Store.Leases.TryFind(lease, out _))
+            ? new(ReadFromStore(leader, leases))
             : renewal;
     }
 }
@@ -29,6 +29,6 @@ internal sealed class RefusedRenewal : PlantedBug
 
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.FullDisk];
 
-    public override ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease) =>
-        leader.RejectsWrites ? default : base.OnRenewal(leader, lease);
+    public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, long[] leases) =>
+        leader.RejectsWrites ? default : base.OnRenewal(leader, leases);
 }

@@ -40,10 +40,7 @@ internal sealed class LostRenewal : PlantedBug
 {
     public override IReadOnlyList<Rule> DetectedBy => [Rule.LeasesLast];
 
-    public override ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease) =>
-        new(leader.V3.Store.Leases.TryFind(lease, out var found)
-            ? new LeaseTtl(found.TtlSeconds, found.TtlSeconds, Keys: [])
-            : LeaseTtl.NotFound);
+    public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, long[] leases) => new(ReadFromStore(leader, leases));
 }
 
 /// <summary>A v3 watcher receives the events of one transaction in separate responses.</summary>

@@ -52,9 +52,9 @@ internal class PlantedBug
     /// <summary>Returns how many times an event is delivered to a watcher.</summary>
     public virtual int DeliveryCount(StoreEvent watched) => 1;
 
-    /// <summary>Handles a lease renewal forwarded by a follower. Returns null if the member is not the leader.</summary>
-    public virtual ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease) =>
-        leader.V3.LeaseTimes.RenewLocalAsync(lease, CancellationToken.None);
+    /// <summary>Handles lease renewals forwarded by a follower. Returns null if the member is not the leader.</summary>
+    public virtual ValueTask<LeaseTtl[]?> OnRenewal(Member leader, long[] leases) =>
+        leader.V3.LeaseTimes.RenewLocalAsync(leases, CancellationToken.None);
 
     /// <summary>Returns the responses to deliver to a v3 watcher in place of a response.</summary>
     public virtual IEnumerable<WatchResponse> OnWatch(WatchResponse response) => [response];
@@ -71,4 +71,8 @@ internal class PlantedBug
     public virtual void OnElected(HostClock clock)
     {
     }
+
+    /// <summary>Returns the response to renewals without renewing anything.</summary>
+    protected static LeaseTtl[] ReadFromStore(Member leader, long[] leases) =>
+        Array.ConvertAll(leases, lease => LeaseTtl.Renewed(leader.V3.Store.Leases.TryFind(lease, out var found) ? found.TtlSeconds : 0));
 }

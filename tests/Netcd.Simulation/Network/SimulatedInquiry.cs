@@ -74,6 +74,7 @@ internal sealed class SimulatedInquiry(
     {
         var source = new TaskCompletionSource<byte[]?>();
         After(timeout, () => source.TrySetResult(null));
+        cancellationToken.Register(() => source.TrySetCanceled(cancellationToken));
         network.Timeline.After(RoundTrip / 2, () =>
         {
             if (network.FindHost([peerUrl]) is { } to && network.FindReachable(host, to) is { } other && memberOn(to) is { } member)
@@ -99,10 +100,11 @@ internal sealed class SimulatedInquiry(
 
     private async Task<byte[]?> RenewAsync(Member member, ReadOnlyMemory<byte> request)
     {
-        var lease = LeaseMessages.ReadRenewRequest(request.Span);
-        network.RenewalArrived?.Invoke(member, lease);
-        var time = await network.Bug.OnRenewal(member, lease);
-        return time is null ? null : time.IsNotFound ? [] : LeaseMessages.WriteRenewResponse(lease, time.SecondsLeft).ToArray();
+        var leases = LeaseMessages.ReadRenewRequest(request.Span);
+        Array.ForEach(leases, lease => network.RenewalArrived?.Invoke(member, lease));
+        return await network.Bug.OnRenewal(member, leases) is { } renewed
+            ? LeaseMessages.WriteRenewResponse(leases[0], renewed).ToArray()
+            : null;
     }
 
     internal static async Task<byte[]?> ReadTimeToLiveAsync(Member member, ReadOnlyMemory<byte> request)

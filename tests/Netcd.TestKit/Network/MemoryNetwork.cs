@@ -63,6 +63,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     /// <summary>What single peer URLs report instead of <see cref="Status"/>.</summary>
     public ConcurrentDictionary<string, byte[]?> StatusAt { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Serves every status request instead, in its own time.</summary>
+    public Func<Task<byte[]?>>? ServeStatus { get; set; }
+
     /// <summary>How often <see cref="Status"/> was requested.</summary>
     public int StatusRequests => Volatile.Read(ref _statusRequests);
 
@@ -145,7 +148,7 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     {
         Interlocked.Increment(ref _statusRequests);
         var status = StatusAt.GetValueOrDefault(peerUrl, Status); // Only the API layer has a real one.
-        return Task.FromResult(ResponderAt(peerUrl) is null ? null : IsEtcd(peerUrl) ? [] : status);
+        return ServeStatus?.Invoke() ?? Task.FromResult(ResponderAt(peerUrl) is null ? null : IsEtcd(peerUrl) ? [] : status);
     }
 
     public Task<byte[]?> GetPiecesAsync(
@@ -154,7 +157,7 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
 
     public Task<byte[]?> SendLeaseRequestAsync(
         string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
-        ServeLeaseRequest(peerUrl, request);
+        ServeLeaseRequest(peerUrl, request).WaitAsync(cancellationToken);
 
     public Task<bool?> RequestPromotionAsync(
         string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) => Task.FromResult(PromotionVerdict);

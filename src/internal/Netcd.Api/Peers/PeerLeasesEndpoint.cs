@@ -13,13 +13,15 @@ internal sealed class PeerLeasesEndpoint(Member member)
 {
     private const int BodyBytesMax = 1024 * 1024;
 
-    /// <summary>Renews a lease for another member. Only the leader can do so.</summary>
+    private static ReadOnlyMemory<byte>? NotLeader => null;
+
+    /// <summary>Renews leases for another member. Only the leader can do so.</summary>
     public ValueTask HandleKeepAliveAsync(HttpExchange exchange) => HandleAsync(exchange, async body =>
     {
-        var lease = LeaseMessages.ReadRenewRequest(body.Span);
+        var leases = LeaseMessages.ReadRenewRequest(body.Span);
         member.Clients.ReportContention(); // A renewal waits for a read index, and so for the writes in flight.
-        var time = await member.V3.LeaseTimes.RenewLocalAsync(lease, exchange.Aborted);
-        return (time, time is null ? default : LeaseMessages.WriteRenewResponse(lease, time.SecondsLeft));
+        var renewed = await member.V3.LeaseTimes.RenewLocalAsync(leases, exchange.Aborted);
+        return renewed is null ? NotLeader : LeaseMessages.WriteRenewResponse(leases[0], renewed);
     });
 
     /// <summary>Returns the remaining TTL of a lease to another member.</summary>
@@ -27,11 +29,11 @@ internal sealed class PeerLeasesEndpoint(Member member)
     {
         var (lease, withKeys) = LeaseMessages.ReadTtlRequest(body.Span);
         var time = await member.V3.LeaseTimes.ReadForPeerAsync(lease, withKeys, exchange.Aborted);
-        return (time, time is null ? default : LeaseMessages.WriteTtlResponse(lease, time));
+        return time is null ? NotLeader : time.IsNotFound ? ReadOnlyMemory<byte>.Empty : LeaseMessages.WriteTtlResponse(lease, time);
     });
 
     private static async ValueTask HandleAsync(
-        HttpExchange exchange, Func<ReadOnlyMemory<byte>, ValueTask<(LeaseTtl? Time, ReadOnlyMemory<byte> Response)>> handleAsync)
+        HttpExchange exchange, Func<ReadOnlyMemory<byte>, ValueTask<ReadOnlyMemory<byte>?>> handleAsync)
     {
         if (exchange.Method != RequestMethod.Post)
         {
@@ -48,12 +50,11 @@ internal sealed class PeerLeasesEndpoint(Member member)
 
         try
         {
-            var (time, response) = await handleAsync(body.Bytes);
-            if (time is null)
+            if (await handleAsync(body.Bytes) is not { } response)
             {
                 TextPage.Write(exchange, statusCode: 400, "not a primary lessor"u8);
             }
-            else if (time.IsNotFound)
+            else if (response.IsEmpty)
             {
                 TextPage.Write(exchange, statusCode: 404, "lease not found"u8);
             }

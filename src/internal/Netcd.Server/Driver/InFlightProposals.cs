@@ -41,7 +41,7 @@ internal sealed class InFlightProposals(RaftNode node, PendingProposals pending,
     }
 
     /// <summary>Whether a proposal's client still waits.</summary>
-    public bool IsAwaited(ulong requestId) => pending.IsWaiting(requestId);
+    public bool IsAwaited(ulong requestId) => pending.IsAwaited(requestId);
 
     /// <summary>Records that a message arrived from a member.</summary>
     public void OnMessageFrom(MemberId member)

@@ -5,31 +5,24 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
+using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>
-/// Transfers leadership to another member. Before a leader stops, it picks the longest-connected voter that supports a transfer.
-/// </summary>
+/// <summary>Transfers leadership before a stop, or at an operator's request, and waits for the new leader.</summary>
 internal sealed class LeadershipHandover(
-    ClusterMembership membership, DriverInbox inbox, LeaderObserver leaders, MemberLifetime life, TimeProvider time, ILogger logger)
+    RaftNode node, SuccessorChoice successors, IPeerTransport peers, ClusterMembership membership, DriverInbox inbox,
+    LeaderObserver leaders, MemberLifetime life, TimeProvider time, ILogger logger)
 {
     /// <summary>
     /// Completes when all members know of the new leader, when this member has stopped by itself, or after <paramref name="timeout"/>.
     /// </summary>
-    /// <param name="handOver">Starts the transfer in Raft, on the driver thread. Returns the first eligible candidate, or null.</param>
-    /// <param name="activeSince">Returns when a member connected, or null if it is not connected.</param>
     /// <param name="timeout">The total timeout.</param>
     /// <param name="candidateTimeout">
     /// The timeout for one candidate, after which the next is tried. A member that is also stopping may still be connected.
     /// </param>
     /// <param name="forwardingTime">How long to keep forwarding proposals that other members still send here.</param>
-    public async Task RunAsync(
-        Func<IEnumerable<MemberId>, MemberId?> handOver,
-        Func<MemberId, DateTimeOffset?> activeSince,
-        TimeSpan timeout,
-        TimeSpan candidateTimeout,
-        TimeSpan forwardingTime)
+    public async Task RunAsync(TimeSpan timeout, TimeSpan candidateTimeout, TimeSpan forwardingTime)
     {
         if (leaders.Progress.Role != RaftRole.Leader)
         {
@@ -48,14 +41,13 @@ internal sealed class LeadershipHandover(
         var tried = new List<MemberId>();
         MemberId? slow = null;
         while (!deadline.IsCompleted
-            && Candidates(activeSince).Except(tried).ToArray() is [_, ..] candidates
-            && await ChooseOnDriverAsync(() => handOver(candidates)) is { } successor)
+            && await RunOnDriverAsync(() => successors.HandOver(follower => !tried.Contains(follower.Id))) is { } successor)
         {
             tried.Add(successor);
             MemberLog.HandsOver(logger, membership.Id, successor);
             var start = time.GetTimestamp();
             var candidateDeadline = Task.WhenAny(deadline, Task.Delay(candidateTimeout, time, timers.Token));
-            if (await WaitUntilLeaderAsync(successor, activeSince, candidateDeadline, forwardingTime))
+            if (await WaitUntilLeaderAsync(successor, candidateDeadline, forwardingTime))
             {
                 timers.Cancel(); // The timers are no longer needed.
                 var tookMs = (long)time.GetElapsedTime(start).TotalMilliseconds;
@@ -78,31 +70,35 @@ internal sealed class LeadershipHandover(
     /// <summary>
     /// Transfers leadership to one voter. Returns false if it is not eligible, or is not the leader after <paramref name="timeout"/>.
     /// </summary>
-    public async Task<bool> RunAsync(
-        MemberId successor,
-        Func<IEnumerable<MemberId>, MemberId?> handOver,
-        Func<MemberId, DateTimeOffset?> activeSince,
-        TimeSpan timeout,
-        TimeSpan heartbeat)
+    public async Task<bool> RunAsync(MemberId successor, TimeSpan timeout, TimeSpan heartbeat)
     {
         using var timers = new CancellationTokenSource();
         var deadline = Task.Delay(timeout, time, timers.Token);
-        var isLeader = await ChooseOnDriverAsync(() => handOver([successor])) is not null
-            && await WaitUntilLeaderAsync(successor, activeSince, deadline, heartbeat);
+        var isLeader = await RunOnDriverAsync(TryTransfer) && await WaitUntilLeaderAsync(successor, deadline, heartbeat);
         await timers.CancelAsync();
         return isLeader;
+
+        bool TryTransfer()
+        {
+            if (!node.CanTransferTo(successor))
+            {
+                return false;
+            }
+
+            node.TransferLeadership(successor);
+            return true;
+        }
     }
 
     /// <summary>
     /// Waits for the successor to become the leader. Returns false on timeout, or if it disconnects, as when the whole cluster stops.
     /// </summary>
-    private async Task<bool> WaitUntilLeaderAsync(
-        MemberId successor, Func<MemberId, DateTimeOffset?> activeSince, Task deadline, TimeSpan heartbeat)
+    private async Task<bool> WaitUntilLeaderAsync(MemberId successor, Task deadline, TimeSpan heartbeat)
     {
         for (var change = leaders.NextChange; leaders.Progress.Leader != successor; change = leaders.NextChange)
         {
             await DelayAsync(heartbeat, Task.WhenAny(change, deadline, life.Completion));
-            if (deadline.IsCompleted || life.Completion.IsCompleted || activeSince(successor) is null)
+            if (deadline.IsCompleted || life.Completion.IsCompleted || peers.ActiveSince(successor) is null)
             {
                 return leaders.Progress.Leader == successor;
             }
@@ -119,21 +115,12 @@ internal sealed class LeadershipHandover(
         timer.Cancel();
     }
 
-    private MemberId[] Candidates(Func<MemberId, DateTimeOffset?> activeSince) =>
-    [
-        .. membership.Current.Members.Values
-            .Where(other => other.Id != membership.Id && !other.IsLearner)
-            .Select(other => (other.Id, Since: activeSince(other.Id)))
-            .Where(other => other.Since is not null)
-            .OrderBy(other => other.Since)
-            .Select(other => other.Id),
-    ];
-
-    private async Task<MemberId?> ChooseOnDriverAsync(Func<MemberId?> choice)
+    /// <summary>Returns the default if the member has stopped.</summary>
+    private async Task<T?> RunOnDriverAsync<T>(Func<T> work)
     {
-        MemberId? chosen = null;
-        inbox.Post(() => chosen = choice());
+        T? result = default;
+        inbox.Post(() => result = work());
         await life.DrainInboxAsync();
-        return chosen;
+        return result;
     }
 }

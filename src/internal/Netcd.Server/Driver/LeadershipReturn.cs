@@ -1,13 +1,14 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Progress;
+using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 
 namespace Netcd.Server.Driver;
 
 /// <summary>On a member that avoids the leadership, hands it to another that has kept up for a while. Driver only.</summary>
 /// <remarks>The while doubles with each handover, so a member that keeps failing does not make the leadership flap.</remarks>
-internal sealed class LeadershipReturn(RaftNode node, int electionTicks, ILogger logger)
+internal sealed class LeadershipReturn(RaftNode node, SuccessorChoice successors, int electionTicks, ILogger logger)
 {
     /// <summary>A check takes place twice in an election timeout.</summary>
     private const int SteadyChecksMin = 4;
@@ -35,14 +36,13 @@ internal sealed class LeadershipReturn(RaftNode node, int electionTicks, ILogger
             _neededChecks = SteadyChecksMin;
         }
 
-        var steady = node.Progress().Where(KeepsUp).ToList();
+        var steady = node.Progress().Where(KeepsUp);
         _steadyChecks = steady.ToDictionary(static follower => follower.Id, follower => _steadyChecks.GetValueOrDefault(follower.Id) + 1);
         _lastCommit = node.CommitIndex;
-        var successor = steady.Where(follower => _steadyChecks[follower.Id] >= _neededChecks).MaxBy(static follower => follower.Match);
-        if (successor is not null && !node.IsTransferringLeadership)
+        if (!node.IsTransferringLeadership
+            && successors.HandOver(follower => _steadyChecks.GetValueOrDefault(follower.Id) >= _neededChecks) is { } successor)
         {
-            MemberLog.LeadershipReturns(logger, successor.Id);
-            node.TransferLeadership(successor.Id);
+            MemberLog.LeadershipReturns(logger, successor);
             _steadyChecks.Clear();
             _neededChecks = Math.Min(2 * _neededChecks, SteadyChecksMax);
             _checksSinceHandover = 0;
@@ -50,5 +50,5 @@ internal sealed class LeadershipReturn(RaftNode node, int electionTicks, ILogger
     }
 
     private bool KeepsUp(MemberProgress follower) => !follower.AvoidsLeadership
-        && follower.SilentTicks <= _checkTicks && follower.Match >= _lastCommit && node.CanTransferTo(follower.Id);
+        && follower.SilentTicks <= _checkTicks && follower.Match >= _lastCommit;
 }

@@ -95,25 +95,6 @@ internal sealed class MemberDriver(
     /// <summary>Reports the result of sending a snapshot to Raft. Driver thread only.</summary>
     public void ReportSnapshot(MemberId member, bool isReceived) => sender.FinishSnapshot(member, isReceived);
 
-    /// <summary>
-    /// Transfers leadership to the first eligible candidate and returns it, or null if there is none. Those that avoid the leadership
-    /// come last. Driver thread only.
-    /// </summary>
-    public MemberId? TransferLeadershipToFirst(IEnumerable<MemberId> candidates)
-    {
-        var avoiding = node.Progress().Where(static follower => follower.AvoidsLeadership).Select(static follower => follower.Id).ToList();
-        foreach (var candidate in candidates.OrderBy(avoiding.Contains))
-        {
-            if (node.CanTransferTo(candidate))
-            {
-                node.TransferLeadership(candidate);
-                return candidate;
-            }
-        }
-
-        return null;
-    }
-
     /// <summary>Stops the member because it was removed from the cluster. Driver thread only.</summary>
     public void StopAsRemoved() => _end ??= MemberStopReason.Removed;
 

@@ -2,13 +2,15 @@ using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Roles;
+using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Driver;
 
 /// <summary>Hands the leadership over when this disk is far behind a quorum of followers (decision 66). Driver only.</summary>
-internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberOptions options, TimeProvider time, ILogger logger)
+internal sealed class SlowDiskHandover(
+    RaftNode node, SuccessorChoice successors, DiskWatchdog disk, MemberOptions options, TimeProvider time, ILogger logger)
 {
     /// <summary>How many times faster the followers must be.</summary>
     private const int Factor = 4;
@@ -77,7 +79,7 @@ internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberO
         {
             var waited = time.GetElapsedTime(oldest.QueuedAt);
             var isSlow = !disk.IsFull && waited >= Factor * oldest.QuorumTook && IsLagging;
-            if (disk.IsOverdue || (isSlow && !IsWithin(_handedOverAt, Pause)))
+            if (disk.IsOverdue || (isSlow && (successors.HasFailed || !IsWithin(_handedOverAt, Pause))))
             {
                 HandOver(waited, oldest.QuorumTook);
             }
@@ -92,26 +94,22 @@ internal sealed class SlowDiskHandover(RaftNode node, DiskWatchdog disk, MemberO
 
     private void HandOver(TimeSpan waited, TimeSpan quorumTook)
     {
-        var successor = node.Progress()
-            .Where(follower => follower.Match >= node.SyncedByFollowers && node.CanTransferTo(follower.Id))
-            .OrderBy(static follower => follower.AvoidsLeadership)
-            .ThenByDescending(static follower => follower.Match)
-            .FirstOrDefault();
-        if (successor is null)
+        // Each follower is tried once in a term, so that proposals do not wait for one transfer after another.
+        if (successors.HandOver(follower => follower.Match >= node.SyncedByFollowers && !successors.WasTried(follower.Id))
+            is not { } successor)
         {
             if (disk.IsOverdue)
             {
-                node.StepDown(); // etcd 2.3 knows no handover.
+                node.StepDown(); // The others elect one. etcd 2.3 knows no other way.
             }
 
             return;
         }
 
-        node.TransferLeadership(successor.Id);
         if (!disk.IsFull)
         {
             Volatile.Write(ref _handedOverAt, time.GetTimestamp());
-            MemberLog.SlowDisk(logger, (long)waited.TotalMilliseconds, (long)quorumTook.TotalMilliseconds, successor.Id);
+            MemberLog.SlowDisk(logger, (long)waited.TotalMilliseconds, (long)quorumTook.TotalMilliseconds, successor);
         }
     }
 }

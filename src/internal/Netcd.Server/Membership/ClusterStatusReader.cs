@@ -35,7 +35,10 @@ internal sealed class ClusterStatusReader(
     /// <summary>Half of what netcdctl and a follower wait for the status.</summary>
     private static readonly TimeSpan DriverTimeout = PeerTimeout / 2;
 
+    private readonly Lock _gate = new();
     private TaskCompletionSource<ClusterStatus>? _queued;
+    private Task _fetch = Task.CompletedTask;
+    private Task<byte[]?>? _nextFetch;
 
     /// <summary>Reads on the driver thread, which owns the Raft node. If that is stalled, the members' progress is left out.</summary>
     public async Task<ClusterStatus> ReadAsync()
@@ -48,8 +51,39 @@ internal sealed class ClusterStatusReader(
     /// <summary>
     /// Fetches the status from a netcd leader as JSON. Returns null if there is none, it is this member, or it does not respond.
     /// </summary>
-    public async Task<byte[]?> FetchFromLeaderAsync(MemberId leader, CancellationToken cancellationToken)
+    /// <remarks>One request is in flight, and all who call meanwhile share the next.</remarks>
+    public Task<byte[]?> FetchFromLeaderAsync(CancellationToken cancellationToken)
     {
+        lock (_gate)
+        {
+            if (_nextFetch is null && _fetch.IsCompleted)
+            {
+                var fetch = FetchAsync();
+                _fetch = fetch;
+                return fetch.WaitAsync(cancellationToken);
+            }
+
+            _nextFetch ??= FetchAfterAsync(_fetch);
+            return _nextFetch.WaitAsync(cancellationToken);
+        }
+    }
+
+    private async Task<byte[]?> FetchAfterAsync(Task running)
+    {
+        await running.ConfigureAwait(
+            ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
+        lock (_gate)
+        {
+            _fetch = _nextFetch!; // This very task.
+            _nextFetch = null;
+        }
+
+        return await FetchAsync();
+    }
+
+    private async Task<byte[]?> FetchAsync()
+    {
+        var leader = progress.Leader;
         if (leader == self || !membership.Current.Members.TryGetValue(leader, out var record))
         {
             return null;
@@ -57,7 +91,7 @@ internal sealed class ClusterStatusReader(
 
         foreach (var url in record.PeerUrls)
         {
-            if (await inquiry.GetStatusAsync(url, PeerTimeout, cancellationToken) is { } response)
+            if (await inquiry.GetStatusAsync(url, PeerTimeout, CancellationToken.None) is { } response)
             {
                 return response is [] ? null : response;
             }

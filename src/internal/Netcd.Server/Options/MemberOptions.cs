@@ -154,6 +154,9 @@ public sealed record MemberOptions
     /// <summary>Whether the member starts garbage collections of its own. Only for a member that owns its process.</summary>
     public bool StartsCollections { get; init; }
 
+    /// <summary>Whether time in which the member did not run ends no lease. Off for a test's clock, which jumps on purpose.</summary>
+    public bool DetectsPauses { get; init; }
+
     /// <summary>The number of events in the v2 watch history. Values below etcd's 1000 are raised to that.</summary>
     public int WatchHistory { get; init; } = 1000;
 
@@ -179,6 +182,9 @@ public sealed record MemberOptions
 
     /// <summary>How long a request waits for its result: 5 s plus two election timeouts, as in etcd.</summary>
     public TimeSpan RequestTimeout => TimeSpan.FromSeconds(5) + (2 * ElectionTimeout);
+
+    /// <summary>The longest gap between two ticks that is not a pause.</summary>
+    internal TimeSpan TickGapMax => DetectsPauses ? 3 * HeartbeatInterval : TimeSpan.MaxValue;
 
     /// <summary>The election timeout in ticks.</summary>
     public int ElectionTicks => (int)(ElectionTimeout / HeartbeatInterval);

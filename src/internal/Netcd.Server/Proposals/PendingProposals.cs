@@ -92,6 +92,18 @@ internal sealed class PendingProposals : IDisposable
     /// <summary>Whether a request of this member still has a waiter.</summary>
     public bool IsWaiting(ulong requestId) => _waiters.ContainsKey(requestId);
 
+    /// <summary>Whether a request still has a waiter whose caller has not left.</summary>
+    public bool IsAwaited(ulong requestId) => _waiters.TryGetValue(requestId, out var waiter) && !waiter.Task.IsCompleted;
+
+    /// <summary>Records that the caller has left. The request still counts as pending, and as failed if it times out.</summary>
+    public void Abandon(ulong requestId)
+    {
+        if (_waiters.TryGetValue(requestId, out var waiter))
+        {
+            waiter.TrySetCanceled();
+        }
+    }
+
     /// <summary>Returns a request's trace span, or null if it is not this member's or is not traced.</summary>
     public Activity? SpanOf(ulong requestId) =>
         _waiters.TryGetValue(requestId, out var waiter) ? waiter.Task.AsyncState as Activity : null;
@@ -107,7 +119,7 @@ internal sealed class PendingProposals : IDisposable
                 Interlocked.Increment(ref _failures);
             }
 
-            waiter.SetResult(result);
+            waiter.TrySetResult(result);
         }
         else if (requestId != 0 && result is ProposalResult.V2Applied or ProposalResult.V3Applied)
         {

@@ -61,7 +61,7 @@ public sealed class Proposer
 
     /// <summary>Proposes a command and waits until it is applied. Failures are returned, not thrown.</summary>
     /// <remarks>
-    /// Cancellation only ends the wait: the command may still be committed. So may one that reports a failure, since it may be late
+    /// After a cancellation, the command may still be committed. So may one that reports a failure, since it may be late
     /// rather than lost. Without a leader, the command waits for one.
     /// </remarks>
     public ValueTask<ProposalResult> ProposeAsync(V2Command command, CancellationToken cancellationToken) =>
@@ -177,7 +177,15 @@ public sealed class Proposer
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
         }
 
-        return await result.WaitAsync(cancellationToken) as ProposalResult.Failed;
+        try
+        {
+            return await result.WaitAsync(cancellationToken) as ProposalResult.Failed;
+        }
+        catch (OperationCanceledException)
+        {
+            _pending.Abandon(requestId);
+            throw;
+        }
     }
 
     /// <summary>Proposes a v2 command unless an etcd would stop at it. The first one records that the way back is closed.</summary>
@@ -248,6 +256,14 @@ public sealed class Proposer
         using var span = ServerActivitySource.Source.StartActivity("propose");
         var result = _pending.Add(proposal.RequestId, completeInline); // Register before posting, or the result could be missed.
         using var turn = _writes.Submit(proposal, from);
-        return await result.WaitAsync(cancellationToken);
+        try
+        {
+            return await result.WaitAsync(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            _pending.Abandon(proposal.RequestId); // If it waits for a leader, it is dropped: its client is about to retry.
+            throw;
+        }
     }
 }

@@ -115,7 +115,7 @@ internal sealed class ReadIndexBatcher(
         }
     }
 
-    private bool IsAbandoned(ulong reader) => !pending.IsWaiting(reader);
+    private bool IsAbandoned(ulong reader) => !pending.IsAwaited(reader);
 
     /// <summary>Gives an index to a request in flight and to all before it: it was sent after their readers had arrived.</summary>
     private void Resolve(ulong requestId, ulong index)

@@ -12,8 +12,10 @@ namespace Netcd.Server.Proposals;
 /// <param name="pending">Their waiters, which time out here as anywhere.</param>
 /// <param name="clients">Knows whether clients compete.</param>
 /// <param name="periodTicks">The longest wait, and how long a busy connection is remembered.</param>
+/// <param name="readSyncTime">Returns how long a sync of the WAL takes.</param>
 /// <param name="time">Times the writes in flight.</param>
-internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending, ClientTable clients, int periodTicks, TimeProvider time)
+internal sealed class WriteScheduler(
+    DriverInbox inbox, PendingProposals pending, ClientTable clients, int periodTicks, Func<TimeSpan> readSyncTime, TimeProvider time)
 {
     /// <summary>Further urgent writes of a client in flight are a flood themselves, and take turns.</summary>
     internal const int UrgentWritesMax = 64;
@@ -98,7 +100,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
                 clients.ReportContention();
             }
 
-            _window.Tick(clients.Contention.IsActive, isHolding: _heldInTick || _held.Count > 0, _inFlightCost);
+            _window.Tick(clients.Contention.IsActive, isHolding: _heldInTick || _held.Count > 0, _inFlightCost, readSyncTime());
             _tick++;
             _heldInTick = false;
             (_writesInTick, _foreignReadsInTick) = (0, 0);

@@ -35,7 +35,8 @@ internal sealed class WriteWindow
     /// <param name="isContended">Whether clients compete.</param>
     /// <param name="isHolding">Whether writes wait for room.</param>
     /// <param name="inFlightCost">The cost of the writes in flight.</param>
-    public void Tick(bool isContended, bool isHolding, long inFlightCost)
+    /// <param name="syncTime">How long a sync takes. A write also waits for the one that runs, however small the window is.</param>
+    public void Tick(bool isContended, bool isHolding, long inFlightCost, TimeSpan syncTime)
     {
         if (_fastestInTick is not { } fastest)
         {
@@ -49,7 +50,8 @@ internal sealed class WriteWindow
         }
         else if (isHolding && (_share > 1 || _wasWithinWindow))
         {
-            _share = Math.Max(1, (_share * (_fastest / fastest)) + Math.Max(ShareMin, _share * Growth));
+            var unqueued = Math.Min(1, (_fastest + syncTime) / fastest);
+            _share = Math.Max(1, (_share * unqueued) + Math.Max(ShareMin, _share * Growth));
         }
         else
         {

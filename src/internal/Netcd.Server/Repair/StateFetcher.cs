@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
+using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Transport;
 
@@ -10,7 +11,8 @@ namespace Netcd.Server.Repair;
 /// <summary>Asks one member after the other for a snapshot that replaces a damaged <c>db</c>. Driver only.</summary>
 /// <remarks>Nothing is applied while it asks. After a round in vain, a member that has a <c>db</c> serves for a while.</remarks>
 internal sealed class StateFetcher(
-    RaftNode node, ClusterMembership membership, IPeerTransport peers, Func<bool> isReceiving, int electionTicks, ILogger logger)
+    RaftNode node, ClusterMembership membership, IPeerTransport peers, SuccessorChoice successors, Func<bool> isReceiving,
+    int electionTicks, ILogger logger)
 {
     /// <summary>The longest pause between two rounds, in election timeouts.</summary>
     private const int PauseTimeoutsMax = 64;
@@ -75,23 +77,13 @@ internal sealed class StateFetcher(
         }
     }
 
-    /// <summary>Tries the followers in turn, since they may be damaged too.</summary>
+    /// <summary>Pauses between handovers, since the followers may be damaged too.</summary>
     private void HandOver()
     {
-        if (--_handoverTicks > 0)
+        if (--_handoverTicks <= 0 && successors.HandOver(follower => follower.Match >= node.Compacted.Index) is { } successor)
         {
-            return;
-        }
-
-        var successors = node.Progress()
-            .Where(follower => follower.Match >= node.Compacted.Index && IsActive(follower.Id) && node.CanTransferTo(follower.Id))
-            .ToList();
-        if (successors.Count > 0)
-        {
-            var successor = successors[_handovers % successors.Count].Id;
             _handoverTicks = PauseAfter(_handovers++);
             MemberLog.RepairHandsOver(logger, successor);
-            node.TransferLeadership(successor);
         }
     }
 

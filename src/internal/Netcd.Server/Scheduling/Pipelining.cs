@@ -12,7 +12,7 @@ internal static class Pipelining
     public static async IAsyncEnumerable<TResponse> SelectAsync<TRequest, TResponse>(
         IAsyncEnumerable<TRequest> requests,
         Func<TRequest, CancellationToken, Task<TResponse>> handle,
-        Func<int> window,
+        int window,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -25,7 +25,7 @@ internal static class Pipelining
             {
                 // Report the end of the input, or a read failure, only after the responses to earlier requests.
                 var hasEnded = read is { IsCompleted: true } && !(read.IsCompletedSuccessfully && await read);
-                if (inFlight.TryPeek(out var oldest) && (oldest.IsCompleted || hasEnded || inFlight.Count >= window()))
+                if (inFlight.TryPeek(out var oldest) && (oldest.IsCompleted || hasEnded || inFlight.Count >= window))
                 {
                     yield return await inFlight.Dequeue();
                     continue;

@@ -8,17 +8,19 @@ namespace Netcd.Server.V2;
 /// removes all due keys, even 100,000 while everything else waits. Any time up to now is equally valid, so this picks one that covers a
 /// thousand keys and lets other writes run in between. A cluster with etcd 2.3 members still gets the clock regularly, because they
 /// report themselves unhealthy without it. A new leader waits before its first sweep, since no client could refresh a key while there
-/// was no leader.
+/// was no leader. So does one that was paused, since refreshes wait in its sockets.
 /// </remarks>
 /// <param name="store">The keys.</param>
 /// <param name="grace">How long a new leader waits.</param>
+/// <param name="gapMax">A longer time without a call is a pause.</param>
 /// <param name="alwaysSyncs">Whether to propose the clock even when nothing is due.</param>
-internal sealed class V2ExpirySweep(V2ExpiryReader store, TimeSpan grace, Func<bool> alwaysSyncs)
+internal sealed class V2ExpirySweep(V2ExpiryReader store, TimeSpan grace, TimeSpan gapMax, Func<bool> alwaysSyncs)
 {
     private const int KeysPerCommandMax = 1000;
     private const long IntervalNs = 500_000_000;
 
     private long _graceEndNs;
+    private long _calledNs;
     private long _keepAliveNs; // When a new leader last proposed a sync as a keep-alive.
     private long _sweepNs; // The current sweep removes the keys that are due at this time.
     private long _proposedNs; // An already proposed command removes the keys that are due at this time.
@@ -37,6 +39,13 @@ internal sealed class V2ExpirySweep(V2ExpiryReader store, TimeSpan grace, Func<b
     /// <param name="nowNs">The current time, from a clock that never goes back.</param>
     public long? NextTime(long nowNs)
     {
+        // A pause that begins in a grace period earns no other, or keys would never expire on a member that pauses all the time.
+        if (_calledNs > _graceEndNs && (nowNs - _calledNs) / TimeSpan.NanosecondsPerTick > gapMax.Ticks)
+        {
+            BeginTerm(nowNs);
+        }
+
+        _calledNs = nowNs;
         if (nowNs < _graceEndNs)
         {
             return NextKeepAliveTime(nowNs);

@@ -7,6 +7,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
+using Netcd.SharedSource;
 using Netcd.Transport.Outbound;
 
 namespace Netcd.Transport.Inquiry;
@@ -136,7 +137,7 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
             // Dns throws for 0.0.0.0, which members often listen on.
             var addresses = IPAddress.TryParse(url.Host, out var literal)
                 ? [literal]
-                : await Dns.GetHostAddressesAsync(url.Host, cancellationToken);
+                : await HostAddresses.FindAsync(url.Host, cancellationToken);
             return [.. addresses.Select(address => new IPEndPoint(address, url.Port).ToString())];
         }
         catch (SocketException)

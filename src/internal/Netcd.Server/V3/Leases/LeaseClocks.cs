@@ -5,15 +5,17 @@ using Netcd.Server.Time;
 namespace Netcd.Server.V3.Leases;
 
 /// <summary>Tracks the remaining TTLs of v3 leases. Only the leader has them. Thread-safe.</summary>
-/// <remarks>Deadlines are in lease time, which pauses while the leader cannot confirm renewals.</remarks>
+/// <remarks>Deadlines are in lease time, which stops while the leader does not run or cannot confirm renewals.</remarks>
 public sealed class LeaseClocks
 {
     private const long NsPerSecond = 1_000_000_000;
+    private const long PauseNs = NsPerSecond / 10; // What a pause counts as. Leases must also end on a member that pauses all the time.
     private const int RevokedQueuedMax = 1000; // Allowed in addition to one per live lease.
 
     private readonly MvccReader _revisions;
     private readonly TimeProvider _clock;
     private readonly long _graceNs;
+    private readonly TimeSpan _gapMax;
     private readonly Lock _gate = new();
     private readonly Dictionary<long, long> _expiries = [];
     private readonly PriorityQueue<long, long> _checkQueue = new(); // When to check each lease. It may have been renewed by then.
@@ -29,9 +31,10 @@ public sealed class LeaseClocks
     /// <param name="revisions">The store with the replicated leases.</param>
     /// <param name="clock">The clock by which they expire.</param>
     /// <param name="grace">The extra time they get under a new leader, since no client could renew them without one.</param>
-    internal LeaseClocks(MvccReader revisions, TimeProvider clock, TimeSpan grace)
+    /// <param name="gapMax">A longer time without a call is a pause of the process, during which renewals waited unread.</param>
+    internal LeaseClocks(MvccReader revisions, TimeProvider clock, TimeSpan grace, TimeSpan gapMax)
     {
-        (_revisions, _clock) = (revisions, clock);
+        (_revisions, _clock, _gapMax) = (revisions, clock, gapMax);
         _graceNs = grace.Ticks * TimeSpan.NanosecondsPerTick;
     }
 
@@ -167,6 +170,15 @@ public sealed class LeaseClocks
         }
     }
 
+    /// <summary>Advances lease time, so that a quiet period is not taken for a pause.</summary>
+    internal void Tick()
+    {
+        lock (_gate)
+        {
+            NowNs();
+        }
+    }
+
     /// <summary>Starts the clock of a newly granted lease.</summary>
     internal void Add(Lease lease)
     {
@@ -296,7 +308,9 @@ public sealed class LeaseClocks
         var clockNs = _clock.NowNs();
         if (_isRunning && _stopsAtNs > _advancedAtNs)
         {
-            _leaseTimeNs += Math.Min(clockNs, _stopsAtNs) - _advancedAtNs;
+            var elapsedNs = Math.Min(clockNs, _stopsAtNs) - _advancedAtNs;
+            var isPause = (clockNs - _advancedAtNs) / TimeSpan.NanosecondsPerTick > _gapMax.Ticks;
+            _leaseTimeNs += isPause ? Math.Min(elapsedNs, PauseNs) : elapsedNs;
         }
 
         _advancedAtNs = clockNs;

@@ -6,67 +6,43 @@ namespace Netcd.Server.V3.Leases;
 /// <summary>The lease messages between etcd 3.4 members and their leader. The response for an unknown lease is empty.</summary>
 public static class LeaseMessages
 {
-    private const int MillisecondsLeftField = 100; // netcd's addition, which etcd skips.
+    /// <summary>The most leases in a renewal request. As many fit into one entry of lease checkpoints.</summary>
+    public const int BatchLeasesMax = 1000;
 
-    /// <summary>Encodes a LeaseKeepAliveRequest.</summary>
-    public static ReadOnlyMemory<byte> WriteRenewRequest(long lease)
+    private const int MillisecondsLeftField = 100; // This and the next are netcd's additions, which etcd skips.
+    private const int BatchField = 101;
+
+    /// <summary>Encodes a LeaseKeepAliveRequest. An etcd, or a netcd before 0.4.0, renews only the first lease.</summary>
+    public static ReadOnlyMemory<byte> WriteRenewRequest(ReadOnlySpan<long> leases)
     {
         var output = new ArrayBufferWriter<byte>();
-        new ProtoWriter(output).Varint(field: 1, (ulong)lease);
+        WriteBatch(new ProtoWriter(output), firstField: 1, leases);
         return output.WrittenMemory;
     }
 
-    /// <summary>Decodes the ID of the lease to renew.</summary>
+    /// <summary>Decodes the IDs of the leases to renew: at least one.</summary>
     /// <exception cref="WireFormatException">The message is malformed.</exception>
-    public static long ReadRenewRequest(ReadOnlySpan<byte> message)
+    public static long[] ReadRenewRequest(ReadOnlySpan<byte> message) => ReadBatch(message, firstField: 1);
+
+    /// <summary>Encodes a LeaseKeepAliveResponse, with a result for each lease of the request.</summary>
+    public static ReadOnlyMemory<byte> WriteRenewResponse(long firstLease, LeaseTtl[] renewed)
     {
-        var lease = 0L;
-        var fields = new ProtoReader(message);
-        while (fields.Next())
+        if (renewed is [{ IsNotFound: true }])
         {
-            if (fields.Field == 1)
-            {
-                lease = (long)fields.Varint();
-            }
-            else
-            {
-                fields.Skip();
-            }
+            return default;
         }
 
-        return lease;
-    }
-
-    /// <summary>Encodes a LeaseKeepAliveResponse.</summary>
-    public static ReadOnlyMemory<byte> WriteRenewResponse(long lease, long seconds)
-    {
         var output = new ArrayBufferWriter<byte>();
         var writer = new ProtoWriter(output);
-        writer.Varint(field: 2, (ulong)lease);
-        writer.Varint(field: 3, (ulong)seconds);
+        writer.Varint(field: 2, (ulong)firstLease);
+        WriteBatch(writer, firstField: 3, Array.ConvertAll(renewed, static time => time.GrantedSeconds));
         return output.WrittenMemory;
     }
 
-    /// <summary>Decodes the TTL of a renewed lease.</summary>
+    /// <summary>Decodes the TTLs of the renewed leases: at least one.</summary>
     /// <exception cref="WireFormatException">The message is malformed.</exception>
-    public static LeaseTtl ReadRenewResponse(ReadOnlySpan<byte> message)
-    {
-        var seconds = 0L;
-        var fields = new ProtoReader(message);
-        while (fields.Next())
-        {
-            if (fields.Field == 3)
-            {
-                seconds = (long)fields.Varint();
-            }
-            else
-            {
-                fields.Skip();
-            }
-        }
-
-        return new LeaseTtl(seconds, seconds, Keys: []);
-    }
+    public static LeaseTtl[] ReadRenewResponse(ReadOnlySpan<byte> message) =>
+        Array.ConvertAll(ReadBatch(message, firstField: 3), LeaseTtl.Renewed);
 
     /// <summary>Encodes a LeaseInternalRequest that wraps a LeaseTimeToLiveRequest.</summary>
     public static ReadOnlyMemory<byte> WriteTtlRequest(long lease, bool withKeys)
@@ -156,6 +132,37 @@ public static class LeaseMessages
         }
 
         return new LeaseTtl(left, granted, keys) { MillisecondsLeft = leftMs };
+    }
+
+    private static void WriteBatch(ProtoWriter writer, int firstField, ReadOnlySpan<long> numbers)
+    {
+        for (var i = 0; i < numbers.Length; i++)
+        {
+            writer.Varint(i == 0 ? firstField : BatchField, (ulong)numbers[i]);
+        }
+    }
+
+    private static long[] ReadBatch(ReadOnlySpan<byte> message, int firstField)
+    {
+        List<long> numbers = [0];
+        var fields = new ProtoReader(message);
+        while (fields.Next())
+        {
+            if (fields.Field == firstField)
+            {
+                numbers[0] = (long)fields.Varint();
+            }
+            else if (fields.Field == BatchField)
+            {
+                numbers.Add((long)fields.Varint());
+            }
+            else
+            {
+                fields.Skip();
+            }
+        }
+
+        return numbers.Count <= BatchLeasesMax ? [.. numbers] : throw new WireFormatException($"more than {BatchLeasesMax} leases");
     }
 
     private static ReadOnlyMemory<byte> Wrap(ArrayBufferWriter<byte> message)

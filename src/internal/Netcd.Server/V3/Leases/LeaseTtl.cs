@@ -13,4 +13,7 @@ public sealed record LeaseTtl(long SecondsLeft, long GrantedSeconds, IReadOnlyLi
     public long? MillisecondsLeft { get; init; }
 
     public bool IsNotFound => SecondsLeft < 0;
+
+    /// <summary>The result of a renewal that restored a TTL; 0 means that the lease does not exist.</summary>
+    public static LeaseTtl Renewed(long seconds) => seconds == 0 ? NotFound : new(seconds, seconds, Keys: []);
 }

@@ -1,11 +1,9 @@
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
-using Netcd.Raft;
-using Netcd.Server.Cluster;
 using Netcd.Server.Leadership;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
-using Netcd.Transport.Inquiry;
 using Netcd.Wire;
 
 namespace Netcd.Server.V3.Leases;
@@ -13,100 +11,118 @@ namespace Netcd.Server.V3.Leases;
 /// <summary>Renews leases and reads their TTLs on any member, by forwarding to the leader, which runs the clocks. Thread-safe.</summary>
 public sealed class LeaseTtlService
 {
-    private const string RenewalPath = "/leases";
-    private const string TtlPath = "/leases/internal";
+    /// <summary>Renewals of one stream in flight.</summary>
+    private const int StreamWindow = 512;
 
-    /// <summary>Renewals of one stream in flight. At a follower each takes a connection to the leader.</summary>
-    private const int WindowAtLeader = 512;
-    private const int WindowAtFollower = 16;
+    /// <summary>Requests in flight to the leader, each on a connection of its own.</summary>
+    private const int BatchesMax = 4;
+    private const int SingleRequestsMax = 64;
 
-    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
-
-    private readonly MemberId _self;
     private readonly MvccReader _revisions;
     private readonly LeaseClocks _clocks;
-    private readonly RaftProgress _progress;
-    private readonly ClusterMembership _membership;
     private readonly Proposer _proposals;
-    private readonly IClusterInquiry _inquiry;
     private readonly TimeProvider _time;
-    private readonly TimeSpan _timeout;
+    private readonly LeaderQueue<long> _renewals;
+    private readonly LeaderQueue<(long Lease, bool WithKeys)> _reads;
 
     internal LeaseTtlService(
-        MemberId self,
         MvccReader revisions,
         LeaseClocks clocks,
-        RaftProgress progress,
-        ClusterMembership membership,
+        LeaseForwarder forwarder,
+        LeaderObserver leaders,
         Proposer proposals,
-        IClusterInquiry inquiry,
         TimeProvider time,
-        TimeSpan timeout)
+        MemberOptions options)
     {
-        (_self, _revisions, _clocks, _progress, _membership) = (self, revisions, clocks, progress, membership);
-        (_proposals, _inquiry, _time, _timeout) = (proposals, inquiry, time, timeout);
+        (_revisions, _clocks, _proposals, _time) = (revisions, clocks, proposals, time);
+        _renewals = new(
+            leaders, () => forwarder.SendsBatches ? (BatchesMax, LeaseMessages.BatchLeasesMax) : (SingleRequestsMax, 1), SendRenewalsAsync,
+            options.RequestTimeout, time, options.Threads.CompletionOptions);
+        _reads = new(
+            leaders, static () => (SingleRequestsMax, 1), SendReadAsync, options.RequestTimeout, time, options.Threads.CompletionOptions);
+
+        // This member may have become the leader while the requests waited.
+        async Task<LeaseTtl[]?> SendRenewalsAsync(long[] leases, CancellationToken token) =>
+            await RenewLocalAsync(leases, token) ?? await forwarder.RenewAsync(leases, token);
+
+        async Task<LeaseTtl[]?> SendReadAsync((long Lease, bool WithKeys)[] single, CancellationToken token)
+        {
+            var (lease, withKeys) = single[0];
+            var ttl = await ReadLocalAsync(lease, withKeys, token) ?? await forwarder.ReadAsync(lease, withKeys, token);
+            return ttl is null ? null : [ttl];
+        }
     }
 
     /// <summary>Renews a lease.</summary>
     /// <returns>The new TTL, <see cref="LeaseTtl.NotFound"/> if there is no such lease, or null if no leader responded in time.</returns>
-    public ValueTask<LeaseTtl?> RenewAsync(long lease, CancellationToken cancellationToken) => HandleOrForwardAsync(
-        () => RenewLocalAsync(lease, cancellationToken),
-        RenewalPath,
-        LeaseMessages.WriteRenewRequest(lease),
-        static response => LeaseMessages.ReadRenewResponse(response),
-        cancellationToken);
+    public async ValueTask<LeaseTtl?> RenewAsync(long lease, CancellationToken cancellationToken)
+    {
+        var startedAt = _time.GetTimestamp();
+        return (await RenewLocalAsync([lease], cancellationToken))?[0] ?? await _renewals.SendAsync(lease, startedAt, cancellationToken);
+    }
 
     /// <summary>Renews the leases of a keep-alive stream, several at a time, and yields the results in order.</summary>
     public IAsyncEnumerable<(long Lease, LeaseTtl? Time)> RenewAllAsync(
         IAsyncEnumerable<long> leases, CancellationToken cancellationToken) =>
         Pipelining.SelectAsync<long, (long, LeaseTtl?)>(
-            leases,
-            async (lease, token) => (lease, await RenewAsync(lease, token)),
-            () => _clocks.IsRunning ? WindowAtLeader : WindowAtFollower,
-            cancellationToken);
+            leases, async (lease, token) => (lease, await RenewAsync(lease, token)), StreamWindow, cancellationToken);
 
     /// <summary>Reads a lease's remaining TTL. The results are the same as for a renewal.</summary>
-    public ValueTask<LeaseTtl?> ReadAsync(long lease, bool withKeys, CancellationToken cancellationToken) => HandleOrForwardAsync(
-        () => ReadLocalAsync(lease, withKeys, cancellationToken),
-        TtlPath,
-        LeaseMessages.WriteTtlRequest(lease, withKeys),
-        static response => LeaseMessages.ReadTtlResponse(response),
-        cancellationToken);
-
-    /// <summary>Renews a lease if this member leads; else returns null.</summary>
-    public ValueTask<LeaseTtl?> RenewLocalAsync(long lease, CancellationToken cancellationToken)
+    public async ValueTask<LeaseTtl?> ReadAsync(long lease, bool withKeys, CancellationToken cancellationToken)
     {
-        var renewal = ConfirmRenewalAsync(lease);
+        var startedAt = _time.GetTimestamp();
+        return await ReadLocalAsync(lease, withKeys, cancellationToken)
+            ?? await _reads.SendAsync((lease, withKeys), startedAt, cancellationToken);
+    }
+
+    /// <summary>Renews leases with one read index if this member leads; else returns null.</summary>
+    public ValueTask<LeaseTtl[]?> RenewLocalAsync(long[] leases, CancellationToken cancellationToken)
+    {
+        var renewal = _clocks.IsRunning ? ConfirmRenewalsAsync(leases) : default;
         return renewal.IsCompleted ? renewal : new(renewal.AsTask().WaitAsync(cancellationToken));
     }
 
     /// <summary>Outlives a client that gives up, so that the whole stall is measured. The read index has its own timeout.</summary>
-    private async ValueTask<LeaseTtl?> ConfirmRenewalAsync(long lease)
+    private async ValueTask<LeaseTtl[]?> ConfirmRenewalsAsync(long[] leases)
     {
-        var isPinned = _clocks.TryBeginRenewal(lease);
+        var pinned = Array.FindAll(leases, _clocks.TryBeginRenewal);
         try
         {
-            return !await ConfirmLeadAsync(CancellationToken.None) ? null : _clocks.Renew(lease) switch
+            if (!await ConfirmLeadAsync(CancellationToken.None))
             {
-                null => null,
-                0 => LeaseTtl.NotFound,
-                _ when _clocks.HasCheckpoint(lease) && !await ClearCheckpointAsync(lease) => null,
-                { } seconds => new LeaseTtl(seconds, seconds, Keys: []),
-            };
+                return null;
+            }
+
+            var renewed = new LeaseTtl[leases.Length];
+            List<(long, long)> checkpoints = [];
+            for (var i = 0; i < leases.Length; i++)
+            {
+                if (_clocks.Renew(leases[i]) is not { } seconds)
+                {
+                    return null;
+                }
+
+                renewed[i] = LeaseTtl.Renewed(seconds);
+                if (seconds > 0 && _clocks.HasCheckpoint(leases[i]))
+                {
+                    checkpoints.Add((leases[i], 0));
+                }
+            }
+
+            return checkpoints.Count == 0 || await ClearCheckpointsAsync(checkpoints) ? renewed : null;
         }
         finally
         {
-            if (isPinned)
+            foreach (var lease in pinned)
             {
                 _clocks.EndRenewal(lease);
             }
         }
     }
 
-    /// <summary>Logs that a lease has its full TTL again. Otherwise the next leader would expire it early.</summary>
-    private async ValueTask<bool> ClearCheckpointAsync(long lease) => await _proposals.ProposeRequestAsync(
-        EntryKind.LeaseCheckpoint, V3CommandCodec.EncodeCheckpoints([(lease, 0)]), int.MaxValue, CancellationToken.None)
+    /// <summary>Logs that leases have their full TTLs again. Otherwise the next leader would expire them early.</summary>
+    private async ValueTask<bool> ClearCheckpointsAsync(List<(long, long)> checkpoints) => await _proposals.ProposeRequestAsync(
+        EntryKind.LeaseCheckpoint, V3CommandCodec.EncodeCheckpoints(checkpoints), int.MaxValue, CancellationToken.None)
         is ProposalResult.V3Applied;
 
     /// <summary>
@@ -143,50 +159,4 @@ public sealed class LeaseTtlService
     /// <summary>Waits for a read index: another member may have acknowledged a grant or a revocation, or may lead by now.</summary>
     private async ValueTask<bool> ConfirmLeadAsync(CancellationToken cancellationToken) =>
         _clocks.IsRunning && await _proposals.ConfirmLeadershipAsync(cancellationToken) is null && _clocks.IsRunning;
-
-    private async ValueTask<LeaseTtl?> HandleOrForwardAsync(
-        Func<ValueTask<LeaseTtl?>> handleLocally,
-        string path,
-        ReadOnlyMemory<byte> request,
-        Func<byte[], LeaseTtl> read,
-        CancellationToken cancellationToken)
-    {
-        var startedAt = _time.GetTimestamp();
-        while (true)
-        {
-            if (await handleLocally() is { } local)
-            {
-                return local;
-            }
-
-            if (await ForwardToLeaderAsync(path, request, cancellationToken) is { } response)
-            {
-                await LongWork.ForResponse(items: 0, response.Length);
-                return response.Length == 0 ? LeaseTtl.NotFound : read(response);
-            }
-
-            if (_time.GetElapsedTime(startedAt) >= _timeout)
-            {
-                return null;
-            }
-
-            await Task.Delay(RetryInterval, _time, cancellationToken);
-        }
-    }
-
-    private async ValueTask<byte[]?> ForwardToLeaderAsync(string path, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
-    {
-        if (_membership.Current.Members.TryGetValue(_progress.Leader, out var leader) && leader.Id != _self)
-        {
-            foreach (var url in leader.PeerUrls)
-            {
-                if (await _inquiry.SendLeaseRequestAsync(url, path, request, PeerTimeout, cancellationToken) is { } response)
-                {
-                    return response;
-                }
-            }
-        }
-
-        return null;
-    }
 }

@@ -1,0 +1,66 @@
+using Netcd.Server.Cluster;
+using Netcd.Server.Leadership;
+using Netcd.Server.Scheduling;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.V3.Leases;
+
+/// <summary>Sends lease requests to the leader's peer port. Each returns null if no other member responds as leader. Thread-safe.</summary>
+internal sealed class LeaseForwarder(RaftProgress progress, ClusterMembership membership, IClusterInquiry inquiry)
+{
+    private const string RenewalPath = "/leases";
+    private const string TtlPath = "/leases/internal";
+
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(2);
+
+    private long _leaderWithoutBatches = -1; // As a count of leader changes.
+
+    /// <summary>False once the present leader has turned out to be an etcd, or a netcd before 0.4.0.</summary>
+    public bool SendsBatches => Volatile.Read(ref _leaderWithoutBatches) != progress.LeaderChanges;
+
+    /// <summary>Renews leases. Several at once fail unless <see cref="SendsBatches"/> holds.</summary>
+    public async Task<LeaseTtl[]?> RenewAsync(long[] leases, CancellationToken cancellationToken)
+    {
+        var leader = progress.LeaderChanges;
+        if (await SendAsync(RenewalPath, LeaseMessages.WriteRenewRequest(leases), cancellationToken) is not { } response)
+        {
+            return null;
+        }
+
+        var renewed = LeaseMessages.ReadRenewResponse(response);
+        if (renewed.Length == leases.Length)
+        {
+            return renewed;
+        }
+
+        Volatile.Write(ref _leaderWithoutBatches, leader);
+        return null;
+    }
+
+    public async Task<LeaseTtl?> ReadAsync(long lease, bool withKeys, CancellationToken cancellationToken)
+    {
+        if (await SendAsync(TtlPath, LeaseMessages.WriteTtlRequest(lease, withKeys), cancellationToken) is not { } response)
+        {
+            return null;
+        }
+
+        await LongWork.ForResponse(items: 0, response.Length);
+        return response is [] ? LeaseTtl.NotFound : LeaseMessages.ReadTtlResponse(response);
+    }
+
+    private async Task<byte[]?> SendAsync(string path, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        if (membership.Current.Members.TryGetValue(progress.Leader, out var leader) && leader.Id != membership.Id)
+        {
+            foreach (var url in leader.PeerUrls)
+            {
+                if (await inquiry.SendLeaseRequestAsync(url, path, request, PeerTimeout, cancellationToken) is { } response)
+                {
+                    return response;
+                }
+            }
+        }
+
+        return null;
+    }
+}

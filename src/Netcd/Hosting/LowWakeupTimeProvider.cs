@@ -9,9 +9,22 @@ internal sealed class LowWakeupTimeProvider : TimeProvider, IDisposable
 {
     private readonly object _gate = new();
     private readonly TimerQueue _queue = new();
+    private long _wakeMs = TimerQueue.Never;
     private bool _isStopped;
 
     public LowWakeupTimeProvider() => new Thread(Run) { Name = "netcd timers", IsBackground = true }.Start();
+
+    /// <summary>The number of queued timers.</summary>
+    public int TimerCount
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _queue.Count;
+            }
+        }
+    }
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
@@ -40,26 +53,21 @@ internal sealed class LowWakeupTimeProvider : TimeProvider, IDisposable
             {
                 var nowMs = NowMs();
                 _queue.Fire(nowMs);
-                Monitor.Wait(_gate, _queue.NextMs == TimerQueue.Never
-                    ? Timeout.Infinite
-                    : (int)Math.Min(_queue.NextMs - nowMs, int.MaxValue));
+                _wakeMs = _queue.NextMs;
+                Monitor.Wait(_gate, _wakeMs == TimerQueue.Never ? Timeout.Infinite : (int)Math.Min(_wakeMs - nowMs, int.MaxValue));
             }
         }
     }
 
+    /// <summary>The caller holds the lock.</summary>
     private void Set(TimerQueue.Entry entry, TimeSpan dueTime, TimeSpan period)
     {
-        lock (_gate)
+        var dueMs = dueTime < TimeSpan.Zero ? TimerQueue.Never : NowMs() + Milliseconds(dueTime);
+        _queue.Set(entry, dueMs, period <= TimeSpan.Zero ? TimerQueue.Never : Milliseconds(period));
+        if (dueMs < _wakeMs)
         {
-            var nextMs = _queue.NextMs;
-            _queue.Set(
-                entry,
-                dueTime < TimeSpan.Zero ? TimerQueue.Never : NowMs() + Milliseconds(dueTime),
-                period <= TimeSpan.Zero ? TimerQueue.Never : Milliseconds(period));
-            if (_queue.NextMs < nextMs)
-            {
-                Monitor.Pulse(_gate);
-            }
+            _wakeMs = dueMs;
+            Monitor.Pulse(_gate);
         }
     }
 
@@ -70,13 +78,29 @@ internal sealed class LowWakeupTimeProvider : TimeProvider, IDisposable
         private readonly TimerQueue.Entry _entry = new(
             () => ThreadPool.UnsafeQueueUserWorkItem(callback.Invoke, state, preferLocal: false));
 
+        private bool _isDisposed;
+
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            owner.Set(_entry, dueTime, period);
-            return true;
+            lock (owner._gate)
+            {
+                if (!_isDisposed)
+                {
+                    owner.Set(_entry, dueTime, period);
+                }
+
+                return !_isDisposed;
+            }
         }
 
-        public void Dispose() => Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        public void Dispose()
+        {
+            lock (owner._gate)
+            {
+                _isDisposed = true;
+                owner._queue.Remove(_entry);
+            }
+        }
 
         public ValueTask DisposeAsync()
         {

@@ -3,16 +3,19 @@ namespace Netcd.Hosting;
 /// <summary>A priority queue of timers by due time. It has no clock: the caller passes the time. Not thread-safe.</summary>
 /// <remarks>
 /// Most timers are postponed repeatedly before they fire, so postponing is lazy: the timer keeps its queue position and is requeued
-/// when it reaches the front. A timer that is moved earlier gets a second, earlier queue item.
+/// when it reaches the front. A timer that has ended must be removed, or it keeps its callback alive until then.
 /// </remarks>
 internal sealed class TimerQueue
 {
     public const long Never = long.MaxValue;
 
-    private readonly PriorityQueue<Entry, long> _heap = new();
+    private readonly SortedSet<Entry> _queued = new(Comparer<Entry>.Create(static (one, other) => one.Position.CompareTo(other.Position)));
+    private long _sequence;
 
     /// <summary>The latest time at which to call <see cref="Fire"/> next; <see cref="Never"/> if the queue is empty.</summary>
-    public long NextMs => _heap.TryPeek(out _, out var queuedMs) ? queuedMs : Never;
+    public long NextMs => _queued.Min?.Position.Ms ?? Never;
+
+    public int Count => _queued.Count;
 
     /// <summary>Schedules a timer, replacing its previous schedule.</summary>
     /// <param name="entry">The timer.</param>
@@ -24,18 +27,22 @@ internal sealed class TimerQueue
         Enqueue(entry);
     }
 
+    /// <summary>Takes a timer out of the queue, if it is there.</summary>
+    public void Remove(Entry entry)
+    {
+        if (entry.Position.Ms != Never)
+        {
+            _queued.Remove(entry);
+            entry.Position = (Never, Sequence: 0);
+        }
+    }
+
     /// <summary>Fires all due timers.</summary>
     public void Fire(long nowMs)
     {
-        while (_heap.TryPeek(out var entry, out var queuedMs) && queuedMs <= nowMs)
+        while (_queued.Min is { } entry && entry.Position.Ms <= nowMs)
         {
-            _heap.Dequeue();
-            if (queuedMs != entry.QueuedMs)
-            {
-                continue; // Stale item: the timer was moved earlier and has been handled.
-            }
-
-            entry.QueuedMs = Never;
+            Remove(entry);
             if (entry.DueMs <= nowMs)
             {
                 // Missed periods are coalesced into one.
@@ -49,10 +56,11 @@ internal sealed class TimerQueue
 
     private void Enqueue(Entry entry)
     {
-        if (entry.DueMs < entry.QueuedMs)
+        if (entry.DueMs < entry.Position.Ms)
         {
-            entry.QueuedMs = entry.DueMs;
-            _heap.Enqueue(entry, entry.QueuedMs);
+            Remove(entry);
+            entry.Position = (entry.DueMs, _sequence++);
+            _queued.Add(entry);
         }
     }
 
@@ -65,7 +73,7 @@ internal sealed class TimerQueue
 
         public long PeriodMs { get; set; } = Never;
 
-        /// <summary>The time of the timer's valid queue item. Items with another time are stale.</summary>
-        public long QueuedMs { get; set; } = Never;
+        /// <summary>The timer's place in the queue, never after its due time. At <see cref="Never"/> while it is not queued.</summary>
+        public (long Ms, long Sequence) Position { get; set; } = (Never, 0);
     }
 }

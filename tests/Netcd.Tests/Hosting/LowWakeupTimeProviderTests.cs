@@ -56,5 +56,18 @@ public sealed class LowWakeupTimeProviderTests : IDisposable
         await cancelled.Task;
     }
 
+    [Fact]
+    public void A_disposed_timer_leaves_the_queue_for_good()
+    {
+        var timer = _time.CreateTimer(_ => { }, state: null, 2 * Long, Timeout.InfiniteTimeSpan);
+        timer.Change(Long, Timeout.InfiniteTimeSpan);
+        Assert.Equal(1, _time.TimerCount);
+
+        timer.Dispose();
+
+        Assert.False(timer.Change(Long, Timeout.InfiniteTimeSpan));
+        Assert.Equal(0, _time.TimerCount);
+    }
+
     public void Dispose() => _time.Dispose();
 }

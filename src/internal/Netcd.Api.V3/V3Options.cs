@@ -80,6 +80,9 @@ public sealed record V3Options
     /// </summary>
     internal int WatchesPerCatchUpMax { get; init; } = 32;
 
+    /// <summary>A read of the history that looks at more records is a long one: it waits behind other long ones, and is shared.</summary>
+    internal int WatchShortReadRecordsMax { get; init; } = 5000;
+
     /// <summary>The maximum size of the changes queued for a slow stream. Its watches read later changes from history.</summary>
     internal long WatchQueueBytesMax { get; init; } = 32 * KiB * KiB;
 

@@ -136,6 +136,16 @@ public class MvccReader
         return from < view.Compacted ? null : new HistoryScan(data, view, keys, from, revisionsMax, withPrevious).Run();
     }
 
+    /// <summary>Like <see cref="ReadChanges"/>, but gives up and returns false if it needs more than so many records.</summary>
+    public bool TryReadChanges(KeyRange keys, long from, int revisionsMax, bool withPrevious, int recordsMax, out MvccChangeBatch? batch)
+    {
+        var data = Data;
+        using var reading = data.Reads.Enter();
+        var view = MvccView.Of(data);
+        batch = from < view.Compacted ? null : new HistoryScan(data, view, keys, from, revisionsMax, withPrevious).TryRun(recordsMax);
+        return batch is not null || from < view.Compacted;
+    }
+
     /// <summary>Hashes all readable records up to a revision.</summary>
     /// <param name="revision">The revision, or 0 for the current one.</param>
     /// <param name="error">The reason, if there is no hash.</param>

@@ -358,6 +358,7 @@ public sealed class MvccStore : MvccReader
     {
         if (_pendingChanges != 0)
         {
+            Feeds.Prepare(WriteView);
             _pendingChanges = 0;
             lock (Feeds.Gate)
             {

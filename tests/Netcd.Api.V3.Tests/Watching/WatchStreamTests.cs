@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Watching;
 using Netcd.Server.Options;
 using Netcd.Server.Tests;
 using Netcd.Simulation.Clients.V3;
@@ -138,7 +139,9 @@ public sealed class WatchStreamTests : IAsyncLifetime
         var large = new PutRequest { Key = Text("1"), Value = ByteString.CopyFrom(new byte[InProcessV3Api.Options.WatchQueueBytesMax]) };
 
         var responses = await ReadUntilAsync(
-            IsProgress, response => response.WatchId == 1 ? _calls.PutAsync(large, CancellationToken.None) : Task.CompletedTask);
+            IsProgress,
+            response => Task.WhenAll(
+                Enumerable.Repeat(large, response.WatchId == 1 ? 2 : 0).Select(put => _calls.PutAsync(put, CancellationToken.None))));
 
         Assert.True(IsProgress(responses[^1]));
         Assert.Equal(RevisionsOf(responses, id: 1)[^1], responses[^1].Header.Revision);
@@ -208,6 +211,84 @@ public sealed class WatchStreamTests : IAsyncLifetime
         Assert.Equal([1, 5, 1], responses.Select(static response => response.Events.Count).Where(static count => count > 0));
     }
 
+    [Fact]
+    public async Task Up_to_date_watches_get_their_part_of_a_large_deletion_through_a_compaction()
+    {
+        var keys = await FillAsync("k", count: 1500);
+        Create(new WatchCreateRequest { Key = Text("k"), RangeEnd = Text("l"), WatchId = 1 });
+        Create(new WatchCreateRequest { Key = Text("a"), RangeEnd = Text("\0"), WatchId = 2 }); // From here on, the encoding is shared.
+        Create(new WatchCreateRequest { Key = Text("k0100"), RangeEnd = Text("k1200"), WatchId = 3 });
+        Create(new WatchCreateRequest { Key = Text("k0007"), WatchId = 4, PrevKv = true });
+        Create(new WatchCreateRequest { Key = Text("k"), RangeEnd = Text("m"), WatchId = 5, PrevKv = true });
+        Create(new() { Key = Text("k"), RangeEnd = Text("l"), Filters = { WatchCreateRequest.Types.FilterType.Nodelete } });
+        Create(new WatchCreateRequest { Key = Text("k0007x"), WatchId = 7 });
+        RequestProgress();
+
+        var responses = await ReadUntilAsync(IsProgress, async response =>
+        {
+            if (response is { Created: true, WatchId: 7 })
+            {
+                await _calls.DeleteRangeAsync(new DeleteRangeRequest { Key = Text("k"), RangeEnd = Text("l") }, CancellationToken.None);
+                await PutAsync("0", count: 1);
+                await CompactAsync();
+            }
+        });
+
+        Assert.DoesNotContain(responses, static response => response.Canceled);
+        Assert.Equal(
+            [[], keys, keys, keys[100..1200], [keys[7]], keys, []], ((int[])[0, 1, 2, 3, 4, 5, 7]).Select(id => KeysOf(responses, id)));
+        Assert.All(responses, static response => Assert.All(response.Events, deleted => Assert.Equal(
+            (Event.Types.EventType.Delete, response.Header.Revision, response.WatchId is 4 or 5 ? deleted.Kv.Key : null),
+            (deleted.Type, deleted.Kv.ModRevision, deleted.PrevKv?.Value))));
+    }
+
+    [Fact]
+    public async Task A_watch_gets_its_scattered_events_of_a_transaction_in_order()
+    {
+        Create(new WatchCreateRequest { Key = Text("a"), RangeEnd = Text("b"), WatchId = 1 });
+        Create(new WatchCreateRequest { Key = Text("b"), RangeEnd = Text("c"), WatchId = 2 });
+        RequestProgress();
+
+        var responses = await ReadUntilAsync(
+            IsProgress,
+            response => response is { Created: true, WatchId: 2 }
+                ? PutTogetherAsync(["a3", "a1", "b2", "b1", "a2", "a0"])
+                : Task.CompletedTask);
+
+        Assert.Equal(["a3", "a1", "a2", "a0"], KeysOf(responses, id: 1));
+        Assert.Equal(["b2", "b1"], KeysOf(responses, id: 2));
+    }
+
+    [Fact]
+    public async Task Watches_of_one_range_share_a_long_read_until_a_compaction_or_for_a_few_seconds()
+    {
+        var history = _calls.History = new WatchHistoryReader(_running.Member.V3.Store, InProcessV3Api.Options, _running.Clock);
+        var keys = await FillAsync("k", count: 300); // Revisions 2 to 4.
+
+        Assert.Equal(keys, await ResumeAsync(start: 2));
+        Assert.Equal(keys, await ResumeAsync(start: 2));
+        Assert.Equal(keys[100..], await ResumeAsync(start: 3));
+        Assert.Equal(1, history.LongReads);
+
+        _running.Clock.Advance(TimeSpan.FromSeconds(5));
+        Assert.Equal(keys, await ResumeAsync(start: 2));
+        Assert.Equal(2, history.LongReads);
+
+        await CompactAsync();
+        Assert.Empty(await ResumeAsync(start: 3));
+
+        async Task<string[]> ResumeAsync(long start)
+        {
+            Create(new WatchCreateRequest { Key = Text("k"), RangeEnd = Text("l"), WatchId = 1, StartRevision = start });
+            RequestProgress();
+            return KeysOf(await ReadUntilAsync(IsProgress, static _ => Task.CompletedTask), id: 1);
+        }
+    }
+
+    private static string[] KeysOf(List<WatchResponse> responses, long id) =>
+        [.. responses.Where(response => response.WatchId == id).SelectMany(static response => response.Events).Select(
+            static watchEvent => watchEvent.Kv.Key.ToStringUtf8())];
+
     private static bool IsProgress(WatchResponse response) => response is { Created: false, Canceled: false, Events.Count: 0 };
 
     private static long[] RevisionsOf(List<WatchResponse> responses, long id) =>
@@ -219,6 +300,26 @@ public sealed class WatchStreamTests : IAsyncLifetime
     private void Create(WatchCreateRequest request) => _requests.Writer.TryWrite(new WatchRequest { CreateRequest = request });
 
     private void RequestProgress() => _requests.Writer.TryWrite(new WatchRequest { ProgressRequest = new WatchProgressRequest() });
+
+    /// <summary>Puts a hundred keys in each revision.</summary>
+    private async Task<string[]> FillAsync(string prefix, int count)
+    {
+        string[] keys = [.. Enumerable.Range(0, count).Select(i => $"{prefix}{i:d4}")];
+        foreach (var chunk in keys.Chunk(100))
+        {
+            await PutTogetherAsync(chunk);
+        }
+
+        return keys;
+    }
+
+    /// <summary>Each key is also its value.</summary>
+    private Task<TxnResponse> PutTogetherAsync(string[] keys) => _calls.TxnAsync(
+        new() { Success = { keys.Select(static key => new RequestOp { RequestPut = new() { Key = Text(key), Value = Text(key) } }) } },
+        CancellationToken.None);
+
+    private Task<CompactionResponse> CompactAsync() =>
+        _calls.CompactAsync(new CompactionRequest { Revision = _running.Member.V3.Store.CurrentRevision }, CancellationToken.None);
 
     private async Task PutAsync(string key, int count)
     {

@@ -40,29 +40,44 @@ public sealed class ChangeFeedTests : IDisposable
     public void After_an_overflow_nothing_is_queued_until_the_gap_is_reported()
     {
         _store.Apply(Text.Put("a", "1"));
-        _store.Apply(Text.Put("b", new string('x', 1000)));
+        _store.Apply(Text.Put("b", new string('x', 1000))); // The largest revision does not count.
+        _store.Apply(Text.Put("bb", new string('x', 1000)));
         _store.Apply(Text.Put("a", "2"));
-        Assert.Equal(("2.0 a=1 (2 2 v1)", 3, 5), Take());
+        var batch = _feed.Take();
+        Assert.Equal((2, 4, 6), (batch.Revisions.Count, batch.FirstMissed, batch.Next));
 
         _store.Apply(Text.Put("aa", "1"));
-        Assert.Equal(("5.0 aa=1 (5 5 v1)", null, 6), Take());
+        Assert.Equal(("6.0 aa=1 (6 6 v1)", null, 7), Take());
     }
 
     [Theory]
-    [InlineData("z", 1503L)]
-    [InlineData("a", null)]
-    public void A_very_large_revision_is_reported_as_missed_if_it_overlaps_the_watched_keys(string end, long? missed)
+    [InlineData(1500)]
+    [InlineData(110_000)] // Too large to be copied.
+    public void A_large_deletion_is_queued_once_for_all_feeds_and_survives_a_compaction(int keys)
     {
-        for (var i = 0; i < 1500; i++)
+        for (var i = 0; i < keys; i++)
         {
-            _store.Apply(Text.Put($"{i}", ""));
+            _store.Apply(Text.Put($"a{i:d6}", "v"));
         }
 
-        _store.Apply(Text.Put("a", "1"));
         Take();
-        _store.Apply(Text.Delete("0", end));
+        using var other = new ChangeFeed(_store, bytesMax: 1000, static () => { });
+        using var unrelated = new ChangeFeed(_store, bytesMax: 1000, static () => Assert.Fail("It was woken."));
+        other.Subscribe(Text.Range("a000007"));
+        unrelated.Subscribe(Text.Range("z"));
 
-        Assert.Equal(("", missed, 1504), Take());
+        _store.Apply(Text.Delete("a", "b"));
+        _store.Apply(Text.Put("b", "1"));
+        _store.Compact(_store.CurrentRevision);
+        while (_store.ContinueCompaction())
+        {
+        }
+
+        var batch = _feed.Take();
+        Assert.Null(batch.FirstMissed);
+        Assert.Equal([keys, 1], batch.Revisions.Select(static changes => changes.Count));
+        Assert.Equal($"{keys + 2}.7 a000007 deleted was a000007=v (9 9 v1)", Text.Of(batch.Revisions[0][7]));
+        Assert.Same(batch.Revisions[0], Assert.Single(other.Take().Revisions));
     }
 
     [Fact]

@@ -4,7 +4,7 @@ namespace Netcd.Mvcc.Tests.Watching;
 
 public sealed class IntervalTreeTests
 {
-    private readonly IntervalTree<int> _index = new();
+    private readonly IntervalTree<string> _index = new();
 
     [Theory]
     [InlineData(1)]
@@ -13,7 +13,7 @@ public sealed class IntervalTreeTests
     public void Find_matches_a_linear_search(int seed)
     {
         var random = new Random(seed);
-        var all = new List<(string Key, string End, int Item)>();
+        var all = new List<(string Key, string End, string Item)>();
         for (var step = 0; step < 2000; step++)
         {
             if (random.Next(300) < all.Count)
@@ -25,15 +25,15 @@ public sealed class IntervalTreeTests
             else
             {
                 var (key, end) = (Key(), random.Next(20) switch { 0 => "\0", < 10 => "", _ => Key() });
-                Assert.Equal(!Has(key, end), _index.Add(Text.Range(key, end), step));
-                all.Add((key, end, step));
+                Assert.Equal(!Has(key, end), _index.Add(Text.Range(key, end), $"{step}"));
+                all.Add((key, end, $"{step}"));
             }
 
-            var (query, found) = (Text.Bytes(Key()), new List<HashSet<int>>());
+            var (query, found) = (Text.Bytes(Key()), new List<RangeItems<string>>());
             _index.Find(query, found);
             Assert.Equal(
-                all.Where(one => Text.Range(one.Key, one.End).Contains(query)).Select(static one => one.Item),
-                found.SelectMany(static items => items).Order());
+                all.Where(one => Text.Range(one.Key, one.End).Contains(query)).Select(static one => one.Item).Order(),
+                found.SelectMany(ItemsOf).Order());
         }
 
         string Key() => random.GetString("abc\u00ff", random.Next(1, 4));
@@ -47,10 +47,18 @@ public sealed class IntervalTreeTests
     {
         var keys = Enumerable.Range(0, 1000).Select(i => Text.Range($"{5000 + (i * direction)}")).ToList();
 
-        keys.ForEach(key => _index.Add(key, item: 0));
+        keys.ForEach(key => _index.Add(key, "item"));
         Assert.Equal(10, _index.Height);
 
-        keys.ForEach(key => _index.Remove(key, item: 0));
+        keys.ForEach(key => _index.Remove(key, "item"));
         Assert.True(_index.IsEmpty);
+    }
+
+    private static IEnumerable<string> ItemsOf(RangeItems<string> range)
+    {
+        foreach (var item in range)
+        {
+            yield return item;
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
 using Netcd.Raft;
 using Netcd.Server;
@@ -9,9 +10,16 @@ namespace Netcd.Api.V3.Calls;
 /// Closes streams that require a leader once the member has had none for a while, and watches once its disk hangs, so that their
 /// clients try another member. Thread-safe.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The timer ends with the last stream, and the token source has none.")]
 internal sealed class StreamLeaderMonitor(Member member)
 {
     private const int ElectionTimeoutsMax = 3; // As in etcd.
+
+    private readonly Lock _gate = new();
+    private CancellationTokenSource _leaderLost = new();
+    private ITimer? _timer; // One for all streams, while any requires a leader.
+    private int _streams;
+    private int _timeoutsWithoutLeader;
 
     /// <summary>Gives an election time to end, and returns whether there is a leader.</summary>
     /// <remarks>
@@ -20,7 +28,9 @@ internal sealed class StreamLeaderMonitor(Member member)
     /// </remarks>
     public async Task<bool> WaitForElectionAsync(CancellationToken cancellationToken)
     {
-        var hasLeader = await member.WaitForLeaderAsync(Task.Delay(member.ElectionTimeout / 2, member.Clock, cancellationToken));
+        using var timer = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var hasLeader = await member.WaitForLeaderAsync(Task.Delay(member.ElectionTimeout / 2, member.Clock, timer.Token));
+        timer.Cancel();
         cancellationToken.ThrowIfCancellationRequested();
         return hasLeader;
     }
@@ -41,31 +51,67 @@ internal sealed class StreamLeaderMonitor(Member member)
         }
 
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var running = runAsync(cancellation.Token);
-        var leaderLoss = WaitForLeaderLossAsync(origin, cancellation.Token);
-        await Task.WhenAny(running, leaderLoss.WaitAsync(fallingBehind));
-        var isLost = leaderLoss.IsCompletedSuccessfully || (fallingBehind.IsCancellationRequested && !running.IsCompleted);
-        await cancellation.CancelAsync();
-        await leaderLoss.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (isLost)
+        var leaderLost = origin.RequiresLeader ? AddStream() : CancellationToken.None;
+        try
         {
-            await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw origin.RequiresLeader ? RpcErrors.NoLeader() : RpcErrors.Of(ProposalResult.DiskStalled);
-        }
+            var running = runAsync(cancellation.Token);
+            await running.WaitAsync(leaderLost).WaitAsync(fallingBehind).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!running.IsCompleted)
+            {
+                await cancellation.CancelAsync();
+                await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw origin.RequiresLeader ? RpcErrors.NoLeader() : RpcErrors.Of(ProposalResult.DiskStalled);
+            }
 
-        await running;
+            await running;
+        }
+        finally
+        {
+            if (origin.RequiresLeader)
+            {
+                RemoveStream();
+            }
+        }
     }
 
-    private async Task WaitForLeaderLossAsync(CallMetadata origin, CancellationToken cancellationToken)
+    private CancellationToken AddStream()
     {
-        if (!origin.RequiresLeader)
+        lock (_gate)
         {
-            await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+            _streams++;
+            _timer ??= member.Clock.CreateTimer(_ => CheckLeader(), state: null, member.ElectionTimeout, member.ElectionTimeout);
+            return _leaderLost.Token;
+        }
+    }
+
+    private void RemoveStream()
+    {
+        lock (_gate)
+        {
+            if (--_streams == 0)
+            {
+                _timer?.Dispose();
+                _timer = null;
+                _timeoutsWithoutLeader = 0;
+            }
+        }
+    }
+
+    private void CheckLeader()
+    {
+        CancellationTokenSource lost;
+        lock (_gate)
+        {
+            _timeoutsWithoutLeader = member.Progress.Leader == MemberId.None ? _timeoutsWithoutLeader + 1 : 0;
+            if (_timeoutsWithoutLeader < ElectionTimeoutsMax)
+            {
+                return;
+            }
+
+            _timeoutsWithoutLeader = 0;
+            (lost, _leaderLost) = (_leaderLost, new CancellationTokenSource());
         }
 
-        for (var timeouts = 0; timeouts < ElectionTimeoutsMax; timeouts = member.Progress.Leader == MemberId.None ? timeouts + 1 : 0)
-        {
-            await Task.Delay(member.ElectionTimeout, member.Clock, cancellationToken);
-        }
+        lost.Cancel();
     }
 }

@@ -14,6 +14,9 @@ namespace Netcd.Api.V3.Concurrency;
 /// <remarks>Thread-safe: one task owns the state, and the other methods only post to it.</remarks>
 internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHeaders headers)
 {
+    /// <summary>A larger revision may concern thousands of names, and each reads its own keys faster than all the changes.</summary>
+    private const int AppliedChangesMax = 1000;
+
     private readonly RevisionSignal _signal = new();
     private readonly ConcurrentQueue<(QueueSubscriber Subscriber, bool IsAdded)> _posted = [];
     private readonly Dictionary<ByteString, Contender> _byKey = [];
@@ -81,6 +84,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
     {
         foreach (var changes in batch.Revisions)
         {
+            _needsLoad |= changes.Count > AppliedChangesMax;
             if (!_needsLoad && changes[0].Record.Revision.Main > _revision)
             {
                 Apply(changes);

@@ -7,8 +7,6 @@ namespace Netcd.Api.V3.Responses;
 /// <remarks>A chunk may end inside a nested message, but never inside a scalar or bytes field.</remarks>
 internal abstract class V3Response
 {
-    private const int ChunkBytes = 256 * 1024; // Smaller chunks cost more thread switches.
-
     private long _written;
 
     /// <summary>The encoded size of the whole response.</summary>
@@ -21,6 +19,9 @@ internal abstract class V3Response
 
     /// <summary>The buffer size that <see cref="WriteChunkAsync"/> needs.</summary>
     public int NextChunkBytes => Length - _written <= ChunkBytes ? (int)(Length - _written) : Math.Max(ChunkBytes, NextItemBytes);
+
+    /// <summary>Smaller chunks cost more thread switches.</summary>
+    protected virtual int ChunkBytes => 256 * 1024;
 
     /// <summary>The size of what <see cref="TryWriteItem"/> writes next.</summary>
     protected abstract int NextItemBytes { get; }

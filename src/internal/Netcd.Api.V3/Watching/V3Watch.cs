@@ -1,7 +1,6 @@
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
-using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Admission;
 
@@ -43,8 +42,8 @@ internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request
     /// <summary>Whether events were sent since the last progress check.</summary>
     public bool HasSentEvents { get; set; }
 
-    /// <summary>The changes to send next, all from one revision.</summary>
-    public List<MvccChange> Changes { get; } = [];
+    /// <summary>Its place among the matches of the revision that is being matched, from 1; otherwise 0.</summary>
+    public int MatchNumber { get; set; }
 
     /// <summary>The user who created the watch; null as long as authentication has been off.</summary>
     public string? User { get; set; }
@@ -54,6 +53,8 @@ internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request
 
     /// <summary>Why the watch must be canceled; null while its user may read its keys.</summary>
     public V3Error? Denial { get; set; }
+
+    public bool HasFilter => _filtersPuts || _filtersDeletions;
 
     public bool Accepts(bool isDeletion) => isDeletion ? !_filtersDeletions : !_filtersPuts;
 }

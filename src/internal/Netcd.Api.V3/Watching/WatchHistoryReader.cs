@@ -5,26 +5,68 @@ using Netcd.Mvcc.History;
 namespace Netcd.Api.V3.Watching;
 
 /// <summary>
-/// Reads history for the watches of all streams, one batch at a time. Thousands of watches reconnect together after a member fails, and
-/// must not starve other requests and peer traffic of pool threads. Thread-safe.
+/// Reads history for the watches of all streams. Thousands of watches reconnect together after a member fails, and must not starve
+/// other requests and peer traffic of pool threads. So one short and one long read run at a time, and a long one serves all watches of
+/// its range. Thread-safe.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A SemaphoreSlim needs no disposal unless its wait handle is used.")]
-internal sealed class WatchHistoryReader(MvccReader revisions, V3Options options)
+internal sealed class WatchHistoryReader(MvccReader revisions, V3Options options, TimeProvider time)
 {
-    private readonly SemaphoreSlim _gate = new(initialCount: 1);
+    private readonly SemaphoreSlim _shortReads = new(initialCount: 1);
+    private readonly SemaphoreSlim _longReads = new(initialCount: 1);
+    private readonly HistoryCache _cache = new(revisions, time);
 
-    /// <summary>Reads the next batch of changes for a watch. Returns null if they were compacted.</summary>
+    /// <summary>The number of long reads so far.</summary>
+    public long LongReads { get; private set; }
+
+    /// <summary>Reads the next batch of changes for a watch. The caller holds the store's values.</summary>
+    /// <returns>A batch that may begin before the watch's next revision; null if that was compacted.</returns>
     public async Task<MvccChangeBatch?> ReadAsync(V3Watch watch, CancellationToken cancellationToken)
     {
-        await _gate.WaitAsync(cancellationToken);
+        await _shortReads.WaitAsync(cancellationToken);
         try
         {
             await Task.Yield(); // Let the work that is already queued on the thread pool run first.
-            return revisions.ReadChanges(watch.Keys, watch.NextRevision, options.WatchBatchRevisionsMax, watch.WithPrevious);
+            if (_cache.Find(watch) is { } shared)
+            {
+                return shared;
+            }
+
+            var (revisionsMax, recordsMax) = (options.WatchBatchRevisionsMax, options.WatchShortReadRecordsMax);
+            if (revisions.TryReadChanges(watch.Keys, watch.NextRevision, revisionsMax, watch.WithPrevious, recordsMax, out var batch))
+            {
+                return batch;
+            }
         }
         finally
         {
-            _gate.Release();
+            _shortReads.Release();
         }
+
+        await _longReads.WaitAsync(cancellationToken);
+        try
+        {
+            await Task.Yield();
+            cancellationToken.ThrowIfCancellationRequested();
+            return _cache.Find(watch) ?? ReadLong(watch);
+        }
+        finally
+        {
+            _longReads.Release();
+        }
+    }
+
+    private MvccChangeBatch? ReadLong(V3Watch watch)
+    {
+        LongReads++;
+        var compacted = revisions.CompactedRevision;
+        using var values = revisions.HoldValues();
+        var batch = revisions.ReadChanges(watch.Keys, watch.NextRevision, options.WatchBatchRevisionsMax, watch.WithPrevious);
+        if (batch is not null)
+        {
+            _cache.Add(watch, batch, compacted, values);
+        }
+
+        return batch;
     }
 }

@@ -1,7 +1,6 @@
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
-using Netcd.Mvcc.History;
 using Netcd.Server.Counters;
 
 namespace Netcd.Api.V3.Watching;
@@ -47,21 +46,27 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
 
     /// <summary>Sends events to a watch.</summary>
     /// <param name="watch">The watch.</param>
-    /// <param name="changes">At least one change.</param>
+    /// <param name="events">At least one event.</param>
     /// <param name="revision">The latest revision that was examined.</param>
-    public async ValueTask SendEventsAsync(V3Watch watch, List<MvccChange> changes, long revision)
+    public async ValueTask SendEventsAsync(V3Watch watch, EventSlice events, long revision)
     {
         watch.HasSentEvents = true;
-        SentEvents += changes.Count;
-        counters.CountEvents(changes.Count);
-        counters.AddPendingEvents(changes.Count);
+        SentEvents += events.Count;
+        counters.CountEvents(events.Count);
+        counters.AddPendingEvents(events.Count);
         try
         {
-            await SendAsync(watch, changes, revision);
+            for (var left = events; left.Count > 0;)
+            {
+                var end = watch.AllowsFragments ? EndOfFragment(left, watch.WithPrevious) : EndOfResponse(left, watch.WithPrevious);
+                var isFragment = watch.AllowsFragments && end < left.End;
+                await SendAsync(new EventsResponse(headers, revision, watch.Id, left with { End = end }, watch.WithPrevious, isFragment));
+                left = left with { First = end };
+            }
         }
         finally
         {
-            counters.AddPendingEvents(-changes.Count);
+            counters.AddPendingEvents(-events.Count);
         }
     }
 
@@ -79,10 +84,16 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     }
 
     /// <summary>Returns where a response ends: after the last revision that fits, but not before the end of the first.</summary>
-    private static int EndOfResponse(List<MvccChange> changes, int first, bool withPrevious)
+    private static int EndOfResponse(EventSlice events, bool withPrevious)
     {
+        var (changes, first, _) = events;
+        if (changes[first].Record.Revision.Main == changes[events.End - 1].Record.Revision.Main)
+        {
+            return events.End;
+        }
+
         var (end, bytes) = (first, 0L);
-        for (var i = first; i < changes.Count; i++)
+        for (var i = first; i < events.End; i++)
         {
             end = i > first && changes[i].Record.Revision.Main != changes[i - 1].Record.Revision.Main ? i : end;
             bytes += FieldWriter.SizeOf(EventsResponse.SizeOf(changes[i], withPrevious));
@@ -92,26 +103,15 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
             }
         }
 
-        return changes.Count;
-    }
-
-    private async ValueTask SendAsync(V3Watch watch, List<MvccChange> changes, long revision)
-    {
-        for (var (first, next) = (0, 0); next < changes.Count; first = next)
-        {
-            next = watch.AllowsFragments
-                ? EndOfFragment(changes, first, watch.WithPrevious)
-                : EndOfResponse(changes, first, watch.WithPrevious);
-            await SendAsync(new EventsResponse(
-                headers, revision, watch.Id, changes, first..next, watch.WithPrevious, watch.AllowsFragments && next < changes.Count));
-        }
+        return events.End;
     }
 
     /// <summary>A fragment has at least one event, and otherwise stays below the limits of this member and of the client.</summary>
-    private int EndOfFragment(List<MvccChange> changes, int first, bool withPrevious)
+    private int EndOfFragment(EventSlice events, bool withPrevious)
     {
+        var (changes, first, _) = events;
         var (end, bytes, framedBytes) = (first, 0L, 0L);
-        for (; end < changes.Count; end++)
+        for (; end < events.End; end++)
         {
             var size = EventsResponse.SizeOf(changes[end], withPrevious);
             (bytes, framedBytes) = (bytes + size, framedBytes + FieldWriter.SizeOf(size));

@@ -15,22 +15,27 @@ internal sealed class WatchSet : IDisposable
     private readonly Dictionary<long, V3Watch> _byId = [];
     private readonly IntervalTree<V3Watch> _byKeys = new();
     private readonly HashSet<V3Watch> _unsynced = [];
-    private readonly List<HashSet<V3Watch>> _found = [];
     private long _nextId; // Never decreases, as in etcd.
 
     public WatchSet(V3Components member, V3Options options)
     {
         (_counters, _signal) = (member.MvccCounters, member.CreateWatchSignal());
         _feed = new ChangeFeed(member.Store, options.WatchQueueBytesMax, _signal.Notify);
+        Matcher = new WatchMatcher(_byKeys);
     }
+
+    public WatchMatcher Matcher { get; }
 
     public IReadOnlyCollection<V3Watch> All => _byId.Values;
 
     /// <summary>The watches that are still catching up from history.</summary>
     public IReadOnlyCollection<V3Watch> Unsynced => _unsynced;
 
-    /// <summary>Completes when <see cref="TakeChanges"/> has new changes.</summary>
+    /// <summary>Completes when <see cref="TakeChanges"/> has new changes, and at <see cref="Wake"/>.</summary>
     public Task Changed => _signal.Next;
+
+    /// <summary>Any thread.</summary>
+    public void Wake() => _signal.Notify();
 
     public FeedBatch TakeChanges() => _feed.Take();
 
@@ -85,14 +90,6 @@ internal sealed class WatchSet : IDisposable
         }
 
         return true;
-    }
-
-    /// <summary>Returns the watches that cover a key, grouped by range. The list is valid until the next call.</summary>
-    public List<HashSet<V3Watch>> Find(ReadOnlySpan<byte> key)
-    {
-        _found.Clear();
-        _byKeys.Find(key, _found);
-        return _found;
     }
 
     public void Dispose()

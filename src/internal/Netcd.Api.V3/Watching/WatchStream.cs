@@ -1,8 +1,7 @@
-using System.Threading.Channels;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
-using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Watching;
 using Member = Netcd.Server.Member;
@@ -23,86 +22,101 @@ internal sealed class WatchStream(
 
     private static readonly ReadOnlyMemory<byte> FirstKey = new byte[] { 0 }; // As a range end, it means "no upper bound".
 
-    private readonly List<V3Watch> _withChanges = []; // The watches that have changes in the current revision.
+    private readonly List<(V3Watch Watch, EventSlice Events)> _matches = []; // Of the revision that is being sent.
     private readonly Queue<V3Watch> _catchUpQueue = []; // The unsynced watches that have not yet read history in this pass.
     private long _readsPerWatch;
     private long _queuedInPass;
     private long _nextRevision = revisions.CurrentRevision + 1; // The first revision not yet sent to the synced watches.
     private bool _isProgressRequested;
+    private ITimer? _progressTimer; // Starts with the first watch that wants progress notifications.
+    private volatile bool _isProgressDue;
 
     /// <summary>Serves the stream until the client disconnects.</summary>
+    /// <param name="receiveAsync">Returns the next request, or null at their end. A client that has ended them still gets events.</param>
+    /// <param name="cancellationToken">Canceled when the client disconnects.</param>
     /// <exception cref="OperationCanceledException">The client has disconnected.</exception>
-    public async Task RunAsync(ChannelReader<WatchRequest> requests, CancellationToken cancellationToken)
+    public async Task RunAsync(Func<CancellationToken, Task<WatchRequest?>> receiveAsync, CancellationToken cancellationToken)
     {
-        var requestReady = requests.WaitToReadAsync(cancellationToken).AsTask();
-        // Share one timer among all waits, because a timer may stay alive until it fires.
-        var interval = Task.Delay(options.ProgressInterval, member.Clock, cancellationToken);
-        var (clock, times) = (member.Clock, member.V3.MvccCounters.WatchTimes);
-        while (true)
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var waking = stop.Token.UnsafeRegister(static watches => ((WatchSet)watches!).Wake(), watches);
+        var receiving = receiveAsync(stop.Token);
+        try
         {
-            var changed = watches.Changed; // Read this before taking the changes, or a wake-up could be lost.
-            if (requestReady.IsCompleted)
+            while (true)
             {
-                var isOpen = await requestReady;
-                for (var i = 0; i < RequestsPerIterationMax && requests.TryRead(out var request); i++)
+                var changed = watches.Changed; // Read this before taking the changes, or a wake-up could be lost.
+                for (var i = 0; i < RequestsPerIterationMax && receiving is { IsCompleted: true }; i++)
                 {
-                    var receivedAt = clock.GetTimestamp();
-                    await HandleAsync(request);
-                    times.RecordControl(clock.GetElapsedTime(receivedAt));
+                    var request = await receiving;
+                    receiving = request is null ? null : receiveAsync(stop.Token);
+                    await (request is null ? Task.CompletedTask : HandleAsync(request));
                 }
 
-                // A client that has closed its request stream still receives events.
-                requestReady = isOpen ? requests.WaitToReadAsync(cancellationToken).AsTask() : new TaskCompletionSource<bool>().Task;
-            }
-
-            cancellationToken.ThrowIfCancellationRequested();
-            var batch = watches.TakeChanges();
-            var (startedAt, sentBefore) = (clock.GetTimestamp(), sender.SentEvents);
-            using (batch)
-            {
-                await SendChangesAsync(batch);
-            }
-
-            // If the queue overflowed in every pass, the watches would never all be synced at once, which a progress response requires.
-            await CatchUpAsync(fullPass: _isProgressRequested && batch.FirstMissed is not null, cancellationToken);
-            if (sender.SentEvents > sentBefore)
-            {
-                times.RecordEvents(sender.SentEvents - sentBefore, clock.GetElapsedTime(startedAt));
-            }
-
-            if (access.HasChanged())
-            {
-                await CancelDeniedAsync(); // Before any progress, which would cover events that were withheld.
-            }
-
-            // Send progress and flush in every iteration: under steady writes, there may never be one without changes.
-            if (_isProgressRequested && watches.Unsynced.Count == 0)
-            {
-                _isProgressRequested = false;
-                if (watches.All.All(IsUpToDate))
+                cancellationToken.ThrowIfCancellationRequested();
+                await SendPendingAsync(cancellationToken);
+                if (watches.Unsynced.Count == 0)
                 {
-                    await sender.SendStreamProgressAsync(_nextRevision - 1);
+                    await (receiving is null ? changed : Task.WhenAny(changed, receiving));
                 }
-            }
-
-            if (interval.IsCompleted)
-            {
-                interval = Task.Delay(options.ProgressInterval, member.Clock, cancellationToken);
-                startedAt = clock.GetTimestamp();
-                await SendPeriodicProgressAsync();
-                times.RecordProgress(clock.GetElapsedTime(startedAt));
-            }
-
-            sender.Flush();
-            if (watches.Unsynced.Count == 0)
-            {
-                await Task.WhenAny(changed, requestReady, interval);
             }
         }
+        finally
+        {
+            _progressTimer?.Dispose();
+            stop.Cancel();
+            await (receiving ?? Task.CompletedTask).ConfigureAwait(
+                ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Sends the queued changes, some history and the progress that is due.</summary>
+    private async ValueTask SendPendingAsync(CancellationToken cancellationToken)
+    {
+        var (clock, times) = (member.Clock, member.V3.MvccCounters.WatchTimes);
+        var (startedAt, sentBefore) = (clock.GetTimestamp(), sender.SentEvents);
+        bool hasOverflowed;
+        using (var batch = watches.TakeChanges())
+        {
+            hasOverflowed = batch.FirstMissed is not null;
+            await SendChangesAsync(batch);
+        }
+
+        // If the queue overflowed in every pass, the watches would never all be synced at once, which a progress response requires.
+        await CatchUpAsync(fullPass: _isProgressRequested && hasOverflowed, cancellationToken);
+        if (sender.SentEvents > sentBefore)
+        {
+            times.RecordEvents(sender.SentEvents - sentBefore, clock.GetElapsedTime(startedAt));
+        }
+
+        if (access.HasChanged())
+        {
+            await CancelDeniedAsync(); // Before any progress, which would cover events that were withheld.
+        }
+
+        // Send progress and flush in every iteration: under steady writes, there may never be one without changes.
+        if (_isProgressRequested && watches.Unsynced.Count == 0)
+        {
+            _isProgressRequested = false;
+            if (watches.All.All(IsUpToDate))
+            {
+                await sender.SendStreamProgressAsync(_nextRevision - 1);
+            }
+        }
+
+        if (_isProgressDue)
+        {
+            _isProgressDue = false;
+            startedAt = clock.GetTimestamp();
+            await SendPeriodicProgressAsync();
+            times.RecordProgress(clock.GetElapsedTime(startedAt));
+        }
+
+        sender.Flush();
     }
 
     private async Task HandleAsync(WatchRequest request)
     {
+        var receivedAt = member.Clock.GetTimestamp();
         switch (request.RequestUnionCase)
         {
             case WatchRequest.RequestUnionOneofCase.CreateRequest:
@@ -119,6 +133,8 @@ internal sealed class WatchStream(
                 _isProgressRequested = true; // Clients take the response to mean that all events up to its revision have been sent.
                 break;
         }
+
+        member.V3.MvccCounters.WatchTimes.RecordControl(member.Clock.GetElapsedTime(receivedAt));
     }
 
     private async Task CreateAsync(WatchCreateRequest request)
@@ -174,7 +190,18 @@ internal sealed class WatchStream(
             watches.MarkUnsynced(watch);
         }
 
+        if (watch.WantsProgress)
+        {
+            _progressTimer ??= member.Clock.CreateTimer(OnProgressDue, state: null, options.ProgressInterval, options.ProgressInterval);
+        }
+
         await sender.SendCreatedAsync(id, current);
+    }
+
+    private void OnProgressDue(object? state)
+    {
+        _isProgressDue = true;
+        watches.Wake();
     }
 
     /// <summary>Advances some of the unsynced watches. A pass over all of them may take many loop iterations.</summary>
@@ -213,18 +240,23 @@ internal sealed class WatchStream(
         }
 
         // Leave out the revisions that the synced watches have yet to receive: this watch receives those with them.
-        var changes = history.Changes
-            .Where(change => change.Record.Revision.Main < _nextRevision && watch.Accepts(change.Record.IsTombstone))
-            .ToList();
+        var events = EventSlice.Of(history.Changes)
+            .SkipWhile(watch.NextRevision, static (change, first) => change.Record.Revision.Main < first)
+            .TakeWhile(_nextRevision, static (change, end) => change.Record.Revision.Main < end);
+        if (watch.HasFilter)
+        {
+            events = EventSlice.Of(events.Enumerate().Where(change => watch.Accepts(change.Record.IsTombstone)).ToList());
+        }
+
         watch.NextRevision = Math.Min(history.Next, _nextRevision);
         if (watch.NextRevision == _nextRevision)
         {
             watches.MarkSynced(watch);
         }
 
-        if (changes.Count > 0 && await access.AllowsAsync(watch))
+        if (events.Count > 0 && await access.AllowsAsync(watch))
         {
-            await sender.SendEventsAsync(watch, changes, history.Revision);
+            await sender.SendEventsAsync(watch, events, history.Revision);
         }
     }
 
@@ -233,26 +265,16 @@ internal sealed class WatchStream(
     {
         foreach (var changes in batch.Revisions)
         {
-            var revision = changes[0].Record.Revision.Main;
-            foreach (var change in changes)
-            {
-                foreach (var rangeWatches in watches.Find(change.Record.Key))
-                {
-                    Dispatch(change, revision, rangeWatches);
-                }
-            }
-
-            foreach (var watch in _withChanges)
+            watches.Matcher.Match(changes, _matches);
+            foreach (var (watch, events) in _matches)
             {
                 if (await access.AllowsAsync(watch))
                 {
-                    await sender.SendEventsAsync(watch, watch.Changes, revision);
+                    await sender.SendEventsAsync(watch, events, changes[0].Record.Revision.Main);
                 }
-
-                watch.Changes.Clear();
             }
 
-            _withChanges.Clear();
+            _matches.Clear();
         }
 
         _nextRevision = batch.Next;
@@ -264,25 +286,6 @@ internal sealed class WatchStream(
                 watch.NextRevision = Math.Max(watch.NextRevision, missed);
                 watches.MarkUnsynced(watch);
             }
-        }
-    }
-
-    /// <summary>Adds a change to each synced watch that accepts it.</summary>
-    private void Dispatch(MvccChange change, long revision, HashSet<V3Watch> rangeWatches)
-    {
-        foreach (var watch in rangeWatches)
-        {
-            if (watch.IsUnsynced || watch.NextRevision > revision || !watch.Accepts(change.Record.IsTombstone))
-            {
-                continue;
-            }
-
-            if (watch.Changes.Count == 0)
-            {
-                _withChanges.Add(watch);
-            }
-
-            watch.Changes.Add(change);
         }
     }
 

@@ -8,87 +8,112 @@ namespace Netcd.Mvcc.History;
 internal sealed class HistoryScan(MvccState data, MvccView view, KeyRange keys, long from, int revisionsMax, bool withPrevious)
 {
     private const int ChangesScannedMax = 100_000;
-    private const int KeysScannedMin = 100;
-    private const int KeysScannedMax = 10_000;
+    private const int KeysScannedMin = 3 * KeyLeaf.Capacity; // Keys are counted by whole leaves.
+
+    /// <summary>A range with up to this many keys and changes never needs a scan of the others' changes.</summary>
+    private const int RecordsByKeysMax = 10_000;
 
     /// <summary>No more revisions are added past this size, because the response is built in memory.</summary>
     private const int BytesMax = 8 << 20;
 
-    public MvccChangeBatch Run() => ReadByKeys() ?? ReadByRevisions();
+    private readonly List<MvccChange> _changes = [];
+    private int _revisions;
+    private long _bytes;
 
-    /// <summary>
-    /// Follows each key's chain back from its newest record, which is fast for rarely changed keys. Returns null if there are too many
-    /// keys or changes.
-    /// </summary>
-    private MvccChangeBatch? ReadByKeys()
+    private bool IsFull => _revisions == revisionsMax || _bytes > BytesMax;
+
+    public MvccChangeBatch Run() =>
+        BatchUpTo(ReadByKeys(RecordsByKeysMax, RecordsByKeysMax) ?? ReadByRevisions(givesUpAfter: int.MaxValue) ?? from);
+
+    /// <summary>Returns null if the batch needs a look at more records than this.</summary>
+    public MvccChangeBatch? TryRun(int recordsMax)
     {
-        var changes = new List<MvccChange>();
-        var (keysLeft, bytes) = (Math.Clamp(view.Current - from, KeysScannedMin, KeysScannedMax), 0L);
+        var keysMax = Math.Min(Math.Max(view.Current - from, KeysScannedMin), recordsMax);
+        return (ReadByKeys(keysMax, recordsMax) ?? ReadByRevisions(recordsMax)) is { } next ? BatchUpTo(next) : null;
+    }
+
+    /// <summary>Follows each key's chain back from its newest record, which is fast for rarely changed keys.</summary>
+    /// <returns>The revision to resume from, or null if there are too many keys or changes.</returns>
+    private long? ReadByKeys(long keysMax, int changesMax)
+    {
+        if (!keys.IsOneKey && data.Index.CountAtMost(keys) > keysMax)
+        {
+            return null;
+        }
+
+        var records = new List<KeyRecord>();
         var walk = new KeyCursor(data.Index, keys.Key.Span);
         while (walk.MoveNext() && walk.Current is var record && keys.EndsAfter(record.Key))
         {
             for (var exists = true; exists
                 && record.Main >= from; exists = data.Log.TryFind(Volatile.Read(ref record.Previous), out record))
             {
-                if (record.Main <= view.Current)
-                {
-                    bytes += Add(changes, record);
-                }
-
-                if (changes.Count > revisionsMax || bytes > BytesMax)
+                if (records.Count == changesMax)
                 {
                     return null;
                 }
+
+                if (record.Main <= view.Current)
+                {
+                    records.Add(record);
+                }
+            }
+        }
+
+        records.Sort(static (one, other) => (one.Main, one.Revision.Sub).CompareTo((other.Main, other.Revision.Sub)));
+        foreach (var record in records)
+        {
+            if (IsFull && record.Main != _changes[^1].Record.Main)
+            {
+                return record.Main;
             }
 
-            if (--keysLeft < 0)
+            Add(record);
+        }
+
+        return Math.Max(from, view.Current + 1);
+    }
+
+    /// <returns>The revision to resume from, or null if it gave up.</returns>
+    private long? ReadByRevisions(int givesUpAfter)
+    {
+        var (scanned, last) = (0, 0L);
+        foreach (var record in new RecordCursor(data.Log.Blocks, from, view.Current))
+        {
+            if (record.Main != last && (scanned > ChangesScannedMax || IsFull))
+            {
+                return record.Main;
+            }
+
+            if (scanned++ == givesUpAfter)
             {
                 return null;
             }
-        }
 
-        changes.Sort(
-            static (one, other) => (one.Record.Main, one.Record.Revision.Sub).CompareTo((other.Record.Main, other.Record.Revision.Sub)));
-        return BatchUpToCurrent(changes);
-    }
-
-    private MvccChangeBatch ReadByRevisions()
-    {
-        var changes = new List<MvccChange>();
-        var (scanned, revisions, bytes, last) = (0, 0, 0L, 0L);
-        foreach (var record in new RecordCursor(data.Log.Blocks, from, view.Current))
-        {
-            if (record.Main != last && (scanned > ChangesScannedMax || revisions == revisionsMax || bytes > BytesMax))
-            {
-                return BatchUpTo(record.Main, changes);
-            }
-
-            scanned++;
             last = record.Main;
             if (keys.Contains(record.Key))
             {
-                revisions += changes.Count == 0 || changes[^1].Record.Main != last ? 1 : 0;
-                bytes += Add(changes, record);
+                Add(record);
             }
         }
 
-        return BatchUpToCurrent(changes);
+        return Math.Max(from, view.Current + 1);
     }
 
-    /// <returns>The number of bytes added.</returns>
-    private int Add(List<MvccChange> changes, KeyRecord record)
+    private void Add(KeyRecord record)
     {
-        changes.Add(new MvccChange(record, withPrevious ? view.Before(record) : null));
-        return changes[^1].StoredBytes;
+        if (_changes.Count == 0 || _changes[^1].Record.Main != record.Main)
+        {
+            _revisions++;
+        }
+
+        _changes.Add(new MvccChange(record, withPrevious ? view.Before(record) : null));
+        _bytes += _changes[^1].StoredBytes;
     }
 
-    private MvccChangeBatch BatchUpToCurrent(List<MvccChange> changes) => BatchUpTo(Math.Max(from, view.Current + 1), changes);
-
-    /// <summary>Copies the changes out of their blocks, except for a huge revision, whose readers all share the blocks.</summary>
-    private MvccChangeBatch BatchUpTo(long next, List<MvccChange> changes) => new(
-        changes.Sum(static change => (long)change.StoredBytes) > 2 * BytesMax
-            ? changes
-            : changes.ConvertAll(static change => change.Copy()),
-        next,
-        view.Current);
+    private MvccChangeBatch BatchUpTo(long next)
+    {
+        MvccChange.Detach(_changes);
+        return new MvccChangeBatch(_changes, next, view.Current);
+    }
 }

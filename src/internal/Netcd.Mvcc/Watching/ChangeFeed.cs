@@ -15,11 +15,12 @@ public sealed class ChangeFeed : IDisposable
     private readonly Action _wake;
     private List<IReadOnlyList<MvccChange>>? _revisions;
     private long _bytes;
+    private long _largestBytes;
     private long? _firstMissed;
     private ValueHold? _values;
 
     /// <param name="store">The store to watch.</param>
-    /// <param name="bytesMax">The queue's size limit. Revisions beyond it are marked as missed.</param>
+    /// <param name="bytesMax">The queue's size limit, not counting its largest revision. Revisions beyond it are marked as missed.</param>
     /// <param name="wake">Called by the writer when there is something to take. Must only signal another thread.</param>
     public ChangeFeed(MvccReader store, long bytesMax, Action wake)
     {
@@ -54,7 +55,8 @@ public sealed class ChangeFeed : IDisposable
         lock (_feeds.Gate)
         {
             var batch = new FeedBatch(_revisions ?? [], _firstMissed, _store.CurrentRevision + 1, _values ?? default);
-            (_revisions, _bytes, _firstMissed, _values) = (null, 0, null, null);
+            (_revisions, _firstMissed, _values) = (null, null, null);
+            (_bytes, _largestBytes) = (0, 0);
             return batch;
         }
     }
@@ -69,19 +71,20 @@ public sealed class ChangeFeed : IDisposable
         }
     }
 
-    /// <summary>Returns false if the queue is full or an earlier revision was missed. The caller holds the lock.</summary>
-    internal bool TryEnqueue(IReadOnlyList<MvccChange> revision, long bytes, bool isExternal)
+    /// <summary>Marks the revision as missed if the queue is full or an earlier one was missed. The caller holds the lock.</summary>
+    internal void Enqueue(QueuedRevision revision)
     {
-        if (_firstMissed is not null || _bytes + bytes > _bytesMax)
+        var largestBytes = Math.Max(_largestBytes, revision.Bytes);
+        if (_firstMissed is not null || _bytes + revision.Bytes - largestBytes > _bytesMax)
         {
-            return false;
+            MarkMissedFrom(revision.Changes[0].Record.Main);
+            return;
         }
 
-        (_revisions ??= []).Add(revision);
-        _bytes += bytes;
-        _values ??= isExternal ? _store.HoldValues() : null;
+        (_revisions ??= []).Add(revision.Changes);
+        (_bytes, _largestBytes) = (_bytes + revision.Bytes, largestBytes);
+        _values ??= revision.NeedsHold ? _store.HoldValues() : null;
         _wake();
-        return true;
     }
 
     internal void MarkMissedFrom(long revision)

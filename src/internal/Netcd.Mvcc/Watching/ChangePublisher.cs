@@ -6,18 +6,16 @@ namespace Netcd.Mvcc.Watching;
 /// <summary>Publishes each new revision to the feeds subscribed to any of its keys. Other feeds add no cost to a write.</summary>
 internal sealed class ChangePublisher
 {
-    /// <summary>Larger revisions would stall the writer, so feeds mark them as missed instead.</summary>
+    /// <summary>For a revision with more changes, only the lowest and highest key are looked up.</summary>
     private const int ChangesMax = 1000;
-    private const int BytesMax = 8 << 20;
-
-    /// <summary>The memory overhead of a queued change, besides its stored bytes.</summary>
-    private const int ChangeOverheadBytes = 160;
 
     private readonly List<KeyRecord> _written = [];
-    private readonly HashSet<HashSet<ChangeFeed>> _ranges = [];
+    private readonly HashSet<RangeItems<ChangeFeed>> _ranges = [];
     private readonly HashSet<ChangeFeed> _affected = [];
     private KeyRecord _lowest;
     private KeyRecord _highest;
+    private int _count;
+    private QueuedRevision? _prepared;
 
     /// <summary>
     /// Guards all feeds. Also held while the current revision advances, so a feed is always complete up to that revision.
@@ -28,12 +26,12 @@ internal sealed class ChangePublisher
 
     public IntervalTree<ChangeFeed> ByKeys { get; } = new();
 
-    private bool HasTooManyChanges => _written.Count > ChangesMax;
+    private bool HasTooManyChanges => _count > ChangesMax;
 
     /// <summary>Records a change of the next revision. Driver thread only.</summary>
     public void AddChange(KeyRecord change)
     {
-        if (_written.Count == 0)
+        if (_count++ == 0)
         {
             (_lowest, _highest) = (change, change);
         }
@@ -52,17 +50,41 @@ internal sealed class ChangePublisher
         }
     }
 
+    /// <summary>Lists a large revision that is watched, before the lock is taken to publish it. Driver thread only.</summary>
+    public void Prepare(MvccView view)
+    {
+        if (!HasTooManyChanges)
+        {
+            return;
+        }
+
+        bool isWatched;
+        lock (Gate)
+        {
+            isWatched = FindAffectedFeeds();
+            ClearAndTrim(_affected);
+        }
+
+        _prepared = isWatched ? ListChanges(view) : null;
+    }
+
     /// <summary>Publishes the recorded changes, which form the view's current revision. Driver thread only, with the lock held.</summary>
     public void Publish(MvccView view)
     {
         if (!ByKeys.IsEmpty && FindAffectedFeeds())
         {
-            Deliver(view);
+            var revision = _prepared ?? ListChanges(view);
+            foreach (var feed in _affected)
+            {
+                feed.Enqueue(revision);
+            }
+
             ClearAndTrim(_affected);
         }
 
         _written.Clear();
-        (_lowest, _highest) = (default, default); // They would keep their blocks alive.
+        _count = 0;
+        (_lowest, _highest, _prepared) = (default, default, null); // They would keep their blocks alive.
     }
 
     /// <summary>Wakes all feeds, although they have no changes. The caller holds the lock.</summary>
@@ -102,7 +124,10 @@ internal sealed class ChangePublisher
 
         foreach (var feeds in _ranges)
         {
-            _affected.UnionWith(feeds);
+            foreach (var feed in feeds)
+            {
+                _affected.Add(feed);
+            }
         }
 
         ClearAndTrim(_ranges);
@@ -120,18 +145,22 @@ internal sealed class ChangePublisher
         }
     }
 
-    private void Deliver(MvccView view)
+    private QueuedRevision ListChanges(MvccView view)
     {
-        var changes = _written.ConvertAll(change => new MvccChange(change, view.Before(change)));
-        var bytes = changes.Sum(static change => (long)change.StoredBytes + ChangeOverheadBytes);
-        var copies = HasTooManyChanges || bytes > BytesMax ? null : changes.ConvertAll(static change => change.Copy());
-        var isExternal = copies?.Exists(static change => change.IsExternal) ?? false; // A previous value that is only in the file.
-        foreach (var feed in _affected)
+        var changes = new List<MvccChange>(_count);
+        if (HasTooManyChanges)
         {
-            if (copies is null || !feed.TryEnqueue(copies, bytes, isExternal))
+            foreach (var record in new RecordCursor(view.Data.Log.Blocks, view.Current, view.Current))
             {
-                feed.MarkMissedFrom(view.Current);
+                changes.Add(new MvccChange(record, view.Before(record)));
             }
         }
+        else
+        {
+            changes.AddRange(_written.Select(record => new MvccChange(record, view.Before(record))));
+        }
+
+        var bytes = MvccChange.Detach(changes);
+        return new QueuedRevision(changes, bytes, changes.Exists(static change => change.NeedsHold(withPrevious: true)));
     }
 }

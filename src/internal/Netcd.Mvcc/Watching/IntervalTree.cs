@@ -5,8 +5,9 @@ namespace Netcd.Mvcc.Watching;
 /// <summary>An interval tree that finds the items whose ranges contain a key. Not thread-safe.</summary>
 /// <remarks>An AVL tree of ranges ordered by start key. Each node stores the maximum end in its subtree.</remarks>
 public sealed class IntervalTree<T>
+    where T : class
 {
-    private Node? _root;
+    private RangeItems<T>? _root;
 
     public bool IsEmpty => _root is null;
 
@@ -15,21 +16,24 @@ public sealed class IntervalTree<T>
     /// <returns>Whether this is the range's first item.</returns>
     public bool Add(KeyRange keys, T item)
     {
-        var wanted = new Node(keys);
-        var node = Search(wanted);
-        if (node is null)
+        if (Search(keys) is { } found)
         {
-            _root = Insert(_root, wanted);
+            found.Add(item);
+            return false;
         }
 
-        (node ?? wanted).Items.Add(item);
-        return node is null;
+        var added = new RangeItems<T>(keys);
+        added.Add(item);
+        _root = Insert(_root, added);
+        return true;
     }
 
     /// <returns>Whether this was the range's last item.</returns>
     public bool Remove(KeyRange keys, T item)
     {
-        if (_root is null || Search(new Node(keys)) is not { } node || !node.Items.Remove(item) || node.Items.Count > 0)
+        var node = Search(keys);
+        node?.Remove(item);
+        if (_root is null || node is not { IsEmpty: true })
         {
             return false;
         }
@@ -38,36 +42,34 @@ public sealed class IntervalTree<T>
         return true;
     }
 
-    /// <summary>
-    /// Adds the item set of each range that contains the key to <paramref name="found"/>. A range always yields the same set instance.
-    /// </summary>
-    public void Find(ReadOnlySpan<byte> key, ICollection<HashSet<T>> found) => Find(_root, key, key, found);
+    /// <summary>Adds each range that contains the key to <paramref name="found"/>. A range always yields the same instance.</summary>
+    public void Find(ReadOnlySpan<byte> key, ICollection<RangeItems<T>> found) => Find(_root, key, key, found);
 
     /// <summary>Does the same for all keys from <paramref name="lowest"/> to <paramref name="highest"/>, inclusive.</summary>
-    public void Find(ReadOnlySpan<byte> lowest, ReadOnlySpan<byte> highest, ICollection<HashSet<T>> found) =>
+    public void Find(ReadOnlySpan<byte> lowest, ReadOnlySpan<byte> highest, ICollection<RangeItems<T>> found) =>
         Find(_root, lowest, highest, found);
 
-    private static void Find(Node? node, ReadOnlySpan<byte> lowest, ReadOnlySpan<byte> highest, ICollection<HashSet<T>> found)
+    private static void Find(RangeItems<T>? node, ReadOnlySpan<byte> lowest, ReadOnlySpan<byte> highest, ICollection<RangeItems<T>> found)
     {
-        for (; node is not null && IsBefore(lowest, node.MaxEnd); node = node.Right)
+        for (; node is not null && Reaches(node.MaxEnd.Keys, lowest); node = node.Right)
         {
             Find(node.Left, lowest, highest, found);
-            if (highest.SequenceCompareTo(node.Start.Span) < 0)
+            if (highest.SequenceCompareTo(node.Keys.Key.Span) < 0)
             {
                 return;
             }
 
-            if (IsBefore(lowest, node.End))
+            if (Reaches(node.Keys, lowest))
             {
-                found.Add(node.Items);
+                found.Add(node);
             }
         }
     }
 
-    private Node? Search(Node wanted)
+    private RangeItems<T>? Search(KeyRange keys)
     {
         var node = _root;
-        while (node is not null && Compare(wanted, node) is not 0 and var order)
+        while (node is not null && Compare(keys, node.Keys) is not 0 and var order)
         {
             node = order < 0 ? node.Left : node.Right;
         }
@@ -75,17 +77,17 @@ public sealed class IntervalTree<T>
         return node;
     }
 
-    private static Node Insert(Node? root, Node added) =>
+    private static RangeItems<T> Insert(RangeItems<T>? root, RangeItems<T> added) =>
         root is null ? Join(left: null, added, right: null)
-        : Compare(added, root) < 0 ? Balance(Insert(root.Left, added), root, root.Right)
+        : Compare(added.Keys, root.Keys) < 0 ? Balance(Insert(root.Left, added), root, root.Right)
         : Balance(root.Left, root, Insert(root.Right, added));
 
-    private static Node? Delete(Node root, Node removed)
+    private static RangeItems<T>? Delete(RangeItems<T> root, RangeItems<T> removed)
     {
         if (root != removed)
         {
             // The node is in the tree, so the subtree that leads to it is not null.
-            return Compare(removed, root) < 0
+            return Compare(removed.Keys, root.Keys) < 0
                 ? Balance(Delete(root.Left!, removed), root, root.Right)
                 : Balance(root.Left, root, Delete(root.Right!, removed));
         }
@@ -104,7 +106,7 @@ public sealed class IntervalTree<T>
     }
 
     /// <summary>Joins two subtrees whose heights differ by at most two, and rotates if they differ by two.</summary>
-    private static Node Balance(Node? left, Node root, Node? right)
+    private static RangeItems<T> Balance(RangeItems<T>? left, RangeItems<T> root, RangeItems<T>? right)
     {
         if (left is not null && left.Height > HeightOf(right) + 1)
         {
@@ -123,38 +125,26 @@ public sealed class IntervalTree<T>
         return Join(left, root, right);
     }
 
-    private static Node Join(Node? left, Node root, Node? right)
+    private static RangeItems<T> Join(RangeItems<T>? left, RangeItems<T> root, RangeItems<T>? right)
     {
         (root.Left, root.Right, root.Height) = (left, right, 1 + Math.Max(HeightOf(left), HeightOf(right)));
-        root.MaxEnd = MaxEndOf(MaxEndOf(root.End, left), right);
+        root.MaxEnd = MaxEndOf(MaxEndOf(root, left), right);
         return root;
     }
 
-    private static byte[]? MaxEndOf(byte[]? end, Node? subtree) =>
-        subtree is not null && end is not null && IsBefore(end, subtree.MaxEnd) ? subtree.MaxEnd : end;
+    private static RangeItems<T> MaxEndOf(RangeItems<T> node, RangeItems<T>? subtree) =>
+        subtree is null || EndsLater(node.Keys, subtree.MaxEnd.Keys) ? node : subtree.MaxEnd;
 
-    private static int HeightOf(Node? node) => node?.Height ?? 0;
+    /// <summary>For equal ends, either result is right.</summary>
+    private static bool EndsLater(KeyRange one, KeyRange other) =>
+        one.IsOpen || (!other.IsOpen && Reaches(one, (other.IsOneKey ? other.Key : other.End).Span));
 
-    private static bool IsBefore(ReadOnlySpan<byte> key, byte[]? end) => end is null || key.SequenceCompareTo(end) < 0;
+    private static int HeightOf(RangeItems<T>? node) => node?.Height ?? 0;
 
-    private static int Compare(Node one, Node other) =>
-        one.Start.Span.SequenceCompareTo(other.Start.Span) is not 0 and var order ? order : one.End.AsSpan().SequenceCompareTo(other.End);
+    /// <summary>Whether a key is before the end of a range. It may also be before its start.</summary>
+    private static bool Reaches(KeyRange keys, ReadOnlySpan<byte> key) =>
+        keys.IsOneKey ? key.SequenceCompareTo(keys.Key.Span) <= 0 : keys.EndsAfter(key);
 
-    private sealed class Node(KeyRange keys)
-    {
-        public ReadOnlyMemory<byte> Start { get; } = keys.Key;
-
-        /// <summary>The exclusive end of the range, or null if it is unbounded.</summary>
-        public byte[]? End { get; } = keys.IsOpen ? null : keys.IsOneKey ? [.. keys.Key.Span, 0] : keys.End.ToArray();
-
-        public HashSet<T> Items => field ??= [];
-
-        public Node? Left { get; set; }
-
-        public Node? Right { get; set; }
-
-        public int Height { get; set; }
-
-        public byte[]? MaxEnd { get; set; }
-    }
+    private static int Compare(KeyRange one, KeyRange other) =>
+        one.Key.Span.SequenceCompareTo(other.Key.Span) is not 0 and var order ? order : one.End.Span.SequenceCompareTo(other.End.Span);
 }

@@ -25,6 +25,7 @@ internal sealed class InProcessV3Api(Member member, string? user = null, V3Optio
     {
         WatchBatchRevisionsMax = 3,
         WatchesPerCatchUpMax = 2,
+        WatchShortReadRecordsMax = 4,
         WatchQueueBytesMax = 1000,
         WatchesPerStreamMax = 8,
         BcryptCost = 4,
@@ -34,6 +35,9 @@ internal sealed class InProcessV3Api(Member member, string? user = null, V3Optio
     private readonly V3Handlers _api = new(member, options ?? Options, writeAudit: null, static (_, _, _) => { });
 
     public Member Member => member;
+
+    /// <summary>Shared by all watch streams from now on. By default each has its own, and never waits for another.</summary>
+    public WatchHistoryReader? History { get; set; }
 
     public Task<RangeResponse> RangeAsync(RangeRequest request, CancellationToken cancellationToken) =>
         CallAsync<RangeResponse>(request, cancellationToken);
@@ -76,21 +80,21 @@ internal sealed class InProcessV3Api(Member member, string? user = null, V3Optio
 
     /// <param name="receiveAsync">Gets the responses.</param>
     /// <param name="token">The caller's token, if any.</param>
-    public WatchStream Watch(Func<WatchResponse, Task> receiveAsync, string token = "")
+    public InProcessWatch Watch(Func<WatchResponse, Task> receiveAsync, string token = "")
     {
         var transport = new InMemoryTransport(requests: [], bytes => receiveAsync(WatchResponse.Parser.ParseFrom(bytes)));
         var call = new V3Call(_api.Methods.Find("/etcdserverpb.Watch/Watch")!, MetadataOf(token), transport, CancellationToken.None);
         _ = CallAdmission.AdmitAsync(member, call); // As the dispatcher would. A watch waits for no turn.
         var watches = new WatchSet(member.V3, Options);
         var authorizer = new CallAuthorizer(member, new CallAuthenticator(member, Options, static (_, _, _) => { }));
-        return new(
+        return new(new WatchStream(
             watches,
             member.V3.Store,
-            new WatchHistoryReader(member.V3.Store, Options),
+            History ?? new WatchHistoryReader(member.V3.Store, Options, member.Clock),
             new WatchAccess(call, authorizer, member),
             new WatchResponseSender(new ResponseHeaders(member), member.V3.MvccCounters, watches, call, Options.MessageBytesMax),
             Options,
-            member);
+            member));
     }
 
     /// <summary>Renews a lease on one stream. The next renewal is sent when the task of a response has completed.</summary>

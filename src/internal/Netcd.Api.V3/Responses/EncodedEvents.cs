@@ -1,0 +1,48 @@
+using Netcd.Mvcc.History;
+
+namespace Netcd.Api.V3.Responses;
+
+/// <summary>A list of changes as the <c>events</c> of a <c>WatchResponse</c>, from which many responses copy. Immutable.</summary>
+internal sealed class EncodedEvents
+{
+    private const int BytesMax = 16 << 20;
+
+    private readonly int[] _offsets;
+    private readonly byte[] _bytes;
+
+    private EncodedEvents(int[] offsets, byte[] bytes) => (_offsets, _bytes) = (offsets, bytes);
+
+    /// <summary>Returns null if the events are too large, or if a value might have to be read from the disk.</summary>
+    public static EncodedEvents? TryEncode(IReadOnlyList<MvccChange> changes, bool withPrevious)
+    {
+        var offsets = new int[changes.Count + 1];
+        for (var i = 0; i < changes.Count; i++)
+        {
+            var end = (long)offsets[i] + FieldWriter.SizeOf(EventsResponse.SizeOf(changes[i], withPrevious));
+            if (end > BytesMax || changes[i].NeedsHold(withPrevious))
+            {
+                return null;
+            }
+
+            offsets[i + 1] = (int)end;
+        }
+
+        var bytes = GC.AllocateUninitializedArray<byte>(offsets[^1]);
+        var writer = new FieldWriter(bytes);
+        foreach (var change in changes)
+        {
+            EventsResponse.TryWriteEvent(ref writer, change, withPrevious, mayBlock: false); // Its values are in memory.
+        }
+
+        return new EncodedEvents(offsets, bytes);
+    }
+
+    public ReadOnlySpan<byte> Slice(int first, int end) => _bytes.AsSpan(_offsets[first].._offsets[end]);
+
+    /// <summary>Returns the end of the events from <paramref name="first"/> on that fit into a size, which are at least one.</summary>
+    public int EndWithin(int first, int bytes)
+    {
+        var found = Array.BinarySearch(_offsets, _offsets[first] + bytes);
+        return Math.Max(found < 0 ? ~found - 1 : found, first + 1);
+    }
+}

@@ -71,6 +71,12 @@ internal abstract record CommandLine
             settings = settings.AsProxy();
         }
 
+        if (!exists)
+        {
+            var missed = MissedMemberCheck.Problems(parsed, given.Flags, settings, memberExists);
+            given = given with { Problems = [.. given.Problems, .. missed] };
+        }
+
         var outcome = Check(parsed, given, settings, exists);
         return command switch
         {

@@ -176,6 +176,9 @@ internal static class RestoreCommand
     private static void PrintNextSteps(Invocation call, IReadOnlyList<RestoredMember> members, DataDirectoryOptions[] targets)
     {
         call.Console.Output.WriteLine(
+            "A member with --config-file ignores the flags below: move its old data-dir away, and put the new directory at that path.");
+        call.Console.Output.WriteLine("Each directory has its own WAL, so leave out --wal-dir.");
+        call.Console.Output.WriteLine(
             "Bring each directory to the machine of its member, and start all of them, with the usual flags and:");
         foreach (var (founder, target) in members.Zip(targets))
         {

@@ -12,6 +12,24 @@ public sealed class ConfigFileTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
+    [Theory]
+    [InlineData("", "restored", "--data-dir restored holds a member")]
+    [InlineData("", "data/n1", "one level too deep")]
+    [InlineData("", "data", null)]
+    [InlineData("", "elsewhere", null)]
+    [InlineData("initial-cluster-state: existing\ninitial-cluster: n1=http://localhost:2380,n2=http://localhost:2382", "restored", null)]
+    public void No_empty_cluster_starts_beside_the_member_that_was_meant(string setting, string member, string? refusal)
+    {
+        File.WriteAllText(_directory.Child("n1.yml"), $"name: n1\ndata-dir: data\n{setting}");
+
+        var outcome = CommandLine.Read(
+            ["--config-file", _directory.Child("n1.yml"), "--data-dir", "restored"], new Dictionary<string, string>(),
+            memberExists: settings => settings.DataDir == member);
+
+        Assert.Equal(refusal is null, outcome is CommandLine.RunServer);
+        Assert.Contains(refusal ?? "", (outcome as CommandLine.Invalid)?.Problems.Single() ?? "", StringComparison.Ordinal);
+    }
+
     /// <summary>File content, and the flags that it sets.</summary>
     public static TheoryData<string, string> Accepted => new()
     {

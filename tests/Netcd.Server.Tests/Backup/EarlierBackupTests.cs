@@ -1,5 +1,7 @@
 using Netcd.Mvcc;
+using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
+using Netcd.Raft.Log;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
 using Netcd.TestKit.Fixtures;
@@ -62,6 +64,61 @@ public sealed class EarlierBackupTests : IDisposable
         var refusal = Assert.Throws<ArchiveException>(() => run.Store.ReadManifest(newest));
         Assert.Contains("has format version 2", refusal.Message, StringComparison.Ordinal);
         Assert.NotEqual(after.Chain.Cluster, newest.Chain.Cluster);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task After_a_rollback_no_write_has_the_time_of_its_second_upload(bool isLastUploadLost)
+    {
+        await using var run = await ArchivedCluster.StartAsync(new ArchiveOptions(PathOf("-new")), static options => options, "a");
+        foreach (var key in (string[])["a", "b", "c"])
+        {
+            await run.PutAsync(key, "1");
+            await run.WaitForArchiveAsync();
+        }
+
+        var state = await run.DescribeAsync();
+        await run.Cluster.StopAsync("a");
+        var span = Assert.Single(run.ReadSpans());
+        var names = run.Store.ListSegments(LogSegmentName.FolderOf(span.Chain), after: "");
+        UploadAsRolledBack(run.Store, span, [.. names.SelectMany(name => run.Store.ReadSegment(name).Entries)]);
+        var before = new ArchiveMoment { Time = span.Last.Time.AddMinutes(30) };
+
+        if (isLastUploadLost)
+        {
+            run.Store.Objects.Delete($"{names[^1]}");
+            var refusal = Assert.Throws<ArchiveException>(() => run.Restore(before, run.ReadSpans()));
+            Assert.Contains("cannot tell which writes came before", refusal.Message, StringComparison.Ordinal);
+        }
+        else
+        {
+            Assert.Equal(state, run.Restore(before, run.ReadSpans()));
+        }
+    }
+
+    /// <summary>Writes what 0.2.0 does an hour later: one segment of version 1, with all writes and the empty one of its start.</summary>
+    private static void UploadAsRolledBack(ArchiveStore store, ArchiveSpan span, List<ArchivedEntry> entries)
+    {
+        var previous = store.ReadManifest(span.Bases[0]).Head;
+        var own = span.Last with { Id = new EntryId(span.Last.Id.Term + 1, span.Last.Id.Index + 1), RequestId = 0 };
+        entries.Add(new ArchivedEntry(new Entry { Id = own.Id, Type = EntryType.Normal, Data = default }, own, ApplyRules.None));
+        var lateMs = span.Last.TimeMs + 3_600_000;
+        var name = $"{LogSegmentName.OfVersion1(span.Chain, previous.NextIndex)}";
+        store.Objects.TryCreate(name, store.Seal(name, bytesHint: 0, output =>
+        {
+            new ChainHead(own with { TimeMs = lateMs }, Segments: 1, LogBytes: 0).Write(output);
+            previous.Last.Write(output);
+            output.Write(0UL);
+            foreach (var archived in entries)
+            {
+                (archived.Point with { TimeMs = lateMs }).Write(output);
+                output.Write((byte)archived.Entry.Type);
+                output.Write((uint)archived.DefaultRules);
+                output.Write(archived.Entry.Data.Length);
+                output.Write(archived.Entry.Data.Span);
+            }
+        }));
     }
 
     private string PathOf(string suffix) => Path.Combine(_fixture.Root, Name + suffix);

@@ -19,6 +19,7 @@ public sealed class ArchiveReplay : IDisposable
     private readonly LogReplay _replay;
     private readonly Action<long> _onRead;
     private readonly SegmentPath _segments;
+    private readonly RollbackTimes _rollbacks;
     private readonly EntryMark _baseMark;
     private Stack<LogSegmentName> _path = [];
     private ChainHead _head;
@@ -32,6 +33,7 @@ public sealed class ArchiveReplay : IDisposable
         var manifest = archive.ReadManifest(name);
         (_archive, _span, _base, _onRead) = (archive, span, name, onRead);
         _segments = new SegmentPath(archive, span.Chain);
+        _rollbacks = new RollbackTimes(archive, span.Chain);
         _baseMark = manifest.Point.Mark;
         _head = manifest.Head;
         Point = span.Clocks.Correct(manifest.Point);
@@ -258,7 +260,7 @@ public sealed class ArchiveReplay : IDisposable
 
         _onRead(segment.Entries.Sum(static entry => entry.Bytes));
         _path.Pop();
-        _segment = segment;
+        _segment = name.IsVersion1 ? _rollbacks.Correct(segment) : segment;
         _position = 0;
         _head = segment.Head;
 

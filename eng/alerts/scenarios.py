@@ -390,13 +390,20 @@ def backup_behind(drill: Drill) -> None:
 
 @provokes("NetcdBackupWithoutWriter")
 def backup_without_writer(drill: Drill) -> None:
-    flag = f"--backup-url={Path('backup').resolve()}"
-    drill.member.flags.append(flag)
-    drill.start()
-    drill.make_leader(drill.members[1])
+    """The only member that has the key is down."""
+    Path("key").write_text("a" * 64)
+    flag = f"--backup-key-file={Path('key').resolve()}"
+    writer = drill.members[2]
+    writer.flags.append(flag)
+    drill.start(f"--backup-url={Path('backup').resolve()}")
+    drill.make_leader(drill.member)
+    wait_until("the member with the key to write", lambda: writer.metric("netcd_backup_is_writer"))
+    writer.stop()
     drill.confirm("netcd_backup_is_writer 0", "has_leader 1", is_named_by_doctor=True)
-    drill.fix("restart the others with --backup-url")
-    for member in drill.members[1:]:
+    drill.fix("start that member, and restart the others with --backup-key-file")
+    writer.start()
+    writer.wait_until_healthy()
+    for member in drill.members[:2]:
         member.restart(flag)
 
 

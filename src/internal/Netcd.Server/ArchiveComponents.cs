@@ -21,13 +21,14 @@ internal sealed class ArchiveComponents
         var time = shared.Time;
         var logger = shared.Logger;
         var stopping = shared.Lifetime.Stopping;
-        var choice = new WriterChoice(shared.Membership, shared.Progress, shared.Mixed.Prober, shared.Peers);
-        var timeline = new ClusterTimeline(shared.Directory.BackupHistories, shared.Membership, shared.Inquiry, threads, stopping);
+        var choice = new WriterChoice(shared.Membership, shared.Progress, shared.Mixed.Prober, shared.Settings, shared.Peers);
+        var timeline = new ClusterTimeline(
+            shared.Directory.BackupHistories, shared.Membership, shared.Settings, shared.Inquiry, threads, stopping);
         var judge = new ClaimJudge(
             archive, options, tail, shared.State.V3Store, timeline, shared.Progress, shared.Proposals, threads, logger, stopping);
         var reader = new DirectoryReader(files, shared.Options.ForDirectory(instruments: null)) { AllowsRepair = true };
         var wal = new WalBackfill(tail, reader, threads);
-        var finder = new ChainFinder(archive, tail, wal, timeline, judge, threads, logger);
+        var finder = new ChainFinder(archive, tail, wal, timeline, judge, choice, threads, logger);
         var bases = new BaseWriter(
             archive, shared.State, shared.Node, tail, shared.Inbox, shared.Lifetime,
             abandoned => new BaseUpload(archive, shared.Directory.CreateSpool(), threads, time, options.UploadInterval, abandoned),

@@ -235,6 +235,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>How far the continuous backup is; null without one.</summary>
     public ArchiveStatus? ArchiveStatus => _archive?.Archiver.Status;
 
+    /// <summary>The settings that the members should agree on.</summary>
+    public SharedSettings Settings => _parts.Settings.Own;
+
     /// <summary>This member's statistics.</summary>
     public MemberStatistics Statistics { get; }
 
@@ -319,7 +322,8 @@ public sealed class Member : IAsyncDisposable
                 MemberLog.V3OffByDialect(logger);
             }
 
-            var parts = new SharedComponents(options, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
+            var shared = SharedSettings.Of(options, archive?.KeyId);
+            var parts = new SharedComponents(options, shared, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
             var member = new Member(parts, start, DescribeShortage, archive, files);
             if (options.CorruptionChecks.ChecksAtStart && isRestart && directory is { KeepsV3Data: true, IsFromEtcd: false })
             {
@@ -365,7 +369,7 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
     /// <remarks>A member whose driver is busy responds after a second, without the members' progress.</remarks>
     public async Task<ClusterStatus> ReadStatusAsync() =>
-        await _status.ReadAsync() with { Backup = BackupAnnouncement, IsStateDamaged = IsStateDamaged };
+        await _status.ReadAsync() with { Backup = BackupAnnouncement, IsStateDamaged = IsStateDamaged, Settings = Settings };
 
     /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
     public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) => _status.FetchFromLeaderAsync(cancellationToken);

@@ -27,6 +27,7 @@ namespace Netcd.Server;
 internal sealed class SharedComponents
 {
     /// <param name="options">The member's settings.</param>
+    /// <param name="shared">Those of them that it compares with its peers'.</param>
     /// <param name="directory">The data directory.</param>
     /// <param name="start">The state to start from.</param>
     /// <param name="time">The system clock, or a test clock.</param>
@@ -36,6 +37,7 @@ internal sealed class SharedComponents
     /// <param name="logger">Logs for the operator.</param>
     public SharedComponents(
         MemberOptions options,
+        SharedSettings shared,
         DataDirectory directory,
         StartupState start,
         TimeProvider time,
@@ -79,6 +81,8 @@ internal sealed class SharedComponents
             Membership, State, Played, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
         SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);
+        Settings = new PeerSettings(Membership, shared);
+        Mixed.Prober.Probed += program => Settings.Record(program.Id, program.Status?.Settings);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, Membership, logger);
         Clients = new ClientTable(options.ElectionTicks, time, logger);
         Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, () => directory.Wal.LastSyncTime, time);
@@ -99,6 +103,8 @@ internal sealed class SharedComponents
     public AnnouncedVersion Version => Played.Current;
 
     public MixedCluster Mixed { get; }
+
+    public PeerSettings Settings { get; }
 
     public ILogger Logger { get; }
 

@@ -4,6 +4,7 @@ using Netcd.GoText;
 using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Server.Membership;
+using Netcd.Server.Options;
 
 namespace Netcd.Api.Members;
 
@@ -78,7 +79,13 @@ internal static class ClusterStatusJson
             Write(ref json, member);
         }
 
-        json.Raw("],\"sendsRepairs\":true}\n"u8);
+        json.Raw("]"u8);
+        if (status.Settings is { } settings)
+        {
+            Write(ref json, settings);
+        }
+
+        json.Raw(",\"sendsRepairs\":true}\n"u8);
         json.Flush();
     }
 
@@ -99,6 +106,22 @@ internal static class ClusterStatusJson
         json.Raw(",\"servesV3\":"u8);
         json.Raw(member.V3.IsServed ? "true}}\n"u8 : "false}}\n"u8);
         json.Flush();
+    }
+
+    private static void Write(ref GoJsonWriter json, SharedSettings settings)
+    {
+        json.Raw(",\"settings\":{"u8);
+        var separator = ""u8;
+        foreach (var (flag, value) in settings.Values)
+        {
+            json.Raw(separator);
+            separator = ","u8;
+            json.Text(flag);
+            json.Raw(":"u8);
+            json.Text(value);
+        }
+
+        json.Raw("}"u8);
     }
 
     private static void Write(ref GoJsonWriter json, MemberStatus status)

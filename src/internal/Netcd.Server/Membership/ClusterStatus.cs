@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
+using Netcd.Server.Options;
 
 namespace Netcd.Server.Membership;
 
@@ -37,6 +38,9 @@ public sealed record ClusterStatus
 
     /// <summary>The reporting member's tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
     public string? Backup { get; init; }
+
+    /// <summary>The reporting member's settings that all members should agree on.</summary>
+    public SharedSettings? Settings { get; init; }
 
     /// <summary>Whether damage keeps the reporting member from sending a snapshot to a peer.</summary>
     public bool IsStateDamaged { get; init; }

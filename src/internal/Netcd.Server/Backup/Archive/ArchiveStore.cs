@@ -21,6 +21,9 @@ public sealed class ArchiveStore : IDisposable
 
     internal IObjectStore Objects { get; }
 
+    /// <inheritdoc cref="ObjectSeal.KeyId"/>
+    internal string? KeyId => _seal.KeyId;
+
     /// <inheritdoc cref="ArchiveOptions.ReadAheadBytes"/>
     internal long ReadAheadBytes { get; private init; }
 

@@ -27,6 +27,9 @@ internal sealed class ObjectSeal(params byte[][] keys)
         ? [new byte[8]]
         : [.. keys.Select(static key => HMACSHA256.HashData(key, "netcd archive key ID"u8)[..8])];
 
+    /// <summary>The ID of the key that seals; null without one.</summary>
+    public string? KeyId => keys.Length == 0 ? null : Convert.ToHexStringLower(_keyIds[0]);
+
     private static ReadOnlySpan<byte> Magic => "netcdar"u8;
 
     /// <summary>Reads the current key, and after it those that it has replaced.</summary>

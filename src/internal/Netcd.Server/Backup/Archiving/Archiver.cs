@@ -104,7 +104,7 @@ internal sealed class Archiver(
         }
 
         var isChosen = choice.IsChosen && judge.OwnIndex is not null;
-        if (!isChosen && !choice.IsLeaderless)
+        if (!isChosen && !(choice.IsLeaderless && choice.MayUpload))
         {
             Enter(search: null);
         }

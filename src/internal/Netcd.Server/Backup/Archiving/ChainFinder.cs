@@ -7,8 +7,8 @@ namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>Decides where a member goes on: at the end of its cluster's timeline if its log has that, or else in a new chain.</summary>
 internal sealed class ChainFinder(
-    ArchiveStore archive, AppliedTail tail, WalBackfill wal, ClusterTimeline timeline, ClaimJudge judge, IMemberThreads threads,
-    ILogger logger)
+    ArchiveStore archive, AppliedTail tail, WalBackfill wal, ClusterTimeline timeline, ClaimJudge judge, WriterChoice choice,
+    IMemberThreads threads, ILogger logger)
 {
     /// <summary>The newest timelines with this cluster's ID that a member without a tag examines.</summary>
     private const int TimelinesMax = 8;
@@ -31,6 +31,11 @@ internal sealed class ChainFinder(
     public async Task<OpenChain?> FindAsync(bool mayWait)
     {
         var survey = await timeline.AskPeersAsync();
+        if (!choice.MayUpload)
+        {
+            return null;
+        }
+
         if (timeline.Tag is not { } tag)
         {
             await ChooseTimelineAsync(survey, mayWait);
@@ -53,6 +58,12 @@ internal sealed class ChainFinder(
 
         if (end.Chain is not { } chain)
         {
+            if (archive.KeyId is null && end.Fault is { HasOtherKey: true } && !choice.AgreesOnClearText)
+            {
+                throw new ArchiveException(
+                    "it is encrypted, and this member has no key, so it uploads nothing. Give it the --backup-key-file of the others.");
+            }
+
             MemberLog.ArchiveNewChain(logger, tag.HistoryId, end.Fault!.Message); // An end without a chain has a fault.
             return Start(tag, last, end, claims);
         }

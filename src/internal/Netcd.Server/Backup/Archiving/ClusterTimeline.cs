@@ -1,5 +1,6 @@
 using Netcd.Disk;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Scheduling;
 using Netcd.Transport.Inquiry;
 
@@ -8,7 +9,8 @@ namespace Netcd.Server.Backup.Archiving;
 /// <summary>The timeline that this member's cluster writes. The member keeps its tag on disk, and the members tell it each other.</summary>
 /// <remarks>A forced or restored cluster has no tag, and no peer that could tell it the original's.</remarks>
 internal sealed class ClusterTimeline(
-    BackupHistoryMarkers markers, ClusterMembership membership, IClusterInquiry inquiry, IMemberThreads threads, CancellationToken stopping)
+    BackupHistoryMarkers markers, ClusterMembership membership, PeerSettings settings, IClusterInquiry inquiry, IMemberThreads threads,
+    CancellationToken stopping)
 {
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(1);
 
@@ -46,7 +48,7 @@ internal sealed class ClusterTimeline(
         _tag = tag;
     }
 
-    /// <summary>Asks all peers, and takes the newest of their tags.</summary>
+    /// <summary>Asks all peers, records their settings, and takes the newest of their tags.</summary>
     public async Task<TimelineSurvey> AskPeersAsync()
     {
         var peers = membership.Current.Members.Remove(membership.Id).Values.Where(static peer => peer.PeerUrls.Length > 0).ToList();
@@ -57,6 +59,10 @@ internal sealed class ClusterTimeline(
             if (await call is { } status)
             {
                 responses.Add(TimelineTag.ReadStatus(status, peer.Id));
+                if (NetcdPeerStatus.Parse(status) is { } netcd)
+                {
+                    settings.Record(peer.Id, netcd.Settings);
+                }
             }
         }
 

@@ -55,7 +55,7 @@ internal sealed class FollowerWatch(
                 await LookAsync();
             }
 
-            if (!_isBridged && _bridge.IsDue && judge.OwnIndex is not null)
+            if (!_isBridged && _bridge.IsDue && judge.OwnIndex is not null && choice.MayUpload)
             {
                 _bridge.Set(BridgeDelay);
                 await BridgeAsync();

@@ -2,12 +2,14 @@ using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Leadership;
+using Netcd.Server.Options;
 using Netcd.Transport;
 
 namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>Chooses the member that writes the archive. Two may briefly think so, and then both upload the same writes.</summary>
-internal sealed class WriterChoice(ClusterMembership membership, RaftProgress progress, PeerProber peers, IPeerTransport transport)
+internal sealed class WriterChoice(
+    ClusterMembership membership, RaftProgress progress, PeerProber peers, PeerSettings settings, IPeerTransport transport)
 {
     /// <summary>Whether no leader is known. Any member may then append the writes that it has.</summary>
     public bool IsLeaderless => progress.Leader == MemberId.None;
@@ -16,8 +18,30 @@ internal sealed class WriterChoice(ClusterMembership membership, RaftProgress pr
 
     public bool HasPeers => membership.Current.Members.Count > 1;
 
-    /// <summary>Whether this member leads or, while an etcd does, is the connected netcd with the lowest ID.</summary>
-    public bool IsChosen => progress.Leader is var leader && (leader == membership.Id || (peers.IsEtcd(leader)
-        && membership.Current.Members.Keys.TakeWhile(id => id != membership.Id)
-            .All(id => peers.IsEtcd(id) || transport.ActiveSince(id) is null)));
+    /// <summary>False for a member without a key while a peer has one.</summary>
+    public bool MayUpload => IsFit(settings.Own);
+
+    /// <summary>Whether every netcd has said that it has no key. One that has said nothing may have one.</summary>
+    public bool AgreesOnClearText =>
+        membership.Current.Members.Keys.All(id => peers.IsEtcd(id) || settings.Of(id) is { EncryptsBackup: false });
+
+    /// <summary>Whether this member leads or, if the leader cannot write, is the connected member with the lowest ID that can.</summary>
+    public bool IsChosen
+    {
+        get
+        {
+            var leader = progress.Leader;
+            var isEtcd = peers.IsEtcd(leader);
+            var needsDeputy = isEtcd || (settings.Of(leader) is { } reported && !IsFit(reported));
+            return MayUpload && (leader == membership.Id
+                || (needsDeputy && !membership.Current.Members.Keys.TakeWhile(id => id != membership.Id).Any(IsDeputy)));
+
+            // An older netcd reports no settings, and stands in only for an etcd.
+            bool IsDeputy(MemberId id) =>
+                transport.ActiveSince(id) is not null && (settings.Of(id) is { } other ? IsFit(other) : isEtcd && !peers.IsEtcd(id));
+        }
+    }
+
+    private bool IsFit(SharedSettings member) =>
+        member.HasBackup && (member.EncryptsBackup || !settings.All.Any(static other => other.EncryptsBackup));
 }

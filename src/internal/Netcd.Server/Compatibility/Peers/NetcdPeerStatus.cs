@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Netcd.Server.Compatibility.Versions;
+using Netcd.Server.Options;
 using Netcd.Transport;
 
 namespace Netcd.Server.Compatibility.Peers;
@@ -21,6 +22,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>No snapshot that it sends is newer than this; null if it does not say.</summary>
     public ulong? CommitIndex { get; init; }
 
+    /// <summary>Null up to netcd 0.3.0.</summary>
+    public SharedSettings? Settings { get; init; }
+
     /// <summary>Returns null if the response is not such a status.</summary>
     public static NetcdPeerStatus? Parse(byte[] json)
     {
@@ -35,6 +39,7 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     root.TryGetProperty("wayBackClosed", out _))
                 {
                     SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
+                    Settings = SharedSettings.Read(root),
                     IsStateDamaged = root.TryGetProperty("stateDamaged", out _),
                     CommitIndex = root.TryGetProperty("commitIndex", out var commit)
                         && ulong.TryParse($"{commit}", CultureInfo.InvariantCulture, out var index) ? index : null,

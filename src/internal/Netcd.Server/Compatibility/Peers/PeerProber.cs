@@ -32,6 +32,9 @@ internal sealed class PeerProber(
     /// <summary>Raised at each tick and after each successful probe, one at a time.</summary>
     public event Action<KnownPeers>? Observed;
 
+    /// <summary>Raised with the result of each successful probe.</summary>
+    public event Action<PeerProgram>? Probed;
+
     /// <summary>Starts background probes, once the log has been replayed.</summary>
     public void Start()
     {
@@ -160,6 +163,7 @@ internal sealed class PeerProber(
                 FailedProbes = 0,
             };
             marks.Write(program.Id, program.Support);
+            Probed?.Invoke(program);
             Observed?.Invoke(Read());
         }
     }

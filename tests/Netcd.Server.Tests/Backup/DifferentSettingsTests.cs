@@ -1,0 +1,79 @@
+using System.Text.Json;
+using Netcd.Server.Options;
+using Netcd.Server.Tests.Cluster;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Server.Tests.Backup;
+
+/// <summary>Tests a cluster in which member c has other settings than a and b, and then leads.</summary>
+public sealed class DifferentSettingsTests : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    public DifferentSettingsTests() => File.WriteAllText(Archive.KeyFile, new string('a', 64));
+
+    private ArchiveOptions Archive => new(_directory.Child("backup")) { KeyFile = _directory.Child("key") };
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("backup-key-file")]
+    [InlineData("backup-url")]
+    public async Task A_follower_writes_the_backup_for_a_leader_that_lacks(string flag)
+    {
+        await using var run = await StartAsync(
+            options => options with { Archive = flag == "backup-url" ? null : options.Archive! with { KeyFile = "" } }, reports: true);
+
+        await run.PutAsync("last", "1");
+
+        await run.UntilAsync("the backup has the write", () => run.ReadSpans()[^1].Last.Revision == 2);
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), run.ReadSpans()));
+        await run.UntilAsync("one writes", () => run.Cluster.Members.Count(static one => one.ArchiveStatus is { IsWriter: true }) == 1);
+        AssertAllEncrypted(run);
+    }
+
+    [Fact]
+    public async Task Beside_members_that_report_nothing_a_leader_without_the_key_uploads_nothing()
+    {
+        await using var run = await StartAsync(
+            static options => options with { Archive = options.Archive! with { KeyFile = "" } }, reports: false);
+
+        await run.PutAsync("last", "1");
+
+        await run.UntilAsync("c refuses", () => run.Log.Count("Give it the --backup-key-file of the others") > 0);
+        AssertAllEncrypted(run);
+    }
+
+    private static void AssertAllEncrypted(ArchivedCluster run) => Assert.All(
+        run.Store.Objects.List("", after: "").Where(static name => !name.Contains("7fffffffffffffff", StringComparison.Ordinal)),
+        name => run.Store.Read(name));
+
+    /// <summary>Gives a member the status that its API would have.</summary>
+    private static void Report(ArchivedCluster run, string name) => run.Cluster.Network.StatusAt[RunningCluster.UrlOf(name)] =
+        JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, v3AuthEnabled = false, settings = run.Cluster[name].Settings.Values });
+
+    private async Task<ArchivedCluster> StartAsync(Func<MemberOptions, MemberOptions> change, bool reports)
+    {
+        var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a", "b", "c");
+        var cluster = run.Cluster;
+        await run.UntilAsync("all know the timeline", () => cluster.Members.All(static member => member.BackupAnnouncement != ""));
+
+        // Members read a peer's settings when it connects.
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await cluster.StopAsync(name);
+            await cluster.LeaderAsync();
+            await cluster.StartAsync(name, options => name == "c" ? change(options) : options);
+            if (reports)
+            {
+                Report(run, name);
+            }
+
+            await cluster.PublishedAsync();
+        }
+
+        await cluster.SettleAsync();
+        Assert.True(await cluster.TickUntilDoneAsync((await cluster.LeaderAsync()).TransferLeadershipAsync(cluster["c"].Id)));
+        return run;
+    }
+}

@@ -12,16 +12,16 @@ internal static class HostOptionsMapping
 {
     public static MemberHostOptions ToHostOptions(
         EmbeddedMemberOptions options, ITlsSource? peerTls, TimeProvider time, ILogger logger) => new()
-    {
-        Member = ToMemberOptions(options) with { DetectsPauses = time == TimeProvider.System },
-        Api = new ApiOptions
         {
-            ClientCertAuth = options.ClientTls is { RequiresClientCertificate: true },
-            SetLogLevel = wanted => EmbeddedLog.LevelBelongsToHost(logger, wanted),
-        },
-        V3 = options.EnableV3 ? new V3Options() : null,
-        PeerTls = peerTls is null ? null : new PeerTls(peerTls, TimeProvider.System),
-    };
+            Member = ToMemberOptions(options) with { DetectsPauses = time == TimeProvider.System },
+            Api = new ApiOptions
+            {
+                ClientCertAuth = options.ClientTls is { RequiresClientCertificate: true },
+                SetLogLevel = wanted => EmbeddedLog.LevelBelongsToHost(logger, wanted),
+            },
+            V3 = options.EnableV3 ? new V3Options() : null,
+            PeerTls = peerTls is null ? null : new PeerTls(peerTls, TimeProvider.System),
+        };
 
     public static MemberOptions ToMemberOptions(EmbeddedMemberOptions options)
     {

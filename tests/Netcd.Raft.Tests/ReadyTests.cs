@@ -30,6 +30,27 @@ public sealed class ReadyTests
         Assert.Equal(node.Last, Assert.Single(Handle(node).Committed).Id);
     }
 
+    [Fact]
+    public void A_configuration_change_is_applied_only_once_its_commit_is_synced()
+    {
+        var node = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34).Node;
+        node.Propose("before"u8.ToArray());
+        node.ProposeConfChange(ReadyLoop.AddMember(index: 1, new MemberId(9)).Data);
+        node.Propose("after"u8.ToArray());
+        var proposed = Handle(node).Write!;
+        node.OnWritten(proposed);
+        node.OnSynced(proposed);
+        node.Step(Acknowledgement(FakePeers.Two, node));
+        var commit = Handle(node).Write!;
+
+        node.OnWritten(commit);
+        Assert.True(commit.MustSync);
+        Assert.Equal([EntryType.Normal], Handle(node).Committed.Select(static entry => entry.Type));
+
+        node.OnSynced(commit);
+        Assert.Equal([EntryType.ConfChange, EntryType.Normal], Handle(node).Committed.Select(static entry => entry.Type));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -19,6 +19,7 @@ public sealed record LogWrite
 
     /// <summary>
     /// False if only the commit index has changed. That need not survive a power cut, since it is learned again (Raft §5.3).
+    /// The commit of a configuration change must survive: the members that could report it again may be gone.
     /// </summary>
     public required bool MustSync { get; init; }
 

@@ -130,22 +130,20 @@ internal sealed class RaftLog
     public IReadOnlyList<Entry> Applicable() => HasApplicable ? Slice(Applied + 1, _writtenCommit) : [];
 
     /// <summary>Whether a configuration change may be committed but not yet applied.</summary>
-    public bool HasUnappliedConfChange()
-    {
-        if (IsRestoring)
-        {
-            return true;
-        }
+    public bool HasUnappliedConfChange() => IsRestoring || FindConfChange(after: Applied) is not null;
 
-        for (var index = Applied + 1; index <= Committed; index++)
+    /// <summary>Returns the index of the first committed configuration change in memory after an index, or null.</summary>
+    public ulong? FindConfChange(ulong after)
+    {
+        for (var index = Math.Max(after + 1, FirstIndex); index <= Committed; index++)
         {
             if (At(index).Type == EntryType.ConfChange)
             {
-                return true;
+                return index;
             }
         }
 
-        return false;
+        return null;
     }
 
     public void CommitTo(ulong index)

@@ -3,6 +3,8 @@ namespace Netcd.Raft.Log;
 /// <summary>Turns the changes of the log and the hard state into numbered writes, and tracks how far the disk is with them.</summary>
 internal sealed class WriteTracker(RaftLog log, HardState recovered)
 {
+    private readonly Queue<(long Write, ulong Index)> _unsyncedChanges = []; // Configuration changes, by the write that commits them.
+    private ulong _writtenCommit;
     private HardState _state = recovered; // As of the last write.
     private SnapshotMetadata? _unqueuedSnapshot;
     private SnapshotMetadata? _writtenSnapshot;
@@ -34,10 +36,18 @@ internal sealed class WriteTracker(RaftLog log, HardState recovered)
             return null;
         }
 
+        // A member that forgot the commit of a removal would wait for the vote of a member that is gone.
+        _count++;
+        var change = log.FindConfChange(after: _state.Commit);
+        if (change is { } index)
+        {
+            _unsyncedChanges.Enqueue((_count, index));
+        }
+
         var write = new LogWrite
         {
-            Number = ++_count,
-            MustSync = ChangesTerm(state) || log.HasUnqueued || _unqueuedSnapshot is not null,
+            Number = _count,
+            MustSync = ChangesTerm(state) || log.HasUnqueued || _unqueuedSnapshot is not null || change is not null,
             Snapshot = _unqueuedSnapshot,
             Entries = log.TakeUnqueued(),
             HardState = state,
@@ -53,7 +63,7 @@ internal sealed class WriteTracker(RaftLog log, HardState recovered)
     public void OnWritten(LogWrite write)
     {
         _writtenSnapshot = write.Snapshot ?? _writtenSnapshot;
-        log.CommitWrittenTo(write.HardState.Commit);
+        AllowApplying(write, syncedWrite: write.Snapshot is null ? LastSynced : write.Number); // A snapshot's write ends with a sync.
     }
 
     public void OnSynced(LogWrite write)
@@ -61,6 +71,10 @@ internal sealed class WriteTracker(RaftLog log, HardState recovered)
         Invariant.Holds(write.Number > LastSynced);
         LastSynced = write.Number;
         log.StableTo(write.Last);
+        if (_unsyncedChanges.Count > 0)
+        {
+            AllowApplying(write, syncedWrite: write.Number);
+        }
     }
 
     /// <summary>Returns the newest written snapshot that was not returned before, or null.</summary>
@@ -69,6 +83,18 @@ internal sealed class WriteTracker(RaftLog log, HardState recovered)
         var snapshot = _writtenSnapshot;
         _writtenSnapshot = null;
         return snapshot;
+    }
+
+    /// <summary>An entry may be applied once its commit is written; a configuration change only once that is synced.</summary>
+    private void AllowApplying(LogWrite write, long syncedWrite)
+    {
+        while (_unsyncedChanges.TryPeek(out var first) && first.Write <= syncedWrite)
+        {
+            _unsyncedChanges.Dequeue();
+        }
+
+        _writtenCommit = Math.Max(_writtenCommit, write.HardState.Commit);
+        log.CommitWrittenTo(_unsyncedChanges.TryPeek(out var change) ? Math.Min(_writtenCommit, change.Index - 1) : _writtenCommit);
     }
 
     private bool ChangesTerm(HardState state) => state.Term != _state.Term || state.Vote != _state.Vote;

@@ -31,6 +31,9 @@ internal sealed class MemberRejoiner(
     /// <summary>Logs why a step has to be repeated.</summary>
     public Action<ILogger, string> LogWait { get; init; } = HostLog.RejoinWaits;
 
+    /// <summary>Whether a missing log is certainly lost. A pod does not start before its volumes are mounted.</summary>
+    public bool AreDisksMounted { get; init; }
+
     /// <summary>Returns the options with which a member joins a cluster that lists it.</summary>
     public static MemberOptions JoinOptionsOf(MemberOptions options, IEnumerable<ListedMember> members) => options with
     {
@@ -81,6 +84,14 @@ internal sealed class MemberRejoiner(
         if (own is { IsStarted: false })
         {
             return; // Already added, manually or by an interrupted start.
+        }
+
+        if (!AreDisksMounted && _directory.FindMissingLog() is { } wal)
+        {
+            throw new MemberStartException(
+                $"--rejoin: {wal} holds no log, but {options.DataDirectory} has a member's state; nothing was changed. Give the --wal-dir "
+                + "with which it was started before, and check that it is mounted. If the log is lost, move the data directory away "
+                + "and start again");
         }
 
         var urlList = string.Join(',', _peerUrls);

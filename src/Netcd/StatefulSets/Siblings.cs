@@ -41,7 +41,11 @@ internal sealed class Siblings(
         {
             // An outdated list could show this pod's former self as never started, and the pod would take its ID without its votes.
             var cluster = new V3RejoinClient(url, clientTls, login) { IsLinearizable = true };
-            var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, logger) { LogWait = HostLog.PodQueues };
+            var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, logger)
+            {
+                LogWait = HostLog.PodQueues,
+                AreDisksMounted = true,
+            };
             return new Placement.Start(await rejoiner.PrepareAsync(timeout.Token));
         }
         catch (NetcdV3Exception failure)

@@ -1,4 +1,5 @@
 using Netcd.Disk.Files;
+using Netcd.Disk.Repair;
 using Netcd.Disk.Segments;
 using Netcd.Wire;
 
@@ -13,21 +14,18 @@ public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOp
     /// <summary>The infix, followed by a timestamp, in the names of directories that were moved aside.</summary>
     internal const string MovedAsideInfix = ".before-rejoin-";
 
+    private const string AsidePrefix = $"member{MovedAsideInfix}";
+
     private readonly DirectoryLayout _layout = new(fileSystem, options);
 
-    /// <summary>Reads the member and cluster IDs from the WAL. Returns null if there is no WAL, or its metadata is unreadable.</summary>
+    /// <summary>Reads the member and cluster IDs from the WAL, or from an unfinished repair. Returns null if neither has them.</summary>
     /// <exception cref="DataDirectoryException">The operating system failed the read.</exception>
     public WalMetadata? ReadIdentity()
     {
-        if (!fileSystem.DirectoryExists(_layout.Wal))
-        {
-            return null;
-        }
-
         try
         {
-            var newest = fileSystem.List(_layout.Wal).LastOrDefault(name => SegmentName.Parse(name) is not null);
-            return newest is null ? null : ReadMetadata(Path.Combine(_layout.Wal, newest));
+            return (ListSegments() is [.., var newest] ? ReadMetadata(Path.Combine(_layout.Wal, newest)) : null)
+                ?? new RepairFiles(fileSystem, options).ReadNote()?.Identity;
         }
         catch (DiskFailedException failure)
         {
@@ -35,28 +33,40 @@ public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOp
         }
     }
 
-    /// <summary>Renames the member's directories so that a new member can start here. Returns the new paths.</summary>
+    /// <summary>Returns the WAL's directory if that has no log although the member has a state, as when it is not mounted.</summary>
+    public string? FindMissingLog() => ListSegments().Count == 0 && List(_layout.Snapshots).Count > 0 ? _layout.Wal : null;
+
+    /// <summary>Moves the member's files away so that a new member can start here. Returns the new paths.</summary>
+    /// <remarks>A separate WAL directory stays, since it may be a mount point or a link. Its files go to a subdirectory.</remarks>
     /// <exception cref="DataDirectoryException">The directory is in use, or the operating system failed an operation.</exception>
     public IReadOnlyList<string> MoveAside(DateTimeOffset now)
     {
+        var name = $"{AsidePrefix}{now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
         var moved = new List<string>();
         try
         {
-            if (!fileSystem.DirectoryExists(_layout.Member))
+            using var directoryLock = !fileSystem.DirectoryExists(_layout.Member) ? null
+                : fileSystem.TryLockDirectory(_layout.Member)
+                    ?? throw DataDirectoryException.LockedElsewhere(_layout.Member, _layout.FlagOf(_layout.Member));
+            if (options.WalPath is not null && ListLogFiles() is [_, ..] files)
             {
-                return moved;
+                moved.Add(Path.Combine(_layout.Wal, name));
+                fileSystem.CreateDirectory(moved[^1]);
+                fileSystem.SyncDirectory(_layout.Wal);
+                foreach (var file in files) // Oldest first: after a crash, the newest still names the member.
+                {
+                    fileSystem.Rename(Path.Combine(_layout.Wal, file), Path.Combine(moved[^1], file));
+                }
+
+                fileSystem.SyncDirectory(moved[^1]);
+                fileSystem.SyncDirectory(_layout.Wal);
             }
 
-            using var directoryLock = fileSystem.TryLockDirectory(_layout.Member)
-                ?? throw DataDirectoryException.LockedElsewhere(_layout.Member, _layout.FlagOf(_layout.Member));
-            string[] directories = options.WalPath is null ? [_layout.Member] : [_layout.Wal, _layout.Member];
-            foreach (var directory in directories.Where(IsNonEmpty))
+            if (List(_layout.Member).Count > 0)
             {
-                var name = directory.TrimEnd('/', Path.DirectorySeparatorChar);
-                var aside = $"{name}{MovedAsideInfix}{now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
-                fileSystem.Rename(directory, aside);
-                fileSystem.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(aside))!);
-                moved.Add(aside);
+                moved.Add(Path.Combine(options.Path, name));
+                fileSystem.Rename(_layout.Member, moved[^1]);
+                fileSystem.SyncDirectory(options.Path);
             }
 
             return moved;
@@ -68,22 +78,26 @@ public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOp
     }
 
     /// <summary>Returns the paths of the directories that <see cref="MoveAside"/> has left.</summary>
+    /// <remarks>Up to 0.3.0, it renamed a separate WAL directory.</remarks>
     public IReadOnlyList<string> ListMovedAside() =>
     [
-        .. from directory in (string[])(options.WalPath is null ? [_layout.Member] : [_layout.Wal, _layout.Member])
-           let path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory))
+        .. from prefix in (string[])[Path.Combine(options.Path, "member"), Path.Combine(_layout.Wal, "member"), _layout.Wal]
+           let path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(prefix))
            let parent = Path.GetDirectoryName(path)!
-           where fileSystem.DirectoryExists(parent)
-           from name in fileSystem.List(parent)
+           from name in List(parent)
            where name.StartsWith(Path.GetFileName(path) + MovedAsideInfix, StringComparison.Ordinal)
            select Path.Combine(parent, name),
     ];
 
     /// <summary>Whether there is no WAL, no <c>db</c> and nothing that was moved aside.</summary>
-    public bool IsEmpty() => !IsNonEmpty(_layout.Wal) && !IsNonEmpty(_layout.Snapshots) && ListMovedAside().Count == 0;
+    public bool IsEmpty() => List(_layout.Wal).Count == 0 && List(_layout.Snapshots).Count == 0 && ListMovedAside().Count == 0;
 
-    private bool IsNonEmpty(string directory) =>
-        fileSystem.DirectoryExists(directory) && fileSystem.List(directory).Count > 0;
+    private IReadOnlyList<string> List(string directory) => fileSystem.DirectoryExists(directory) ? fileSystem.List(directory) : [];
+
+    private List<string> ListSegments() => [.. List(_layout.Wal).Where(static name => SegmentName.Parse(name) is not null)];
+
+    /// <summary>The segments, also the broken and the quarantined ones.</summary>
+    private List<string> ListLogFiles() => [.. List(_layout.Wal).Where(static name => name.Contains(".wal", StringComparison.Ordinal))];
 
     private WalMetadata? ReadMetadata(string path)
     {

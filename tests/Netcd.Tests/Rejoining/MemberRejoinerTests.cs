@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Disk.Files;
+using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Rejoining;
 using Netcd.Server.Lifecycle;
@@ -20,6 +21,7 @@ public sealed class MemberRejoinerTests : IDisposable
 
     private readonly string _root = Directory.CreateTempSubdirectory("netcd-rejoin-").FullName;
     private readonly FakeCluster _cluster = new();
+    private string? _walPath;
 
     public MemberRejoinerTests() => _cluster.Members.Add(Other);
 
@@ -73,6 +75,63 @@ public sealed class MemberRejoinerTests : IDisposable
         await PrepareAsync();
 
         Assert.Equal(["remove 2", $"add {OwnUrl}"], _cluster.Changes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_whose_log_is_not_mounted_is_not_replaced(bool isListed)
+    {
+        _walPath = Path.Combine(_root, "wal");
+        CreateDataDirectory(Cluster, Old);
+        _cluster.Members.AddRange(isListed ? [new ListedMember(Old, "own", [OwnUrl])] : []);
+        Directory.Move(_walPath, Path.Combine(_root, "unmounted"));
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+
+        Assert.Contains("check that it is mounted. If the log is lost, move the data directory away", refused.Message);
+        Assert.Empty(_cluster.Changes);
+        Assert.Equal(["member"], NamesInDataDirectory());
+        Directory.Move(DataDir, Path.Combine(_root, "away"));
+        await PrepareAsync();
+        Assert.Equal($"add {OwnUrl}", _cluster.Changes[^1]);
+    }
+
+    [Fact]
+    public async Task A_member_that_has_quarantined_its_log_is_left_to_its_repair()
+    {
+        CreateDataDirectory(Cluster, Old);
+        _cluster.Members.Add(new ListedMember(Old, "own", [OwnUrl]));
+        var repairs = new RepairFiles(new PhysicalFileSystem(), DirectoryOptions());
+        repairs.Write(new RepairNote(RepairStep.DropLog, new WalMetadata(Old, Cluster), Other.PeerUrls));
+        repairs.SetLogAside();
+
+        await PrepareAsync();
+
+        Assert.Empty(_cluster.Changes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_separate_log_directory_stays_in_place_and_keeps_the_old_log(bool hasDataDirectory)
+    {
+        _walPath = Directory.CreateDirectory(Path.Combine(_root, "wal")).FullName;
+        Directory.CreateDirectory(Path.Combine(_walPath, "lost+found")); // As in a mount point, which cannot be renamed.
+        CreateDataDirectory(Cluster, Old);
+        if (!hasDataDirectory)
+        {
+            Directory.Delete(DataDir, recursive: true);
+        }
+
+        await PrepareAsync();
+
+        Assert.True(Directory.Exists(Path.Combine(_walPath, "lost+found")));
+        Assert.Single(Directory.GetFiles(Assert.Single(Directory.GetDirectories(_walPath, "member.before-rejoin-*")), "*.wal"));
+        var moved = new OfflineDataDirectory(new PhysicalFileSystem(), DirectoryOptions()).ListMovedAside();
+        Assert.Equal(hasDataDirectory ? 2 : 1, moved.Count);
+        using var again = DataDirectory.Open(new PhysicalFileSystem(), DirectoryOptions(), NullLogger.Instance);
+        Assert.False(again.IsInitialized);
     }
 
     [Fact]
@@ -161,7 +220,7 @@ public sealed class MemberRejoinerTests : IDisposable
 
     private string DataDir => Path.Combine(_root, "data");
 
-    private DataDirectoryOptions DirectoryOptions() => new() { Path = DataDir };
+    private DataDirectoryOptions DirectoryOptions() => new() { Path = DataDir, WalPath = _walPath };
 
     /// <summary>Creates a member's data directory. With <paramref name="keepOpen"/> it stays open, as if the member were running.</summary>
     private DataDirectory CreateDataDirectory(ClusterId cluster, MemberId member, bool keepOpen = false)
@@ -180,7 +239,7 @@ public sealed class MemberRejoinerTests : IDisposable
 
     private Task<MemberOptions> PrepareAsync()
     {
-        var options = new MemberOptions { Name = "own", DataDirectory = DataDir, AdvertisePeerUrls = [OwnUrl] };
+        var options = new MemberOptions { Name = "own", DataDirectory = DataDir, WalDirectory = _walPath, AdvertisePeerUrls = [OwnUrl] };
         return new MemberRejoiner(
             _cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), NullLogger.Instance)
             .PrepareAsync(CancellationToken.None);

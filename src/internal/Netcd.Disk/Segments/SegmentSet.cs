@@ -50,6 +50,7 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
             }
             else if (!name.EndsWith(TemporarySuffix, StringComparison.Ordinal) &&
                 !name.EndsWith(BrokenSuffix, StringComparison.Ordinal) &&
+                !name.Contains(OfflineDataDirectory.MovedAsideInfix, StringComparison.Ordinal) &&
                 !name.EndsWith(RepairFiles.AsideSuffix, StringComparison.Ordinal))
             {
                 DiskLog.UnknownWalName(logger, name, path);

@@ -9,8 +9,9 @@ internal sealed class BackendRecovery(BackendFile backend, MemberMarkers markers
 {
     /// <summary>Checks the file, and returns the last entry that it includes.</summary>
     /// <exception cref="DataDirectoryException">v3 data or a part of the log is lost.</exception>
-    public ulong Check(ulong snapshotIndex, ulong lastIndex, bool keepsV3Data)
+    public ulong Check(ulong snapshotIndex, WalContents log, bool keepsV3Data)
     {
+        var lastIndex = snapshotIndex + (ulong)log.Entries.Count;
         var summary = backend.Summarize();
         var index = backend.IndexOf(summary);
         if (keepsV3Data && index > lastIndex)
@@ -32,10 +33,14 @@ internal sealed class BackendRecovery(BackendFile backend, MemberMarkers markers
             index = backend.IndexOf(summary);
         }
 
-        if (keepsV3Data && index < snapshotIndex && (markers.HadV3Data.IsSet || summary.HasKeys))
+        var problem = index < log.RestoredIndex ? "is missing or empty, and the log begins with a restore whose keys were only there"
+            : index < snapshotIndex && (markers.HadV3Data.IsSet || summary.HasKeys)
+                ? "is missing or older than the snapshot beside it, and had v3 keys or users"
+            : null;
+        if (keepsV3Data && problem is not null)
         {
             throw DataDirectoryException.BackendDamaged(
-                backend.FilePath, offset: null, "is missing or older than the snapshot beside it, and had v3 keys or users",
+                backend.FilePath, offset: null, problem,
                 "Restore it from a backup or, to continue without them, run \"netcdctl repair --salvage\". "
                     + "A member of a cluster would then differ from the others: move its data directory away, and start it with --rejoin.");
         }

@@ -89,6 +89,9 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Whether that etcd was a 3.7 or later, whatever the cluster version. Known after <see cref="Read"/>.</summary>
     public bool IsFromEtcd37 { get; private set; }
 
+    /// <inheritdoc cref="RecoveredState.RestoredIndex"/>
+    public ulong RestoredIndex { get; private set; }
+
     public MemberMarkers Markers { get; }
 
     public RepairFiles Repairs { get; }
@@ -204,9 +207,10 @@ public sealed class DataDirectory : IDisposable
             contents.Entries.Any(requiresEtcd3));
         (_read, IsFromEtcd) = ((snapshotId, contents), contents.IsFromEtcd);
         IsFromEtcd37 = contents is { IsFromEtcd: true, OmitsEntryType: true };
+        RestoredIndex = contents.RestoredIndex;
         if (Dialect == Dialect.Etcd34)
         {
-            _backendIndex = _recovery.Check(snapshotId.Index, lastIndex: snapshotId.Index + (ulong)contents.Entries.Count, KeepsV3Data);
+            _backendIndex = _recovery.Check(snapshotId.Index, contents, KeepsV3Data);
         }
 
         return new RecoveredState(
@@ -216,6 +220,10 @@ public sealed class DataDirectory : IDisposable
             contents.State,
             contents.Entries);
     }
+
+    /// <summary>Returns the members that netcd has stored in <c>db</c>. None if an etcd wrote it: its restore keeps the old ones.</summary>
+    public IReadOnlyList<MemberId> ListBackendMembers() =>
+        _backend.Summarize() is { IsCheckpoint: true, IsFromEtcd: false } ? new DamagedBackend(_fileSystem, BackendPath).ListMembers() : [];
 
     /// <summary>Reads only the log, from one of its snapshot markers on. <c>db</c> and the snapshots must be set aside.</summary>
     public RecoveredState ReadLog(EntryId start)

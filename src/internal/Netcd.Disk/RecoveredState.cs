@@ -17,6 +17,10 @@ public sealed record RecoveredState(
     HardState State,
     IReadOnlyList<Entry> Entries)
 {
+    /// <summary>The index of a restore's snapshot, if the log is read from before it; otherwise 0.</summary>
+    /// <remarks>etcd's restore writes a log from index 1, but the restored keys are only in <c>db</c>.</remarks>
+    public ulong RestoredIndex { get; init; }
+
     /// <summary>The index of the last entry, or of the snapshot if no entry follows it.</summary>
     public ulong LastIndex => (Snapshot?.Id.Index ?? 0) + (ulong)Entries.Count;
 }

@@ -114,6 +114,7 @@ internal sealed class DriverComponents
     public void Recover()
     {
         Driver.ApplyRecovered();
+        _shared.Node.CompactTo(_shared.Directory.RestoredIndex); // A peer that replayed those entries would lack the restored keys.
         if (_start.LastLoggedIndex > 0) // Otherwise the members were just logged during replay.
         {
             _membershipLog.LogCurrent(_shared.Membership.Current);

@@ -315,7 +315,7 @@ public sealed class Member : IAsyncDisposable
             }
 
             var isRestart = directory.IsInitialized && repair is null;
-            var loader = new StartupStateLoader(options, directory, new WalOwnerCheck(options, files), inquiry, logger);
+            var loader = new StartupStateLoader(options, directory, new WalOwnerCheck(options, files, directory), inquiry, logger);
             var start = repair is null ? await loader.LoadAsync(cancellationToken) : loader.Load(repair);
             if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).Features.HasV3Api)
             {

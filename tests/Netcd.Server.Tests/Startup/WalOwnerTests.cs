@@ -44,6 +44,25 @@ public sealed class WalOwnerTests
     }
 
     [Fact]
+    public async Task The_db_of_another_cluster_is_refused_and_moving_it_away_helps()
+    {
+        const string Backend = "/data/member/snap/db";
+        await using var cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a");
+        await using var other = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "x");
+        await FillAsync(cluster, count: 12, usesV3: true);
+        await FillAsync(other, count: 3, usesV3: true);
+        await cluster.StopAsync("a");
+        await other.StopAsync("x");
+        cluster.DiskOf("a").WriteAll(Backend, other.DiskOf("x").ReadAll(Backend));
+
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => cluster.RestartAsync("a"));
+
+        Assert.StartsWith($"{Backend} is of another cluster", refusal.Message, StringComparison.Ordinal);
+        cluster.DiskOf("a").DeleteFile(Backend);
+        Assert.Equal(13, (await cluster.RestartAsync("a")).V3.Store.CurrentRevision);
+    }
+
+    [Fact]
     public async Task A_member_may_get_a_new_name_and_URL()
     {
         await using var cluster = await RunningCluster.BootstrapAsync(static options => Adapt(options, snapshotCount: 1000), "a", "b");

@@ -135,7 +135,8 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                 }
 
                 // etcd may omit the index if it has only v2 keys.
-                if (isBehind && (Markers.HadV3Data.IsSet || (revisions?.Summary.HasKeys ?? member.IsFromEtcd)))
+                if ((isBehind && (Markers.HadV3Data.IsSet || (revisions?.Summary.HasKeys ?? member.IsFromEtcd)))
+                    || (index ?? 0) < member.Content.RestoredIndex)
                 {
                     throw DataDirectoryException.BackendLost(Backend);
                 }
@@ -256,7 +257,10 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                 snapshot?.Metadata,
                 snapshot is null ? null : () => snapshot.ReadData(fileSystem),
                 contents.State,
-                contents.Entries);
+                contents.Entries)
+            {
+                RestoredIndex = contents.RestoredIndex,
+            };
             return new StoredMember(recovery, repair) { IsFromEtcd = contents.IsFromEtcd };
         }
         finally

@@ -94,7 +94,7 @@ public sealed class Remains : IDisposable
         foreach (var start in starts[true].Concat(starts[false].Reverse()))
         {
             // An etcd's db may have data that is in no log, as after "etcdctl migrate".
-            if (TryRead(start, ref damagedFrom) is { } log && !(start == EntryId.Zero && (isFromEtcd || log.IsFromEtcd)))
+            if (TryRead(start, ref damagedFrom) is { RestoredIndex: 0 } log && !(start == EntryId.Zero && (isFromEtcd || log.IsFromEtcd)))
             {
                 return start;
             }

@@ -111,18 +111,19 @@ public static class DirectorySalvage
         IFileSystem fileSystem, DirectoryLayout layout, DirectoryReader reader, IFile? file, RecoveredState? log, EntryId start)
     {
         var summary = file is null ? BackendSummary.Missing : TrySummarize(fileSystem, file);
-        var hadData = summary is not { HasV3Data: false } || new MemberMarkers(fileSystem, layout.Member).HadV3Data.IsSet;
-        if (summary is not null && !(hadData && (summary.Index ?? 0) < start.Index))
+        var isRestored = log is { RestoredIndex: > 0 };
+        var logStart = Math.Max(start.Index, log?.RestoredIndex ?? 0);
+        var hadData = isRestored || summary is not { HasV3Data: false } || new MemberMarkers(fileSystem, layout.Member).HadV3Data.IsSet;
+        if (summary is not null && !(hadData && (summary.Index ?? 0) < logStart))
         {
             return (null, hadData ? summary.Index ?? 0 : 0);
         }
 
-        // A restored member's log also begins at 1, but only db has its keys. It has a snapshot, sound or not.
-        var hadSnapshot = fileSystem.List(layout.Snapshots)
+        var hadSnapshot = isRestored || fileSystem.List(layout.Snapshots)
             .Any(static name => name.Contains(SnapshotName.Suffix, StringComparison.Ordinal));
-        var salvage = file is null ? BackendSalvage.Missing(reader.Backend, start.Index)
+        var salvage = file is null ? BackendSalvage.Missing(reader.Backend, logStart)
             : !hadSnapshot && FindIndex(file) <= log?.LastIndex ? BackendSalvage.Empty
-            : BackendSalvage.Read(file, start.Index, isLogWhole: log is not null, new LoggedPuts(fileSystem, reader.SegmentFiles));
+            : BackendSalvage.Read(file, logStart, isLogWhole: log is not null, new LoggedPuts(fileSystem, reader.SegmentFiles));
         return (salvage, salvage.Index);
     }
 

@@ -15,6 +15,9 @@ internal sealed class WalContents
     /// <summary>Whether the snapshot's marker was found.</summary>
     public bool HasMarker { get; set; }
 
+    /// <inheritdoc cref="RecoveredState.RestoredIndex"/>
+    public ulong RestoredIndex { get; set; }
+
     /// <summary>The index of the last entry or marker written. Determines the name of the next segment.</summary>
     public ulong LastIndex { get; set; }
 

@@ -195,6 +195,11 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
     private void AcceptMarker(EntryId id)
     {
         _contents.LastIndex = Math.Max(_contents.LastIndex, id.Index);
+        if (start == EntryId.Zero && id.Term == 1 && id.Index <= _contents.State.Commit)
+        {
+            _contents.RestoredIndex = id.Index; // Term 1 has no leader, so a restore wrote this snapshot.
+        }
+
         if (id != start)
         {
             return;

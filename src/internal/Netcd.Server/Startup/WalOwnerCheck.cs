@@ -12,23 +12,37 @@ using Netcd.Server.Options;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>Refuses a <c>--wal-dir</c> whose log is sound and long enough for a start, but is another member's.</summary>
+/// <summary>Refuses a log or a <c>db</c> that is intact and fits the other's index, but belongs to another member or cluster.</summary>
 /// <remarks>A log that does not fit the state at all looks like damage, and meets <see cref="RepairOwnerCheck"/>.</remarks>
-internal sealed class WalOwnerCheck(MemberOptions options, IFileSystem files)
+internal sealed class WalOwnerCheck(MemberOptions options, IFileSystem files, DataDirectory directory)
 {
     /// <param name="id">The member of the log.</param>
     /// <param name="log">The log, from the snapshot on.</param>
     /// <param name="view">The members at its commit index.</param>
-    /// <exception cref="MemberStartException">The log is another member's.</exception>
+    /// <exception cref="MemberStartException">The log or the <c>db</c> is another's.</exception>
     public void Run(MemberId id, PersistedRaftState log, ClusterView view)
     {
-        // The log of a backup has a new member ID, and needs --force-new-cluster.
-        if (options is { WalDirectory: not null, ForceNewCluster: false }
-            && (CheckState(id, log, view) ?? CheckName(id, view)) is { } problem)
+        if (options.ForceNewCluster)
+        {
+            return; // The log of a backup has a new member ID.
+        }
+
+        if (options.WalDirectory is not null && (CheckState(id, log, view) ?? CheckName(id, view)) is { } problem)
         {
             throw new MemberStartException($"{problem}. Nothing was changed. {RepairOwnerCheck.Remedy}.");
         }
+
+        if (directory.ListBackendMembers() is [_, ..] listed
+            && !listed.Intersect([id, .. view.Members.Keys, .. view.Removed, .. ListChanged(log)]).Any())
+        {
+            throw new MemberStartException(
+                $"{directory.BackendPath} is of another cluster than member {id}: it lists {string.Join(", ", listed)}. Nothing was "
+                + "changed. Put this member's own db back. If that is lost, move this one away: a member with peers repairs itself.");
+        }
     }
+
+    private static IEnumerable<MemberId> ListChanged(PersistedRaftState log) =>
+        from entry in log.Entries where entry.Type == EntryType.ConfChange select ConfChangeCodec.Decode(entry.Data.Span).Member;
 
     private string? CheckState(MemberId id, PersistedRaftState log, ClusterView view)
     {
@@ -38,12 +52,7 @@ internal sealed class WalOwnerCheck(MemberOptions options, IFileSystem files)
         }
 
         // A member that is still joining has a state from before its addition.
-        HashSet<MemberId> cluster =
-        [
-            id,
-            .. options.JoinsExisting ? view.Members.Keys : [],
-            .. from entry in log.Entries where entry.Type == EntryType.ConfChange select ConfChangeCodec.Decode(entry.Data.Span).Member,
-        ];
+        HashSet<MemberId> cluster = [id, .. options.JoinsExisting ? view.Members.Keys : [], .. ListChanged(log)];
         return ListStates().Where(state => state.Members.Count > 0 && !cluster.Overlaps(state.Members))
             .Select(state => $"{state.Path} is of another cluster than member {id}, whose log is in {options.WalDirectory}")
             .FirstOrDefault();

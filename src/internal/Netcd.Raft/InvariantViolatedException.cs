@@ -6,4 +6,7 @@ public sealed class InvariantViolatedException(string condition)
 {
     /// <summary>If this member's disk has lost entries that it had acknowledged, what shows that; otherwise null.</summary>
     public string? LostEntries { get; init; }
+
+    /// <summary>If the leader lacks entries that are committed here, what shows that; otherwise null.</summary>
+    public string? LostByLeader { get; init; }
 }

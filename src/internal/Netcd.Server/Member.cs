@@ -555,10 +555,18 @@ public sealed class Member : IAsyncDisposable
             StoppedForRepair = repairs && !isOneOfTwo && TryNoteLostEntries();
             var remedy = StoppedForRepair ? "The member fetches them from its peers when it starts again"
                 : isOneOfTwo ? "The other voter has them. Restart that one, and then start this one: it catches up in the new term"
-                : null;
-            failure = remedy is null
-                ? failure
-                : new IOException($"the data directory has lost entries, or was replaced by an older copy. {proof}. {remedy}.", failure);
+                : "The leader has them. Move this member's data directory and its log away, and start it with --rejoin";
+            failure = new IOException(
+                $"the data directory has lost entries, or was replaced by an older copy. {proof}. {remedy}.", failure);
+        }
+        else if (failure is InvariantViolatedException { LostByLeader: { } conflict })
+        {
+            failure = new IOException(
+                $"the other members have lost entries, or were replaced by older copies. {conflict}. This member may have the only copy "
+                + "of those writes, so do not empty its data directory. To keep them, back up and stop the others, start this member "
+                + "once with --force-new-cluster, and start the others with --rejoin: their newer writes are then only in that backup. "
+                + "To give them up, move this member's data directory and its log away, and start it with --rejoin.",
+                failure);
         }
 
         var reason = failure is OutOfMemoryException ? _describeShortage() : failure.Message;

@@ -140,6 +140,39 @@ public sealed class StartRepairTests
     }
 
     [Fact]
+    public async Task The_only_member_with_the_newest_writes_says_how_to_keep_them_and_that_works()
+    {
+        await using var cluster = await BootstrapAsync("a", "b", "c");
+        var images = ((string[])["b", "c"]).ToDictionary(static name => name, name => cluster.DiskOf(name).Crash(CrashKind.KillProcess, 1));
+        await PutAsync(cluster, "today");
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await cluster.CrashAsync(name, CrashKind.KillProcess);
+        }
+
+        foreach (var (name, image) in images)
+        {
+            Copy(image, cluster.DiskOf(name), Snap);
+            Copy(image, cluster.DiskOf(name), Wal);
+            await cluster.RestartAsync(name);
+        }
+
+        await PutAsync(cluster, "other");
+        var whole = await cluster.RestartAsync("a");
+        await cluster.TickUntilAsync(() => whole.Completion.IsCompleted, "the failure");
+
+        Assert.Matches("do not empty its data directory.*--force-new-cluster", whole.Completion.Exception!.InnerException!.Message);
+        Assert.False(whole.StoppedForRepair);
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await cluster.StopAsync(name);
+        }
+
+        var forced = await cluster.TickUntilDoneAsync(cluster.StartAsync("a", static options => options with { ForceNewCluster = true }));
+        Assert.Equal(ValueOf("today"), V3ReplicationTests.Read(forced, "today"));
+    }
+
+    [Fact]
     public async Task A_lost_log_among_two_voters_is_told_to_force_the_other()
     {
         await using var cluster = await BootstrapAsync("a", "b");

@@ -101,8 +101,7 @@ public sealed class PeerMessageFuzzTests
     }
 
     private static bool IsLogConflict(Exception failure) =>
-        failure.GetBaseException() is InvariantViolatedException conflict
-        && conflict.Message.Contains("add it again with an empty", StringComparison.Ordinal);
+        failure.GetBaseException() is InvariantViolatedException conflict && (conflict.LostEntries ?? conflict.LostByLeader) is not null;
 
     private static async Task<bool> TrySendAsync(ScriptedMember follower, Message message, byte[] data, byte[] backend)
     {

@@ -102,9 +102,10 @@ internal sealed class FollowerHandler(RaftNodeState member)
 
     private static InvariantViolatedException Conflict(Message message, string problem, bool isLostHere) => new(
         $"a follower's log matches its leader's. Leader {message.From} {problem}. A data directory has lost entries, or was replaced "
-        + "by an older copy: remove that member from the cluster, and add it again with an empty data directory.")
+        + "by an older copy.")
     {
         LostEntries = isLostHere ? $"Leader {message.From} {problem}" : null,
+        LostByLeader = isLostHere ? null : $"Leader {message.From} {problem}",
     };
 
     private void InstallSnapshot(SnapshotMetadata snapshot)

@@ -45,6 +45,7 @@ public sealed class AbandonedRequestTests
         var calls = Enumerable.Range(0, 100).Select(_ => follower.FetchLeaderStatusAsync(CancellationToken.None)).ToList();
         resumed.SetResult();
 
-        Assert.Equal(["1", .. Enumerable.Repeat("2", 99)], (await Task.WhenAll(calls)).Select(static json => Encoding.UTF8.GetString(json!)));
+        var responses = await Task.WhenAll(calls);
+        Assert.Equal(["1", .. Enumerable.Repeat("2", 99)], responses.Select(static json => Encoding.UTF8.GetString(json!)));
     }
 }

@@ -146,7 +146,8 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
 
     /// <summary>etcd's Go client repeats a renewal twice a second until it has a response.</summary>
     private Task<LeaseTtl?[]> RenewAll(int repeats, CancellationToken cancellationToken = default) => Task.WhenAll(
-        Enumerable.Range(0, repeats * Leases).Select(i => _follower.V3.LeaseTimes.RenewAsync(1 + (i % Leases), cancellationToken).AsTask()));
+        Enumerable.Range(0, repeats * Leases)
+            .Select(i => _follower.V3.LeaseTimes.RenewAsync(1 + (i % Leases), cancellationToken).AsTask()));
 
     private async Task AssertRenewedAsync(Task<LeaseTtl?[]> renewals)
     {

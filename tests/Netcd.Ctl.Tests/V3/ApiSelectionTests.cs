@@ -117,6 +117,34 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
         Assert.Equal(output == "2\n", result.Errors.Contains("uses the v2 API, because v3 lacks the key", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("netcd")]
+    [InlineData("etcd")]
+    public async Task A_key_that_v3_has_deleted_is_not_printed_from_v2(string program)
+    {
+        using var directory = new TemporaryDirectory();
+        var options = new ServerOptions { DataDir = directory.Child("data"), Extra = ["--enable-v2=true"] };
+        using var member = await ServerProcess.StartAsync(
+            program == "etcd" ? ServerProgram.Etcd : ServerProgram.Netcd(typeof(V3CtlServer).Assembly), options);
+        var variables = new Dictionary<string, string> { ["ETCDCTL_CACERT"] = WriteCa(directory) };
+        foreach (var line in (string[])["set /moved old", "set /stays old", "put /moved new", "del /moved"])
+        {
+            await RunAsync(line);
+        }
+
+        Assert.Equal((0, ""), await RunAsync("get /moved"));
+        Assert.Equal((0, "old\n"), await RunAsync("get /stays"));
+        await RunAsync("compaction 3");
+        Assert.Equal((1, ""), await RunAsync("get /moved"));
+
+        async Task<(int, string)> RunAsync(string line)
+        {
+            var result = await Netcdctl.RunAsync(
+                "etcdctl", ["--endpoints", options.ClientUrl, .. Netcdctl.TimeoutFlags, .. line.Split(' ')], input: "", variables);
+            return (result.ExitCode, result.Output);
+        }
+    }
+
     [Fact]
     public async Task A_certificate_variable_leaves_an_empty_directory_to_v2()
     {

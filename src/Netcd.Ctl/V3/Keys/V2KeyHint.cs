@@ -21,6 +21,7 @@ internal static class V2KeyHint
     /// <param name="key">The key or prefix, as the user wrote it.</param>
     /// <param name="range">The range that v3 must lack; null if the command has found it empty.</param>
     /// <exception cref="V2MeantException">The v2 command must run instead.</exception>
+    /// <exception cref="CommandException">Nothing tells which API is meant.</exception>
     public static async Task NoteAsync(Invocation call, NetcdV3Client v3, string key, V3KeyRange? range)
     {
         var mayYield = MayYield(call, key);
@@ -33,7 +34,7 @@ internal static class V2KeyHint
                 return;
             }
 
-            if (mayYield)
+            if (mayYield && !(await V3KeyHistory.HasExistedAsync(v3, key) ?? throw Undecided(key)))
             {
                 throw new V2MeantException(V3LacksKey);
             }
@@ -66,7 +67,7 @@ internal static class V2KeyHint
             using var client = V3Clients.OpenV2AsGuest(v3);
             var change = await client.Keys.WatchAsync(V2KeyInvocation.Clean(key), new WatchOptions(), stop)
                 .OfType<KeyChanged>().FirstOrDefaultAsync(stop);
-            if (change is not null && await IsEmptyAsync(v3, range, stop))
+            if (change is not null && await IsEmptyAsync(v3, range, stop) && await V3KeyHistory.HasExistedAsync(v3, key) != true)
             {
                 throw new V2MeantException(V3LacksKey) { Flags = [$"--after-index={change.Answer.Node.ModifiedIndex - 1}"] };
             }
@@ -76,6 +77,9 @@ internal static class V2KeyHint
             // As above.
         }
     }
+
+    private static CommandException Undecided(string key) => V3Exit.Fail(
+        $"only v2 has the key {GoStrings.Quote(key)}, but v3 may have deleted it: its history is incomplete. Set ETCDCTL_API to 2 or 3");
 
     private static bool MayYield(Invocation call, string key) => call.IsV3Guessed && call.Arguments is [var only] && only == key;
 

@@ -1,0 +1,48 @@
+using Netcd.Client;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Connections;
+
+namespace Netcd.Ctl.V3.Keys;
+
+/// <summary>Tells a key that v3 has deleted from one that it never had. After a migration, v2 keeps the old value of the former.</summary>
+internal static class V3KeyHistory
+{
+    /// <summary>An etcd sends past events within 100 ms. It may report progress before them, and its old proxy crashes if asked.</summary>
+    private static readonly TimeSpan EtcdSilence = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns null if the history is compacted, or cannot be read.</summary>
+    public static async Task<bool?> HasExistedAsync(NetcdV3Client v3, string key)
+    {
+        using var timeout = new CancellationTokenSource(v3.Options.RequestTimeout, v3.Options.Time);
+        using var silence = new CancellationTokenSource(Timeout.InfiniteTimeSpan, v3.Options.Time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, silence.Token);
+        try
+        {
+            var watch = v3.Watch(new WatchCreateRequest { Key = V3KeyCommands.BytesOf(key), StartRevision = 1 });
+            await foreach (var response in watch.WithCancellation(stop.Token))
+            {
+                if (!response.Created || response.Header.Revision <= 1)
+                {
+                    return response.Events.Count > 0;
+                }
+
+                using var v2 = V3Clients.OpenV2AsGuest(v3);
+                if (await v2.Statistics.GetNetcdInfoAsync(stop.Token) is null)
+                {
+                    silence.CancelAfter(EtcdSilence);
+                }
+                else
+                {
+                    await watch.RequestProgressAsync();
+                }
+            }
+        }
+        catch (Exception problem) when (problem is NetcdException or NetcdV3Exception or OperationCanceledException)
+        {
+            // Only the silence of an etcd says anything.
+        }
+
+        return silence.IsCancellationRequested ? false : null;
+    }
+}

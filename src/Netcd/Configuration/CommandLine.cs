@@ -73,7 +73,7 @@ internal abstract record CommandLine
 
         if (!exists)
         {
-            var missed = MissedMemberCheck.Problems(parsed, given.Flags, settings, memberExists);
+            var missed = MissedMemberCheck.Problems(new FlagValues(parsed, environment), settings, memberExists);
             given = given with { Problems = [.. given.Problems, .. missed] };
         }
 

@@ -5,12 +5,13 @@ namespace Netcd.Configuration;
 /// <summary>Refuses to bootstrap an empty cluster, without users, where the operator has clearly meant an existing member.</summary>
 internal static class MissedMemberCheck
 {
-    /// <param name="arguments">The command line, which a configuration file replaces.</param>
-    /// <param name="flags">The effective flags.</param>
+    /// <summary>The package's unit, the image and Debian's etcd put a member there, whatever the operator means.</summary>
+    private static readonly string[] PackagedDirectories = ["/var/lib/etcd/default", "/var/lib/etcd"];
+
+    /// <param name="given">The command line and the variables, which a configuration file replaces.</param>
     /// <param name="settings">The settings of a member whose data directory is new.</param>
     /// <param name="memberExists">Whether the data directory of the given settings holds a member.</param>
-    public static IEnumerable<string> Problems(
-        ParsedArguments arguments, FlagValues flags, NetcdSettings settings, Predicate<NetcdSettings> memberExists)
+    public static IEnumerable<string> Problems(FlagValues given, NetcdSettings settings, Predicate<NetcdSettings> memberExists)
     {
         if (settings.RunsAsProxy || settings.Member.JoinsExisting || settings.Rejoin.Count > 0 || settings.Pod is not null)
         {
@@ -18,18 +19,19 @@ internal static class MissedMemberCheck
         }
 
         var refusal = $"so this would start an empty cluster in {settings.DataDir}, without authentication";
-
-        // Variables do not count: a package's unit sets ETCD_DATA_DIR whatever the operator means.
-        if (flags.Get(EtcdFlags.ConfigFile) is { Length: > 0 } file
-            && new FlagValues(arguments).Get(EtcdFlags.DataDir) is { Length: > 0 } ignored && HasMember(ignored))
+        var source = given.NameOf(EtcdFlags.DataDir);
+        if (given.Get(EtcdFlags.ConfigFile) is { Length: > 0 } file && given.Get(EtcdFlags.DataDir) is { Length: > 0 } ignored
+            && (source.StartsWith('-') || !PackagedDirectories.Contains(ignored)) && HasMember(ignored))
         {
-            yield return $"{EtcdFlags.DataDir} {StrayText.Sanitize(ignored)} holds a member, but the settings come from "
+            yield return $"{source} {StrayText.Sanitize(ignored)} holds a member, but the settings come from "
                 + $"{StrayText.Sanitize(file)}, {refusal} (move that directory to {settings.DataDir}, or write it as data-dir in the file)";
         }
 
-        // That is where "restore" puts a member. Debian's etcd has one in /var/lib/etcd/default.
-        var nested = Path.Combine(settings.DataDir, settings.Name);
-        if (settings.Name != EtcdFlags.Name.Default && HasMember(nested))
+        // "restore" creates a directory that has only members, each under its name.
+        var children = ListChildren(settings.DataDir);
+        var named = Path.Combine(settings.DataDir, settings.Name);
+        var nested = HasMember(named) ? named : children is [var first, ..] && children.All(HasMember) ? first : null;
+        if (nested is not null && !PackagedDirectories.Contains(nested))
         {
             yield return $"the member is in {nested}, one level too deep, {refusal} (move {Path.Combine(nested, "member")} into "
                 + $"{settings.DataDir})";
@@ -37,5 +39,21 @@ internal static class MissedMemberCheck
 
         bool HasMember(string directory) =>
             memberExists(settings with { Member = settings.Member with { DataDirectory = directory, WalDirectory = null } });
+    }
+
+    private static string[] ListChildren(string directory)
+    {
+        try
+        {
+            return !Directory.Exists(directory) ? [] :
+            [
+                .. Directory.GetFileSystemEntries(directory).Where(static path => Path.GetFileName(path) != "lost+found")
+                    .Order(StringComparer.Ordinal),
+            ];
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return []; // Opening it will report the error.
+        }
     }
 }

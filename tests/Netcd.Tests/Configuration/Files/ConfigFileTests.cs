@@ -30,6 +30,37 @@ public sealed class ConfigFileTests : IDisposable
         Assert.Contains(refusal ?? "", (outcome as CommandLine.Invalid)?.Problems.Single() ?? "", StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("restored", true)]
+    [InlineData("/var/lib/etcd/default", false)] // The package's unit always sets it.
+    public void A_variable_names_the_member_that_was_meant_too(string member, bool isRefused)
+    {
+        File.WriteAllText(_directory.Child("n1.yml"), "name: n1\ndata-dir: data");
+
+        var outcome = CommandLine.Read(
+            ["--config-file", _directory.Child("n1.yml")], new Dictionary<string, string> { ["ETCD_DATA_DIR"] = member },
+            memberExists: settings => settings.DataDir == member);
+
+        Assert.Equal(isRefused, outcome is CommandLine.Invalid { Problems: [['E', 'T', 'C', 'D', '_', ..]] });
+        Assert.Equal(!isRefused, outcome is CommandLine.RunServer);
+    }
+
+    [Theory]
+    [InlineData("default other", true)]
+    [InlineData("n1 n2 lost+found", true)]
+    [InlineData("n1 other", false)]
+    public void A_member_without_a_name_does_not_start_empty_above_restored_ones(string children, bool isRefused)
+    {
+        Array.ForEach(children.Split(' '), name => Directory.CreateDirectory(_directory.Child(name)));
+
+        var outcome = CommandLine.Read(
+            ["--data-dir", _directory.Path], new Dictionary<string, string>(),
+            memberExists: static settings =>
+                Directory.Exists(settings.DataDir) && Path.GetFileName(settings.DataDir) is "default" or "n1" or "n2");
+
+        Assert.Equal(!isRefused, outcome is CommandLine.RunServer);
+    }
+
     /// <summary>File content, and the flags that it sets.</summary>
     public static TheoryData<string, string> Accepted => new()
     {

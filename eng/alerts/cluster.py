@@ -124,6 +124,10 @@ class Member:
         """Slows the syncs of all files, or of one, until the result is terminated or the member stops."""
         return self._inject("fsync,fdatasync", f"delay_enter={round(seconds * 1000)}ms", file)
 
+    def stall_reads(self, file: str) -> subprocess.Popen[bytes]:
+        """Lets them hang until the result is terminated."""
+        return self._inject("pread64,preadv", "delay_enter=600s", file)
+
     def fail_writes(self, file: str) -> subprocess.Popen[bytes]:
         """Gives them an I/O error, until the result is terminated."""
         return self._inject("pwrite64,pwritev", "error=EIO", file)

@@ -2,6 +2,7 @@
 
 import itertools
 import json
+import shutil
 import signal
 import socket
 import subprocess
@@ -405,6 +406,87 @@ def backup_without_writer(drill: Drill) -> None:
     writer.wait_until_healthy()
     for member in drill.members[:2]:
         member.restart(flag)
+
+
+def start_with_own_backup(drill: Drill) -> str:
+    """The first member follows, and has another --backup-url. Returns the flag of the others."""
+    flag = f"--backup-url={Path('backup').resolve()}"
+    drill.member.flags += [f"--backup-url={Path('own').resolve()}", "--avoid-leadership"]
+    for member in drill.members[1:]:
+        member.flags.append(flag)
+    drill.start()
+    return flag
+
+
+@provokes("NetcdBackupUnreachable")
+def backup_unreachable(drill: Drill) -> None:
+    Path("own").symlink_to("own")
+    start_with_own_backup(drill)
+    drill.confirm("cannot use its --backup-url", is_named_by_doctor=True)
+    drill.fix("restore its access to the store")
+    Path("own").unlink()
+    Path("own").symlink_to("backup")
+
+
+@provokes("NetcdBackupApart")
+def backup_apart(drill: Drill) -> None:
+    flag = start_with_own_backup(drill)
+    drill.confirm("is_apart 1", is_named_by_doctor=True)
+    drill.fix("restart with the --backup-url of the others")
+    drill.member.restart(flag)
+
+
+@provokes("NetcdBackupGap")
+def backup_gap(drill: Drill) -> None:
+    store = Path("store").resolve()
+    mount(store, 64)
+    drill.variables["BACKUP"] = str(store / "backup")
+    start_with_small_heaps(drill, f"--backup-url={store}/backup")
+    drill.make_leader(drill.member)
+    wait_until("the first upload", lambda: drill.member.metric("netcd_backup_last_write_age_seconds"))
+    fill(store / "other", free_bytes=0)
+    for _ in range(150):
+        drill.member.put(value=LARGE_VALUE)
+    (store / "other").unlink()
+    drill.confirm("lacks the moments between")
+    drill.fix("verify the backup, and wait")
+    drill.run_fixes()
+
+
+@provokes("NetcdSettingsDiffer")
+def settings_differ(drill: Drill) -> None:
+    flag = f"--quota-backend-bytes={64 * MIB}"
+    drill.member.flags.append(flag)
+    drill.start()
+    drill.confirm(f"--quota-backend-bytes: .*{64 * MIB} at n1", is_named_by_doctor=True)
+    drill.fix("restart with the value of the others")
+    drill.member.flags.remove(flag)
+    drill.member.restart()
+
+
+@provokes("NetcdDuplicatePeer")
+def duplicate_peer(drill: Drill) -> None:
+    drill.start()
+    original, clone = drill.members[1], Member(4)
+    original.stop()
+    shutil.copytree(original.data, clone.data)
+    original.start()
+    original.wait_until_healthy()
+    clone.start()
+    drill.confirm("duplicate_peer.* 1$", "127.0.0.1", is_named_by_doctor=True)
+    drill.fix("stop the copy")
+    clone.stop()
+
+
+@provokes("NetcdScrubOverdue")
+def scrub_overdue(drill: Drill) -> None:
+    drill.start("--scrub-interval=5s")
+    store_precious_value(drill.member)
+    stall = drill.member.stall_reads("member/snap/db")
+    drill.confirm("scrub_interval_seconds 5")
+    drill.fix("make the disk respond")
+    stall.terminate()
+    drill.run_fixes()
 
 
 @provokes("NetcdCertificateExpiresSoon", "NetcdCertificateExpires")

@@ -208,8 +208,57 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: 'No member of {{ $labels.job }} writes the backup.'
-      description: 'Give every netcd the same --backup-url.'
+      description: 'Start the members that are down, and give every netcd the same --backup-url and --backup-key-file.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupwithoutwriter'
+  - alert: NetcdBackupUnreachable
+    expr: netcd_backup_is_unreachable == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} cannot use its --backup-url, so the backup would stop if it became the leader.'
+      description: 'Its log has the cause. Check its credentials, and its access to the store.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupunreachable'
+  - alert: NetcdBackupApart
+    expr: netcd_backup_is_apart == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} does not see the backup that another member writes.'
+      description: 'Give all members the same bucket, or mount the same directory on all.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupapart'
+  - alert: NetcdBackupGap
+    expr: increase(netcd_backup_gaps_total[1h]) > 0
+    labels: {severity: warning}
+    annotations:
+      summary: 'The backup that {{ $labels.instance }} writes has a new gap.'
+      description: 'No point in time in it can be restored. The log has its times and its cause.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupgap'
+  - alert: NetcdSettingsDiffer
+    expr: max without (To) (netcd_network_setting_differs) == 1
+    for: 30m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} and a peer differ in --{{ $labels.flag }}.'
+      description: 'netcdctl doctor shows the values. Give all members the same.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdsettingsdiffer'
+  - alert: NetcdDuplicatePeer
+    expr: netcd_network_duplicate_peer == 1
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.instance }} refuses a second process with the ID of member {{ $labels.From }}.'
+      description: 'It runs on a copy of the data directory. The log has its address. Stop it.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdduplicatepeer'
+  - alert: NetcdScrubOverdue
+    expr: |
+      time() - netcd_disk_scrub_end_timestamp_seconds > 2 * (netcd_disk_scrub_interval_seconds > 0)
+      and time() - process_start_time_seconds > 2 * netcd_disk_scrub_interval_seconds
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} has not checked its files for twice its --scrub-interval.'
+      description: 'Damage would go unnoticed. Check its log and its disk.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdscruboverdue'
   - alert: NetcdCertificateExpiresSoon
     expr: (netcd_certificate_expiry_timestamp_seconds - time() < 30 * 86400) >= 7 * 86400
     for: 15m

@@ -260,7 +260,7 @@ internal sealed class NetcdProcess : IDisposable
 
         var hostOptions = new MemberHostOptions
         {
-            Member = options,
+            Member = options with { HostSettings = ComparedSettings.Of(_settings, v3) },
             Api = ApiOptions(),
             V3 = v3,
             RootPassword = root is null ? default : Encoding.UTF8.GetBytes(root.Decode().Password),

@@ -23,4 +23,10 @@ public sealed class NetcdInfo
 
     /// <summary>Why the cluster refuses v2 writes, such as an etcd 3.6 among its members; null if it accepts them.</summary>
     public string? V2Refusal { get; internal init; }
+
+    /// <summary>The ID of the history that the cluster writes in its continuous backup; null if it reports none.</summary>
+    public string? BackupHistory { get; internal init; }
+
+    /// <summary>The member's values of the settings that all members should agree on, by flag; empty up to netcd 0.3.0.</summary>
+    public IReadOnlyDictionary<string, string> Settings { get; internal init; } = new Dictionary<string, string>();
 }

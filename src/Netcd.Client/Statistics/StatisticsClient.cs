@@ -48,6 +48,10 @@ public sealed class StatisticsClient
                 {
                     IsWayBackClosed = root.TryGetProperty("wayBackClosed", out var isClosed) && isClosed.GetBoolean(),
                     V2Refusal = root.TryGetProperty("v2Refusal", out var refusal) ? refusal.GetString() : null,
+                    BackupHistory = root.TryGetProperty("backup", out var backup) && $"{backup}".Split('-') is [var id, _, ..] ? id : null,
+                    Settings = self.TryGetProperty("settings", out var settings)
+                        ? settings.EnumerateObject().ToDictionary(setting => setting.Name, setting => $"{setting.Value}")
+                        : [],
                 }
                 : new NetcdInfo(version: "", commit: "", servesV3: root.TryGetProperty("v3Revision", out _), isV3AuthEnabled: false));
         }

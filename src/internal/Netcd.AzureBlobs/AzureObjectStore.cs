@@ -108,6 +108,11 @@ public sealed class AzureObjectStore : IObjectStore
             var refusal = last as RequestFailedException is { Status: > 0 } response ? response : null;
             var problem = refusal is null ? last.Message.ReplaceLineEndings(" ").Trim() : Describe(refusal);
             var message = $"{action} {_url}{name} failed: {problem}";
+            if (refusal?.ErrorCode is "BlobArchived" or "BlobBeingRehydrated")
+            {
+                throw new ColdObjectException(message, failure);
+            }
+
             throw (refusal is null ? last is IOException : StoreUnavailableException.IsTemporary(refusal.Status))
                 ? new StoreUnavailableException(message, hasResponded: refusal is not null, failure)
                 : new IOException(message, failure);

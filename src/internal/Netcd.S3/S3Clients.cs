@@ -17,11 +17,16 @@ internal sealed class S3Clients : IDisposable
 
     private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
 
+    /// <summary>The errors with which stores such as Alibaba OSS and Tencent COS refuse a bucket's name in the path.</summary>
+    private static readonly string[] PathStyleRefusals =
+        ["SecondLevelDomainForbidden", "PathStyleDomainForbidden", "VirtualHostDomainRequired", "InvalidPathAccess"];
+
     private readonly Lock _gate = new();
     private readonly Func<string, string> _readVariable;
     private readonly string? _endpoint;
     private readonly S3Http _http;
-    private AmazonS3Client? _client;
+    private readonly AmazonS3Client?[] _clients = new AmazonS3Client?[2]; // For path style, and for virtual-hosted style.
+    private volatile bool _isVirtualHosted;
 
     /// <summary>The SDK creates the clients for roles and SSO itself. They would wait for a stalled response on the thread pool.</summary>
     static S3Clients() => AWSConfigs.HttpClientFactory = new S3Http();
@@ -36,19 +41,36 @@ internal sealed class S3Clients : IDisposable
             throw new IOException("AWS_ENDPOINT_URL must be a URL such as https://host:9000, without a user.");
         }
 
+        _isVirtualHosted = Variable("AWS_S3_ADDRESSING_STYLE") == "virtual";
         _http = new S3Http();
     }
 
-    public AmazonS3Client Get()
+    /// <summary>Makes a call, and changes to virtual-hosted style if the server asks for it.</summary>
+    /// <remarks>It does not guess: a server that lacks that style would take the first folder for the bucket.</remarks>
+    public async Task<T> CallAsync<T>(Func<AmazonS3Client, Task<T>> call)
     {
-        using var scope = _gate.EnterScope();
-        return _client ??= Create();
+        var isVirtualHosted = _isVirtualHosted;
+        try
+        {
+            return await call(Get(isVirtualHosted));
+        }
+        catch (AmazonS3Exception refusal) when (!isVirtualHosted && PathStyleRefusals.Contains(refusal.ErrorCode))
+        {
+            _isVirtualHosted = true;
+            return await call(Get(isVirtualHosted: true));
+        }
     }
 
     public void Dispose()
     {
-        _client?.Dispose();
+        Array.ForEach(_clients, static client => client?.Dispose());
         _http.Dispose();
+    }
+
+    private AmazonS3Client Get(bool isVirtualHosted)
+    {
+        using var scope = _gate.EnterScope();
+        return _clients[isVirtualHosted ? 1 : 0] ??= Create(isVirtualHosted);
     }
 
     /// <remarks>
@@ -61,7 +83,7 @@ internal sealed class S3Clients : IDisposable
     [DynamicDependency(Constructors, typeof(AmazonSSOConfig))]
     [DynamicDependency(Constructors, typeof(AmazonSSOOIDCClient))]
     [DynamicDependency(Constructors, typeof(AmazonSSOOIDCConfig))]
-    private AmazonS3Client Create()
+    private AmazonS3Client Create(bool isVirtualHosted)
     {
         var config = new AmazonS3Config
         {
@@ -73,7 +95,7 @@ internal sealed class S3Clients : IDisposable
         if ((_endpoint ?? config.ServiceURL) is { } endpoint)
         {
             // Other servers seldom have a host name for each bucket.
-            (config.ServiceURL, config.ForcePathStyle) = (endpoint, true);
+            (config.ServiceURL, config.ForcePathStyle) = (endpoint, !isVirtualHosted);
             config.AuthenticationRegion = Variable("AWS_REGION")
                 ?? FallbackRegionFactory.GetRegionEndpoint(includeInstanceMetadata: false)?.SystemName ?? "us-east-1";
         }

@@ -15,6 +15,7 @@ public sealed class S3ObjectStore : IObjectStore
     private readonly string _bucket;
     private readonly string _prefix;
     private readonly S3Clients _clients;
+    private volatile bool _refusesConditions;
 
     /// <param name="url">The bucket and the prefix.</param>
     /// <param name="readVariable">Returns an environment variable; empty if it is not set.</param>
@@ -22,47 +23,109 @@ public sealed class S3ObjectStore : IObjectStore
     public S3ObjectStore(BucketUrl url, Func<string, string> readVariable) =>
         (_bucket, _prefix, _clients) = (url.Bucket, url.Prefix, new S3Clients(readVariable));
 
+    /// <summary>Whether it reads the first version of each object, also where a bucket with versioning hides that.</summary>
+    public bool IncludesDeleted { get; init; }
+
     public bool TryCreate(string name, ReadOnlyMemory<byte> content) => Call("PUT", name, async s3 =>
     {
-        var bytes = MemoryMarshal.TryGetArray(content, out var array) ? array : content.ToArray();
+        var isConditional = !_refusesConditions;
         try
         {
-            await s3.PutObjectAsync(new PutObjectRequest
-            {
-                BucketName = _bucket,
-                Key = _prefix + name,
-                InputStream = new MemoryStream(bytes.Array ?? [], bytes.Offset, bytes.Count, writable: false),
-                IfNoneMatch = "*",
-                MD5Digest = ChecksumOf(content.Span),
-                UseChunkEncoding = false, // Not every server decodes it. The signature covers the content's SHA-256.
-            });
-            return true;
+            await PutAsync(s3, name, content, isConditional);
         }
         catch (AmazonS3Exception exists) when (exists.StatusCode == HttpStatusCode.PreconditionFailed)
         {
             return false;
         }
+        catch (AmazonS3Exception refusal)
+            when (isConditional && refusal.StatusCode is HttpStatusCode.NotImplemented or HttpStatusCode.BadRequest)
+        {
+            // Backblaze B2 and Alibaba OSS refuse the condition. It comes first, since a bucket's policy may require it.
+            await PutAsync(s3, name, content, isConditional: false);
+            _refusesConditions = true;
+        }
+
+        return true;
     });
 
-    public byte[]? Read(string name) => Call("GET", name, async s3 =>
+    public byte[]? Read(string name)
+    {
+        if (!IncludesDeleted)
+        {
+            return Read(name, version: null);
+        }
+
+        return ScanFirstVersions(name, after: "").FirstOrDefault(first => first.Key == _prefix + name) is { } found
+            ? Read(name, found.VersionId)
+            : null;
+    }
+
+    public IReadOnlyList<string> List(string folder, string after) =>
+        [.. Scan(folder, after).Select(static found => found.Name).Order(StringComparer.Ordinal)];
+
+    public IEnumerable<ListedObject> Scan(string folder, string after) => IncludesDeleted
+        ? ScanFirstVersions(folder, after).Select(found => new ListedObject(found.Key[_prefix.Length..], found.Size ?? 0))
+        : ScanCurrent(folder, after);
+
+    public void Delete(string name) =>
+        Call("DELETE", name, s3 => UnlessMissingAsync(s3, name, s3.DeleteObjectAsync(_bucket, _prefix + name)));
+
+    public void Dispose() => _clients.Dispose();
+
+    private Task<PutObjectResponse> PutAsync(AmazonS3Client s3, string name, ReadOnlyMemory<byte> content, bool isConditional)
+    {
+        var bytes = MemoryMarshal.TryGetArray(content, out var array) ? array : content.ToArray();
+        return s3.PutObjectAsync(new PutObjectRequest
+        {
+            BucketName = _bucket,
+            Key = _prefix + name,
+            InputStream = new MemoryStream(bytes.Array ?? [], bytes.Offset, bytes.Count, writable: false),
+            IfNoneMatch = isConditional ? "*" : null,
+            MD5Digest = ChecksumOf(content.Span),
+            UseChunkEncoding = false, // Not every server decodes it. The signature covers the content's SHA-256.
+        });
+    }
+
+    private byte[]? Read(string name, string? version) => Call("GET", name, async s3 =>
+    {
+        var request = new GetObjectRequest { BucketName = _bucket, Key = _prefix + name, VersionId = version };
+        using var response = await UnlessMissingAsync(s3, name, s3.GetObjectAsync(request));
+        if (response is null)
+        {
+            return null;
+        }
+
+        var content = GC.AllocateUninitializedArray<byte>((int)response.ContentLength); // The handler has limited and set it.
+        await response.ResponseStream.ReadExactlyAsync(content);
+        return content;
+    });
+
+    /// <summary>Returns null if the object does not exist. Servers differ in their status for that, so a listing decides.</summary>
+    private async Task<T?> UnlessMissingAsync<T>(AmazonS3Client s3, string name, Task<T> request)
+        where T : class
     {
         try
         {
-            using var response = await s3.GetObjectAsync(_bucket, _prefix + name);
-            var content = GC.AllocateUninitializedArray<byte>((int)response.ContentLength); // The handler has limited and set it.
-            await response.ResponseStream.ReadExactlyAsync(content);
-            return content;
+            return await request;
         }
         catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
         {
             return null;
         }
-    });
+        catch (AmazonS3Exception refusal) when (!IncludesDeleted
+            && refusal.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
+        {
+            var page = await s3.ListObjectsV2Async(new ListObjectsV2Request { BucketName = _bucket, Prefix = _prefix + name });
+            if (page.IsTruncated == false && !(page.S3Objects ?? []).Exists(found => found.Key == _prefix + name))
+            {
+                return null;
+            }
 
-    public IReadOnlyList<string> List(string folder, string after) =>
-        [.. Scan(folder, after).Select(static found => found.Name).Order(StringComparer.Ordinal)];
+            throw;
+        }
+    }
 
-    public IEnumerable<ListedObject> Scan(string folder, string after)
+    private IEnumerable<ListedObject> ScanCurrent(string folder, string after)
     {
         var request = new ListObjectsV2Request
         {
@@ -85,14 +148,53 @@ public sealed class S3ObjectStore : IObjectStore
 
             request.ContinuationToken = page.NextContinuationToken is { Length: > 0 } next && next != request.ContinuationToken
                 ? next
-                : throw new IOException(
-                    $"LIST s3://{_bucket}/{request.Prefix} failed: the server has sent no complete listing. Check AWS_ENDPOINT_URL.");
+                : throw IncompleteListing(folder);
         }
     }
 
-    public void Delete(string name) => Call("DELETE", name, s3 => s3.DeleteObjectAsync(_bucket, _prefix + name));
+    /// <summary>netcd never changes an object, so a later version may be a forgery. A listing has the newest first.</summary>
+    private IEnumerable<S3ObjectVersion> ScanFirstVersions(string start, string after)
+    {
+        var request = new ListVersionsRequest
+        {
+            BucketName = _bucket,
+            Prefix = _prefix + start,
+            KeyMarker = after.Length > 0 ? _prefix + after : null,
+        };
+        S3ObjectVersion? oldest = null;
+        while (true)
+        {
+            var page = Call("LIST", start, s3 => s3.ListVersionsAsync(request));
+            foreach (var version in (page.Versions ?? []).Where(static version => version.IsDeleteMarker != true))
+            {
+                if (oldest is not null && oldest.Key != version.Key)
+                {
+                    yield return oldest;
+                }
 
-    public void Dispose() => _clients.Dispose();
+                oldest = version;
+            }
+
+            if (page.IsTruncated == false)
+            {
+                break;
+            }
+
+            var next = (page.NextKeyMarker, page.NextVersionIdMarker);
+            (request.KeyMarker, request.VersionIdMarker) =
+                next.NextKeyMarker is { Length: > 0 } && next != (request.KeyMarker, request.VersionIdMarker)
+                    ? next
+                    : throw IncompleteListing(start);
+        }
+
+        if (oldest is not null)
+        {
+            yield return oldest;
+        }
+    }
+
+    private IOException IncompleteListing(string start) =>
+        new($"LIST s3://{_bucket}/{_prefix}{start} failed: the server has sent no complete listing. Check AWS_ENDPOINT_URL.");
 
     /// <summary>A bucket with Object Lock refuses an upload without a checksum. This is the one that all servers know.</summary>
     [SuppressMessage("Security", "CA5351", Justification = "The protocol asks for it. Each object has its own SHA-256.")]
@@ -102,7 +204,7 @@ public sealed class S3ObjectStore : IObjectStore
     {
         try
         {
-            return call(_clients.Get()).GetAwaiter().GetResult(); // The SDK has no blocking calls, and the caller has its own thread.
+            return _clients.CallAsync(call).GetAwaiter().GetResult(); // The SDK has no blocking calls. The caller has its own thread.
         }
         catch (Exception failure) when (failure is not OutOfMemoryException) // The sources of credentials throw many types.
         {
@@ -111,6 +213,11 @@ public sealed class S3ObjectStore : IObjectStore
                     + (refusal.StatusCode == HttpStatusCode.MovedPermanently ? " Set AWS_REGION to the region of the bucket." : "")
                 : failure.Message;
             var message = $"{action} s3://{_bucket}/{_prefix}{name} failed: {problem.ReplaceLineEndings(" ").Trim()}";
+            if (failure is AmazonS3Exception { ErrorCode: "InvalidObjectState" })
+            {
+                throw new ColdObjectException(message, failure);
+            }
+
             var status = failure is AmazonServiceException service ? (int)service.StatusCode : 0;
             throw StoreUnavailableException.IsTemporary(status) || failure is IOException or { InnerException: IOException }
                 ? new StoreUnavailableException(message, hasResponded: status != 0, failure)

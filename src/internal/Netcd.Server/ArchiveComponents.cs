@@ -34,9 +34,10 @@ internal sealed class ArchiveComponents
             abandoned => new BaseUpload(archive, shared.Directory.CreateSpool(), threads, time, options.UploadInterval, abandoned),
             shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(shared.Options.ElectionTimeout) : 0, threads, logger);
         Archiver = new Archiver(
-            archive, options, tail, choice, timeline, finder, judge,
+            archive, options, shared.Settings, tail, choice, timeline, finder, judge,
             new FollowerWatch(options, tail, choice, timeline, finder, judge, threads, time, logger, stopping),
-            writer => new ChainUpkeep(writer, archive, options, bases, threads, time, logger), threads, time, logger, stopping);
+            writer => new ChainUpkeep(writer, archive, options, shared.Settings, bases, threads, time, logger), threads, time, logger,
+            shared.Lifetime.Completion, stopping);
     }
 
     public Archiver Archiver { get; }

@@ -238,6 +238,12 @@ public sealed class Member : IAsyncDisposable
     /// <summary>The settings that the members should agree on.</summary>
     public SharedSettings Settings => _parts.Settings.Own;
 
+    /// <inheritdoc cref="PeerSettings.Differences"/>
+    internal IEnumerable<(MemberId Peer, string Flag)> DifferentSettings => _parts.Settings.Differences;
+
+    /// <inheritdoc cref="MemberOptions.ScrubInterval"/>
+    internal TimeSpan? ScrubInterval => _parts.Options.ScrubInterval;
+
     /// <summary>This member's statistics.</summary>
     public MemberStatistics Statistics { get; }
 

@@ -81,7 +81,7 @@ internal sealed class SharedComponents
             Membership, State, Played, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
         SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);
-        Settings = new PeerSettings(Membership, shared);
+        Settings = new PeerSettings(Membership, shared, logger);
         Mixed.Prober.Probed += program => Settings.Record(program.Id, program.Status?.Settings);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, Membership, logger);
         Clients = new ClientTable(options.ElectionTicks, time, logger);

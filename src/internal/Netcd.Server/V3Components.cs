@@ -75,7 +75,7 @@ public sealed class V3Components
         _etcdReleases = shared.Mixed.Releases;
         var checkpoints = options.CheckpointsLeases ? new LeaseCheckpoints(shared.Node, LeaseClocks, shared.RequestIds, clock) : null;
         LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
-        AutoCompaction = new AutoCompaction(shared.Node, Store, options.CompactionRule, shared.RequestIds, clock);
+        AutoCompaction = new AutoCompaction(shared.Node, Store, options.CompactionRule, shared.Settings, shared.RequestIds, clock);
     }
 
     /// <summary>The past keys in the continuous backup; null without one.</summary>

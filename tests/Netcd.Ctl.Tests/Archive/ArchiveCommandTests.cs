@@ -5,6 +5,8 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tests.Differential;
 using Netcd.Ctl.Tests.Recovery;
+using Netcd.Disk.Objects;
+using Netcd.S3;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Processes;
 
@@ -81,12 +83,42 @@ public sealed class ArchiveCommandTests : IDisposable
             "restore", "--revision", "4", "--output-dir", _directory.Child("new"), "--initial-cluster", $"n1={options.PeerUrl}");
         using var restored = await StartAsync(NetcdProgram, options);
         Assert.Equal(("a=1 b=2* c=3", "old"), (await restored.ListAsync("ns/"), await restored.V2.Keys.FindValueAsync("/app/ttl")));
-        Assert.InRange((await restored.PutAsync("later", "1")).Header.Revision, 1_000_000_009, 1_000_000_100);
-        await WaitForAsync("(revision 1000000");
+        var later = (await restored.PutAsync("later", "1")).Header.Revision;
+        Assert.InRange(later, 1_000_000_009, 1_000_000_100);
+        await WaitForAsync($"(revision {later},");
         Assert.Contains(
             "Choose with --history", (await RunAsync("restore", "--output-file", _directory.Child("x"))).Errors, StringComparison.Ordinal);
+        await restored.DeleteAsync("later");
+        await SucceedAsync("--endpoints", restored.Url, "undo", "later", "--revision", $"{later}");
+        Assert.Equal("=1", await restored.ListAsync("later"));
         await File.WriteAllTextAsync(_directory.Child("key"), new string('b', 64));
         Assert.Contains("another key", (await RunAsync("archive", "list")).Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_locked_bucket_restores_after_its_objects_were_overwritten_and_deleted()
+    {
+        _backup = ["--backup-url", $"s3://{S3Mock.Bucket}"];
+        using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("first") });
+        await member.PutAsync("key", "kept");
+        await WaitForAsync("(revision 2,");
+        await member.Server.KillAsync();
+        using var s3 = new S3ObjectStore(
+            new BucketUrl(IsAzure: false, S3Mock.Bucket, ""), name => _s3.Variables.GetValueOrDefault(name, ""));
+        foreach (var name in s3.List("", after: ""))
+        {
+            s3.Delete(name);
+            s3.TryCreate(name, "forged"u8.ToArray());
+            s3.Delete(name);
+        }
+
+        var options = new ServerOptions { DataDir = _directory.Child("new/n1") };
+        string[] restore = ["restore", "--output-dir", _directory.Child("new"), "--initial-cluster", $"n1={options.PeerUrl}"];
+        Assert.Contains("deleted versions of one. Add --include-deleted", (await RunAsync(restore)).Errors, StringComparison.Ordinal);
+        await SucceedAsync([.. restore, "--include-deleted"]);
+
+        using var restored = await StartAsync(NetcdProgram, options);
+        Assert.Equal("key=kept", await restored.ListAsync(""));
     }
 
     [Fact]

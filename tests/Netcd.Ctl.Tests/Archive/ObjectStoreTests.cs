@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using Netcd.Disk.Objects;
 using Netcd.S3;
 using Netcd.TestKit.Network;
@@ -200,6 +203,86 @@ public sealed class ObjectStoreTests : IDisposable
 
         s3.Dispose();
         Assert.False(Assert.Throws<StoreUnavailableException>(() => store.Read("a")).HasResponded);
+    }
+
+    [Theory]
+    [InlineData(501)]
+    [InlineData(400)]
+    public void A_store_that_refuses_conditions_is_asked_once(int status)
+    {
+        var refusals = 0;
+        using var s3 = new S3Mock();
+        s3.Refuse = (request, _) => request.Headers["If-None-Match"] is not null && ++refusals > 0 ? (status, "NotImplemented") : null;
+        using var store = Open($"s3://{S3Mock.Bucket}", s3.Variables);
+
+        store.TryCreate("a", "1"u8.ToArray());
+        store.TryCreate("b", "2"u8.ToArray());
+
+        Assert.Equal(["a", "b"], store.List("", after: ""));
+        Assert.Equal(1, refusals);
+    }
+
+    [Theory]
+    [InlineData(403, "AccessDenied")]
+    [InlineData(404, "NotFound")]
+    [InlineData(404, "NoSuchKey")]
+    public void A_missing_object_may_have_any_status(int status, string code)
+    {
+        using var s3 = new S3Mock { Refuse = (request, _) => request.Url!.Segments[^1] == "a" ? (status, code) : null };
+        using var store = Open($"s3://{S3Mock.Bucket}", s3.Variables);
+        store.TryCreate("ab", "1"u8.ToArray());
+
+        Assert.Null(store.Read("a"));
+        store.Delete("a");
+    }
+
+    [Theory]
+    [InlineData("InvalidObjectState", typeof(ColdObjectException))]
+    [InlineData("AccessDenied", typeof(IOException))]
+    public void An_object_that_cannot_be_read_is_not_missing(string code, Type failure)
+    {
+        using var s3 = new S3Mock { Refuse = (_, exists) => exists ? (403, code) : null };
+        using var store = Open($"s3://{S3Mock.Bucket}", s3.Variables);
+        store.TryCreate("a", "1"u8.ToArray());
+
+        Assert.Throws(failure, () => store.Read("a"));
+    }
+
+    /// <summary>The program's proxy stands in for the store, so no name is resolved.</summary>
+    [Theory]
+    [InlineData("PathStyleDomainForbidden", "", true)]
+    [InlineData("AccessDenied", "virtual", true)]
+    [InlineData("AccessDenied", "", false)]
+    public async Task The_bucket_is_in_the_host_name_if_the_store_or_the_user_asks(string refusal, string style, bool isUsed)
+    {
+        using var s3 = new S3Mock();
+        var port = FreePorts.Take();
+        using var proxy = new TcpListener(IPAddress.Loopback, port);
+        proxy.Start();
+        var running = ChildProcess.RunAsync(
+            ServerProgram.Netcdctl(typeof(ObjectStoreTests).Assembly), ["archive", "list", "--backup-url", $"s3://{S3Mock.Bucket}"],
+            new Dictionary<string, string>(s3.Variables)
+            {
+                ["AWS_ENDPOINT_URL_S3"] = $"http://localhost:{port}",
+                ["AWS_S3_ADDRESSING_STYLE"] = style,
+                ["http_proxy"] = $"http://127.0.0.1:{port}",
+            });
+        while (proxy.AcceptTcpClientAsync() is var accepting && await Task.WhenAny(accepting, running) == accepting)
+        {
+            using var connection = await accepting;
+            using var reader = new StreamReader(connection.GetStream());
+            var isVirtualHosted = (await reader.ReadLineAsync())!.StartsWith($"GET http://{S3Mock.Bucket}.", StringComparison.Ordinal);
+            while (await reader.ReadLineAsync() is { Length: > 0 })
+            {
+                // The headers.
+            }
+
+            var body = isVirtualHosted ? "<Result><IsTruncated>false</IsTruncated></Result>" : $"<Error><Code>{refusal}</Code></Error>";
+            await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
+                $"HTTP/1.1 {(isVirtualHosted ? 200 : 403)} \r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
+        }
+
+        Assert.Contains(isUsed ? "there is no backup at" : "403 AccessDenied", (await running).Errors, StringComparison.Ordinal);
     }
 
     private static IObjectStore Open(string url, Dictionary<string, string> variables) =>

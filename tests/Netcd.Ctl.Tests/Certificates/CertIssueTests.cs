@@ -131,6 +131,20 @@ public sealed class CertIssueTests : IDisposable
     }
 
     [Fact]
+    public async Task A_new_member_is_told_the_settings_that_its_file_lacks()
+    {
+        await _certs.RunAsync("init", "--initial-cluster", "n1=https://a:2380");
+        var second = await _certs.RunAsync("add-member", "n2", "--initial-cluster", "n1=https://a:2380,n2=https://b:2380");
+        await File.AppendAllTextAsync(
+            _certs.PathOf("members/n1/netcd.yml"), "  crl-file: c\r\n# debug: true\nbackup-url: s3://b\nforce-new-cluster: true\n");
+
+        var third = await _certs.RunAsync("add-member", "n3", "--initial-cluster", "n1=https://a:2380,n3=https://c:2380");
+
+        Assert.DoesNotContain("lacks", second.Errors, StringComparison.Ordinal);
+        Assert.Contains("members have: peer-transport-security.crl-file, backup-url. Copy", third.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_tilde_that_no_shell_has_replaced_is_no_directory()
     {
         var result = await Netcdctl.RunAsync("netcdctl", ["cert", "renew", "--dir=~/certs"], input: "");

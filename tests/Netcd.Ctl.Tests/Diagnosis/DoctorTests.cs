@@ -98,6 +98,31 @@ public sealed class DoctorTests
             ExitUnhealthy, "fault", advice);
     }
 
+    [Theory]
+    [InlineData(5, "warning", "The client certificate of this command ends in 4 days")]
+    [InlineData(-1, "fault", "The client certificate of this command has expired on")]
+    public async Task The_certificate_of_the_command_itself_is_checked(int days, string level, string text)
+    {
+        using var certificates = new CertificateFolder();
+        var now = DateTimeOffset.UtcNow;
+        var own = certificates.Authority.Issue("own", new CertificateSpec { NotBefore = now.AddDays(-2), NotAfter = now.AddDays(days) });
+
+        var result = await Netcdctl.RunAtAsync(
+            $"https://127.0.0.1:{FreePorts.Take()}", "--cert-file", own.CertFile, "--key-file", own.KeyFile, "doctor");
+
+        Expect(result, ExitUnhealthy, level, text);
+    }
+
+    [Theory]
+    [InlineData("netcd_certificate_expiry_timestamp_seconds{file=\"peer.pem\"} 8.64e+04", "fault", "has expired on 1970-01-02: peer.pem")]
+    [InlineData("netcd_backup_is_unreachable 1", "warning", "Member one cannot use its --backup-url")]
+    public async Task What_would_fail_only_later_is_reported(string metric, string level, string text)
+    {
+        using var member = new MockMember { Metrics = $"{metric}\n" };
+
+        Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), level == "fault" ? ExitUnhealthy : ExitHealthy, level, text);
+    }
+
     [Fact]
     public async Task The_look_at_a_certificate_is_no_connection_that_a_member_rejects()
     {

@@ -39,6 +39,13 @@ tests:
   - {series: 'etcd_debugging_mvcc_slow_watcher_total', values: '0x30'}
   - {series: 'netcd_mvcc_leases', values: '500x30'}
   - {series: 'netcd_certificate_expiry_timestamp_seconds{file="a.pem"}', values: '9000000x30'}
+  - {series: 'netcd_backup_is_unreachable', values: '0x30'}
+  - {series: 'netcd_backup_is_apart', values: '0x30'}
+  - {series: 'netcd_backup_gaps_total', values: '1x30'}
+  - {series: 'netcd_network_duplicate_peer{From="a"}', values: '0x30'}
+  - {series: 'netcd_disk_scrub_end_timestamp_seconds', values: '0x30'}
+  - {series: 'netcd_disk_scrub_interval_seconds', values: '0x30'}
+  - {series: 'process_start_time_seconds', values: '0x30'}
   - {series: 'up{job="printer"}', values: '0x30'}
   promql_expr_test:
   - {expr: 'ALERTS', eval_time: 30m, exp_samples: []}
@@ -79,6 +86,14 @@ tests:
   - {series: 'grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV",le="+Inf"}', values: '0+100x30'}
   - {series: 'etcd_debugging_mvcc_slow_watcher_total', values: '2x30'}
   - {series: 'netcd_mvcc_leases', values: '200000x30'}
+  - {series: 'netcd_backup_is_unreachable', values: '1x30'}
+  - {series: 'netcd_backup_is_apart', values: '1x30'}
+  - {series: 'netcd_backup_gaps_total', values: '0 1x30'}
+  - {series: 'netcd_network_duplicate_peer{From="a"}', values: '1x30'}
+  - {series: 'netcd_network_setting_differs{To="a",flag="b"}', values: '1x30'}
+  - {series: 'netcd_disk_scrub_end_timestamp_seconds', values: '0x30'}
+  - {series: 'netcd_disk_scrub_interval_seconds', values: '60x30'}
+  - {series: 'process_start_time_seconds', values: '0x30'}
   - {series: 'netcd_certificate_expiry_timestamp_seconds{file="a.pem"}', values: '1000000x30'}
   - {series: 'netcd_certificate_expiry_timestamp_seconds{file="b.pem"}', values: '60x30'}
   promql_expr_test:
@@ -86,10 +101,14 @@ tests:
     eval_time: 30m
     exp_samples:
     - {labels: '{alertname="NetcdAlarmRaised"}', value: 1}
+    - {labels: '{alertname="NetcdBackupApart"}', value: 1}
+    - {labels: '{alertname="NetcdBackupGap"}', value: 1}
+    - {labels: '{alertname="NetcdBackupUnreachable"}', value: 1}
     - {labels: '{alertname="NetcdCertificateExpires"}', value: 1}
     - {labels: '{alertname="NetcdCertificateExpiresSoon"}', value: 1}
     - {labels: '{alertname="NetcdDiskAlmostFull"}', value: 1}
     - {labels: '{alertname="NetcdDiskStalled"}', value: 1}
+    - {labels: '{alertname="NetcdDuplicatePeer"}', value: 1}
     - {labels: '{alertname="NetcdFailedV3Requests"}', value: 1}
     - {labels: '{alertname="NetcdFilesDamaged"}', value: 1}
     - {labels: '{alertname="NetcdFilesRepaired"}', value: 1}
@@ -102,6 +121,8 @@ tests:
     - {labels: '{alertname="NetcdQuotaAlmostUsed"}', value: 1}
     - {labels: '{alertname="NetcdQuotaFillsSoon"}', value: 1}
     - {labels: '{alertname="NetcdRefusesWrites"}', value: 1}
+    - {labels: '{alertname="NetcdScrubOverdue"}', value: 1}
+    - {labels: '{alertname="NetcdSettingsDiffer"}', value: 1}
     - {labels: '{alertname="NetcdSlowCommits"}', value: 1}
     - {labels: '{alertname="NetcdSlowDisk"}', value: 1}
     - {labels: '{alertname="NetcdSlowDiskHandover"}', value: 1}

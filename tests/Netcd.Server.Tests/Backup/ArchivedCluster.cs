@@ -41,6 +41,9 @@ internal sealed class ArchivedCluster : IAsyncDisposable
     /// <summary>Gets the name of each object that a member creates. It may block or throw.</summary>
     public Action<string>? BeforeCreate { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>The objects that members cannot read, as in an archive tier.</summary>
+    public Predicate<string>? IsCold { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public static async Task<ArchivedCluster> StartAsync(
         ArchiveOptions archive, Func<MemberOptions, MemberOptions> adapt, params string[] names)
     {
@@ -169,7 +172,8 @@ internal sealed class ArchivedCluster : IAsyncDisposable
                 : isCreated;
         }
 
-        public byte[]? Read(string name) => Working.Read(name);
+        public byte[]? Read(string name) =>
+            owner.IsCold?.Invoke(name) == true ? throw new ColdObjectException($"{name} is cold.", cause: null) : Working.Read(name);
 
         public IReadOnlyList<string> List(string folder, string after) => Working.List(folder, after);
 

@@ -389,6 +389,81 @@ public sealed class BackupFaultTests : IDisposable
         Assert.Equal(1, run.Log.Count("is not at this member's --backup-url"));
     }
 
+    [Fact]
+    public async Task A_follower_that_cannot_reach_the_store_says_so_until_it_can()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a", "b");
+        var leader = await run.Cluster.LeaderAsync();
+        var follower = run.Cluster.Members.Single(member => member != leader);
+
+        run.IsDown = true;
+        await run.UntilAsync("it notices", () => follower.ArchiveStatus!.IsUnreachable);
+        run.IsDown = false;
+        await run.UntilAsync("it works again", () => !follower.ArchiveStatus!.IsUnreachable);
+
+        Assert.Equal(1, run.Log.Count("so the backup would stop if it became the leader: The store is down."));
+    }
+
+    [Fact]
+    public async Task The_backup_goes_on_when_all_that_it_has_is_in_an_archive_tier()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
+        await PutAndWaitAsync(run, "old");
+        await run.Cluster.StopAsync("a");
+        var old = run.Store.Objects.List("", after: "");
+        run.IsCold = name => old.Contains(name) || WriterClaim.Parse(name) is not null;
+
+        await run.Cluster.RestartAsync("a");
+        await PutAndWaitAsync(run, "new");
+
+        Assert.Equal(2, run.ReadSpans().Count);
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), run.ReadSpans()));
+    }
+
+    [Fact]
+    public async Task An_idle_cluster_needs_no_object_for_ever()
+    {
+        await using var run = await ArchivedCluster.StartAsync(
+            Archive with { Retention = TimeSpan.FromHours(1) }, static options => options, "a");
+        await PutAndWaitAsync(run, "a");
+        string[] folders = [ArchiveStore.PartFolder, ArchiveStore.LogFolder];
+        var old = folders.SelectMany(folder => run.Store.Objects.List(folder, after: "")).ToList();
+
+        await run.UntilAsync("all old parts and segments are gone", () =>
+        {
+            run.Cluster.Clock.Jump(TimeSpan.FromMinutes(20));
+            return !old.Exists(name => File.Exists(Path.Combine(Archive.Url, name)));
+        });
+        var state = await run.DescribeAsync();
+        await run.Cluster.StopAsync("a");
+
+        Assert.Equal(state, run.Restore(new(), run.ReadSpans()));
+        run.Verify();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_clean_stop_during_a_trial_uploads_the_last_write_or_warns(bool isDown)
+    {
+        const string Warning = "the backup lacks its last writes";
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
+        run.IsDown = true; // So it cannot release its claim, as in a crash.
+        await run.Cluster.StopAsync("a");
+        run.IsDown = isDown;
+        var warnings = run.Log.Count(Warning);
+        await run.Cluster.StartAsync(
+            "a", static options => options with { Archive = options.Archive! with { UploadInterval = TimeSpan.FromSeconds(2) } });
+        await run.Cluster.PublishedAsync();
+        await run.PutAsync("last", "1");
+        var state = await run.DescribeAsync();
+
+        await run.Cluster.StopAsync("a");
+
+        Assert.Equal((isDown, isDown), (run.Restore(new(), run.ReadSpans()) != state, run.Log.Count(Warning) > warnings));
+        Assert.Equal(isDown ? 0 : 1, run.Log.Count("to upload the last writes to the backup"));
+    }
+
     private static bool IsPart(string name) => name.StartsWith(ArchiveStore.PartFolder, StringComparison.Ordinal);
 
     private static bool IsSegment(string name) => LogSegmentName.Parse(name) is not null;

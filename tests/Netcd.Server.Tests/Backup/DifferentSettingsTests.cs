@@ -44,6 +44,50 @@ public sealed class DifferentSettingsTests : IDisposable
         AssertAllEncrypted(run);
     }
 
+    [Fact]
+    public async Task The_longest_retention_holds_and_each_member_logs_the_difference_once()
+    {
+        await using var run = await StartAsync(
+            static options => options with { Archive = options.Archive! with { Retention = TimeSpan.FromHours(1) } }, reports: true);
+        var oldest = run.Store.ListBases()[0];
+
+        // The retention runs after each base.
+        await run.UntilAsync("c has written several bases", () =>
+        {
+            run.Cluster.Clock.Jump(TimeSpan.FromMinutes(20));
+            return run.Log.Count("saved a base") >= 6;
+        });
+
+        Assert.Contains(oldest, run.Store.ListBases());
+        Assert.Equal(2, run.Log.Count($"--backup-retention is \"168h0m0s\" here, but \"1h0m0s\" at member {run.Cluster["c"].Id}"));
+        Assert.Equal([(run.Cluster["c"].Id, "backup-retention")], run.Cluster["a"].DifferentSettings);
+    }
+
+    [Theory]
+    [InlineData(0, 5)]
+    [InlineData(30, 0)]
+    public async Task A_leader_keeps_the_history_that_its_peers_would(int minutes, long revisions)
+    {
+        var kept = new CompactionRule(TimeSpan.FromMinutes(minutes), revisions);
+        await using var run = await StartAsync(
+            options => options with { CompactionRule = new(kept.Period / 30, revisions / 5) }, reports: true, kept);
+        var start = run.Cluster.Clock.GetUtcNow();
+        for (var i = 0; i < 10; i++)
+        {
+            await run.PutAsync("a", "1");
+        }
+
+        var store = run.Cluster["c"].V3.Store;
+        await run.UntilAsync("a compaction", () =>
+        {
+            run.Cluster.Clock.Jump(TimeSpan.FromMinutes(1));
+            return store.CompactedRevision > 1;
+        });
+
+        Assert.Equal(store.CurrentRevision - revisions, store.CompactedRevision);
+        Assert.True(run.Cluster.Clock.GetUtcNow() - start >= kept.Period);
+    }
+
     private static void AssertAllEncrypted(ArchivedCluster run) => Assert.All(
         run.Store.Objects.List("", after: "").Where(static name => !name.Contains("7fffffffffffffff", StringComparison.Ordinal)),
         name => run.Store.Read(name));
@@ -52,9 +96,10 @@ public sealed class DifferentSettingsTests : IDisposable
     private static void Report(ArchivedCluster run, string name) => run.Cluster.Network.StatusAt[RunningCluster.UrlOf(name)] =
         JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, v3AuthEnabled = false, settings = run.Cluster[name].Settings.Values });
 
-    private async Task<ArchivedCluster> StartAsync(Func<MemberOptions, MemberOptions> change, bool reports)
+    private async Task<ArchivedCluster> StartAsync(Func<MemberOptions, MemberOptions> change, bool reports, CompactionRule? rule = null)
     {
-        var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a", "b", "c");
+        var run = await ArchivedCluster.StartAsync(
+            Archive, options => options with { CompactionRule = rule ?? CompactionRule.KeepAll }, "a", "b", "c");
         var cluster = run.Cluster;
         await run.UntilAsync("all know the timeline", () => cluster.Members.All(static member => member.BackupAnnouncement != ""));
 

@@ -12,6 +12,7 @@ using Netcd.Store.V2.Events;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
+using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 using Netcd.Transport.Inquiry;
 
@@ -119,6 +120,16 @@ internal sealed class RunningCluster : IAsyncDisposable
         var node = _nodes[name];
         var stopping = node.Member!.DisposeAsync().AsTask();
         await TickUntilAsync(() => node.Member.Completion.IsCompleted, $"{name} to stop"); // A leader waits for a successor.
+        if (node.Member.ArchiveStatus is not null)
+        {
+            // Only a trial needs the clock. Its other waits would time out before the uploads.
+            await Poll.UntilAsync($"{name} to upload its last writes", () =>
+            {
+                Clock.Advance(TimeSpan.FromMilliseconds(node.Member.ArchiveStatus.AwaitsTrial ? 100 : 0));
+                return stopping.IsCompleted;
+            });
+        }
+
         await stopping;
         node.Member = null;
         _pieces.TryRemove(UrlOf(name), out _);

@@ -60,7 +60,7 @@ public class ForceNewClusterChangesTests
 
         var error = Assert.Throws<MemberStartException>(() => ForceNewClusterChanges.Build(Options, Dialect.Etcd34, Self, removed));
 
-        Assert.Contains("etcdctl backup --data-dir /data", error.Message, StringComparison.Ordinal);
+        Assert.Contains("netcdctl backup --data-dir /data", error.Message, StringComparison.Ordinal);
     }
 
     private static void AssertSoleVoter(Dialect dialect, RecoveredMembership recovered)

@@ -1,3 +1,5 @@
+using System.Collections.Specialized;
+using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
@@ -5,7 +7,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.TestKit.Network;
 
-/// <summary>One bucket of S3 on the loopback, with short pages. Two of five faulty requests fail, one after its effect.</summary>
+/// <summary>One versioned bucket on the loopback, with short pages. Two of five faulty requests fail, one after its effect.</summary>
 public sealed class S3Mock : IDisposable
 {
     public const string Bucket = "backups";
@@ -16,6 +18,7 @@ public sealed class S3Mock : IDisposable
     private readonly HttpListener _listener = new();
     private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _requests = [];
+    private readonly List<(string Key, byte[]? Content)> _versions = []; // Without content, a delete marker.
 
     public S3Mock()
     {
@@ -32,6 +35,9 @@ public sealed class S3Mock : IDisposable
 
     /// <summary>Whether every request gets <c>SlowDown</c>.</summary>
     public bool IsBusy { get; set; }
+
+    /// <summary>Gets each request, and whether its object exists. It may return the error to respond with.</summary>
+    public Func<HttpListenerRequest, bool, (int Status, string Code)?>? Refuse { get; set; }
 
     /// <summary>Gets the key of each object before it is read.</summary>
     public Action<string>? BeforeRead { get; set; }
@@ -101,6 +107,11 @@ public sealed class S3Mock : IDisposable
 
     private (int Status, byte[] Body) Execute(HttpListenerRequest request, string key, byte[] content)
     {
+        if (Refuse?.Invoke(request, _objects.ContainsKey(key)) is var (status, code))
+        {
+            return Error(status, code);
+        }
+
         switch (request.HttpMethod)
         {
             case "PUT" when request.Headers["Content-MD5"] != ChecksumOf(content):
@@ -109,10 +120,16 @@ public sealed class S3Mock : IDisposable
                 return Error(412, "PreconditionFailed");
             case "PUT":
                 _objects[key] = content;
+                _versions.Add((key, content));
                 return (200, []);
             case "DELETE":
                 _objects.Remove(key);
+                _versions.Add((key, null));
                 return (204, []);
+            case "GET" when request.QueryString["versionId"] is { } version:
+                return (200, _versions[int.Parse(version, CultureInfo.InvariantCulture)].Content ?? []);
+            case "GET" when request.RawUrl!.Split('?', '&').Any(static part => part is "versions" or "versions="):
+                return (200, Encoding.UTF8.GetBytes(ListVersions(request.QueryString)));
             case "GET" when key.Length > 0:
                 BeforeRead?.Invoke(key);
                 return _objects.TryGetValue(key, out var found) ? (200, found) : Error(404, "NoSuchKey");
@@ -129,6 +146,25 @@ public sealed class S3Mock : IDisposable
                         : "<IsTruncated>false</IsTruncated>")
                     + "</ListBucketResult>"));
         }
+    }
+
+    private string ListVersions(NameValueCollection query)
+    {
+        var before = int.Parse(query["version-id-marker"] ?? "0", CultureInfo.InvariantCulture);
+        var found = _versions
+            .Select(static (version, id) => (version.Key, Id: id, Kind: version.Content is null ? "DeleteMarker" : "Version"))
+            .Where(version => version.Key.StartsWith(query["prefix"] ?? "", StringComparison.Ordinal)
+                && string.CompareOrdinal(version.Key, query["key-marker"]) is var order
+                && (order > 0 || (order == 0 && version.Id < before)))
+            .OrderBy(static version => version.Key, StringComparer.Ordinal).ThenByDescending(static version => version.Id).ToList();
+        return "<ListVersionsResult>"
+            + string.Concat(found.Take(PageKeys)
+                .Select(static one => $"<{one.Kind}><Key>{one.Key}</Key><VersionId>{one.Id}</VersionId></{one.Kind}>"))
+            + (found.Count > PageKeys
+                ? $"<IsTruncated>true</IsTruncated><NextKeyMarker>{found[PageKeys - 1].Key}</NextKeyMarker>"
+                    + $"<NextVersionIdMarker>{found[PageKeys - 1].Id}</NextVersionIdMarker>"
+                : "<IsTruncated>false</IsTruncated>")
+            + "</ListVersionsResult>";
     }
 
     private static string ChecksumOf(byte[] content) =>

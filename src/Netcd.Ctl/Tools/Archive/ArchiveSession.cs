@@ -25,6 +25,9 @@ internal sealed class ArchiveSession : IDisposable
 
     public ArchiveStore Store { get; }
 
+    /// <summary>The history that is meant among several: that of the cluster which the command writes to. Null if unknown.</summary>
+    public string? OwnHistory { get; set; }
+
     /// <summary>Where a command without an output keeps its scratch file.</summary>
     public static string ScratchFolder => Path.GetTempPath();
 
@@ -34,7 +37,7 @@ internal sealed class ArchiveSession : IDisposable
 
     /// <summary>Those that <c>--history</c> selects; at least one.</summary>
     public IReadOnlyList<IGrouping<string, BaseName>> Histories => AllHistories.Count == 0
-        ? throw ArchiveFlags.Error($"there is no backup at {_call.Flags.Text("backup-url")}")
+        ? throw ArchiveFlags.Error($"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}")
         : _call.Flags.Text("history") is not { Length: > 0 } wanted ? AllHistories
         : AllHistories.Where(history => history.Key.Equals(wanted, StringComparison.OrdinalIgnoreCase)).ToList() is [_] found ? found
         : throw ArchiveFlags.Error(
@@ -46,14 +49,15 @@ internal sealed class ArchiveSession : IDisposable
         var url = call.Flags.Text("backup-url") is { Length: > 0 } text
             ? text
             : throw ArchiveFlags.Error("--backup-url is missing: the value that the members have");
+        var includesDeleted = call.Flags.Switch("include-deleted");
+        if (includesDeleted && !IsS3(call))
+        {
+            throw ArchiveFlags.Error("--include-deleted needs an s3:// URL. In Azure, undelete the blobs first");
+        }
+
         try
         {
-            var options = new ArchiveOptions(url)
-            {
-                KeyFile = call.Flags.Text("backup-key-file"),
-                OpenBucket = bucket =>
-                    bucket.IsAzure ? new AzureObjectStore(bucket, call.Variable) : new S3ObjectStore(bucket, call.Variable),
-            };
+            var options = OptionsOf(call, url, includesDeleted);
             var progress = new ArchiveProgress(call.Console, call.Clock);
             using var session = new ArchiveSession(call, ArchiveStore.Open(options.ForReading(RetryTimeout, progress.Pause)), progress);
             return await run(session);
@@ -65,8 +69,9 @@ internal sealed class ArchiveSession : IDisposable
     }
 
     /// <summary>Reads the spans of the one history that is meant. The newest may be that of a cluster that has lost its data.</summary>
-    public IReadOnlyList<ArchiveSpan> ReadHistory() => Histories is [var only]
-        ? ArchiveSpan.Read(Store, only)
+    public IReadOnlyList<ArchiveSpan> ReadHistory() =>
+        (Histories is [var only] ? only : Histories.FirstOrDefault(history => history.Key == OwnHistory)) is { } bases
+        ? ArchiveSpan.Read(Store, bases)
         : throw ArchiveFlags.Error(
             $"several clusters have written there. Choose with --history {string.Join(" or ", Histories.Select(static one => one.Key))}; "
             + "\"netcdctl archive list\" shows their times");
@@ -87,5 +92,34 @@ internal sealed class ArchiveSession : IDisposable
     {
         EndProgress();
         Store.Dispose();
+    }
+
+    private static bool IsS3(Invocation call) => call.Flags.Text("backup-url").StartsWith("s3://", StringComparison.OrdinalIgnoreCase);
+
+    private static ArchiveOptions OptionsOf(Invocation call, string url, bool includesDeleted) => new(url)
+    {
+        KeyFile = call.Flags.Text("backup-key-file"),
+        OpenBucket = bucket => bucket.IsAzure
+            ? new AzureObjectStore(bucket, call.Variable)
+            : new S3ObjectStore(bucket, call.Variable) { IncludesDeleted = includesDeleted },
+    };
+
+    /// <summary>Object Lock does not refuse a deletion. It keeps the object as a hidden version.</summary>
+    private string DescribeDeleted()
+    {
+        if (!IsS3(_call))
+        {
+            return "";
+        }
+
+        try
+        {
+            using var versions = ArchiveStore.Open(OptionsOf(_call, _call.Flags.Text("backup-url"), includesDeleted: true));
+            return versions.ListBases().Count == 0 ? "" : ", but the bucket keeps the deleted versions of one. Add --include-deleted";
+        }
+        catch (IOException)
+        {
+            return ". Its deleted versions cannot be listed. If the bucket keeps any, allow that, and add --include-deleted";
+        }
     }
 }

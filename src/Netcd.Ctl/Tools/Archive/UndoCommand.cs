@@ -44,6 +44,7 @@ internal static class UndoCommand
         var report = new UndoReport(call);
         var undo = new V2Undo(cluster.Client, prefix, report);
         var index = await undo.ReadStartAsync();
+        await ChooseHistoryAsync(session, cluster.Client, report);
         var span = FindSpan(session, moment, end => index > end.V2Index);
         var (point, wanted) = ReadV2(session, span, moment, prefix);
         await undo.RunAsync(wanted, ReadLatestV2(session, prefix, report), moment.Time ?? point.Time);
@@ -76,10 +77,28 @@ internal static class UndoCommand
         var report = new UndoReport(call);
         var undo = new V3Undo(client, prefix, report, call.Clock);
         var revision = await undo.ReadStartAsync();
+        using var guest = V3Clients.OpenV2AsGuest(client);
+        await ChooseHistoryAsync(session, guest, report);
         var span = FindSpan(session, moment, end => revision > end.Revision);
         using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);
         await undo.RunAsync(replay.V3Store, span.Chain.Cluster);
         return report.Finish(replay.Point);
+    }
+
+    private static async Task ChooseHistoryAsync(ArchiveSession session, NetcdClient cluster, UndoReport report)
+    {
+        try
+        {
+            if (session.Histories.Count > 1 && await cluster.Statistics.GetNetcdInfoAsync() is { BackupHistory: { } own })
+            {
+                session.OwnHistory = own;
+                report.Note($"This cluster writes history {own}. For another, give --history.");
+            }
+        }
+        catch (NetcdException)
+        {
+            // The port serves only gRPC, so the user is asked for --history.
+        }
     }
 
     /// <summary>The writes that the backup lacks may be older than the moment, and would be undone too.</summary>

@@ -51,12 +51,15 @@ internal static class IssueCommands
         var clientCa = directory.LoadCa(CertKind.ClientCa, call.Clock.GetUtcNow());
         var peerCa = directory.LoadCa(CertKind.PeerCa, call.Clock.GetUtcNow());
         var folder = MemberFolder(directory, member, clientCa, peerCa, end);
-        folder.Add(MemberSettingsFile.Name, MemberSettingsFile.Format(member, cluster.InitialCluster, isJoining: true));
+        var settings = MemberSettingsFile.Format(member, cluster.InitialCluster, isJoining: true);
+        var missing = MemberSettingsFile.NoteMissing(settings, CertDirectory.FoldersIn(directory.Members));
+        folder.Add(MemberSettingsFile.Name, settings);
 
         directory.Publish([folder]);
         var report = new CertReport(call);
-        report.Notes(cluster.Notes, end, [clientCa, peerCa]);
+        report.Notes([.. cluster.Notes, .. missing], end, [clientCa, peerCa]);
         report.Member(folder, member);
+        report.Advice("Add the settings that the other members have on their machines. \"netcdctl doctor\" compares them once it runs.");
         report.Advice(
             $"Before it starts, the cluster must know it: netcdctl member add {CertReport.ShellWord(name)} "
                 + $"--peer-urls {CertReport.ShellWord(string.Join(',', member.PeerUrls))}");

@@ -5,6 +5,10 @@ internal static class MemberSettingsFile
 {
     public const string Name = "netcd.yml";
 
+    /// <summary>Settings that are for one member, or for one start.</summary>
+    private static readonly string[] Individual =
+        ["avoid-leadership", "force-new-cluster", "force-despite-quorum", "rejoin", "rejoin-login-file"];
+
     public static string Format(PlannedMember member, string initialCluster, bool isJoining) =>
         $"""
         # For --config-file. All other flags and variables are then ignored, so add further settings here.
@@ -23,6 +27,33 @@ internal static class MemberSettingsFile
         {Section(member, CertKind.Peer)}
 
         """.ReplaceLineEndings("\n");
+
+    /// <summary>Returns a note on the settings that the files of other members have, and a new one lacks; none if it has all.</summary>
+    public static IEnumerable<string> NoteMissing(string settings, IEnumerable<string> memberFolders)
+    {
+        var others = memberFolders.Select(folder => Path.Combine(folder, Name)).Where(File.Exists).ToList();
+        var missing = others.SelectMany(file => KeysOf(File.ReadAllText(file))).Except(KeysOf(settings)).Except(Individual).ToList();
+        var source = others.Find(file => KeysOf(File.ReadAllText(file)).Intersect(missing).Any());
+        return source is null ? [] :
+        [
+            $"The new {Name} lacks settings that other members have: {string.Join(", ", missing)}. Copy them from {source} before the "
+                + "member starts.",
+        ];
+    }
+
+    /// <summary>Returns the keys of a file. Those in a section have its name before a dot.</summary>
+    private static IEnumerable<string> KeysOf(string settings)
+    {
+        var section = "";
+        foreach (var line in settings.Split('\n'))
+        {
+            if (line.Trim().Split(':', count: 2) is [[not ('#' or '-'), ..] key, _])
+            {
+                section = line[0] == ' ' ? section : key;
+                yield return line[0] == ' ' ? $"{section}.{key}" : key;
+            }
+        }
+    }
 
     private static string Section(PlannedMember member, CertKind kind) =>
         $"""

@@ -21,6 +21,10 @@ internal enum Alert
     NetcdLimitsFileInvalid,
     NetcdBackupBehind,
     NetcdBackupWithoutWriter,
+    NetcdBackupUnreachable,
+    NetcdBackupApart,
+    NetcdSettingsDiffer,
+    NetcdDuplicatePeer,
     NetcdCertificateExpiresSoon,
     NetcdCertificateExpires,
 }

@@ -9,7 +9,8 @@ internal static class BackupDiagnosis
         members.All(member => member.IsBackupWriter is null) ? [] : [members.FirstOrDefault(member => member.IsBackupWriter == true) switch
         {
             null => new(
-                FindingLevel.Warning, "No member that responds writes the backup", "Give every netcd the same --backup-url.",
+                FindingLevel.Warning, "No member that responds writes the backup",
+                "Start the members that are down, and give every netcd the same --backup-url and --backup-key-file.",
                 Alert.NetcdBackupWithoutWriter),
             { BackupLagSeconds: > LagSecondsMax and var lag } => new(
                 FindingLevel.Fault, $"The backup lacks the writes of the last {lag:0} s",
@@ -17,8 +18,16 @@ internal static class BackupDiagnosis
                 Alert.NetcdBackupBehind),
             _ when members.Any(static member => member.IsApartFromBackup == true) => new(
                 FindingLevel.Warning, "The members do not share the backup: some cannot see what the writer uploads",
-                "Give all the same bucket, or mount the same directory on all. The backup is lost with the writer's disk."),
+                "Give all the same bucket, or mount the same directory on all. The backup is lost with the writer's disk.",
+                Alert.NetcdBackupApart),
             { BackupAgeSeconds: { } age } => new(FindingLevel.Good, $"The backup is current: its last write is {age:0} s old"),
             _ => new(FindingLevel.Warning, "The backup is just starting on the member that writes it", "Check again in a moment."),
         }];
+
+    public static IEnumerable<Finding> CheckMember(string name, MemberHealthMetrics metrics) => metrics.IsBackupUnreachable != true ? [] :
+    [
+        new(
+            FindingLevel.Warning, $"Member {name} cannot use its --backup-url, so the backup would stop if it became the leader",
+            "Its log has the store's error. Check its credentials, and its access to the store.", Alert.NetcdBackupUnreachable),
+    ];
 }

@@ -10,9 +10,6 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 /// <summary>The <c>doctor</c> command, which diagnoses a cluster and suggests fixes. It changes nothing.</summary>
 internal static class DoctorCommand
 {
-    private static readonly TimeSpan CertificateExpiryWarning = TimeSpan.FromDays(30);
-    private static readonly TimeSpan CertificateExpiryUrgent = TimeSpan.FromDays(7);
-
     public static Command Command { get; } = new("doctor", "diagnose cluster problems and suggest fixes")
     {
         Arguments = "[key]",
@@ -24,8 +21,8 @@ internal static class DoctorCommand
     private static async Task<int> RunAsync(Invocation call)
     {
         var key = call.Arguments.Count > 0 ? V2KeyInvocation.KeyOf(call) : null;
-        var findings = new List<Finding>();
         var options = V2Session.OptionsOf(call);
+        List<Finding> findings = [.. CertificateDiagnosis.CheckClient(options)];
         var (seeds, unreachable) = await ProbeEndpointsAsync(options);
         if (seeds.Count == 0)
         {
@@ -79,7 +76,7 @@ internal static class DoctorCommand
         FindingLevel.Fault,
         $"{seed.Url.OriginalString} belongs to another cluster than the endpoints before it",
         "Give endpoints of one cluster. If it should be one, a member was started with --initial-cluster-state new by "
-            + "mistake: remove its data directory and let it join with existing.");
+            + "mistake: move its data directory away, run member add for it, and start it with the values that this prints.");
 
     private static async Task CheckMembersAsync(NetcdClientOptions options, List<SeedEndpoint> seeds, List<Finding> findings)
     {
@@ -102,12 +99,15 @@ internal static class DoctorCommand
                 "Fine during an upgrade; finish it, since the cluster is limited to the features of its oldest member."));
         }
 
+        (string Name, MemberProbeResult Probe)[] named =
+        [
+            .. members.Zip(examined).Where(pair => pair.Second.Response is not null)
+                .Select(pair => (MemberDiagnosis.NameOf(pair.First), pair.Second.Response!)), // Just filtered.
+        ];
+        findings.AddRange(SettingsDiagnosis.Check(named));
         findings.AddRange(BackupDiagnosis.Check([.. examined.Select(member => member.Response?.Metrics).OfType<MemberHealthMetrics>()]));
         findings.AddRange(V2Diagnosis.Check([.. reached.Select(member => member.Netcd).OfType<NetcdInfo>()]));
-        findings.AddRange(await V3Diagnosis.CheckAsync(
-            options,
-            [.. members.Zip(examined).Where(pair => pair.Second.Response is { ServesV3: true })
-                .Select(pair => (MemberDiagnosis.NameOf(pair.First), pair.Second.Response!))]));
+        findings.AddRange(await V3Diagnosis.CheckAsync(options, [.. named.Where(member => member.Probe.ServesV3)]));
     }
 
     private static async Task<(MemberProbeResult? Response, List<Finding> Findings)> CheckMemberAsync(
@@ -118,7 +118,8 @@ internal static class DoctorCommand
         if (response is not null)
         {
             findings.AddRange(MemberDiagnosis.CheckProbe(member, response));
-            await CheckCertificateAsync(options, member, response.Url, findings);
+            findings.AddRange(BackupDiagnosis.CheckMember(MemberDiagnosis.NameOf(member), response.Metrics));
+            findings.AddRange(await CertificateDiagnosis.CheckMemberAsync(options, MemberDiagnosis.NameOf(member), response));
         }
 
         return (response, findings);
@@ -172,21 +173,6 @@ internal static class DoctorCommand
         }
     }
 
-    private static async Task CheckCertificateAsync(
-        NetcdClientOptions options, ClusterMember member, Uri url, List<Finding> findings)
-    {
-        if (url.Scheme == "https" && await PresentedCertificate.FetchAsync(options, url) is { } certificate
-            && certificate.TimeLeft < CertificateExpiryWarning)
-        {
-            findings.Add(new(
-                FindingLevel.Warning,
-                $"The certificate of member {MemberDiagnosis.NameOf(member)} ends "
-                    + $"in {Math.Max(0, (int)certificate.TimeLeft.TotalDays)} days",
-                "Replace the file; netcd and etcd reload it for each connection.",
-                certificate.TimeLeft < CertificateExpiryUrgent ? Alert.NetcdCertificateExpires : Alert.NetcdCertificateExpiresSoon));
-        }
-    }
-
     private static Finding CheckQuorum(int members, int healthy, bool isAnyDown)
     {
         var majority = (members / 2) + 1;
@@ -194,7 +180,7 @@ internal static class DoctorCommand
             ? new(
                 FindingLevel.Fault,
                 $"{healthy} of {members} members are healthy; writes need {majority}",
-                "Start the others. If they are lost for good, restore one with --force-new-cluster.",
+                "Start the others. If they are lost for good, restart the survivor once with --force-new-cluster.",
                 Alert.NetcdNoLeader)
             : new(
                 healthy == members ? FindingLevel.Good : FindingLevel.Warning,

@@ -17,7 +17,7 @@ internal static class DuplicateDiagnosis
             FindingLevel.Fault,
             $"{first.Url.OriginalString} and {later.Item.Url.OriginalString} are two processes with the ID of member {first.Self.Id}: "
                 + "one runs on a copy of the data directory",
-            Advice);
+            Advice, Alert.NetcdDuplicatePeer);
 
     /// <summary>Lists the duplicates that the members refuse.</summary>
     /// <param name="members">The members.</param>
@@ -30,5 +30,5 @@ internal static class DuplicateDiagnosis
             FindingLevel.Fault,
             $"A second process has the ID of member {MemberDiagnosis.NameOf(member)}: it runs on a copy of the data directory. "
                 + $"Member {MemberDiagnosis.NameOf(reporter)} refuses it, and logs its address",
-            Advice);
+            Advice, Alert.NetcdDuplicatePeer);
 }

@@ -63,7 +63,7 @@ internal static class EndpointDiagnosis
         return (url.Scheme, certificate, problem) switch
         {
             ("http", { }, _) => $"It speaks TLS. Use https://{url.Authority}",
-            ("https", { } presented, _) => presented.Advise(url),
+            ("https", { } presented, _) => presented.Advise(url, hasClientCertificate: options.Certificate is not null),
             (_, null, OperationCanceledException) =>
                 "The connection is accepted, but no response arrives. Check for a firewall, or a member that is suspended or out of "
                     + "memory.",

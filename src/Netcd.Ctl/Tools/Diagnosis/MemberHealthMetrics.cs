@@ -91,6 +91,12 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether the backup that another member writes is missing where this one looks for it.</summary>
     public bool? IsApartFromBackup { get; private init; }
 
+    /// <summary>Whether its requests to the backup's store fail, while another member writes.</summary>
+    public bool? IsBackupUnreachable { get; private init; }
+
+    /// <summary>When each of its certificate files expires, those of peers and CAs too; netcd only.</summary>
+    public IReadOnlyList<(string File, DateTimeOffset End)> Certificates { get; private init; } = [];
+
     /// <summary>The IDs of the peers of which it refuses a second process; netcd only.</summary>
     public IReadOnlyList<string> DuplicatePeers { get; private init; } = [];
 
@@ -154,9 +160,18 @@ internal sealed record MemberHealthMetrics
             BackupLagSeconds = Number("netcd_backup_lag_seconds"),
             BackupAgeSeconds = Number("netcd_backup_last_write_age_seconds"),
             IsApartFromBackup = Flag("netcd_backup_is_apart"),
+            IsBackupUnreachable = Flag("netcd_backup_is_unreachable"),
+            Certificates = [.. lines.SelectMany(ParseCertificate)],
             IsBackupWriter = Flag("netcd_backup_is_writer"),
             DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],
         };
     }
+
+    private static IEnumerable<(string File, DateTimeOffset End)> ParseCertificate(string line) =>
+        line.Split('"') is ["netcd_certificate_expiry_timestamp_seconds{file=", var file, ['}', .. var value]]
+            && double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var seconds)
+            && seconds >= 0 && seconds <= DateTimeOffset.MaxValue.ToUnixTimeSeconds()
+            ? [(file, DateTimeOffset.FromUnixTimeSeconds((long)seconds))]
+            : [];
 }

@@ -14,8 +14,6 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 /// <param name="Chain">Why its chain is not trusted.</param>
 internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyErrors Errors, X509ChainStatusFlags Chain)
 {
-    public TimeSpan TimeLeft => NotAfter - DateTimeOffset.UtcNow;
-
     /// <summary>Fetches the certificate. Returns null if the server does not use TLS or is unreachable.</summary>
     public static async Task<PresentedCertificate?> FetchAsync(NetcdClientOptions options, Uri url)
     {
@@ -54,7 +52,7 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyEr
     }
 
     /// <summary>Suggests a fix for a failed handshake with <paramref name="url"/>.</summary>
-    public string Advise(Uri url)
+    public string Advise(Uri url, bool hasClientCertificate)
     {
         if (Chain.HasFlag(X509ChainStatusFlags.NotTimeValid))
         {
@@ -69,6 +67,7 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyEr
 
         return Errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
             ? "Its certificate is signed by an unknown CA. Give that CA's certificate with --ca-file."
+            : hasClientCertificate ? "It refuses the client certificate: that has expired, or has another CA. The member's log says why."
             : "It requires a client certificate. Give one with --cert-file and --key-file.";
     }
 

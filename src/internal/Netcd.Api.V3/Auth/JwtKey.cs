@@ -40,6 +40,9 @@ public sealed class JwtKey
 
     public bool CanSign { get; }
 
+    /// <summary>Tells public keys apart. Null for a secret, which a fingerprint would let anybody guess offline.</summary>
+    public string? Fingerprint => _key is null ? null : Convert.ToHexStringLower(SHA256.HashData(_key.ExportSubjectPublicKeyInfo()), 0, 8);
+
     /// <summary>Says why the key is shorter than RFC 7518 §3.2 or §3.3 demands, and what to do. Null if it is not.</summary>
     public string? FindWeakness() => _key switch
     {

@@ -103,6 +103,7 @@ internal static class ClusterStatusJson
         json.Raw(member.V3.IsAuthEnabled ? ",\"v3Auth\":true"u8 : default);
         json.Raw(member.HasSlowDisk ? ",\"slowDisk\":true"u8 : default);
         json.Raw(member.IsDamaged ? ",\"damaged\":true"u8 : member.Repair.RecentCount > 0 ? ",\"repaired\":true"u8 : default);
+        Write(ref json, member.Settings);
         json.Raw(",\"servesV3\":"u8);
         json.Raw(member.V3.IsServed ? "true}}\n"u8 : "false}}\n"u8);
         json.Flush();

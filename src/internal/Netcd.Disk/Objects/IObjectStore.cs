@@ -8,9 +8,11 @@ public interface IObjectStore : IDisposable
     const int ObjectBytesMax = 256 * 1024 * 1024;
 
     /// <summary>Stores an object atomically and durably. Returns false, and changes nothing, if the name exists.</summary>
+    /// <remarks>A store without conditional writes replaces the object instead.</remarks>
     bool TryCreate(string name, ReadOnlyMemory<byte> content);
 
     /// <summary>Returns null if there is no such object.</summary>
+    /// <exception cref="ColdObjectException">It is in an archive tier.</exception>
     byte[]? Read(string name);
 
     /// <summary>Lists the objects in and below a folder, in ordinal order.</summary>

@@ -488,6 +488,23 @@ internal static partial class MemberLog
             + "Give all members the same bucket, or mount the same directory on all")]
     public static partial void ArchiveNotShared(ILogger logger);
 
+    [LoggerMessage(EventId = 3960, Level = LogLevel.Warning,
+        Message = "this member cannot use its --backup-url, so the backup would stop if it became the leader: {Reason} Check its "
+            + "credentials, and its access to the store")]
+    public static partial void ArchiveUnreachable(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 3961, Level = LogLevel.Information,
+        Message = "waiting {Seconds} s to upload the last writes to the backup, in case another cluster still writes it")]
+    public static partial void ArchiveAwaitsTrial(ILogger logger, double seconds);
+
+    [LoggerMessage(EventId = 3962, Level = LogLevel.Warning,
+        Message = "this member stops, and the backup lacks its last writes. Keep its data directory, and start it again to upload them")]
+    public static partial void ArchiveIncomplete(ILogger logger);
+
+    [LoggerMessage(EventId = 3963, Level = LogLevel.Warning,
+        Message = "--{Flag} is \"{Own}\" here, but \"{Other}\" at member {Member}. Give all members the same value")]
+    public static partial void SettingDiffers(ILogger logger, string flag, string own, string other, MemberId member);
+
     [LoggerMessage(EventId = 3980, Level = LogLevel.Warning,
         Message = "repair: rebuilding db and the snapshots from this member's own log. The old files are kept as *.damaged")]
     public static partial void RepairReplays(ILogger logger);

@@ -26,6 +26,10 @@ internal static class ArchiveInstruments
             "netcd_backup_is_apart",
             "Whether the backup that another member writes is missing at this member's --backup-url.",
             static status => status.IsApart ? 1 : 0);
+        AddGauge(
+            "netcd_backup_is_unreachable",
+            "Whether the requests of this member to the store fail, while another member writes the backup.",
+            static status => status.IsUnreachable ? 1 : 0);
         meter.CreateObservableCounter(
             "netcd_backup_gaps_total", () => member.ArchiveStatus?.Gaps ?? 0, unit: null, "Spans of time that the backup has missed.");
 

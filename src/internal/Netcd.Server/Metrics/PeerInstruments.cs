@@ -46,6 +46,10 @@ public sealed class PeerInstruments
             () => member.Statistics.Peers.Select(peer => new Measurement<long>(
                 peer.HasDuplicate ? 1 : 0, new KeyValuePair<string, object?>("From", peer.Member.ToString()))),
             unit: null, "Whether a second process with the peer's ID is being refused.");
+        meter.CreateObservableGauge(
+            "netcd_network_setting_differs",
+            () => member.DifferentSettings.Select(found => new Measurement<long>(1, To(found.Peer), new("flag", found.Flag))),
+            unit: null, "1 for each flag that must agree, and for which the peer has another value.");
         AddCounter("etcd_network_disconnected_peers_total", unit: null, "The total number of disconnected peers.",
             peer => new(peer.Disconnects, new("Local", member.Id.ToString()), new("Remote", peer.Member.ToString())));
         meter.CreateObservableGauge(

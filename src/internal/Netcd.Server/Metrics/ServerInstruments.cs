@@ -37,6 +37,9 @@ internal static class ServerInstruments
             "netcd_disk_scrub_end_timestamp_seconds", () => member.Scrubber.Status.LastEnd?.ToUnixTimeSeconds() ?? 0,
             unit: null, "When the last complete pass of the scrub ended; 0 if none has.");
         meter.CreateObservableGauge(
+            "netcd_disk_scrub_interval_seconds", () => member.ScrubInterval?.TotalSeconds ?? 0,
+            unit: null, "The time between two passes of the scrub; 0 if they run only on request.");
+        meter.CreateObservableGauge(
             "netcd_disk_wal_wait_seconds", () => member.DiskWait.TotalSeconds,
             unit: null, "For how long the oldest write to the WAL has waited for its sync.");
         meter.CreateObservableGauge(

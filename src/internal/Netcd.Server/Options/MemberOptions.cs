@@ -142,11 +142,17 @@ public sealed record MemberOptions
     /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB, negative for none.</summary>
     public long QuotaBytes { get; init; }
 
+    /// <summary>That quota with etcd's default; -1 for none.</summary>
+    internal long EffectiveQuotaBytes => QuotaBytes == 0 ? 2048 * MemoryBudget.MiB : Math.Max(QuotaBytes, -1);
+
     /// <summary>The time between two passes of the scrub (<c>--scrub-interval</c>); null for passes on request only.</summary>
     public TimeSpan? ScrubInterval { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>Where the cluster keeps its continuous backup; null for none.</summary>
     public ArchiveOptions? Archive { get; init; }
+
+    /// <summary>The settings of its APIs and ports that it compares with its peers', as in <see cref="SharedSettings"/>.</summary>
+    public ImmutableDictionary<string, string> HostSettings { get; init; } = [];
 
     /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
     internal MemoryBudget Memory { get; init; } = MemoryBudget.OfThisProcess;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Text.Json;
 using Netcd.GoText;
 
@@ -12,6 +13,7 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
     private const string BackupUrl = "backup-url";
     private const string BackupKey = "backup-key-file";
     private const string BackupRetention = "backup-retention";
+    private const string AutoCompaction = "auto-compaction-retention";
     private const string None = "none";
     private const int TextLengthMax = 200;
     private const int ValuesMax = 64;
@@ -26,12 +28,53 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
     /// <summary>Zero without a backup.</summary>
     internal TimeSpan Retention => GoDuration.TryParse(Values.GetValueOrDefault(BackupRetention, ""), out var time) ? time : default;
 
+    internal CompactionRule CompactionRule => Values.GetValueOrDefault(AutoCompaction, None) switch
+    {
+        var text when GoDuration.TryParse(text, out var period) => new(period, Revisions: 0),
+        var text when long.TryParse(text.Split(' ')[0], CultureInfo.InvariantCulture, out var count) => new(Period: default, count),
+        _ => CompactionRule.KeepAll,
+    };
+
+    public static string Format(bool isOn) => isOn ? "true" : "false";
+
+    /// <summary>Go's durations end at 292 years.</summary>
+    public static string Format(TimeSpan? time) => time is { Ticks: var ticks }
+        ? GoDuration.Format(Math.Min(ticks, long.MaxValue / TimeSpan.NanosecondsPerTick) * TimeSpan.NanosecondsPerTick)
+        : None;
+
+    /// <summary>For a path, which may be another on each machine.</summary>
+    public static string FormatPresence(string? path) => string.IsNullOrEmpty(path) ? None : "set";
+
+    /// <summary>Returns the flags that both have, with different values.</summary>
+    internal IEnumerable<string> FindDifferences(SharedSettings other) =>
+        Values.Where(own => other.Values.GetValueOrDefault(own.Key, own.Value) != own.Value).Select(static own => own.Key);
+
     /// <param name="options">A member's options.</param>
     /// <param name="backupKeyId">The ID of its backup's key, which every object has in the clear; null without one.</param>
     internal static SharedSettings Of(MemberOptions options, string? backupKeyId)
     {
-        var values = NoValues.ToBuilder();
-        values[BackupUrl] = options.Archive is null ? None : "set"; // A directory may have another path on each machine.
+        var values = NoValues.SetItems(options.HostSettings).ToBuilder();
+        values["heartbeat-interval"] = Format(options.HeartbeatInterval);
+        values["election-timeout"] = Format(options.ElectionTimeout);
+        values["pre-vote"] = Format(options.PreVote);
+        values["strict-reconfig-check"] = Format(options.StrictReconfigCheck);
+        values["max-learners"] = $"{options.LearnersMax}";
+        values["standby-learners"] = Format(options.AddsStandbyLearners);
+        values["enable-v3"] = Format(options.ServesV3);
+        if (options.ServesV3)
+        {
+            var rule = options.CompactionRule;
+            values[AutoCompaction] = rule == CompactionRule.KeepAll ? None
+                : rule.Revisions > 0 ? $"{rule.Revisions} revisions"
+                : Format(rule.Period);
+            values["quota-backend-bytes"] = options.QuotaBytes < 0 ? None : $"{options.EffectiveQuotaBytes}";
+            values["corrupt-check-time"] = Format(options.CorruptionChecks.PeriodicInterval);
+            values["compact-hash-check-time"] = Format(options.CorruptionChecks.CompactionInterval);
+            values["experimental-enable-lease-checkpoint"] = Format(options.CheckpointsLeases);
+            values["experimental-enable-lease-checkpoint-persist"] = Format(options.PersistsLeaseCheckpoints);
+        }
+
+        values[BackupUrl] = FormatPresence(options.Archive?.Url);
         if (options.Archive is { } archive)
         {
             values[BackupKey] = backupKeyId is null ? None : $"key {backupKeyId}";
@@ -48,8 +91,4 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
                 .Select(static setting => KeyValuePair.Create(setting.Name, $"{setting.Value}"))
                 .Where(static setting => setting.Value.Length <= TextLengthMax && !setting.Value.Any(char.IsControl))))
             : null;
-
-    /// <summary>Go's durations end at 292 years.</summary>
-    private static string Format(TimeSpan time) =>
-        GoDuration.Format(Math.Min(time.Ticks, long.MaxValue / TimeSpan.NanosecondsPerTick) * TimeSpan.NanosecondsPerTick);
 }

@@ -25,9 +25,8 @@ internal static class ForceNewClusterChanges
         {
             throw new MemberStartException(
                 $"member {self} was removed from its cluster, and the ID of a removed member cannot be reused; nothing was "
-                + $"changed. To keep using its keys, run \"etcdctl backup --data-dir {options.DataDirectory} --backup-dir "
-                + "<new directory>\" with ETCDCTL_API=2, which gives them to a new member, and start that with "
-                + "--force-new-cluster.");
+                + $"changed. To keep using its keys and users, run \"netcdctl backup --data-dir {options.DataDirectory} --backup-dir "
+                + "<new directory>\", which gives them to a new member, and start that with --force-new-cluster.");
         }
 
         var removals = configuration.Voters.Union(configuration.Learners).Union(view.Members.Keys).Remove(self).Select(

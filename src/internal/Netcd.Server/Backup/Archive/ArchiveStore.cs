@@ -145,10 +145,20 @@ public sealed class ArchiveStore : IDisposable
         return null;
     }
 
-    /// <exception cref="ArchiveException">The object is missing or damaged, or the key does not fit.</exception>
+    /// <exception cref="ArchiveException">The object is missing, cold or damaged, or the key does not fit.</exception>
     internal byte[] Read(string name) => Unseal(name, ReadStored(name));
 
-    internal byte[] ReadStored(string name) => Objects.Read(name) ?? throw new ArchiveException($"The backup's object {name} is missing.");
+    internal byte[] ReadStored(string name)
+    {
+        try
+        {
+            return Objects.Read(name) ?? throw new ArchiveException($"The backup's object {name} is missing.");
+        }
+        catch (ColdObjectException)
+        {
+            throw new ArchiveException($"The backup's object {name} is in an archive tier. To read it, move it to an online tier.");
+        }
+    }
 
     /// <inheritdoc cref="ObjectSeal.Open"/>
     internal byte[] Unseal(string name, byte[] stored) => _seal.Open(name, stored);

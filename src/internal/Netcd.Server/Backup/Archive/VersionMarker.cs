@@ -15,7 +15,7 @@ internal static class VersionMarker
     public static void Create(ArchiveStore archive, uint history)
     {
         var name = NameOf(history).ManifestName;
-        if (archive.Objects.Read(name) is null)
+        if (!archive.Objects.List(ArchiveStore.BaseFolder, after: "").Contains(name)) // It may be too old to be read.
         {
             archive.Objects.TryCreate(name, ObjectSeal.SealVersion(name, Version));
         }

@@ -15,6 +15,15 @@ public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, Dat
     /// <summary>Whether this member has found that the writer uses another directory or bucket.</summary>
     public bool IsApart { get; init; }
 
+    /// <summary>Whether this member could not write it as a leader, because its requests to the store fail.</summary>
+    public bool IsUnreachable { get; init; }
+
+    /// <summary>Whether this member has writes that it has yet to upload.</summary>
+    internal bool LacksWrites { get; init; }
+
+    /// <summary>Whether this member has stopped, and waits until its claim lets it upload the last writes.</summary>
+    internal bool AwaitsTrial { get; init; }
+
     /// <summary>The claim with which this member writes; 0 if it has none.</summary>
     internal uint Writer { get; init; }
 }

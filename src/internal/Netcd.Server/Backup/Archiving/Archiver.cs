@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Scheduling;
@@ -12,6 +13,7 @@ namespace Netcd.Server.Backup.Archiving;
 internal sealed class Archiver(
     ArchiveStore archive,
     ArchiveOptions options,
+    PeerSettings settings,
     AppliedTail tail,
     WriterChoice choice,
     ClusterTimeline timeline,
@@ -22,10 +24,14 @@ internal sealed class Archiver(
     IMemberThreads threads,
     TimeProvider time,
     ILogger logger,
+    Task completion,
     CancellationToken stopping)
 {
     /// <summary>The checks after which a writer may delete. Even a slow original has voided the claim of its copy by then.</summary>
     private const int ChecksBeforeDeletion = 3;
+
+    private const ConfigureAwaitOptions IgnoreFailure =
+        ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing;
 
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromSeconds(2);
@@ -37,6 +43,9 @@ internal sealed class Archiver(
     private Search? _search;
     private Session? _session;
     private bool _isFailing;
+    private ulong _savedIndex;
+    private Task? _stopWait;
+    private volatile bool _stopsOnTrial;
     private volatile ArchiveStatus _status = new(IsWriter: false, LastWrite: null, BehindSince: null, Gaps: 0);
 
     /// <summary>Any thread. It stays true while a call to the store hangs: what that call uploads counts as missing.</summary>
@@ -57,40 +66,85 @@ internal sealed class Archiver(
         await _running;
         var job = _session?.Upkeep.Job ?? Task.CompletedTask;
         Enter(search: null);
-        await job.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        await job.ConfigureAwait(IgnoreFailure);
     }
 
-    /// <summary>Gives the last writes of a stopped member a moment to reach the store.</summary>
-    public async Task WaitForStopAsync() => await _running.WaitAsync(StopWaitMax, time)
-        .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+    /// <summary>Gives the last writes of a stopped member a moment to reach the store, and warns if they have not.</summary>
+    public Task WaitForStopAsync() => _stopWait ??= AwaitLastWritesAsync();
+
+    private async Task AwaitLastWritesAsync()
+    {
+        await _running.WaitAsync(StopWaitMax, time).ConfigureAwait(IgnoreFailure);
+        if (_stopsOnTrial)
+        {
+            await _running.WaitAsync(options.TrialTime, time).ConfigureAwait(IgnoreFailure);
+        }
+
+        if (_status.LacksWrites && completion.IsCompletedSuccessfully)
+        {
+            MemberLog.ArchiveIncomplete(logger);
+        }
+    }
 
     private async Task StepUntilStoppedAsync(Task published)
     {
-        for (var isLast = false; !isLast;)
+        while (!stopping.IsCancellationRequested)
         {
-            isLast = stopping.IsCancellationRequested;
-            var pause = StepInterval;
-            try
-            {
-                while (await StepAsync(published.IsCompletedSuccessfully, isLast))
-                {
-                    // More is waiting.
-                }
+            var hasWorked = await TryStepsAsync(published, isLast: false);
+            await Task.Delay(hasWorked ? StepInterval : StepInterval + (options.UploadInterval / 2), time, stopping)
+                .ConfigureAwait(IgnoreFailure);
+        }
 
-                if (isLast && !choice.HasPeers && timeline.IsConfirmed && _session is { } session)
-                {
-                    await judge.ReleaseAsync(session.Writer.Claim);
-                }
-            }
-            catch (Exception failure) // The top of a task. Whatever it is, the member must go on.
+        await TakeLastStepsAsync();
+        await completion.ConfigureAwait(IgnoreFailure);
+        if (completion.IsCompletedSuccessfully && _session is { Writer.IsOnTrial: true } session)
+        {
+            // The member may never start again.
+            var seconds = Math.Ceiling(session.Check.Left.TotalSeconds);
+            MemberLog.ArchiveAwaitsTrial(logger, seconds);
+            var trial = Task.Delay(session.Check.Left, time, CancellationToken.None);
+            _stopsOnTrial = true;
+            _status = _status with { AwaitsTrial = true };
+            await trial;
+            _status = _status with { AwaitsTrial = false };
+            session.Check.Set(TimeSpan.Zero); // A timer rounds down.
+            await TakeLastStepsAsync();
+        }
+
+        async Task TakeLastStepsAsync()
+        {
+            if (!await TryStepsAsync(published, isLast: true))
             {
-                Report(failure);
-                pause += options.UploadInterval / 2;
+                await TryStepsAsync(published, isLast: true); // One lost response must not cost the writes.
+            }
+        }
+    }
+
+    /// <summary>Does all work that is waiting. Returns false after a failure.</summary>
+    private async Task<bool> TryStepsAsync(Task published, bool isLast)
+    {
+        try
+        {
+            while (await StepAsync(published.IsCompletedSuccessfully, isLast))
+            {
+                // More is waiting.
             }
 
+            if (isLast && !choice.HasPeers && timeline.IsConfirmed && _session is { } session)
+            {
+                await judge.ReleaseAsync(session.Writer.Claim);
+            }
+
+            return true;
+        }
+        catch (Exception failure) // The top of a task. Whatever it is, the member must go on.
+        {
+            Report(failure);
+            return false;
+        }
+        finally
+        {
             PublishStatus();
-            await Task.Delay(pause, time, stopping)
-                .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -142,6 +196,7 @@ internal sealed class Archiver(
         var timeout = options.BridgeTimeout + (tag is null || timeline.IsConfirmed ? TimeSpan.Zero : options.TrialTime);
         var mayWait = search.WaitsSince is not { } since || time.GetElapsedTime(since) < timeout;
         var chain = await (mayDecide ? finder.FindAsync(mayWait && choice.HasPeers) : finder.FindContinuableAsync());
+        _savedIndex = chain?.Base is null ? 0 : chain.From.Index;
         if (chain is not null && (mayDecide || chain.From.Index < lastIndex) && await ClaimAsync(search, chain, mayDecide) is { } writer)
         {
             Enter(search: null);
@@ -174,7 +229,7 @@ internal sealed class Archiver(
             Report(failure);
             search.Retention.Set(ArchiveRetention.Interval);
             var retention = new ArchiveRetention(archive, chain, search.Age, stopping);
-            await threads.Run(() => retention.Run(options.Retention, ownIndex: 0));
+            await threads.Run(() => retention.Run(settings.BackupRetention, ownIndex: 0));
             return null;
         }
     }
@@ -191,7 +246,7 @@ internal sealed class Archiver(
         if (isOutgrown || ((mayDecide || session.Writer.IsOnTrial) && session.Check.IsDue && !await CheckAsync(session, mayDecide)))
         {
             Enter(new Search(time));
-            return false;
+            return isLast && isOutgrown;
         }
 
         if (session.Writer.IsOnTrial)
@@ -282,9 +337,17 @@ internal sealed class Archiver(
     /// <summary>Without a base nothing can be restored, so the backup stays behind until there is one.</summary>
     private void PublishStatus()
     {
+        if (_session?.Chain is { } chain)
+        {
+            _savedIndex = chain.Base is null ? 0 : chain.Head.Last.Id.Index;
+        }
+
+        var isResponsible = choice.IsChosen || _session is not null || (_search is not null && _isFailing);
         var status = _status with
         {
             State = State,
+            LacksWrites = isResponsible && tail.Last?.Entry.Index > _savedIndex,
+            IsUnreachable = State == ArchiverState.Following && watch.IsUnreachable,
             Writer = timeline.IsConfirmed ? _session?.Writer.Claim.Writer ?? 0 : 0,
             IsApart = State == ArchiverState.Following && watch.IsApart,
         };

@@ -59,7 +59,7 @@ internal sealed class BaseUpload(
         }
 
         var isClaimed = false;
-        await RetryAsync(() => isClaimed = archive.Objects.Read($"{claim}") is not null);
+        await RetryAsync(() => isClaimed = archive.ListClaims(WriterClaim.FolderOf(claim.Cluster, claim.History)).Contains(claim));
         if (!isClaimed)
         {
             throw new ArchiveException($"its object {claim} was deleted.");

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Scheduling;
@@ -19,6 +20,7 @@ internal sealed class ChainUpkeep : IDisposable
     private readonly ChainWriter _writer;
     private readonly ArchiveStore _archive;
     private readonly ArchiveOptions _options;
+    private readonly PeerSettings _settings;
     private readonly BaseWriter _bases;
     private readonly IMemberThreads _threads;
     private readonly TimeProvider _time;
@@ -31,10 +33,11 @@ internal sealed class ChainUpkeep : IDisposable
     private Task? _deletion;
 
     public ChainUpkeep(
-        ChainWriter writer, ArchiveStore archive, ArchiveOptions options, BaseWriter bases, IMemberThreads threads, TimeProvider time,
-        ILogger logger)
+        ChainWriter writer, ArchiveStore archive, ArchiveOptions options, PeerSettings settings, BaseWriter bases, IMemberThreads threads,
+        TimeProvider time, ILogger logger)
     {
         (_writer, _archive, _options, _bases, _threads, _time, _logger) = (writer, archive, options, bases, threads, time, logger);
+        _settings = settings;
         _startedAt = time.GetTimestamp();
         _retry = new Deadline(time);
         _retention = new Deadline(time);
@@ -72,7 +75,7 @@ internal sealed class ChainUpkeep : IDisposable
         {
             var retention = new ArchiveRetention(_archive, Chain, _time.GetElapsedTime(_startedAt), _abandon.Token);
             _retention.Set(ArchiveRetention.Interval);
-            _deletion = _threads.Run(() => retention.Run(_options.Retention, _writer.Claim.Latest.Index));
+            _deletion = _threads.Run(() => retention.Run(_settings.BackupRetention, _writer.Claim.Latest.Index));
         }
     }
 
@@ -123,7 +126,9 @@ internal sealed class ChainUpkeep : IDisposable
         return gap is not null;
     }
 
+    /// <summary>An idle cluster renews its base too, so that no object has to stay readable for much longer than the retention.</summary>
     private bool IsBaseDue(long nowMs) => Chain.Base is not var (name, manifest)
+        || nowMs - name.TakenMs >= Math.Max(_options.Retention.TotalMilliseconds, _options.CheckInterval.TotalMilliseconds)
         || (Chain.Head.Last.Id.Index > name.Index
             && (Chain.Head.Segments - manifest.Head.Segments >= _options.SegmentsPerBase
                 || Chain.Head.LogBytes - manifest.Head.LogBytes >= Math.Max(LogBytesPerBaseMin, manifest.Bytes)

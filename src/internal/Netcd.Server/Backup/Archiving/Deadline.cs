@@ -8,5 +8,7 @@ internal sealed class Deadline(TimeProvider time)
 
     public bool IsDue => time.GetElapsedTime(_setAt) >= _delay;
 
+    public TimeSpan Left => TimeSpan.FromTicks(Math.Max(0, (_delay - time.GetElapsedTime(_setAt)).Ticks));
+
     public void Set(TimeSpan delay) => (_setAt, _delay) = (time.GetTimestamp(), delay);
 }

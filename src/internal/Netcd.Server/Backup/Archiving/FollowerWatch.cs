@@ -12,10 +12,12 @@ internal sealed class FollowerWatch(
     IMemberThreads threads, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
     private static readonly TimeSpan LookPauseMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(10);
 
     private readonly Deadline _ask = new(time);
     private readonly Deadline _look = new(time);
     private readonly Deadline _bridge = new(time);
+    private readonly Deadline _log = new(time);
     private (ulong Term, bool HasWrite) _election;
     private TimeSpan _lookPause;
     private bool _isBridged;
@@ -24,6 +26,9 @@ internal sealed class FollowerWatch(
 
     /// <summary>Whether the writer's objects do not appear in what this member's <c>--backup-url</c> names.</summary>
     public bool IsApart { get; private set; }
+
+    /// <summary>Whether the last look at the store, or an upload since, has failed.</summary>
+    public bool IsUnreachable { get; private set; }
 
     /// <summary>The time that a new writer gets to go on by itself.</summary>
     private TimeSpan BridgeDelay => 1.5 * options.UploadInterval;
@@ -53,6 +58,7 @@ internal sealed class FollowerWatch(
                 _lookPause = 2 * _lookPause < LookPauseMax ? 2 * _lookPause : LookPauseMax;
                 _look.Set(_lookPause);
                 await LookAsync();
+                IsUnreachable = false;
             }
 
             if (!_isBridged && _bridge.IsDue && judge.OwnIndex is not null && choice.MayUpload)
@@ -62,9 +68,15 @@ internal sealed class FollowerWatch(
                 _isBridged = timeline.Tag is not null;
             }
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            // The writer reports a store that fails.
+            IsUnreachable = true;
+            _look.Set(options.CheckInterval);
+            if (_log.IsDue && !stopping.IsCancellationRequested)
+            {
+                _log.Set(LogInterval);
+                MemberLog.ArchiveUnreachable(logger, $"{failure.Message.TrimEnd('.')}.");
+            }
         }
     }
 
@@ -76,13 +88,14 @@ internal sealed class FollowerWatch(
             return;
         }
 
-        if (_writer == 0)
+        var writer = _writer;
+        var claims = await judge.ListAsync(tag.History);
+        if (writer == 0)
         {
             return;
         }
 
-        var writer = _writer;
-        if ((await judge.ListAsync(tag.History)).Exists(claim => claim.Writer == writer))
+        if (claims.Exists(claim => claim.Writer == writer))
         {
             _unseenSince = null;
             IsApart = false;

@@ -17,9 +17,6 @@ namespace Netcd.Server.V3.Quota;
 /// <summary>Keeps the v3 store within its quota and within memory, and raises the NOSPACE alarm. Thread-safe.</summary>
 public sealed class StorageQuota
 {
-    /// <summary>etcd's default.</summary>
-    public const long DefaultBytes = 2048 * MemoryBudget.MiB;
-
     /// <summary>The share of the quota, or of the store's memory, from which the store is nearly full.</summary>
     private const double NearlyFull = 0.9;
 
@@ -41,7 +38,7 @@ public sealed class StorageQuota
         ILogger logger)
     {
         (_membership, _store, _v2, _counts, _proposals, _logger) = (membership, store, v2, counts, proposals, logger);
-        (Bytes, _memory) = (options.QuotaBytes == 0 ? DefaultBytes : Math.Max(options.QuotaBytes, -1), options.Memory);
+        (Bytes, _memory) = (options.EffectiveQuotaBytes, options.Memory);
         _compaction = options.CompactsNearQuota ? new QuotaCompaction(store, proposals, logger) : null;
     }
 

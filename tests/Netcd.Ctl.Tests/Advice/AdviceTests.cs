@@ -1,0 +1,169 @@
+using static Netcd.Ctl.Tests.Advice.AdvisedCluster;
+
+namespace Netcd.Ctl.Tests.Advice;
+
+/// <summary>Provokes a message, does what it says, and finds the keys and the users. <c>Advice.txt</c> lists the messages.</summary>
+[Trait("Takes", "Long")]
+public abstract class AdviceTests(AdviceSetup setup) : IDisposable
+{
+    private readonly AdvisedCluster _cluster = new(setup);
+
+    public void Dispose()
+    {
+        _cluster.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public async Task A_lost_member_is_restored()
+    {
+        await _cluster.BootstrapAsync(["n1"]);
+        await _cluster.SucceedAsync("n1", "put last 1");
+        await _cluster.UntilAsync("n1", $"archive list --backup-url {_cluster.Backup}", "(revision 3,");
+        _cluster.Kill("n1");
+        Directory.Delete(_cluster.DataOf("n1"), recursive: true);
+        var output = _cluster.PathOf("new");
+        var restore = $"restore --backup-url {_cluster.Backup} --initial-cluster {_cluster.ListOf("n1")} --output-dir {output}";
+        await _cluster.SucceedAsync("n1", restore);
+        var refusal = await _cluster.RunAsync("n1", restore);
+        Directory.Move(Read(refusal.Errors, @"(\S+) holds member.*Move it away")[0], _cluster.PathOf("old"));
+
+        var advice = await _cluster.SucceedAsync("n1", restore);
+
+        // The operator overlooks the line about settings files, and then moves a directory too many.
+        _cluster.Start("n1", Read(advice, "usual flags and:\n  (.*)")[0].Split(' '));
+        if (_cluster.HasFiles)
+        {
+            Read(advice, "A member with --config-file ignores the flags below");
+            Directory.Move(output, (await _cluster.AwaitLogAsync("n1", @"move that directory to (\S+),"))[0]);
+            _cluster.Start("n1");
+            var paths = await _cluster.AwaitLogAsync("n1", @"one level too deep.*\(move (\S+) into (\S+)\)");
+            Directory.Move(paths[0], Path.Combine(paths[1], Path.GetFileName(paths[0])));
+            _cluster.Start("n1");
+        }
+
+        await _cluster.AssertKeysAndUsersAsync("n1");
+    }
+
+    [Fact]
+    public async Task A_survivor_goes_on_alone()
+    {
+        await _cluster.BootstrapAsync(["n1", "n2"]);
+        _cluster.Kill("n2");
+
+        var report = await _cluster.UntilAsync("n1", "doctor", "lost for good");
+        await _cluster.StartWithAsync("n1", Read(report, @"restart the survivor once with (\S+)\.")[0]);
+
+        await _cluster.AssertKeysAndUsersAsync("n1");
+    }
+
+    [Fact]
+    public async Task A_removed_member_keeps_its_data()
+    {
+        await _cluster.BootstrapAsync(["n1", "n2"]);
+        await _cluster.AssertKeysAndUsersAsync("n2");
+        var id = Read(await _cluster.SucceedAsync("n1", "member list", api: "3"), @"(\w+), started, n2")[0];
+        await _cluster.UntilAsync("n2", $"member remove {id}", "removed");
+        await _cluster.AwaitLogAsync("n2", "permanently removed");
+        _cluster.Kill("n1");
+        var settings = _cluster.HasFiles ? await File.ReadAllTextAsync(_cluster.FileOf("n2")) : null;
+        await _cluster.StartWithAsync("n2", "--force-new-cluster");
+
+        var command = (await _cluster.AwaitLogAsync("n2", "run \"netcdctl (backup .*) <new directory>\""))[0];
+        _cluster.Kill("n2");
+        await _cluster.SucceedAsync("n2", $"{command} {_cluster.PathOf("copy")}");
+        Directory.Move(_cluster.DataOf("n2"), _cluster.PathOf("old"));
+        Directory.Move(_cluster.PathOf("copy"), _cluster.DataOf("n2"));
+
+        // The operator forgets the flag at first.
+        await (settings is null ? Task.CompletedTask : File.WriteAllTextAsync(_cluster.FileOf("n2"), settings));
+        _cluster.Start("n2");
+        await _cluster.StartWithAsync("n2", (await _cluster.AwaitLogAsync("n2", @"from a backup, start it once with (\S+)"))[0]);
+        await _cluster.AssertKeysAndUsersAsync("n2");
+    }
+
+    [Fact]
+    public async Task A_member_that_never_started_is_removed_and_added_again()
+    {
+        await _cluster.BootstrapAsync(["n1"]);
+        var add = await PrepareSecondAsync();
+        await _cluster.SucceedAsync("n1", add);
+        var another = await _cluster.RunAsync("n1", "member add n3 --peer-urls https://127.0.0.1:1");
+        Read(another.Errors, "start it, or remove it if its URL is wrong");
+
+        await _cluster.SucceedAsync("n1", Read((await _cluster.RunAsync("n1", "doctor")).Output, @"remove it with (member remove \w+)")[0]);
+        Join(await _cluster.SucceedAsync("n1", add));
+
+        await _cluster.AssertKeysAndUsersAsync("n2");
+        Assert.DoesNotContain("differ", (await _cluster.RunAsync("n1", "doctor")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_member_that_has_bootstrapped_by_mistake_joins()
+    {
+        await _cluster.BootstrapAsync(["n1"], "--max-txn-ops=500");
+        var add = await PrepareSecondAsync();
+        var settings = _cluster.HasFiles ? await File.ReadAllTextAsync(_cluster.FileOf("n2")) : null;
+        var mistaken = settings?.Replace("existing", "new", StringComparison.Ordinal)
+            .Replace(_cluster.ListOf("n1", "n2"), _cluster.ListOf("n2"), StringComparison.Ordinal);
+        await (settings is null ? Task.CompletedTask : File.WriteAllTextAsync(_cluster.FileOf("n2"), mistaken));
+        _cluster.Start("n2", "--initial-cluster", _cluster.ListOf("n2"));
+
+        await _cluster.UntilAsync("n1,n2", "doctor", "move its data directory away, run member add for it");
+        _cluster.Kill("n2");
+        Directory.Move(_cluster.DataOf("n2"), _cluster.PathOf("old"));
+        await (settings is null ? Task.CompletedTask : File.WriteAllTextAsync(_cluster.FileOf("n2"), settings));
+        Join(await _cluster.SucceedAsync("n1", add));
+
+        await _cluster.AssertKeysAndUsersAsync("n2");
+        await _cluster.AwaitLogAsync("n1", "--max-txn-ops is \"500\" here, but \"128\" at member");
+        Read((await _cluster.RunAsync("n1", "doctor")).Output, "differ in --max-txn-ops: (500 at n1; 128 at n2|128 at n2; 500 at n1)");
+    }
+
+    [Fact]
+    public async Task A_full_store_takes_writes_again()
+    {
+        await _cluster.BootstrapAsync(["n1"], "--quota-backend-bytes=1000000");
+        var revision = 2;
+        while ((await _cluster.RunAsync("n1", $"put large {new string('x', 300_000)}")).ExitCode == 0)
+        {
+            revision++;
+        }
+
+        await _cluster.AwaitLogAsync("n1", "Delete keys, compact, then run etcdctl alarm disarm");
+        var report = await _cluster.UntilAsync("n1", "doctor", "NOSPACE");
+        foreach (var command in Read(report, @"Run netcdctl (.*), netcdctl (.*) and netcdctl (.*)\."))
+        {
+            await _cluster.SucceedAsync("n1", command.Replace("REVISION", $"{revision}", StringComparison.Ordinal));
+        }
+
+        await _cluster.AssertKeysAndUsersAsync("n1");
+    }
+
+    /// <summary>Returns the command that adds n2. With files, it copies the setting of the backup, as it is told.</summary>
+    private async Task<string> PrepareSecondAsync()
+    {
+        if (!_cluster.HasFiles)
+        {
+            return $"member add n2 --peer-urls {_cluster.PeerUrlOf("n2")}";
+        }
+
+        var result = await _cluster.CertAsync(["add-member", "n2"], ["n1", "n2"], ["n2"]);
+        var note = Read(result.Errors, @"other members have: ([\w-]+).*Copy them from (\S+)");
+        await File.AppendAllLinesAsync(
+            _cluster.FileOf("n2"), File.ReadLines(note[1]).Where(line => line.StartsWith(note[0], StringComparison.Ordinal)));
+        return Read(result.Output, "must know it: netcdctl (.*)")[0];
+    }
+
+    private void Join(string printed) => _cluster.Start(
+        "n2", "--initial-cluster", Read(printed, "ETCD_INITIAL_CLUSTER=\"(.*)\"")[0],
+        "--initial-cluster-state", Read(printed, "ETCD_INITIAL_CLUSTER_STATE=\"(.*)\"")[0]);
+}
+
+public sealed class CertificateRootAdviceTests() : AdviceTests(AdviceSetup.CertificateRoot);
+
+[Trait("Runs", "Release")]
+public sealed class FlagsAdviceTests() : AdviceTests(AdviceSetup.Flags);
+
+[Trait("Runs", "Release")]
+public sealed class SettingsFileAdviceTests() : AdviceTests(AdviceSetup.SettingsFile);

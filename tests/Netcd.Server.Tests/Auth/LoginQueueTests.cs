@@ -190,7 +190,7 @@ public sealed class LoginQueueTests : IDisposable
         string origin, string password, bool isKnown = false, CancellationToken cancellationToken = default)
     {
         var bytes = Encoding.UTF8.GetBytes(password);
-        return _queue.VerifyAsync(OriginOf(origin), isKnown, bytes, bytes, "", cancellationToken);
+        return _queue.VerifyAsync(OriginOf(origin), isKnown, bytes, bytes, "", onMatch: static () => { }, cancellationToken);
     }
 
     /// <summary>Maps each name of up to eight characters to a distinct origin.</summary>

@@ -241,6 +241,25 @@ public sealed class PasswordAuthenticatorTests
         Assert.Equal(LoginStatus.Refused, (await checking).Status);
     }
 
+    [Fact]
+    public async Task A_crowd_in_which_each_caller_times_out_during_its_verification_gets_in_by_retrying()
+    {
+        string[] users = [.. Enumerable.Range(0, 100).Select(static i => $"u{i}"), "last"];
+        Array.ForEach(users, user => Put(user, "right:pw"));
+        var (check, entered, gate) = CreateGated();
+        foreach (var user in users)
+        {
+            using var timeout = new CancellationTokenSource();
+            var checking = check.CheckAsync(Encoding.UTF8.GetBytes(user), "pw"u8, timeout.Token, static _ => Home, static token => token);
+            await entered.WaitAsync(); // The previous verification has ended.
+            await timeout.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(checking.AsTask);
+            gate.Release();
+        }
+
+        Assert.All(users[..^1], user => Assert.True(Check(check, user, "pw", Home).IsCompletedSuccessfully));
+    }
+
     /// <summary>Creates an authenticator that signals when a verification starts, then blocks on a gate.</summary>
     private (PasswordAuthenticator Check, SemaphoreSlim Entered, SemaphoreSlim Gate) CreateGated()
     {

@@ -1,13 +1,15 @@
 namespace Netcd.Server.Admission;
 
 /// <summary>A password that is queued for verification.</summary>
-internal sealed class LoginAttempt(string key, byte[] password, string hash)
+internal sealed class LoginAttempt(string key, byte[] password, string hash, Action onMatch)
 {
     public string Key { get; } = key;
 
     public byte[] Password { get; } = password;
 
     public string Hash { get; } = hash;
+
+    public Action OnMatch { get; } = onMatch;
 
     public TaskCompletionSource<bool> Result { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

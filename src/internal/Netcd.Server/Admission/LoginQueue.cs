@@ -32,6 +32,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
     /// <param name="digest">A digest that is equal only for identical attempts.</param>
     /// <param name="password">The password. It is copied, and the copy is zeroed after verification.</param>
     /// <param name="hash">The bcrypt hash to compare with.</param>
+    /// <param name="onMatch">Called if the password matches, even if all waiters have left. Identical attempts share the first.</param>
     /// <param name="cancellationToken">Cancels the wait. An attempt without waiters is not verified.</param>
     public Task<bool>? VerifyAsync(
         ClientKey origin,
@@ -39,6 +40,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
         ReadOnlySpan<byte> digest,
         ReadOnlySpan<byte> password,
         string hash,
+        Action onMatch,
         CancellationToken cancellationToken)
     {
         var key = Convert.ToHexString(digest);
@@ -47,7 +49,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
         {
             if (!_attempts.TryGetValue(key, out attempt))
             {
-                attempt = new LoginAttempt(key, CopyPinned(password), hash) { IsKnown = isKnown };
+                attempt = new LoginAttempt(key, CopyPinned(password), hash, onMatch) { IsKnown = isKnown };
                 if (!(isKnown ? _known : _others).TryAdd(origin, attempt))
                 {
                     CryptographicOperations.ZeroMemory(attempt.Password);
@@ -110,7 +112,13 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
     {
         try
         {
-            return Task.FromResult(verify(attempt.Password, attempt.Hash));
+            var isMatch = verify(attempt.Password, attempt.Hash);
+            if (isMatch)
+            {
+                attempt.OnMatch();
+            }
+
+            return Task.FromResult(isMatch);
         }
         catch (Exception failure) // Passed to the waiters. The thread continues with the next attempt.
         {

@@ -76,9 +76,11 @@ public sealed class PasswordAuthenticator
 
         var isKnown = record is not null && _known.Contains(record.User.Name, from);
         var hash = record?.User.PasswordHash ?? _dummyHash;
-        if (_queue.VerifyAsync(from, isKnown, digest, password, hash, aborted(request)) is { } verifying)
+        var ownName = name.ToArray();
+        var onMatch = CacheWhenCalled(ownName, record, digest.ToArray());
+        if (_queue.VerifyAsync(from, isKnown, digest, password, hash, onMatch, aborted(request)) is { } verifying)
         {
-            var finishing = FinishAsync(name.ToArray(), from, record, digest.ToArray(), verifying);
+            var finishing = FinishAsync(ownName, from, record, verifying);
             return new ValueTask<LoginResult>(cached is null ? finishing : RenewAsync(cached, finishing));
         }
 
@@ -91,8 +93,16 @@ public sealed class PasswordAuthenticator
         return new ValueTask<LoginResult>(Count(LoginStatus.TooMany, user: null));
     }
 
-    private async Task<LoginResult> FinishAsync(
-        byte[] name, ClientKey from, UserRecord? record, byte[] digest, Task<bool> verifying)
+    /// <summary>In a long queue, each caller may time out during its verification. Its retry must then find the result.</summary>
+    private Action CacheWhenCalled(byte[] name, UserRecord? record, byte[] digest) => () =>
+    {
+        if (record is not null && _records.PeekUser(name) == record) // A newer record has a different digest key.
+        {
+            _digests.Add(record, name, digest);
+        }
+    };
+
+    private async Task<LoginResult> FinishAsync(byte[] name, ClientKey from, UserRecord? record, Task<bool> verifying)
     {
         var isMatch = await verifying;
 
@@ -101,11 +111,6 @@ public sealed class PasswordAuthenticator
             || current.User.PasswordHash != record.User.PasswordHash)
         {
             return Count(LoginStatus.Refused, user: null);
-        }
-
-        if (current == record) // A newer record has a different digest key.
-        {
-            _digests.Add(record, name, digest);
         }
 
         _known.Record(current.User.Name, from, _time.GetTimestamp());

@@ -61,17 +61,29 @@ public sealed class LongWorkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_read_canceled_while_queued_is_not_executed()
+    public async Task Calls_that_are_canceled_while_queued_end_at_once_and_the_others_keep_their_turn()
     {
         await PutAsync(ManyKeys, bytes: 64);
         await BlockThreadsAsync(10, 100, 1000);
         using var cancellation = new CancellationTokenSource();
-        var range = _calls.RangeAsync(All, cancellation.Token);
+        IMessage[] requests =
+        [
+            All, All, All, new HashKVRequest(), new LeaseTimeToLiveRequest { ID = Lease, Keys = true },
+            new AuthUserAddRequest { Name = "u", Password = "pw" },
+        ];
+        var first = _calls.RangeAsync(All, CancellationToken.None);
+        var canceled = Array.ConvertAll(requests, request => _calls.CallAsync<IMessage>(request, cancellation.Token));
+        var last = _calls.RangeAsync(All, CancellationToken.None);
 
         await cancellation.CancelAsync();
-        _release.SetResult();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => range);
+        foreach (var call in canceled)
+        {
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call.WaitAsync(TimeSpan.FromSeconds(20)));
+        }
+
+        _release.SetResult();
+        Assert.All(await Task.WhenAll(first, last), static listing => Assert.Equal(ManyKeys, listing.Count));
     }
 
     [Fact]

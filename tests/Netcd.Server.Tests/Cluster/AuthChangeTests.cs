@@ -46,6 +46,23 @@ public sealed class AuthChangeTests
         Assert.Equal(Enumerable.Range(0, 12).Select(i => $"/{i}").Order(StringComparer.Ordinal), role.Permissions.Read.AsEnumerable());
     }
 
+    [Fact]
+    public async Task Changes_that_queue_without_a_quorum_do_not_take_a_timeout_each()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
+        var (member, changes) = (cluster["a"], Changes(cluster["a"]));
+        cluster.Network.Isolate(member.Id);
+        var startedAt = cluster.Clock.GetTimestamp();
+
+        var queued = Enumerable.Range(0, 6).Select(i => changes.CreateRoleAsync(new V2Role { Name = $"r{i}" })).ToArray();
+
+        Assert.All(await cluster.TickUntilDoneAsync(Task.WhenAll(queued)), static r => Assert.IsType<V2AuthResult<V2Role>.Failed>(r));
+        Assert.InRange(cluster.Clock.GetElapsedTime(startedAt), TimeSpan.Zero, member.RequestTimeout * 4);
+        cluster.Network.Reconnect(member.Id);
+        await cluster.TickAsync(count: 50);
+        AssertDone(await cluster.TickUntilDoneAsync(changes.CreateRoleAsync(new V2Role { Name = "later" })));
+    }
+
     private static V2AuthAdmin Changes(Member member) => new(member.Proposals, member.V2AuthRecords, NullLogger.Instance);
 
     private static void AssertDone<T>(V2AuthResult<T> result) => Assert.IsType<V2AuthResult<T>.Done>(result);

@@ -24,8 +24,6 @@ internal sealed class AuthCalls(
     /// <summary>The longest key of bbolt. A longer name would stop an etcd that applies the entry.</summary>
     private const int NameBytesMax = 32 * 1024;
 
-    private const long BcryptNs = 100_000_000;
-
     private V3AuthState Auth => member.V3.Store.Auth;
 
     /// <summary>Whether anybody may ask if authentication is on.</summary>
@@ -60,7 +58,7 @@ internal sealed class AuthCalls(
     public async ValueTask<V3Response> AddUserAsync(V3AuthChange request, V3Call call) => await ChangeAsync(
         request.NoPassword
             ? request with { Password = default, HashedPassword = "" }
-            : request with { HashedPassword = await HashAsync(request.Password) },
+            : request with { HashedPassword = await HashAsync(request.Password, call) },
         call);
 
     public async ValueTask<V3Response> ChangePasswordAsync(V3AuthChange request, V3Call call)
@@ -68,7 +66,7 @@ internal sealed class AuthCalls(
         // etcd 3.4 would hash an empty clear text, and let the user in without a password. So it gets one that nobody knows.
         var isKnown = !request.Password.IsEmpty;
         var password = isKnown ? request.Password : Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(stringLength: 64));
-        var hash = isKnown ? await HashAsync(password)
+        var hash = isKnown ? await HashAsync(password, call)
             : request.HashedPassword.Length > 0 ? request.HashedPassword
             : Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.CreateDummy()));
         return await ChangeAsync(request with { Password = password, HashedPassword = hash }, call);
@@ -131,14 +129,14 @@ internal sealed class AuthCalls(
     private bool HasRole(string? name, string role) => Auth.Users.TryGetValue(name ?? "", out var user) && user.Roles.Contains(role);
 
     /// <summary>Returns the base64 of a new bcrypt hash.</summary>
-    private async ValueTask<string> HashAsync(ReadOnlyMemory<byte> password)
+    private async ValueTask<string> HashAsync(ReadOnlyMemory<byte> password, V3Call call)
     {
         if (password.Length > PasswordHash.KeyBytesMax)
         {
             throw RpcErrors.PasswordTooLong();
         }
 
-        await new LongWork(BcryptNs);
+        await LongWork.ForPasswordHash.Unless(call.CancellationToken);
         return Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.Create(password.Span, options.BcryptCost)));
     }
 }

@@ -27,7 +27,7 @@ internal sealed class KvCalls(
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, isCurrent: false, call);
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
-        await PrefetchAsync(request);
+        await PrefetchAsync(request, call);
         return await raft.ProposeKeysAsync(request, completeInline: true, call);
     }
 
@@ -57,7 +57,7 @@ internal sealed class KvCalls(
 
     private async ValueTask<V3Result> TxnAsync(TxnRequest request, bool completeInline, V3Call call)
     {
-        await KvWorkEstimate.ToCheck(request);
+        await KvWorkEstimate.ToCheck(request).Unless(call.CancellationToken);
         KvRequestValidator.Check(request, options.TxnOpsMax);
         V3Result result;
         if (request.IsReadOnly)
@@ -75,7 +75,7 @@ internal sealed class KvCalls(
 
             await AuthorizeAsync(request, isCurrent: isOnlyCheck, call);
             using var space = await quota.ReserveAsync(request, call.CancellationToken);
-            if (await PrefetchAsync(request) == PrefetchResult.TooLarge)
+            if (await PrefetchAsync(request, call) == PrefetchResult.TooLarge)
             {
                 throw RpcErrors.TxnScansTooMuch();
             }
@@ -100,7 +100,7 @@ internal sealed class KvCalls(
     private async ValueTask CheckRevisionsAsync(TxnRequest request, V3Call call)
     {
         await raft.WaitForReadIndexAsync(call);
-        await KvWorkEstimate.ForRead(member.V3.Store, request);
+        await KvWorkEstimate.ForRead(member.V3.Store, request).Unless(call.CancellationToken);
         if (member.V3.Store.FindError(request) is { } error)
         {
             throw RpcErrors.Of(error);
@@ -118,8 +118,8 @@ internal sealed class KvCalls(
         var store = member.V3.Store;
         var auth = store.Auth;
         await AuthorizeAsync(request, isCurrent: true, call);
-        await PrefetchAsync(request);
-        await call.Requester.Schedule(KvWorkEstimate.ForRead(store, request));
+        await PrefetchAsync(request, call);
+        await call.Requester.Schedule(KvWorkEstimate.ForRead(store, request)).Unless(call.CancellationToken);
         call.CancellationToken.ThrowIfCancellationRequested();
         var startedAt = member.Clock.GetTimestamp();
         var read = request is TxnRequest txn ? store.Read(txn) : store.Range((RangeRequest)request);
@@ -139,16 +139,16 @@ internal sealed class KvCalls(
     }
 
     /// <summary>Reads the values that decide a request on a thread of its own, so that no shared thread waits for them.</summary>
-    private ValueTask<PrefetchResult> PrefetchAsync(MvccRequest request)
+    private ValueTask<PrefetchResult> PrefetchAsync(MvccRequest request, V3Call call)
     {
         var result = member.V3.Store.Prefetch(request, mayBlock: false);
-        return result == PrefetchResult.WouldBlock ? ReadFromDiskAsync() : new(result);
+        return result == PrefetchResult.WouldBlock ? ReadFromDiskAsync(request, call) : new(result);
+    }
 
-        async ValueTask<PrefetchResult> ReadFromDiskAsync()
-        {
-            await LongWork.ForDisk;
-            return member.V3.Store.Prefetch(request, mayBlock: true);
-        }
+    private async ValueTask<PrefetchResult> ReadFromDiskAsync(MvccRequest request, V3Call call)
+    {
+        await LongWork.ForDisk.Unless(call.CancellationToken);
+        return member.V3.Store.Prefetch(request, mayBlock: true);
     }
 
     /// <summary>Checks the permissions, and only then the scan limit, which reveals how many keys there are.</summary>

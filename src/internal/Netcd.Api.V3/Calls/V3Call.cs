@@ -98,6 +98,7 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
         method.Metrics.CountSent();
         Requester.CountResponse(response.Length);
         response.Requester = Requester;
+        response.CancellationToken = CancellationToken;
         return transport.SendAsync(response, CancellationToken);
     }
 

@@ -17,6 +17,9 @@ internal abstract class V3Response
     /// <summary>In whose turn the chunks after the first are encoded.</summary>
     public Requester Requester { get; set; }
 
+    /// <summary>Ends the wait for a thread that reads values from the disk.</summary>
+    public CancellationToken CancellationToken { get; set; }
+
     /// <summary>The buffer size that <see cref="WriteChunkAsync"/> needs.</summary>
     public int NextChunkBytes => Length - _written <= ChunkBytes ? (int)(Length - _written) : Math.Max(ChunkBytes, NextItemBytes);
 
@@ -44,7 +47,7 @@ internal abstract class V3Response
 
     private async ValueTask<int> WriteFromDiskAsync(Memory<byte> buffer, int start)
     {
-        await LongWork.ForDisk;
+        await LongWork.ForDisk.Unless(CancellationToken);
         TryWriteItems(buffer.Span[start..], mayBlock: true, out var length);
         return start + length;
     }

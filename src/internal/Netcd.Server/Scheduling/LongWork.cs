@@ -40,6 +40,9 @@ public readonly record struct LongWork : INotifyCompletion
     /// <summary>For work that waits for the disk.</summary>
     public static LongWork ForDisk => new() { CostClass = Disk };
 
+    /// <summary>For bcrypt.</summary>
+    public static LongWork ForPasswordHash => new(estimateNs: 100 * NsPerMs);
+
     private int CostClass { get; init; }
 
     private long EstimateNs { get; }
@@ -47,6 +50,8 @@ public readonly record struct LongWork : INotifyCompletion
     private object? Client { get; init; }
 
     private int Connection { get; init; }
+
+    private CancellationToken Cancellation { get; init; }
 
     public bool IsCompleted => CostClass == Inline || (_threadCostClass == Disk ? CostClass == Disk : CostClass <= _threadCostClass);
 
@@ -58,19 +63,22 @@ public readonly record struct LongWork : INotifyCompletion
     /// <summary>Names whose work it is. Clients, and the connections of each, share the threads equally.</summary>
     public LongWork For(object? client, int connection) => this with { Client = client, Connection = connection };
 
+    /// <summary>Makes the await throw if the caller leaves before the work has a thread. Short work never waits, and ignores it.</summary>
+    public LongWork Unless(CancellationToken cancellationToken) =>
+        CostClass == Inline ? this : this with { Cancellation = cancellationToken };
+
     public LongWork GetAwaiter() => this;
 
     public void OnCompleted(Action continuation) => Lanes[CostClass - 1].Start(this, continuation);
 
-    public void GetResult()
-    {
-    }
+    public void GetResult() => Cancellation.ThrowIfCancellationRequested();
 
     /// <summary>The threads of one cost class, and the work that waits for them.</summary>
     private sealed class Lane(int costClass, int threadsMax)
     {
         private readonly Lock _gate = new();
-        private readonly ClientQueue<Action> _waiting = new();
+        private ClientQueue<Waiter> _waiting = new();
+        private int _canceledCount; // They are still in the queue.
         private int _threads;
 
         public void Start(LongWork work, Action continuation)
@@ -79,7 +87,9 @@ public readonly record struct LongWork : INotifyCompletion
             {
                 if (_threads == threadsMax)
                 {
-                    _waiting.Enqueue(work.Client ?? this, work.Connection, continuation, Math.Clamp(work.EstimateNs, 1, int.MaxValue));
+                    var waiter = new Waiter(work) { Continuation = continuation };
+                    Enqueue(waiter);
+                    waiter.Registration = work.Cancellation.UnsafeRegister(_ => Cancel(waiter), state: null);
                     return;
                 }
 
@@ -93,6 +103,42 @@ public readonly record struct LongWork : INotifyCompletion
             catch (OutOfMemoryException)
             {
                 _ = Task.Run(() => Run(continuation)); // The process cannot start more threads.
+            }
+        }
+
+        private void Enqueue(Waiter waiter) => _waiting.Enqueue(
+            waiter.Work.Client ?? this, waiter.Work.Connection, waiter, Math.Clamp(waiter.Work.EstimateNs, 1, int.MaxValue));
+
+        /// <summary>Ends the call at once. Behind a disk that hangs, each retry would otherwise keep its request.</summary>
+        private void Cancel(Waiter waiter)
+        {
+            lock (_gate)
+            {
+                if (waiter.Continuation is not { } continuation)
+                {
+                    return;
+                }
+
+                waiter.Continuation = null;
+                ThreadPool.UnsafeQueueUserWorkItem(static resume => resume(), continuation, preferLocal: false);
+                if (++_canceledCount > _waiting.Count / 2)
+                {
+                    RemoveCanceled();
+                }
+            }
+        }
+
+        private void RemoveCanceled()
+        {
+            var all = _waiting;
+            _waiting = new();
+            _canceledCount = 0;
+            while (all.TryDequeue(out var waiter))
+            {
+                if (waiter.Continuation is not null)
+                {
+                    Enqueue(waiter);
+                }
             }
         }
 
@@ -111,14 +157,29 @@ public readonly record struct LongWork : INotifyCompletion
         {
             lock (_gate)
             {
-                if (_waiting.TryDequeue(out var next))
+                for (; _waiting.TryDequeue(out var next); _canceledCount--)
                 {
-                    return next;
+                    if (next.Continuation is { } continuation)
+                    {
+                        next.Continuation = null;
+                        next.Registration.Unregister();
+                        return continuation;
+                    }
                 }
 
                 _threads--;
                 return null;
             }
         }
+    }
+
+    private sealed class Waiter(LongWork work)
+    {
+        public LongWork Work => work;
+
+        /// <summary>Null once it is taken or canceled.</summary>
+        public Action? Continuation { get; set; }
+
+        public CancellationTokenRegistration Registration { get; set; }
     }
 }

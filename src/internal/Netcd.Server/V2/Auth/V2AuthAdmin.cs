@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Server.Admission;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.V2.Auth;
 
@@ -14,8 +15,13 @@ namespace Netcd.Server.V2.Auth;
 /// </summary>
 public sealed class V2AuthAdmin(Proposer proposals, V2AuthRecords records, ILogger logger)
 {
+    /// <summary>A change fails unbegun if so many have failed while it waited. A single failure may be just a leader change.</summary>
+    private const int FailuresAheadMax = 2;
+
     private readonly V2AuthCommands _commands = new(proposals, records);
     private Task _previousChange = Task.CompletedTask;
+    private ProposalResult.Failed _lastFailure = ProposalResult.TimedOut;
+    private int _failureCount;
 
     public Task<V2AuthResult<bool>> EnableAsync() => SerializeAsync(async () =>
     {
@@ -228,19 +234,30 @@ public sealed class V2AuthAdmin(Proposer proposals, V2AuthRecords records, ILogg
 
     private UserAccount? FindUser(string name) => records.FindUser(Encoding.UTF8.GetBytes(name))?.User;
 
-    private static Task<string> HashAsync(ReadOnlyMemory<byte> password) =>
-        Task.Run(() => PasswordHash.Create(password.Span));
+    private static async Task<string> HashAsync(ReadOnlyMemory<byte> password)
+    {
+        await LongWork.ForPasswordHash;
+        return PasswordHash.Create(password.Span);
+    }
 
     private async Task<V2AuthResult<T>> SerializeAsync<T>(Func<Task<V2AuthResult<T>>> change)
     {
         var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var failuresBefore = Volatile.Read(ref _failureCount);
         await Interlocked.Exchange(ref _previousChange, completion.Task);
         try
         {
-            return await change();
+            // Without a quorum, each queued change would take a timeout of its own, and apply long after its client has left.
+            return _failureCount - failuresBefore < FailuresAheadMax ? await change() : new V2AuthResult<T>.Failed(_lastFailure);
         }
         catch (V2AuthNotReplicatedException exception)
         {
+            if (!exception.Failure.IsRefusal)
+            {
+                _lastFailure = exception.Failure;
+                _failureCount++;
+            }
+
             return new V2AuthResult<T>.Failed(exception.Failure);
         }
         finally

@@ -45,8 +45,7 @@ public sealed class KeyHashes
     /// <summary>Hashes the store up to a revision, or returns why that is impossible. Thread-safe.</summary>
     internal async ValueTask<(MvccHash? Hash, V3Error Error)> ComputeAsync(long revision, CancellationToken cancellationToken)
     {
-        await FullScan;
-        cancellationToken.ThrowIfCancellationRequested();
+        await FullScan.Unless(cancellationToken);
         var startedAt = _time.GetTimestamp();
         try
         {

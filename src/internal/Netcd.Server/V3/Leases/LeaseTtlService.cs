@@ -138,13 +138,13 @@ public sealed class LeaseTtlService
     /// <summary>Reads a lease's TTL if this member is the leader. Otherwise returns null.</summary>
     private async ValueTask<LeaseTtl?> ReadLocalAsync(long lease, bool withKeys, CancellationToken cancellationToken)
     {
-        if (withKeys && _clocks.IsRunning)
+        if (!await ConfirmLeadAsync(cancellationToken))
         {
-            await LongWork.ForResponse(_revisions.Leases.CountKeysOf(lease), bytes: 0);
-            cancellationToken.ThrowIfCancellationRequested();
+            return null;
         }
 
-        return await ConfirmLeadAsync(cancellationToken) ? Find() : null;
+        await LongWork.ForResponse(withKeys ? _revisions.Leases.CountKeysOf(lease) : 0, bytes: 0).Unless(cancellationToken);
+        return Find();
 
         // Read the keys first: if the lease still exists afterwards, they were its keys.
         LeaseTtl? Find()

@@ -94,6 +94,25 @@ public sealed class QuotaCallTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Writes_that_wait_for_space_share_one_timer_and_outlast_those_that_leave()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = 1_000_000 }, "a");
+        Assert.Equal("OK", await ResultAsync(TxnAsync(Put("k", 1))));
+        var inFlight = _leader.V3.Quota.TryReserve(975_000)!.Value; // The store is all but empty.
+        using var cancellation = new CancellationTokenSource();
+        var (calls, request) = (Calls, new TxnRequest { Success = { Put("k", 8000) } });
+
+        Task[] writes = [.. Enumerable.Range(0, 100).Select(i => calls.TxnAsync(request, i < 50 ? cancellation.Token : default))];
+
+        Assert.DoesNotContain(writes, static write => write.IsCompleted);
+        Assert.InRange(_cluster.Clock.ListDueTimes().Count(static due => due == TimeSpan.FromMilliseconds(5)), 1, 2);
+        await cancellation.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(writes[..50]));
+        inFlight.Dispose();
+        Assert.Equal("OK", await ResultAsync(Task.WhenAll(writes[50..])));
+    }
+
+    [Fact]
     public async Task Concurrent_requests_that_write_nothing_raise_no_alarm()
     {
         await FoundAsync(static options => options with { QuotaBytes = 100_000 }, "a", "b", "c");

@@ -10,6 +10,15 @@ public sealed class TestClock(DateTimeOffset start) : TimeProvider
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
+    /// <summary>The time until each timer that is set fires.</summary>
+    public TimeSpan[] ListDueTimes()
+    {
+        lock (_gate)
+        {
+            return [.. _timers.Where(static timer => timer.DueAt != long.MaxValue).Select(timer => new TimeSpan(timer.DueAt - _timestamp))];
+        }
+    }
+
     public override DateTimeOffset GetUtcNow()
     {
         lock (_gate)

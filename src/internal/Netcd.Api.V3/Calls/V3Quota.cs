@@ -39,8 +39,25 @@ internal sealed class V3Quota(Member member)
             throw RpcErrors.Of(failed);
         }
 
+        if (await PollInTurnAsync(bytes, cancellationToken) is { } reservation)
+        {
+            return reservation;
+        }
+
+        if (!member.V3.Quota.IsAlarmActive)
+        {
+            await member.V3.Quota.RaiseAlarmAsync(bytes).WaitAsync(cancellationToken); // After the turn, so that the waiters share it.
+        }
+
+        throw RpcErrors.Of(V3Error.NoSpace);
+    }
+
+    /// <summary>Returns null if the write will not fit. The writes ahead time out first, so the turn comes in time.</summary>
+    private async ValueTask<SpaceReservation?> PollInTurnAsync(long bytes, CancellationToken cancellationToken)
+    {
         var quota = member.V3.Quota;
         var startedAt = member.Clock.GetTimestamp();
+        using var turn = await quota.Waiters.EnterAsync(cancellationToken);
         while (!quota.IsAlarmActive)
         {
             if (quota.TryReserve(bytes) is { } reservation)
@@ -50,7 +67,6 @@ internal sealed class V3Quota(Member member)
 
             if (!quota.Fits(bytes) && !quota.TryMakeRoom(bytes))
             {
-                await quota.RaiseAlarmAsync(bytes).WaitAsync(cancellationToken);
                 break;
             }
 
@@ -68,7 +84,7 @@ internal sealed class V3Quota(Member member)
             await Task.Delay(RetryInterval, member.Clock, cancellationToken);
         }
 
-        throw RpcErrors.Of(V3Error.NoSpace);
+        return null;
     }
 
     /// <summary>A transaction costs as much as its larger branch. Unlike in etcd, nested transactions and kept values count.</summary>

@@ -8,6 +8,7 @@ using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Server.V3.Compaction;
 using Netcd.Store.V2;
 using Netcd.Wire;
@@ -40,7 +41,11 @@ public sealed class StorageQuota
         (_membership, _store, _v2, _counts, _proposals, _logger) = (membership, store, v2, counts, proposals, logger);
         (Bytes, _memory) = (options.EffectiveQuotaBytes, options.Memory);
         _compaction = options.CompactsNearQuota ? new QuotaCompaction(store, proposals, logger) : null;
+        Waiters = new TurnQueue(options.Threads.CompletionOptions);
     }
+
+    /// <summary>The writes that wait for space. Only the first one polls.</summary>
+    public TurnQueue Waiters { get; }
 
     /// <summary>The quota in effect; negative if there is none.</summary>
     public long Bytes { get; }

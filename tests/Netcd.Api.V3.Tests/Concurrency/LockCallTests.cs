@@ -103,6 +103,45 @@ public sealed class LockCallTests : ContenderTestBase
     }
 
     [Fact]
+    public async Task Waiters_that_leave_together_compare_no_range()
+    {
+        await LockAsync(Leader, lease: 1);
+        using var cancellation = new CancellationTokenSource();
+        Task[] waiting = [.. Enumerable.Range(2, 3).Select(lease => LockAsync(Follower, lease, cancellationToken: cancellation.Token))];
+        await KeysAsync(Follower);
+        var hasRange = false;
+        Cluster.Network.ShouldDrop = message =>
+        {
+            hasRange |= message.Entries.Any(static entry => entry.Data.Span.IndexOf("\u0004\u0002n0"u8) >= 0); // The field range_end.
+            return false;
+        };
+
+        await cancellation.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(waiting));
+        Assert.Equal(["n/1"], await KeysAsync(Leader));
+        Assert.False(hasRange);
+    }
+
+    [Fact]
+    public async Task A_canceled_waiter_leaves_although_the_holder_has_changed_unseen()
+    {
+        await QueueBehindHolderAsync();
+        using var cancellation = new CancellationTokenSource();
+        var abandoned = LockAsync(Follower, lease: 3, cancellationToken: cancellation.Token);
+        await KeysAsync(Follower);
+        Cluster.Network.ShouldDrop = message => message.To == Follower.Id;
+        await UnlockAsync("n/1");
+
+        await cancellation.CancelAsync();
+        await Cluster.TickAsync(count: 1);
+        Cluster.Network.ShouldDrop = static _ => false;
+
+        await Cluster.TickUntilDoneAsync(Assert.ThrowsAnyAsync<OperationCanceledException>(() => abandoned));
+        Assert.Equal(["n/2"], await KeysAsync(Leader));
+    }
+
+    [Fact]
     public async Task The_holder_may_lock_again_and_keeps_the_lock_if_it_cancels_that()
     {
         var first = await LockAsync(Leader, lease: 1);

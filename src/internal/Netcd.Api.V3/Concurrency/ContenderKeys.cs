@@ -15,6 +15,9 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
 {
     private const long DefaultTtlSeconds = 60;
 
+    /// <summary>How often a leaving waiter compares only the first key, before it compares them all.</summary>
+    private const int ShortLeavesMax = 2;
+
     /// <summary>etcd looks for expired leases every 500 ms. A lease of one second that outlives this has been renewed.</summary>
     private static readonly TimeSpan EtcdRevokesWithin = TimeSpan.FromSeconds(2);
 
@@ -56,13 +59,14 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         var created = await RunToCompletionAsync(create, call);
         var existing = created.Succeeded ? null : KeyValue.Parser.ParseFrom(((V3Result.Found)created.Results[0]).Keys[0].ReadStored());
         var waiter = new QueueWaiter(new Contender(key, existing?.CreateRevision ?? created.Revision));
+        if (value is not null && existing is not null && existing.Value != value)
+        {
+            await ReplaceAsync(waiter.Contender, value, lease, call);
+        }
+
+        using var subscription = queues.Subscribe(name, waiter);
         try
         {
-            if (value is not null && existing is not null && existing.Value != value)
-            {
-                await ReplaceAsync(waiter.Contender, value, lease, call);
-            }
-
             if (!await WaitForTurnAsync(name, waiter, call))
             {
                 return null;
@@ -80,7 +84,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException && (created.Succeeded || waiter.HasWaited))
         {
-            await TryLeaveQueueAsync(name, waiter.Contender, call);
+            await TryLeaveQueueAsync(name, waiter, subscription, call);
             throw;
         }
     }
@@ -115,7 +119,6 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
     /// <summary>Returns whether the key has become the first, as far as this member knows.</summary>
     private async Task<bool> WaitForTurnAsync(ByteString name, QueueWaiter waiter, V3Call call)
     {
-        using var subscription = queues.Subscribe(name, waiter);
         while (true)
         {
             var (changed, position) = (waiter.Changed, waiter.Position);
@@ -178,7 +181,35 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
     }
 
     /// <summary>Deletes a key unless it is the first: by now, the client may hold the lock through a retry at another member.</summary>
-    private async Task TryLeaveQueueAsync(ByteString name, Contender contender, V3Call call)
+    /// <remarks>Any older key proves that it is not. Comparing all keys would cost n² when n waiters time out.</remarks>
+    private async Task TryLeaveQueueAsync(ByteString name, QueueWaiter waiter, ContenderQueues.Subscription queue, V3Call call)
+    {
+        var own = waiter.Contender;
+        try
+        {
+            for (var attempt = 0; waiter.Position is QueuePosition.Unknown or QueuePosition.Behind; attempt++)
+            {
+                var first = queue.First;
+                if (attempt == ShortLeavesMax || first.Key is null || first.CreateRevision >= own.CreateRevision)
+                {
+                    await RunToCompletionAsync(DeleteUnlessFirst(name, own), call);
+                    return;
+                }
+
+                var ifBehind = IfCreatedAt(own, new RequestOp { RequestTxn = IfCreatedAt(first, Delete(own.Key)) });
+                if (await RunToCompletionAsync(ifBehind, call) is not { Succeeded: true, Results: [V3Result.Txn { Succeeded: false }] })
+                {
+                    return;
+                }
+            }
+        }
+        catch (RpcException)
+        {
+            // The caller gets the original failure, and the key ends with its lease.
+        }
+    }
+
+    private static TxnRequest DeleteUnlessFirst(ByteString name, Contender contender)
     {
         var all = Contender.RangeOf(name);
         var isFirst = new Compare
@@ -190,14 +221,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
             CreateRevision = contender.CreateRevision - 1,
         };
         var unlessFirst = new TxnRequest { Compare = { isFirst }, Failure = { Delete(contender.Key) } };
-        try
-        {
-            await RunToCompletionAsync(IfCreatedAt(contender, new RequestOp { RequestTxn = unlessFirst }), call);
-        }
-        catch (RpcException)
-        {
-            // The caller gets the original failure, and the key ends with its lease.
-        }
+        return IfCreatedAt(contender, new RequestOp { RequestTxn = unlessFirst });
     }
 
     /// <summary>Ignores the cancellation of the call, which would leave the outcome unknown. The proposal's timeout still holds.</summary>

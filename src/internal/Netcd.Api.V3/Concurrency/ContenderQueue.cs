@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Responses;
@@ -26,6 +27,10 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
     private long _revision;
     private bool _needsLoad = true;
     private volatile bool _isClosed;
+    private volatile StrongBox<Contender> _first = new();
+
+    /// <summary>A key that was the first a moment ago. The default if there was none.</summary>
+    public Contender First => _first.Value;
 
     /// <summary>Adds a subscriber. This member must have applied a waiter's key.</summary>
     public void Add(QueueSubscriber subscriber) => Post(subscriber, isAdded: true);
@@ -98,6 +103,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
             Load();
         }
 
+        _first = new(_ordered.Min);
         Locate(_ordered.Min.CreateRevision);
     }
 

@@ -11,7 +11,7 @@ internal sealed class ContenderQueues(MvccReader store, ResponseHeaders headers,
     private readonly Dictionary<ByteString, (ContenderQueue Queue, int Subscribers)> _byName = [];
 
     /// <summary>Subscribes to the queue of a name, until the result is disposed of.</summary>
-    public IDisposable Subscribe(ByteString name, QueueSubscriber subscriber)
+    public Subscription Subscribe(ByteString name, QueueSubscriber subscriber)
     {
         ContenderQueue queue;
         int others;
@@ -29,7 +29,7 @@ internal sealed class ContenderQueues(MvccReader store, ResponseHeaders headers,
             _ = queue.RunAsync(options.WatchQueueBytesMax);
         }
 
-        return new Subscription(this, name, subscriber);
+        return new Subscription(this, name, queue, subscriber);
     }
 
     private void Unsubscribe(ByteString name, QueueSubscriber subscriber)
@@ -50,8 +50,12 @@ internal sealed class ContenderQueues(MvccReader store, ResponseHeaders headers,
         }
     }
 
-    private sealed class Subscription(ContenderQueues queues, ByteString name, QueueSubscriber subscriber) : IDisposable
+    internal sealed class Subscription(ContenderQueues queues, ByteString name, ContenderQueue queue, QueueSubscriber subscriber)
+        : IDisposable
     {
+        /// <inheritdoc cref="ContenderQueue.First"/>
+        public Contender First => queue.First;
+
         public void Dispose() => queues.Unsubscribe(name, subscriber);
     }
 }

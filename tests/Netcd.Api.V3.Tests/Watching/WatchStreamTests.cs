@@ -73,6 +73,28 @@ public sealed class WatchStreamTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_compaction_after_an_overflow_ends_only_the_watches_that_have_missed_compacted_events()
+    {
+        Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 1 });
+        Create(new WatchCreateRequest { Key = Text("late"), WatchId = 2 });
+        Create(new WatchCreateRequest { Key = Text("busy"), WatchId = 3 });
+        RequestProgress();
+
+        var responses = await ReadUntilAsync(IsProgress, async response =>
+        {
+            if (response is { Created: true, WatchId: 3 })
+            {
+                await PutAsync("busy", count: 30);
+                await CompactAsync();
+                await PutAsync("late", count: 2);
+            }
+        });
+
+        Assert.Equal([3], responses.Where(static response => response.Canceled).Select(static response => response.WatchId));
+        Assert.Equal([32, 33], RevisionsOf(responses, id: 2));
+    }
+
+    [Fact]
     public async Task An_idle_watch_gets_progress_notifications_during_continuous_writes()
     {
         Create(new WatchCreateRequest { Key = Text("busy"), WatchId = 1 });

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Netcd.Mvcc.History;
 using Netcd.Mvcc.Watching;
 
 namespace Netcd.Mvcc.Tests.Watching;
@@ -78,6 +80,23 @@ public sealed class ChangeFeedTests : IDisposable
         Assert.Equal([keys, 1], batch.Revisions.Select(static changes => changes.Count));
         Assert.Equal($"{keys + 2}.7 a000007 deleted was a000007=v (9 9 v1)", Text.Of(batch.Revisions[0][7]));
         Assert.Same(batch.Revisions[0], Assert.Single(other.Take().Revisions));
+    }
+
+    [Fact]
+    public void A_watched_deletion_of_a_full_store_fits_into_the_fifth_of_the_heap_that_is_left()
+    {
+        for (var i = 0; i < 110_000; i++)
+        {
+            _store.Apply(Text.Put($"a{i:d6}", ""));
+        }
+
+        var storeBytes = _store.ReadSize().MemoryBytes;
+        Take();
+
+        _store.Apply(Text.Delete("a", "b"));
+
+        var listBytes = Assert.Single(_feed.Take().Revisions).Count * Unsafe.SizeOf<MvccChange>();
+        Assert.InRange(listBytes, 1, storeBytes / 5); // A quarter would take all of it.
     }
 
     [Fact]

@@ -68,6 +68,40 @@ internal sealed class WatchSet : IDisposable
         _unsynced.Add(watch);
     }
 
+    /// <summary>Sends the watches that have missed changes to the history. The others stay synced, so no compaction ends them.</summary>
+    public void MarkMissed(FeedBatch batch)
+    {
+        if (batch.MissedRanges is { } ranges)
+        {
+            foreach (var (range, missed) in ranges)
+            {
+                if (_byKeys.Search(range.Keys) is { } watches)
+                {
+                    foreach (var watch in watches)
+                    {
+                        Mark(watch, missed);
+                    }
+                }
+            }
+        }
+        else if (batch.FirstMissed is { } missed && missed < batch.Next)
+        {
+            foreach (var watch in _byId.Values)
+            {
+                Mark(watch, missed);
+            }
+        }
+
+        void Mark(V3Watch watch, long missed)
+        {
+            if (!watch.IsUnsynced && watch.NextRevision < batch.Next)
+            {
+                watch.NextRevision = Math.Max(watch.NextRevision, missed);
+                MarkUnsynced(watch);
+            }
+        }
+    }
+
     public void MarkSynced(V3Watch watch)
     {
         watch.IsUnsynced = false;

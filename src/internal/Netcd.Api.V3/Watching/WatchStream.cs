@@ -10,8 +10,9 @@ namespace Netcd.Api.V3.Watching;
 
 /// <summary>Serves all watches of one client stream on a single task, so that responses stay in order.</summary>
 /// <remarks>
-/// Synced watches share a queue of the revisions that affect them. A watch that starts at a past revision, or whose queue overflowed,
-/// is unsynced: it reads from history until it has caught up with the others. Only a compaction can prevent that.
+/// Synced watches share a queue of the revisions that affect them. A watch that starts at a past revision, or whose changes did
+/// not fit into the queue, is unsynced: it reads from history until it has caught up with the others.
+/// Only a compaction can prevent that.
 /// </remarks>
 internal sealed class WatchStream(
     WatchSet watches, MvccReader revisions, WatchHistoryReader historyReader, WatchAccess access, WatchResponseSender sender,
@@ -279,14 +280,7 @@ internal sealed class WatchStream(
 
         _nextRevision = batch.Next;
         _queuedInPass += batch.Revisions.Count;
-        if (batch.FirstMissed is { } missed && missed < _nextRevision)
-        {
-            foreach (var watch in watches.All.Where(watch => !watch.IsUnsynced && watch.NextRevision < _nextRevision))
-            {
-                watch.NextRevision = Math.Max(watch.NextRevision, missed);
-                watches.MarkUnsynced(watch);
-            }
-        }
+        watches.MarkMissed(batch);
     }
 
     /// <summary>Cancels the watches whose user has lost the permission.</summary>

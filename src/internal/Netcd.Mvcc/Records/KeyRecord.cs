@@ -148,5 +148,8 @@ public readonly struct KeyRecord
         return new KeyRecord(_words.AsSpan(_start, Words).ToArray(), start: 0, _values);
     }
 
+    internal void Deconstruct(out long[] words, out int start, out ValueReader values) =>
+        (words, start, values) = (_words, _start, _values);
+
     internal void CopyTo(Span<long> target) => _words.AsSpan(_start, Words).CopyTo(target);
 }

@@ -17,6 +17,7 @@ public sealed class ChangeFeed : IDisposable
     private long _bytes;
     private long _largestBytes;
     private long? _firstMissed;
+    private Dictionary<RangeItems<ChangeFeed>, long>? _missedRanges;
     private ValueHold? _values;
 
     /// <param name="store">The store to watch.</param>
@@ -54,8 +55,11 @@ public sealed class ChangeFeed : IDisposable
     {
         lock (_feeds.Gate)
         {
-            var batch = new FeedBatch(_revisions ?? [], _firstMissed, _store.CurrentRevision + 1, _values ?? default);
-            (_revisions, _firstMissed, _values) = (null, null, null);
+            var batch = new FeedBatch(_revisions ?? [], _firstMissed, _store.CurrentRevision + 1, _values ?? default)
+            {
+                MissedRanges = _missedRanges,
+            };
+            (_revisions, _firstMissed, _missedRanges, _values) = (null, null, null, null);
             (_bytes, _largestBytes) = (0, 0);
             return batch;
         }
@@ -72,24 +76,37 @@ public sealed class ChangeFeed : IDisposable
     }
 
     /// <summary>Marks the revision as missed if the queue is full or an earlier one was missed. The caller holds the lock.</summary>
-    internal void Enqueue(QueuedRevision revision)
+    /// <returns>False if it was missed.</returns>
+    internal bool TryEnqueue(QueuedRevision revision)
     {
         var largestBytes = Math.Max(_largestBytes, revision.Bytes);
         if (_firstMissed is not null || _bytes + revision.Bytes - largestBytes > _bytesMax)
         {
-            MarkMissedFrom(revision.Changes[0].Record.Main);
-            return;
+            if (_firstMissed is null)
+            {
+                _firstMissed = revision.Changes[0].Record.Main;
+                _missedRanges = [];
+            }
+
+            _wake();
+            return false;
         }
 
         (_revisions ??= []).Add(revision.Changes);
         (_bytes, _largestBytes) = (_bytes + revision.Bytes, largestBytes);
         _values ??= revision.NeedsHold ? _store.HoldValues() : null;
         _wake();
+        return true;
     }
 
+    /// <summary>Records that a revision concerns a range, if this feed has missed it. The caller holds the lock.</summary>
+    internal void RecordIfMissed(RangeItems<ChangeFeed> range, long revision) => _missedRanges?.TryAdd(range, revision);
+
+    /// <summary>Marks all ranges. The caller holds the lock.</summary>
     internal void MarkMissedFrom(long revision)
     {
         _firstMissed ??= revision;
+        _missedRanges = null;
         _wake();
     }
 

@@ -62,7 +62,7 @@ internal sealed class ChangePublisher
         lock (Gate)
         {
             isWatched = FindAffectedFeeds();
-            ClearAndTrim(_affected);
+            ClearFound();
         }
 
         _prepared = isWatched ? ListChanges(view) : null;
@@ -74,12 +74,18 @@ internal sealed class ChangePublisher
         if (!ByKeys.IsEmpty && FindAffectedFeeds())
         {
             var revision = _prepared ?? ListChanges(view);
+            var isMissed = false;
             foreach (var feed in _affected)
             {
-                feed.Enqueue(revision);
+                isMissed |= !feed.TryEnqueue(revision);
             }
 
-            ClearAndTrim(_affected);
+            if (isMissed)
+            {
+                RecordMissedRanges(revision.Changes[0].Record.Main);
+            }
+
+            ClearFound();
         }
 
         _written.Clear();
@@ -130,8 +136,24 @@ internal sealed class ChangePublisher
             }
         }
 
-        ClearAndTrim(_ranges);
         return _affected.Count > 0;
+    }
+
+    private void RecordMissedRanges(long revision)
+    {
+        foreach (var range in _ranges)
+        {
+            foreach (var feed in range)
+            {
+                feed.RecordIfMissed(range, revision);
+            }
+        }
+    }
+
+    private void ClearFound()
+    {
+        ClearAndTrim(_ranges);
+        ClearAndTrim(_affected);
     }
 
     /// <summary>Clearing a set costs O(capacity), so drop the excess capacity that one large revision left.</summary>

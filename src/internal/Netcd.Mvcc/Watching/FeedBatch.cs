@@ -11,5 +11,8 @@ namespace Netcd.Mvcc.Watching;
 public readonly record struct FeedBatch(IReadOnlyList<IReadOnlyList<MvccChange>> Revisions, long? FirstMissed, long Next, ValueHold Values)
     : IDisposable
 {
+    /// <summary>The subscribed ranges that have missed changes, each with its first missed revision. Null if any range may have.</summary>
+    public IReadOnlyDictionary<RangeItems<ChangeFeed>, long>? MissedRanges { get; init; }
+
     public void Dispose() => Values.Dispose();
 }

@@ -66,7 +66,8 @@ public sealed class IntervalTree<T>
         }
     }
 
-    private RangeItems<T>? Search(KeyRange keys)
+    /// <summary>Returns the items of exactly this range, or null.</summary>
+    public RangeItems<T>? Search(KeyRange keys)
     {
         var node = _root;
         while (node is not null && Compare(keys, node.Keys) is not 0 and var order)

@@ -78,6 +78,11 @@ public abstract class V2StoreReader
     /// <summary>Whether the replicated event history has a change at or below a path.</summary>
     public bool HasEventWithin(KeyPath path) => Hub.HasEventWithin(path);
 
+    /// <summary>Returns at most how many events <see cref="Watch"/> reads from the history.</summary>
+    public long CountEventsSince(ulong sinceIndex) => sinceIndex == 0 || sinceIndex > CurrentIndex
+        ? 0
+        : (long)Math.Min(CurrentIndex - sinceIndex + 1, (ulong)Hub.ExtendedHistory.CountMax + EventHistory.DefaultCapacity);
+
     /// <summary>Starts a watch. The caller must dispose the watcher.</summary>
     /// <param name="path">The key to watch, which need not exist.</param>
     /// <param name="recursive">Whether to watch its descendants too.</param>

@@ -55,7 +55,7 @@ public sealed class StreamTests
         using var stream = await OpenAsync(server, "/v2/keys/big?wait=true&stream=true");
         var value = "value=" + new string('v', 200_000);
 
-        // The stream is never read, so first the socket buffers fill up, then the server's queue of 100 events.
+        // The stream is never read, so first the socket buffers fill up, then the server's queue.
         await Poll.UntilAsync(
             "the slow watcher is gone",
             async () =>

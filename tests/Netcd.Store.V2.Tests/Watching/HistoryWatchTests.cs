@@ -50,12 +50,12 @@ public class HistoryWatchTests
     {
         Write(count: 1000);
         using var watcher = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 1);
-        Write(count: V2Watcher.QueueEventsMax);
+        Write(count: V2Watcher.QueueEventsMin);
 
         var received = StoreDriver.Drain(watcher);
 
         Assert.False(watcher.Overflowed);
-        Assert.Equal(Enumerable.Range(1, 1000 + V2Watcher.QueueEventsMax).Select(i => $"{i} set /1/k"), received);
+        Assert.Equal(Enumerable.Range(1, 1000 + V2Watcher.QueueEventsMin).Select(i => $"{i} set /1/k"), received);
     }
 
     [Fact]
@@ -115,6 +115,31 @@ public class HistoryWatchTests
         var refused = Assert.IsType<V2WatchResult.Refused>(
             _store.Store.Watch(StoreDriver.Key("/k"), recursive: false, stream: false, sinceIndex: 300));
         Assert.Equal(301UL, refused.FirstIndex);
+    }
+
+    [Fact]
+    public async Task Watches_from_the_extended_history_miss_nothing_while_it_grows_and_wraps()
+    {
+        const int Kept = 4500;
+        _store.Store.SetHistorySize(Kept);
+        Write(count: 1500);
+        var writing = Task.Run(() => Write(count: 30_000));
+        do
+        {
+            var since = (ulong)Math.Max((long)_store.Store.CurrentIndex - Kept + 200, 1);
+            if (_store.Store.Watch(StoreDriver.Key("/k"), recursive: false, stream: true, since) is V2WatchResult.Watching watching)
+            {
+                using var watcher = watching.Watcher;
+                for (var index = since; index <= watcher.StartIndex; index++)
+                {
+                    Assert.Equal(index, (await watcher.NextAsync(CancellationToken.None))?.Index);
+                }
+            }
+        }
+        while (!writing.IsCompleted);
+
+        await writing;
+        Assert.Equal(Kept, StoreDriver.Drain(_store.Watch("/k", recursive: false, stream: true, sinceIndex: 31_501 - Kept)).Count);
     }
 
     [Fact]

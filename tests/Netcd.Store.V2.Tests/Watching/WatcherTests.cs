@@ -7,6 +7,52 @@ public class WatcherTests
 {
     private readonly StoreDriver _store = new();
 
+    public WatcherTests() => _store.Store.LimitHistory(bytesMax: V2Watcher.QueueEventsMin * 1024);
+
+    [Fact]
+    public void A_watcher_that_is_up_to_date_survives_a_bulk_expiry()
+    {
+        const int Keys = 20_000;
+        var store = new StoreDriver();
+        for (var i = 0; i < Keys; i++)
+        {
+            store.Set($"/d/{i:d5}", "1", ttlSeconds: 1);
+        }
+
+        using var all = store.Watch("/d", recursive: true, stream: true, sinceIndex: 0);
+        using var directory = store.Watch("/d", recursive: false, stream: true, sinceIndex: 0);
+        store.NowNs += StoreDriver.Second;
+        store.Expire();
+        store.DeleteDirectory("/d");
+
+        var deletion = $"{(2 * Keys) + 1} delete /1/d";
+        Assert.Equal([.. Enumerable.Range(0, Keys).Select(i => $"{Keys + i + 1} expire /1/d/{i:d5}"), deletion], StoreDriver.Drain(all));
+        Assert.Equal([deletion], StoreDriver.Drain(directory));
+    }
+
+    [Fact]
+    public void A_burst_costs_no_memory_for_each_watcher()
+    {
+        var (one, thousand) = (MeasureBytes(watchers: 1), MeasureBytes(watchers: 1000));
+
+        Assert.InRange(thousand - one, long.MinValue, 100_000);
+
+        static long MeasureBytes(int watchers)
+        {
+            var store = new StoreDriver();
+            var all = Enumerable.Range(0, watchers).Select(_ => store.Watch("/k", recursive: false, stream: true, sinceIndex: 0)).ToList();
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            for (var i = 0; i < 1000; i++)
+            {
+                store.Set("/k", "1");
+            }
+
+            var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+            Assert.DoesNotContain(all, static watcher => watcher.Overflowed);
+            return bytes;
+        }
+    }
+
     [Fact]
     public async Task A_waiting_reader_gets_the_next_event()
     {
@@ -24,7 +70,7 @@ public class WatcherTests
     public void An_overflow_closes_the_watch_after_the_queued_events()
     {
         using var watcher = Stream();
-        for (var i = 0; i < V2Watcher.QueueEventsMax; i++)
+        for (var i = 0; i < V2Watcher.QueueEventsMin; i++)
         {
             _store.Set("/k", "1");
         }
@@ -37,7 +83,7 @@ public class WatcherTests
         Assert.True(watcher.Overflowed);
         Assert.Equal(0, _store.Store.Statistics.Watchers);
         Assert.Equal(
-            [.. Enumerable.Range(1, V2Watcher.QueueEventsMax).Select(i => $"{i} set /1/k"), null], StoreDriver.Drain(watcher));
+            [.. Enumerable.Range(1, V2Watcher.QueueEventsMin).Select(i => $"{i} set /1/k"), null], StoreDriver.Drain(watcher));
     }
 
     [Fact]
@@ -77,7 +123,7 @@ public class WatcherTests
         using var slow = Stream();
         using var quick = Stream();
         List<string?> received = [];
-        for (var i = 0; i < 3 * V2Watcher.QueueEventsMax; i++)
+        for (var i = 0; i < 3 * V2Watcher.QueueEventsMin; i++)
         {
             _store.Set("/k", "1");
             received.AddRange(StoreDriver.Drain(quick));
@@ -85,7 +131,7 @@ public class WatcherTests
 
         Assert.True(slow.Overflowed);
         Assert.False(quick.Overflowed);
-        Assert.Equal(3 * V2Watcher.QueueEventsMax, received.Count);
+        Assert.Equal(3 * V2Watcher.QueueEventsMin, received.Count);
     }
 
     [Fact]
@@ -94,12 +140,12 @@ public class WatcherTests
         using var watcher = Stream();
         for (var round = 0; round < 5; round++)
         {
-            for (var i = 0; i < V2Watcher.QueueEventsMax; i++)
+            for (var i = 0; i < V2Watcher.QueueEventsMin; i++)
             {
                 _store.Set("/k", "1");
             }
 
-            Assert.Equal(V2Watcher.QueueEventsMax, StoreDriver.Drain(watcher).Count);
+            Assert.Equal(V2Watcher.QueueEventsMin, StoreDriver.Drain(watcher).Count);
         }
 
         Assert.False(watcher.Overflowed);
@@ -139,7 +185,7 @@ public class WatcherTests
     {
         const ulong Last = 20_000;
         using var watcher = Stream();
-        using var mayWrite = new SemaphoreSlim(V2Watcher.QueueEventsMax); // So that the queue never overflows.
+        using var mayWrite = new SemaphoreSlim(V2Watcher.QueueEventsMin); // So that the queue never overflows.
         List<ulong> seen = [];
         var reader = new Thread(() => ReadAsync().GetAwaiter().GetResult());
         reader.Start();
@@ -166,6 +212,7 @@ public class WatcherTests
     public async Task A_watch_that_begins_during_writes_misses_nothing_after_its_start()
     {
         const ulong Last = 5_000;
+        _store.Store.LimitHistory(long.MaxValue);
         var writer = new Thread(() =>
         {
             for (ulong i = 0; i < Last; i++)

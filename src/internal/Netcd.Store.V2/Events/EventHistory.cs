@@ -87,21 +87,6 @@ internal sealed class EventHistory
         _textBytes += added.TextBytes;
     }
 
-    /// <summary>
-    /// Returns, in order, the events from <paramref name="sinceIndex"/> on that match a watch on <paramref name="path"/>.
-    /// </summary>
-    public IEnumerable<StoreEvent> Matches(KeyPath path, bool recursive, ulong sinceIndex)
-    {
-        for (var i = 0; i < Count; i++)
-        {
-            var recorded = At(i);
-            if (recorded.Index >= sinceIndex && IsMatch(recorded, path, recursive))
-            {
-                yield return recorded;
-            }
-        }
-    }
-
     /// <summary>The recorded events after <paramref name="index"/>, in order.</summary>
     public IEnumerable<StoreEvent> After(ulong index)
     {

@@ -9,24 +9,27 @@ namespace Netcd.Store.V2.Watching;
 /// </summary>
 public sealed class V2Watcher : IDisposable, IValueTaskSource<StoreEvent?>
 {
-    /// <summary>The number of queued events at which the watch overflows.</summary>
-    public const int QueueEventsMax = 100;
+    /// <summary>How many events a watch may queue if memory allows. Events come in bursts of thousands.</summary>
+    public const int QueueEventsMax = 100_000;
+
+    /// <summary>How many events any watch may queue, and how many a closed one still delivers.</summary>
+    public const int QueueEventsMin = 100;
 
     /// <summary>The limit on queued key and value bytes. A single event may exceed it.</summary>
     public const int QueueBytesMax = 32 * 1024 * 1024;
 
     private readonly Lock _lock = new();
     private readonly WatcherHub _hub;
-    private StoreEvent[] _backlog;
-    private int _backlogPosition;
-    private Queue<StoreEvent>? _queue; // Allocated lazily: most readers are already waiting when an event arrives.
+    private Queue<StoreEvent>? _backlog; // Precedes the queue.
+    private EventLink? _queue;
+    private int _queueCount;
     private long _queueBytes;
     private bool _closed;
     private bool _isReaderWaiting;
     private ManualResetValueTaskSourceCore<StoreEvent?> _wait = new() { RunContinuationsAsynchronously = true };
     private CancellationTokenRegistration _cancellation;
 
-    internal V2Watcher(WatcherHub hub, V2WatchRequest request, ulong storeIndex, StoreEvent[] backlog)
+    internal V2Watcher(WatcherHub hub, V2WatchRequest request, ulong storeIndex, Queue<StoreEvent>? backlog)
     {
         _hub = hub;
         _backlog = backlog;
@@ -58,15 +61,14 @@ public sealed class V2Watcher : IDisposable, IValueTaskSource<StoreEvent?>
         cancellationToken.ThrowIfCancellationRequested();
         lock (_lock)
         {
-            if (_backlogPosition < _backlog.Length)
+            if (_backlog is { Count: > 0 })
             {
-                return new ValueTask<StoreEvent?>(_backlog[_backlogPosition++]);
+                return new ValueTask<StoreEvent?>(_backlog.Dequeue());
             }
 
-            if (_queue is { Count: > 0 })
+            _backlog = null;
+            if (Dequeue() is { } next)
             {
-                var next = _queue.Dequeue();
-                _queueBytes -= next.Bytes;
                 return new ValueTask<StoreEvent?>(next);
             }
 
@@ -95,7 +97,7 @@ public sealed class V2Watcher : IDisposable, IValueTaskSource<StoreEvent?>
         {
             lock (_lock)
             {
-                _backlog = [];
+                _backlog = null;
                 _queue = null;
             }
         }
@@ -104,8 +106,11 @@ public sealed class V2Watcher : IDisposable, IValueTaskSource<StoreEvent?>
     }
 
     /// <summary>Delivers an event without blocking. Returns false if the watch is now closed.</summary>
-    internal bool Offer(StoreEvent offered)
+    /// <param name="link">The event. It follows the last one that was offered.</param>
+    /// <param name="queuedMax">The number of unread events at which the watch overflows.</param>
+    internal bool Offer(EventLink link, int queuedMax)
     {
+        var offered = link.Event;
         lock (_lock)
         {
             if (_closed)
@@ -113,15 +118,13 @@ public sealed class V2Watcher : IDisposable, IValueTaskSource<StoreEvent?>
                 return false;
             }
 
-            if (_queue is { Count: > 0 }
-                && (_queue.Count == QueueEventsMax || _queueBytes + offered.Bytes > QueueBytesMax))
+            if (_queue is not null && (_queueCount >= queuedMax || _queueBytes + offered.Bytes > QueueBytesMax))
             {
                 Overflowed = true;
-                _closed = true;
+                LeaveChain();
                 return false;
             }
 
-            _closed = !Request.Stream;
             if (_isReaderWaiting)
             {
                 _isReaderWaiting = false;
@@ -129,21 +132,26 @@ public sealed class V2Watcher : IDisposable, IValueTaskSource<StoreEvent?>
             }
             else
             {
-                _queue ??= new Queue<StoreEvent>();
-                _queue.Enqueue(offered);
+                _queue ??= link;
+                _queueCount++;
                 _queueBytes += offered.Bytes;
+            }
+
+            if (!Request.Stream)
+            {
+                LeaveChain();
             }
 
             return !_closed;
         }
     }
 
-    /// <summary>Closes the watch. Events that are already queued can still be read.</summary>
+    /// <summary>Closes the watch. The first of the queued events can still be read.</summary>
     internal void Close(bool overflowed)
     {
         lock (_lock)
         {
-            _closed = true;
+            LeaveChain();
             Overflowed |= overflowed;
             if (_isReaderWaiting)
             {
@@ -164,6 +172,30 @@ public sealed class V2Watcher : IDisposable, IValueTaskSource<StoreEvent?>
     void IValueTaskSource<StoreEvent?>.OnCompleted(
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _wait.OnCompleted(continuation, state, token, flags);
+
+    private StoreEvent? Dequeue()
+    {
+        if (_queue is not { } link)
+        {
+            return null;
+        }
+
+        _queue = --_queueCount > 0 ? link.Next : null;
+        _queueBytes -= link.Event.Bytes;
+        return link.Event;
+    }
+
+    /// <summary>Closes the queue. A link would keep all later events of the path for as long as the client stalls.</summary>
+    private void LeaveChain()
+    {
+        _closed = true;
+        for (var kept = 0; kept < QueueEventsMin && Dequeue() is { } queued; kept++)
+        {
+            (_backlog ??= []).Enqueue(queued);
+        }
+
+        _queue = null;
+    }
 
     private void CancelWait(CancellationToken cancellationToken)
     {

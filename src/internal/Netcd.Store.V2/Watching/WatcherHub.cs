@@ -9,6 +9,9 @@ namespace Netcd.Store.V2.Watching;
 /// </summary>
 internal sealed class WatcherHub(EventHistory initialHistory)
 {
+    /// <summary>The memory of a small event with its JSON, generously.</summary>
+    private const int EventBytes = 1024;
+
     private EventHistory _history = initialHistory;
     private readonly Lock _lock = new();
     private readonly Dictionary<KeyPath, WatcherList> _watchersByPath = new(new PathPrefixComparer());
@@ -22,6 +25,9 @@ internal sealed class WatcherHub(EventHistory initialHistory)
 
     /// <summary>The limit of the main history as JSON. Configure it before the first event.</summary>
     public long HistoryBytesMax { get; set; } = long.MaxValue;
+
+    /// <summary>A watcher may queue as many small events as fit into the history's share of memory.</summary>
+    private int QueuedMax => (int)Math.Clamp(HistoryBytesMax / EventBytes, V2Watcher.QueueEventsMin, V2Watcher.QueueEventsMax);
 
     /// <summary>Returns a copy of the history. Driver thread only.</summary>
     public EventHistory CopyHistory() => _history.Copy();
@@ -46,6 +52,14 @@ internal sealed class WatcherHub(EventHistory initialHistory)
     /// <param name="getStoreIndex">Returns the store index. Called under the lock, so that no event is missed.</param>
     public V2WatchResult Watch(KeyPath path, bool recursive, bool stream, ulong sinceIndex, Func<ulong> getStoreIndex)
     {
+        Queue<StoreEvent>? backlog = null;
+        var unreadIndex = sinceIndex;
+        if (sinceIndex > 0 && ExtendedHistory.CountMax > 0)
+        {
+            // The driver must not wait for this scan. If it evicts what is being read, the watch is refused below.
+            Collect(ReadExtendedHistory(sinceIndex, out unreadIndex));
+        }
+
         lock (_lock)
         {
             var storeIndex = getStoreIndex();
@@ -58,10 +72,11 @@ internal sealed class WatcherHub(EventHistory initialHistory)
                     new V2StoreError(V2StoreErrorCode.HistoryCleared, Encoding.UTF8.GetBytes(cause), storeIndex), firstIndex);
             }
 
-            var missed = ExtendedHistoryMatches(request).Concat(_history.Matches(request.Path, request.Recursive, request.SinceIndex));
-            StoreEvent[] backlog = [.. request.Stream ? missed : missed.Take(1)];
+            unreadIndex = Math.Max(unreadIndex, request.SinceIndex);
+            Collect(ExtendedHistory.From(unreadIndex));
+            Collect(_history.After(unreadIndex - 1));
             var watcher = new V2Watcher(this, request, storeIndex, backlog);
-            if (request.Stream || backlog.Length == 0)
+            if (request.Stream || backlog is null)
             {
                 Add(watcher);
             }
@@ -71,6 +86,18 @@ internal sealed class WatcherHub(EventHistory initialHistory)
             }
 
             return new V2WatchResult.Watching(watcher);
+        }
+
+        void Collect(IEnumerable<StoreEvent> events)
+        {
+            using var next = events.GetEnumerator();
+            while ((stream || backlog is null) && next.MoveNext())
+            {
+                if (EventHistory.IsMatch(next.Current, path, recursive))
+                {
+                    (backlog ??= []).Enqueue(next.Current);
+                }
+            }
         }
     }
 
@@ -153,10 +180,16 @@ internal sealed class WatcherHub(EventHistory initialHistory)
         }
     }
 
-    private IEnumerable<StoreEvent> ExtendedHistoryMatches(V2WatchRequest request) => request.SinceIndex >= _history.StartIndex
-        ? []
-        : ExtendedHistory.All.Where(older =>
-            older.Index >= request.SinceIndex && EventHistory.IsMatch(older, request.Path, request.Recursive));
+    /// <summary>Returns the events that the extended history has now, if it reaches back far enough, and the index after them.</summary>
+    private IEnumerable<StoreEvent> ReadExtendedHistory(ulong sinceIndex, out ulong nextIndex)
+    {
+        lock (_lock)
+        {
+            var isCovered = ExtendedHistory.StartIndex <= sinceIndex && sinceIndex <= ExtendedHistory.LastIndex;
+            nextIndex = isCovered ? ExtendedHistory.LastIndex + 1 : sinceIndex;
+            return isCovered ? ExtendedHistory.From(sinceIndex) : [];
+        }
+    }
 
     private void Add(V2Watcher watcher)
     {
@@ -248,7 +281,7 @@ internal sealed class WatcherHub(EventHistory initialHistory)
 
     private void Notify(WatcherList watchers, StoreEvent published, bool recursiveOnly)
     {
-        _count -= watchers.Notify(published, recursiveOnly);
+        _count -= watchers.Notify(published, recursiveOnly, QueuedMax);
         if (watchers.IsEmpty)
         {
             _watchersByPath.Remove(watchers.Path);

@@ -7,6 +7,8 @@ internal sealed class WatcherList(KeyPath path)
 {
     private V2Watcher? _first;
     private V2Watcher? _last;
+    private EventLink? _recursiveChain;
+    private EventLink? _keyChain;
 
     public KeyPath Path { get; } = path;
 
@@ -74,14 +76,17 @@ internal sealed class WatcherList(KeyPath path)
     /// <summary>Notifies the matching watchers, removes those that are finished, and returns the number removed.</summary>
     /// <param name="storeEvent">The event.</param>
     /// <param name="recursiveOnly">The event is for a descendant, so only recursive watchers match.</param>
-    public int Notify(StoreEvent storeEvent, bool recursiveOnly)
+    /// <param name="queuedMax">The number of unread events at which a watcher overflows.</param>
+    public int Notify(StoreEvent storeEvent, bool recursiveOnly, int queuedMax)
     {
+        var recursiveLink = EventLink.Append(ref _recursiveChain, storeEvent);
+        var keyLink = recursiveOnly ? null : EventLink.Append(ref _keyChain, storeEvent);
         var dropped = 0;
         for (var watcher = _first; watcher is not null;)
         {
             var next = watcher.Next;
-            var matches = watcher.Request.Recursive || !recursiveOnly;
-            if (matches && storeEvent.Index >= watcher.Request.SinceIndex && !watcher.Offer(storeEvent))
+            var link = watcher.Request.Recursive ? recursiveLink : keyLink;
+            if (link is not null && storeEvent.Index >= watcher.Request.SinceIndex && !watcher.Offer(link, queuedMax))
             {
                 Remove(watcher);
                 dropped++;

@@ -1,5 +1,6 @@
 using Netcd.Api.Audit;
 using Netcd.Http;
+using Netcd.Server.Scheduling;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Watching;
 
@@ -8,8 +9,25 @@ namespace Netcd.Api.V2.Keys;
 /// <summary>Serves <c>?wait=true</c>: sends events to a client as they occur, until it disconnects.</summary>
 internal sealed class V2WatchHandler(V2StoreReader store, V2ResponseWriter responseWriter, WatchHints hints)
 {
+    private const long ScannedEventNs = 50;
+
+    /// <summary>A stream with a long queue gives up its thread after so many events.</summary>
+    private const int EventsPerTurn = 32;
+
     /// <summary>Completes after one event. A streaming watch completes when the client disconnects or falls too far behind.</summary>
     public ValueTask WatchAsync(HttpExchange exchange, KeyPath path, V2Request request)
+    {
+        var scan = new LongWork(store.CountEventsSince(request.WaitIndex) * ScannedEventNs);
+        return scan.IsCompleted ? StartAsync(exchange, path, request) : StartOnOwnThreadAsync(scan, exchange, path, request);
+    }
+
+    private async ValueTask StartOnOwnThreadAsync(LongWork scan, HttpExchange exchange, KeyPath path, V2Request request)
+    {
+        await scan.Unless(exchange.Aborted);
+        await StartAsync(exchange, path, request);
+    }
+
+    private ValueTask StartAsync(HttpExchange exchange, KeyPath path, V2Request request)
     {
         switch (store.Watch(path, request.Recursive, request.Stream, request.WaitIndex))
         {
@@ -35,8 +53,14 @@ internal sealed class V2WatchHandler(V2StoreReader store, V2ResponseWriter respo
         AuditEntry.Of(exchange)?.Write(exchange); // Audit now, because the watch may last for days.
         await exchange.FlushAsync();
         var lastIndex = watcher.StartIndex;
+        var sentCount = 0L;
         do
         {
+            if (++sentCount % EventsPerTurn == 0)
+            {
+                await Task.Yield();
+            }
+
             var next = hasHints && isStream ? hints.NextAsync(exchange, watcher) : watcher.NextAsync(CancellationToken.None);
             if (await next is not { } storeEvent)
             {

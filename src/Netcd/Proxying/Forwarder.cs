@@ -11,7 +11,7 @@ namespace Netcd.Proxying;
 /// <summary>Forwards a client's request to each member in turn until one responds. Thread-safe.</summary>
 /// <remarks>
 /// Unlike etcd's proxy, it does not retry a write that a member may have applied before disconnecting. A retry could overwrite other
-/// clients' changes, or add a second job to a queue.
+/// clients' changes, or add a second job to a queue. Nor does it retry after the read timeout: a slow request would occupy every member.
 /// </remarks>
 internal sealed class Forwarder(
     ProxyEndpoints endpoints, PeerHttp members, ProxySettings settings, ProxyMetrics metrics, TimeProvider time, ILogger logger)
@@ -52,7 +52,7 @@ internal sealed class Forwarder(
         var start = time.GetTimestamp();
         var attempts = 0;
         var mayBeApplied = false;
-        while (attempts < available.Count && !mayBeApplied)
+        while (attempts < available.Count && !mayBeApplied && !timeout.IsExpired)
         {
             var endpoint = available[attempts++];
             var content = IsRead(exchange.Method) && body.Bytes.IsEmpty
@@ -78,7 +78,7 @@ internal sealed class Forwarder(
 
     private static bool IsRead(RequestMethod method) => method is RequestMethod.Get or RequestMethod.Head;
 
-    /// <summary>Sends the request. If there is no response, marks the endpoint as failed and returns null.</summary>
+    /// <summary>Sends the request. If there is no response, makes later requests go elsewhere and returns null.</summary>
     private async Task<HttpResponseMessage?> TrySendAsync(
         HttpRequestMessage request, Uri endpoint, HttpExchange exchange, UpstreamReadTimeout timeout)
     {
@@ -103,7 +103,15 @@ internal sealed class Forwarder(
             HostLog.ForwardingFailed(logger, endpoint.OriginalString, reason, new SuppressedLines(suppressed));
         }
 
-        endpoints.MarkFailed(endpoint);
+        if (timeout.IsExpired)
+        {
+            endpoints.MoveToEnd(endpoint);
+        }
+        else
+        {
+            endpoints.MarkFailed(endpoint);
+        }
+
         return null;
     }
 

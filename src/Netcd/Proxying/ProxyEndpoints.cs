@@ -82,6 +82,15 @@ internal sealed class ProxyEndpoints(TimeSpan failureWait, TimeProvider time, IL
         }
     }
 
+    /// <summary>Prefers the others to a member that has timed out. It stays available, since the request may be the cause.</summary>
+    public void MoveToEnd(Uri endpoint)
+    {
+        lock (_gate)
+        {
+            _all = [.. _all.OrderBy(url => url == endpoint)];
+        }
+    }
+
     private static string Format(IEnumerable<Uri> urls) =>
         $"[{string.Join(' ', urls.Select(url => $"\"{url.OriginalString}\""))}]";
 }

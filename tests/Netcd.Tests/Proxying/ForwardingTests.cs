@@ -152,6 +152,23 @@ public sealed class ForwardingTests : IDisposable
     }
 
     [Fact]
+    public async Task A_read_timeout_is_not_retried_and_leaves_all_members_available()
+    {
+        await using var first = new FakeMember(response: "");
+        await using var second = new FakeMember(response: "");
+        await using var proxy = await ProxyPort.OpenAsync("--proxy-read-timeout 50", first.Url, second.Url);
+        var before = await ListEndpointsAsync();
+
+        var response = await proxy.SendAsync(RawRequest.Get("/v2/keys/a"));
+
+        Assert.Equal((502, """{"message":"proxy: unable to get response from 1 endpoint(s)"}"""), (response.Status, response.Body));
+        Assert.Equal([before[1], before[0]], await ListEndpointsAsync());
+
+        async Task<string[]> ListEndpointsAsync() =>
+            [.. (await proxy.SendAsync(RawRequest.Get("/v2/config/local/proxy"))).Body.Split('"').Where(static part => part is ['h', ..])];
+    }
+
+    [Fact]
     public async Task A_truncated_response_does_not_look_complete()
     {
         await using var member = new FakeMember("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\nnonsense\r\n");

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Netcd.SharedSource;
 
 namespace Netcd.Gateway;
 
@@ -15,7 +16,7 @@ internal sealed class GatewayBalancer(IReadOnlyList<DnsEndPoint> endPoints, Time
 
     private readonly Lock _gate = new();
     private readonly Dictionary<DnsEndPoint, long> _failedAt = [];
-    private int _next;
+    private long _next;
 
     /// <summary>Connects to a member. Returns null if none is reachable.</summary>
     public async Task<Socket?> ConnectAsync(CancellationToken cancellationToken)
@@ -24,17 +25,15 @@ internal sealed class GatewayBalancer(IReadOnlyList<DnsEndPoint> endPoints, Time
         {
             using var deadline = new CancellationTokenSource(DialTimeout, time);
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             try
             {
-                await socket.ConnectAsync(endPoint, linked.Token);
+                var socket = await TcpConnector.ConnectAsync(endPoint, HostAddresses.FindAsync, linked.Token);
                 MarkActive(endPoint);
                 return socket;
             }
             catch (Exception failure) when (failure is SocketException
                 || (failure is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
-                socket.Dispose();
                 MarkFailed(endPoint, failure is SocketException ? failure.Message : "i/o timeout");
             }
         }
@@ -46,7 +45,7 @@ internal sealed class GatewayBalancer(IReadOnlyList<DnsEndPoint> endPoints, Time
     {
         lock (_gate)
         {
-            var first = _next++ % endPoints.Count;
+            var first = (int)(_next++ % endPoints.Count);
             return [.. endPoints.Skip(first).Concat(endPoints.Take(first)).OrderBy(HasFailed)];
         }
     }

@@ -1,5 +1,6 @@
 using Netcd.Configuration;
 using Netcd.Flags;
+using Netcd.SharedSource;
 using OpenTelemetry.Exporter;
 
 namespace Netcd.Telemetry;
@@ -17,6 +18,8 @@ internal static class CollectorOptions
         var prefix = $"{Prefix}{signal.ToUpperInvariant()}_";
         var options = new OtlpExporterOptions(); // Reads the variables that all signals share.
         options.Headers = Variable($"{prefix}HEADERS") ?? options.Headers;
+        options.HttpClientFactory = () => CollectorClient.Create(
+            TimeSpan.FromMilliseconds(options.TimeoutMilliseconds), static name => Variable(Prefix + name), HostAddresses.FindAsync);
         if (given is not null)
         {
             (options.Endpoint, options.Protocol) = (given, OtlpExportProtocol.Grpc);

@@ -1,0 +1,71 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Netcd.SharedSource;
+
+namespace Netcd.Telemetry;
+
+/// <summary>Creates the exporters' HTTP client. The library's own would block a pool thread while a name server is silent.</summary>
+internal static class CollectorClient
+{
+    /// <param name="timeout">The limit for one export.</param>
+    /// <param name="variable">Reads a variable by its name after <c>OTEL_EXPORTER_OTLP_</c>; null if it is not set.</param>
+    /// <param name="resolve">Resolves the collector's name.</param>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    /// <exception cref="CryptographicException">A file has no certificate or key.</exception>
+    public static HttpClient Create(
+        TimeSpan timeout, Func<string, string?> variable, Func<string, CancellationToken, Task<IPAddress[]>> resolve)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            ConnectCallback = async (context, token) =>
+                new NetworkStream(await TcpConnector.ConnectAsync(context.DnsEndPoint, resolve, token), ownsSocket: true),
+        };
+        if (variable("CERTIFICATE") is { } authorities)
+        {
+            handler.SslOptions.RemoteCertificateValidationCallback = AlsoTrust(authorities);
+        }
+
+        if (variable("CLIENT_CERTIFICATE") is { } own)
+        {
+            handler.SslOptions.ClientCertificateContext = LoadOwn(own, variable("CLIENT_KEY"));
+        }
+
+        return new HttpClient(handler) { Timeout = timeout };
+    }
+
+    /// <summary>Trusts the authorities of a file besides the system's. The name must match in either case.</summary>
+    private static RemoteCertificateValidationCallback AlsoTrust(string file)
+    {
+        var authorities = new X509Certificate2Collection();
+        authorities.ImportFromPemFile(file);
+        if (authorities.Count == 0)
+        {
+            throw new CryptographicException($"{file} has no certificate in PEM format");
+        }
+
+        return (_, certificate, chain, errors) =>
+        {
+            if (errors != SslPolicyErrors.RemoteCertificateChainErrors || certificate is not X509Certificate2 presented || chain is null)
+            {
+                return errors == SslPolicyErrors.None;
+            }
+
+            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+            chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
+            return chain.Build(presented);
+        };
+    }
+
+    private static SslStreamCertificateContext? LoadOwn(string file, string? keyFile)
+    {
+        var chain = new X509Certificate2Collection();
+        chain.ImportFromPemFile(file);
+        var certificate = chain.Count == 0 && keyFile is null
+            ? X509CertificateLoader.LoadPkcs12FromFile(file, password: null)
+            : X509Certificate2.CreateFromPemFile(file, keyFile);
+        return TlsClientCertificate.Of(certificate, chain, nameof(file))?.Context; // Used until the process ends.
+    }
+}

@@ -125,8 +125,7 @@ public sealed class V3LeasesClient : IV3LeasesClient
             }
             catch (NetcdV3Exception failure) when (failure.IsTransient && last is not null)
             {
-                await _invoker.BackOffAsync(round: 0, cancellationToken).ConfigureAwait(false);
-                failures++;
+                await _invoker.BackOffAsync(failures++, cancellationToken).ConfigureAwait(false);
                 continue;
             }
 

@@ -54,7 +54,8 @@ internal sealed class V2KeySource(string directory, NetcdClientOptions options) 
                 onFailure(error); // The user may lack a permission, which can still be granted.
             }
 
-            await Task.Delay(options.LongestBackOff, options.Time, cancellationToken).ConfigureAwait(false);
+            var jitter = 1 - (Random.Shared.NextDouble() / 2);
+            await Task.Delay(options.LongestBackOff * jitter, options.Time, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -27,13 +27,14 @@ internal static class Frames
     /// <summary>A message below 126 bytes, with a mask of zeros.</summary>
     public static byte[] WebSocketText(string text) => [0x81, (byte)(0x80 | text.Length), 0, 0, 0, 0, .. Encoding.ASCII.GetBytes(text)];
 
-    public static byte[] GrpcCall(int stream, string path, string? timeout, byte[] request)
+    public static byte[] GrpcCall(int stream, string path, string? timeout, string? credentials, byte[] request)
     {
         byte[] headers =
         [
             .. Header(":method", "POST"), .. Header(":scheme", "http"), .. Header(":path", path), .. Header(":authority", "localhost"),
             .. Header("content-type", "application/grpc"), .. Header("hasleader", "true"),
             .. timeout is null ? [] : Header("grpc-timeout", timeout),
+            .. credentials is null ? [] : Header("authorization", credentials),
         ];
         return
         [

@@ -23,6 +23,7 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
     private const int LogEntryBytes = 256; // An applied entry stays in the Raft log.
     private const int IdleTimersMax = Copies / 2; // The member's own sweepers come and go.
     private const string Timeout = "20m";
+    private const string Watch = """{"create_request":{"key":"aw==","progress_notify":true}}""";
 
     private readonly MeasuredMember _member = new();
     private ClientSocket _lasting = null!; // Carries the gRPC calls that end without their connection.
@@ -74,7 +75,6 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
     [Fact]
     public async Task What_has_ended_keeps_no_memory_timer_thread_or_descriptor()
     {
-        const string Watch = """{"create_request":{"key":"aw==","progress_notify":true}}""";
         Kind[] streams =
         [
             Many("Watch/Watch", _ => Watch),
@@ -93,13 +93,7 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
 
         foreach (var kind in streams.Append(new("unary calls", [.. unary.Select(static m => (m, RequestOf(m)))]) { StaysOpen = false }))
         {
-            await AssertNoLeakAsync(kind.Name, async ending =>
-            {
-                foreach (var protocol in Enum.GetValues<Protocol>())
-                {
-                    await (protocol == Protocol.Grpc ? RunGrpcAsync(kind, ending) : RunGatewayAsync(kind, protocol, ending));
-                }
-            });
+            await AssertNoLeakAsync(kind);
         }
 
         foreach (var query in (string[])["wait=true", "wait=true&stream=true", "wait=true&stream=true&hints=true"])
@@ -116,17 +110,41 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
         ];
         await AssertNoLeakAsync("v2 and the console", ending => RunHttpAsync(pages, ending, isAnswered: true, hasTls: false));
 
+        var put = Frames.GrpcCall(stream: 1, "/etcdserverpb.KV/Put", timeout: null, credentials: null, new byte[9]);
         byte[][] unfinished =
         [
             [], [0x16, 3, 1, 2, 0, 1], Get("/version")[..20], Frames.Http1("POST", "/v3/kv/put", headers: "", body: "{}")[..^1],
             Frames.Http2Start[..10], Frames.Http2Start, Frames.WebSocketUpgrade("/v3/watch", headers: ""),
-            [.. Frames.Http2Start, .. Frames.GrpcCall(stream: 1, "/etcdserverpb.KV/Put", timeout: null, new byte[9])[..^1]],
+            [.. Frames.Http2Start, .. put[..^1]],
         ];
         await AssertNoLeakAsync("unfinished requests", async ending =>
         {
             await RunHttpAsync(unfinished, ending, isAnswered: false, hasTls: false);
             await RunHttpAsync(unfinished, ending, isAnswered: false, hasTls: true);
         });
+    }
+
+    [Fact]
+    public async Task Logins_and_the_calls_of_users_keep_nothing_either()
+    {
+        var token = await _member.EnableAuthAsync();
+        Kind[] kinds =
+        [
+            Many("Watch/Watch", _ => Watch) with { Credentials = token },
+            Many("Watch/Watch", _ => Watch) with { Name = "a watch with a password", Credentials = MeasuredMember.RootPassword },
+            Many("Lease/LeaseKeepAlive", _ => """{"ID":1}""") with { StaysOpen = false, Credentials = token },
+            Waiting("Lock/Lock") with { Credentials = token },
+            Many("KV/Range", _ => """{"key":"eA=="}""") with { StaysOpen = false, Credentials = "aaaaaaaaaaaaaaaa.1" },
+            Many("Auth/Authenticate", static copy => $$"""{"name":"root","password":"wrong{{copy}}"}""") with { StaysOpen = false },
+        ];
+        foreach (var kind in kinds)
+        {
+            await AssertNoLeakAsync(kind);
+        }
+
+        var watch = Frames.Http1("GET", "/v2/keys/w?wait=true&stream=true", $"Authorization: {MeasuredMember.RootPassword}\r\n", body: "");
+        await AssertNoLeakAsync("a v2 watch with a password", ending => RunHttpAsync(
+            [.. Enumerable.Repeat(watch, Copies)], ending, isAnswered: true, hasTls: false));
     }
 
     private static byte[] Get(string path) => Frames.Http1("GET", path, headers: "", body: "");
@@ -171,6 +189,14 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
         FinishAsync = () => _member.PostAsync("/v3/kv/deleterange", """{"key":"bi8y","range_end":"bjA="}"""), // From n/2 to n0.
     };
 
+    private Task AssertNoLeakAsync(Kind kind) => AssertNoLeakAsync(kind.Name, async ending =>
+    {
+        foreach (var protocol in Enum.GetValues<Protocol>())
+        {
+            await (protocol == Protocol.Grpc ? RunGrpcAsync(kind, ending) : RunGatewayAsync(kind, protocol, ending));
+        }
+    });
+
     private async Task AssertNoLeakAsync(string name, Func<Ending, Task> runAsync)
     {
         var rounds = new List<long>();
@@ -207,7 +233,8 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
         {
             streams.Add(_nextStream += 2);
             var request = JsonParser.Default.Parse(json, method.Descriptor.InputType).ToByteArray();
-            await socket.SendAsync(Frames.GrpcCall(_nextStream, method.Path, ending == Ending.Deadline ? Timeout : "1H", request));
+            var timeout = ending == Ending.Deadline ? Timeout : "1H";
+            await socket.SendAsync(Frames.GrpcCall(_nextStream, method.Path, timeout, kind.Credentials, request));
             await socket.SendAsync(method.HasRequestStream ? [] : Frames.EndStream(_nextStream));
         }
 
@@ -227,7 +254,8 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
     private async Task RunGatewayAsync(Kind kind, Protocol protocol, Ending ending)
     {
         var (started, sockets) = (_member.StartedCalls, new List<ClientSocket>());
-        var headers = $"Grpc-Timeout: {(ending == Ending.Deadline ? Timeout : "1H")}\r\n";
+        var headers = $"Grpc-Timeout: {(ending == Ending.Deadline ? Timeout : "1H")}\r\n"
+            + (kind.Credentials is null ? "" : $"Authorization: {kind.Credentials}\r\n");
         foreach (var (method, json) in kind.Calls.Where(static call => call.Method.JsonPaths.Length > 0))
         {
             var (socket, path) = (await ConnectAsync(kind.HasTls), $"/v3/{method.JsonPaths[0]}");
@@ -302,6 +330,8 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
     private sealed record Kind(string Name, (V3Method Method, string Json)[] Calls)
     {
         public bool HasTls { get; init; }
+
+        public string? Credentials { get; init; }
 
         /// <summary>Whether the calls wait on every protocol, and so are all open at once.</summary>
         public bool StaysOpen { get; init; } = true;

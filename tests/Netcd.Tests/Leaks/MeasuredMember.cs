@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Security;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Api;
 using Netcd.Api.Metrics;
@@ -23,6 +24,8 @@ namespace Netcd.Tests.Leaks;
 /// <summary>A member in this process, with the executable's timers, both APIs and the console on one port, with and without TLS.</summary>
 internal sealed class MeasuredMember : IAsyncDisposable
 {
+    public const string RootPassword = "Basic cm9vdDpwdw==";
+
     private readonly LowWakeupTimeProvider _time = new();
     private readonly TemporaryDirectory _directory = new();
     private readonly CertificateFolder _certificates = new();
@@ -94,7 +97,7 @@ internal sealed class MeasuredMember : IAsyncDisposable
                 ServesV3 = true,
             },
             Api = new ApiOptions { SetLogLevel = static _ => { }, HasConsole = true },
-            V3 = new V3Options(),
+            V3 = new V3Options { BcryptCost = 4 },
         };
         var loggers = NullLoggerFactory.Instance;
         var ports = new PortServer(_ports, PortLimits.Default, new RejectedConnectionLog(_time, NullLogger.Instance), loggers);
@@ -120,11 +123,20 @@ internal sealed class MeasuredMember : IAsyncDisposable
         return ClientSocket.ConnectAsync(_port, handler.SslOptions);
     }
 
-    public async Task PostAsync(string path, string body)
+    public Task<string> PostAsync(string path, string body) => SendAsync(HttpMethod.Post, path, body);
+
+    /// <summary>Enables authentication in both APIs, with the user root. Later requests of this class are root's.</summary>
+    /// <returns>A token of root.</returns>
+    public async Task<string> EnableAuthAsync()
     {
-        using var content = new StringContent(body);
-        using var response = await _http.PostAsync(new Uri($"http://127.0.0.1:{_port}{path}"), content);
-        response.EnsureSuccessStatusCode();
+        await SendAsync(HttpMethod.Put, "/v2/auth/users/root", """{"user":"root","password":"pw"}""");
+        await SendAsync(HttpMethod.Put, "/v2/auth/enable", body: "");
+        _http.DefaultRequestHeaders.Add("Authorization", RootPassword);
+        await PostAsync("/v3/auth/user/add", """{"name":"root","password":"pw"}""");
+        await PostAsync("/v3/auth/role/add", """{"name":"root"}""");
+        await PostAsync("/v3/auth/user/grant", """{"user":"root","role":"root"}""");
+        await PostAsync("/v3/auth/enable", "{}");
+        return (string)JsonNode.Parse(await PostAsync("/v3/auth/authenticate", """{"name":"root","password":"pw"}"""))!["token"]!;
     }
 
     public async ValueTask DisposeAsync()
@@ -139,6 +151,15 @@ internal sealed class MeasuredMember : IAsyncDisposable
         _certificates.Dispose();
         _directory.Dispose();
         _time.Dispose();
+    }
+
+    private async Task<string> SendAsync(HttpMethod method, string path, string body)
+    {
+        using var request = new HttpRequestMessage(method, $"http://127.0.0.1:{_port}{path}") { Content = new StringContent(body) };
+        using var response = await _http.SendAsync(request);
+        var text = await response.Content.ReadAsStringAsync();
+        Assert.True(response.IsSuccessStatusCode, $"{path}: {text}");
+        return text;
     }
 
     private static int CountProcessEntries(string folder, Func<string, bool> counts) =>

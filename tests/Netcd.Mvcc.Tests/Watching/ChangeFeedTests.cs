@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-using Netcd.Mvcc.History;
 using Netcd.Mvcc.Watching;
 
 namespace Netcd.Mvcc.Tests.Watching;
@@ -83,20 +81,25 @@ public sealed class ChangeFeedTests : IDisposable
     }
 
     [Fact]
-    public void A_watched_deletion_of_a_full_store_fits_into_the_fifth_of_the_heap_that_is_left()
+    public void A_watch_adds_at_most_a_tenth_of_the_store_to_the_memory_of_a_huge_deletion()
     {
+        var unwatched = new MvccStore();
         for (var i = 0; i < 110_000; i++)
         {
             _store.Apply(Text.Put($"a{i:d6}", ""));
+            unwatched.Apply(Text.Put($"a{i:d6}", ""));
         }
 
-        var storeBytes = _store.ReadSize().MemoryBytes;
-        Take();
+        var bytesMax = _store.ReadSize().MemoryBytes / 10;
 
-        _store.Apply(Text.Delete("a", "b"));
+        Assert.InRange(MeasureBytes(_store) - MeasureBytes(unwatched), 1, bytesMax);
 
-        var listBytes = Assert.Single(_feed.Take().Revisions).Count * Unsafe.SizeOf<MvccChange>();
-        Assert.InRange(listBytes, 1, storeBytes / 5); // A quarter would take all of it.
+        static long MeasureBytes(MvccStore store)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            store.Apply(Text.Delete("a", "b"));
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
     }
 
     [Fact]

@@ -4,9 +4,12 @@ using Netcd.Mvcc.Values;
 namespace Netcd.Mvcc.History;
 
 /// <summary>A change to a key, as a watch reports it.</summary>
-/// <remarks>Packed into 32 bytes: the list for a deletion of all keys must fit into the heap beside a full store.</remarks>
+/// <remarks>Packed into 32 bytes, since one revision may change every key.</remarks>
 public readonly record struct MvccChange
 {
+    /// <summary>More changes than this are too large to be copied, whatever their keys.</summary>
+    internal const int CopiedCountMax = CopiedBytesMax / OverheadBytes;
+
     /// <summary>The memory of a change besides its stored bytes.</summary>
     private const int OverheadBytes = 160;
 

@@ -169,6 +169,11 @@ internal sealed class ChangePublisher
 
     private QueuedRevision ListChanges(MvccView view)
     {
+        if (_count > MvccChange.CopiedCountMax)
+        {
+            return PackChanges(view);
+        }
+
         var changes = new List<MvccChange>(_count);
         if (HasTooManyChanges)
         {
@@ -184,5 +189,17 @@ internal sealed class ChangePublisher
 
         var bytes = MvccChange.Detach(changes);
         return new QueuedRevision(changes, bytes, changes.Exists(static change => change.NeedsHold(withPrevious: true)));
+    }
+
+    private QueuedRevision PackChanges(MvccView view)
+    {
+        var changes = new PackedChanges(_count, view.Data.Log.Values);
+        foreach (var record in new RecordCursor(view.Data.Log.Blocks, view.Current, view.Current))
+        {
+            changes.Add(record, view.Before(record));
+        }
+
+        var bytes = changes.Sum(static change => change.MemoryBytes);
+        return new QueuedRevision(changes, bytes, changes.Any(static change => change.NeedsHold(withPrevious: true)));
     }
 }

@@ -408,10 +408,10 @@ def backup_without_writer(drill: Drill) -> None:
         member.restart(flag)
 
 
-def start_with_own_backup(drill: Drill) -> str:
+def start_with_own_backup(drill: Drill, url: str) -> str:
     """The first member follows, and has another --backup-url. Returns the flag of the others."""
     flag = f"--backup-url={Path('backup').resolve()}"
-    drill.member.flags += [f"--backup-url={Path('own').resolve()}", "--avoid-leadership"]
+    drill.member.flags += [f"--backup-url={url}", "--avoid-leadership"]
     for member in drill.members[1:]:
         member.flags.append(flag)
     drill.start()
@@ -420,17 +420,19 @@ def start_with_own_backup(drill: Drill) -> str:
 
 @provokes("NetcdBackupUnreachable")
 def backup_unreachable(drill: Drill) -> None:
-    Path("own").symlink_to("own")
-    start_with_own_backup(drill)
+    """Its endpoint is no S3 server."""
+    drill.member.variables |= {
+        "AWS_ENDPOINT_URL_S3": drill.members[1].url, "AWS_REGION": "test", "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test",
+        "AWS_EC2_METADATA_DISABLED": "true", "no_proxy": "127.0.0.1"}
+    flag = start_with_own_backup(drill, "s3://backup")
     drill.confirm("cannot use its --backup-url", is_named_by_doctor=True)
-    drill.fix("restore its access to the store")
-    Path("own").unlink()
-    Path("own").symlink_to("backup")
+    drill.fix("restart with the access that the others have")
+    drill.member.restart(flag)
 
 
 @provokes("NetcdBackupApart")
 def backup_apart(drill: Drill) -> None:
-    flag = start_with_own_backup(drill)
+    flag = start_with_own_backup(drill, "own")
     drill.confirm("is_apart 1", is_named_by_doctor=True)
     drill.fix("restart with the --backup-url of the others")
     drill.member.restart(flag)
@@ -473,6 +475,14 @@ def duplicate_peer(drill: Drill) -> None:
     original.start()
     original.wait_until_healthy()
     clone.start()
+
+    def find_reporter() -> Member | None:
+        """After one refusal, the clone leaves the other peers alone."""
+        return next((member for member in drill.members if member.metric("netcd_network_duplicate_peer")), None)
+
+    wait_until("a refusal", find_reporter)
+    drill.member = find_reporter() or drill.member
+    drill.variables |= {"M": drill.member.url, "LOG": str(drill.member.log)}
     drill.confirm("duplicate_peer.* 1$", "127.0.0.1", is_named_by_doctor=True)
     drill.fix("stop the copy")
     clone.stop()

@@ -2,7 +2,7 @@ using Netcd.Flags;
 
 namespace Netcd.Configuration;
 
-/// <summary>Refuses to bootstrap an empty cluster, without users, where the operator has clearly meant an existing member.</summary>
+/// <summary>Refuses to bootstrap an empty cluster, without users, where the operator has clearly meant an existing one.</summary>
 internal static class MissedMemberCheck
 {
     /// <summary>The package's unit, the image and Debian's etcd put a member there, whatever the operator means.</summary>
@@ -19,8 +19,19 @@ internal static class MissedMemberCheck
         }
 
         var refusal = $"so this would start an empty cluster in {settings.DataDir}, without authentication";
+        var file = given.Get(EtcdFlags.ConfigFile);
+        Flag? joining = given.IsSet(EtcdFlags.Rejoin) ? EtcdFlags.Rejoin
+            : given.Get(EtcdFlags.InitialClusterState) == "existing" ? EtcdFlags.InitialClusterState
+            : null;
+        if (file.Length > 0 && joining is not null)
+        {
+            var keys = joining == EtcdFlags.Rejoin ? joining.Name : $"{joining.Name} and {EtcdFlags.InitialCluster.Name}";
+            yield return $"{given.NameOf(joining)} says to join a cluster, but the settings come from {StrayText.Sanitize(file)}, "
+                + $"{refusal} (write {keys} in the file)";
+        }
+
         var source = given.NameOf(EtcdFlags.DataDir);
-        if (given.Get(EtcdFlags.ConfigFile) is { Length: > 0 } file && given.Get(EtcdFlags.DataDir) is { Length: > 0 } ignored
+        if (file.Length > 0 && given.Get(EtcdFlags.DataDir) is { Length: > 0 } ignored
             && (source.StartsWith('-') || !PackagedDirectories.Contains(ignored)) && HasMember(ignored))
         {
             yield return $"{source} {StrayText.Sanitize(ignored)} holds a member, but the settings come from "

@@ -91,11 +91,54 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         var another = await _cluster.RunAsync("n1", "member add n3 --peer-urls https://127.0.0.1:1");
         Read(another.Errors, "start it, or remove it if its URL is wrong");
 
-        await _cluster.SucceedAsync("n1", Read((await _cluster.RunAsync("n1", "doctor")).Output, @"remove it with (member remove \w+)")[0]);
-        Join(await _cluster.SucceedAsync("n1", add));
+        var advice = Read((await _cluster.RunAsync("n1", "doctor")).Output, @"remove it with (member remove \w+).*ETCDCTL_API=(\d)");
+        await _cluster.SucceedAsync("n1", advice[0], api: advice[1]);
+        Join("n2", await _cluster.SucceedAsync("n1", add));
 
         await _cluster.AssertKeysAndUsersAsync("n2");
         Assert.DoesNotContain("differ", (await _cluster.RunAsync("n1", "doctor")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_first_member_is_added_again_with_an_empty_directory()
+    {
+        await _cluster.BootstrapAsync(["n1"]);
+        await AddSecondAsync();
+        var id = Read(await _cluster.SucceedAsync("n1", "member list", api: "3"), @"(\w+), started, n1")[0];
+        await _cluster.UntilAsync("n2", $"member remove {id}", "removed");
+        _cluster.Kill("n1");
+        Directory.Delete(_cluster.DataOf("n1"), recursive: true);
+
+        var printed = await _cluster.UntilAsync("n2", $"member add n1 --peer-urls {_cluster.PeerUrlOf("n1")}", "ETCD_");
+        Join("n1", printed);
+        if (_cluster.HasFiles)
+        {
+            var keys = await _cluster.AwaitLogAsync("n1", @"says to join a cluster.*\(write (\S+) and (\S+) in the file\)");
+            var kept = File.ReadLines(_cluster.FileOf("n1")).Where(line => !keys.Contains(line.Split(':')[0])).ToList();
+            await File.WriteAllLinesAsync(_cluster.FileOf("n1"), [.. kept, .. keys.Select(key => $"{key}: {ValueOf(key, printed)}")]);
+            _cluster.Start("n1");
+        }
+
+        await _cluster.AssertKeysAndUsersAsync("n1");
+    }
+
+    [Fact]
+    public async Task A_forgotten_force_new_cluster_is_taken_away()
+    {
+        await _cluster.BootstrapAsync(["n1"]);
+        var settings = _cluster.HasFiles ? await File.ReadAllTextAsync(_cluster.FileOf("n1")) : null;
+        await _cluster.StartWithAsync("n1", "--force-new-cluster");
+        await _cluster.AwaitLogAsync("n1", "Take --force-new-cluster away now");
+        await _cluster.AssertKeysAndUsersAsync("n1");
+        await AddSecondAsync();
+
+        _cluster.Start("n1", "--force-new-cluster");
+        await _cluster.AwaitLogAsync("n1", "Take --force-new-cluster away, and this member continues with them");
+        await (settings is null ? Task.CompletedTask : File.WriteAllTextAsync(_cluster.FileOf("n1"), settings));
+        _cluster.Start("n1");
+
+        await _cluster.AssertKeysAndUsersAsync("n1");
+        await _cluster.AssertKeysAndUsersAsync("n2");
     }
 
     [Fact]
@@ -113,7 +156,7 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         _cluster.Kill("n2");
         Directory.Move(_cluster.DataOf("n2"), _cluster.PathOf("old"));
         await (settings is null ? Task.CompletedTask : File.WriteAllTextAsync(_cluster.FileOf("n2"), settings));
-        Join(await _cluster.SucceedAsync("n1", add));
+        Join("n2", await _cluster.SucceedAsync("n1", add));
 
         await _cluster.AssertKeysAndUsersAsync("n2");
         await _cluster.AwaitLogAsync("n1", "--max-txn-ops is \"500\" here, but \"128\" at member");
@@ -140,6 +183,15 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AssertKeysAndUsersAsync("n1");
     }
 
+    private static string ValueOf(string flag, string printed) =>
+        Read(printed, $"ETCD_{flag.Replace('-', '_').ToUpperInvariant()}=\"(.*)\"")[0];
+
+    private async Task AddSecondAsync()
+    {
+        Join("n2", await _cluster.SucceedAsync("n1", await PrepareSecondAsync()));
+        await _cluster.UntilAsync("n2", "endpoint status", "false, false"); // Neither the leader nor a learner.
+    }
+
     /// <summary>Returns the command that adds n2. With files, it copies the setting of the backup, as it is told.</summary>
     private async Task<string> PrepareSecondAsync()
     {
@@ -155,9 +207,9 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         return Read(result.Output, "must know it: netcdctl (.*)")[0];
     }
 
-    private void Join(string printed) => _cluster.Start(
-        "n2", "--initial-cluster", Read(printed, "ETCD_INITIAL_CLUSTER=\"(.*)\"")[0],
-        "--initial-cluster-state", Read(printed, "ETCD_INITIAL_CLUSTER_STATE=\"(.*)\"")[0]);
+    private void Join(string name, string printed) => _cluster.Start(
+        name, "--initial-cluster", ValueOf("initial-cluster", printed),
+        "--initial-cluster-state", ValueOf("initial-cluster-state", printed));
 }
 
 public sealed class CertificateRootAdviceTests() : AdviceTests(AdviceSetup.CertificateRoot);

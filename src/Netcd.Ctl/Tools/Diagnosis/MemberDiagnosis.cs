@@ -23,7 +23,8 @@ internal static class MemberDiagnosis
                 FindingLevel.Warning,
                 $"Member {member.Id} was added and never started",
                 $"Start it with --initial-cluster-state existing, or remove it with member remove {member.Id}"
-                + (isVoter ? " while a majority works. It already counts toward the quorum." : ". No other one can be added before."));
+                + (isVoter ? " while a majority works. It already counts toward the quorum." : ". No other one can be added before.")
+                + " For a v3 user, set ETCDCTL_API=3.");
         }
         else if (member.Endpoints.Count == 0)
         {

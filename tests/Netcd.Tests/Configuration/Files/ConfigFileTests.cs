@@ -46,6 +46,21 @@ public sealed class ConfigFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("ETCD_INITIAL_CLUSTER_STATE", "existing", true)]
+    [InlineData("ETCD_INITIAL_CLUSTER_STATE", "new", false)]
+    [InlineData("ETCD_REJOIN", "http://127.0.0.1:1", true)]
+    public void A_member_that_was_told_to_join_does_not_bootstrap(string variable, string value, bool isRefused)
+    {
+        File.WriteAllText(_directory.Child("n1.yml"), "name: n1\ndata-dir: data");
+
+        var outcome = CommandLine.Read(
+            ["--config-file", _directory.Child("n1.yml")], new Dictionary<string, string> { [variable] = value },
+            memberExists: static _ => false);
+
+        Assert.Equal(!isRefused, outcome is CommandLine.RunServer);
+    }
+
+    [Theory]
     [InlineData("default other", true)]
     [InlineData("n1 n2 lost+found", true)]
     [InlineData("n1 other", false)]

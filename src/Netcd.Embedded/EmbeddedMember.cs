@@ -8,7 +8,7 @@ using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Server;
 using Netcd.Server.Lifecycle;
-using Netcd.Server.Startup;
+using Netcd.Server.Repair;
 
 namespace Netcd.Embedded;
 
@@ -128,7 +128,7 @@ public sealed class EmbeddedMember : IAsyncDisposable
             if (Damage.Of(failure) is { } damage)
             {
                 var member = HostOptionsMapping.ToMemberOptions(options);
-                throw new IOException(DamagedStart.Describe(failure, damage, member, dependencies.Files), failure);
+                throw new IOException(DamageAdvice.Describe(failure, damage, member, dependencies.Files), failure);
             }
 
             throw;

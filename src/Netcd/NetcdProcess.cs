@@ -20,7 +20,7 @@ using Netcd.Rejoining;
 using Netcd.Server;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
-using Netcd.Server.Startup;
+using Netcd.Server.Repair;
 using Netcd.Server.V2.Auth;
 using Netcd.StatefulSets;
 using Netcd.Telemetry;
@@ -170,7 +170,7 @@ internal sealed class NetcdProcess : IDisposable
         catch (Exception failure) when (failure is IOException or MemberStartException or EntryNotApplicableException)
         {
             var reason = Damage.Of(failure) is { } damage
-                ? DamagedStart.Describe(failure, damage, MemberOptionsFactory.Create(_settings), new PhysicalFileSystem())
+                ? DamageAdvice.Describe(failure, damage, MemberOptionsFactory.Create(_settings), new PhysicalFileSystem())
                 : failure.Message;
             HostLog.CannotStart(_logger, reason);
             return Failure;

@@ -17,8 +17,8 @@ public sealed partial class ServerLevelTests
         ["Entries", "Leadership", "State"],
         ["Compatibility"],
         ["Proposals"],
-        ["Membership", "Repair", "Snapshots", "V2", "V3"],
-        ["Backup"],
+        ["Membership", "Snapshots", "V2", "V3"],
+        ["Backup", "Repair"],
         ["Driver", "Startup"],
         [Metrics],
     ];

@@ -2,6 +2,7 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Tests;
 

@@ -57,7 +57,7 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
             new("backup", "copy the data directory of a member, also while it runs"),
             new("restore"),
         ]),
-        ("Check and repair a data directory", [new("verify"), new("repair"), new("dump")]),
+        ("Check and repair a data directory", [new("verify"), new("repair"), new("recover"), new("dump")]),
         ("Copy and move keys",
         [
             new("export"),
@@ -110,6 +110,8 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "verify --data-dir /var/lib/etcd/default",
         "repair --data-dir /var/lib/etcd/default",
         "repair --salvage --data-dir /var/lib/etcd/default",
+        "recover --report --data-dir /var/lib/etcd/default",
+        "recover --backup-url s3://bucket/prod n1.json n2.json n3.json",
         "dump --data-dir /var/lib/etcd/default",
         "export --api 3 /app app.json",
         "import --api 3 --dry-run app.json /app",

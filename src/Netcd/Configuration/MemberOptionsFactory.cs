@@ -80,7 +80,6 @@ internal static class MemberOptionsFactory
     public static MemberOptions Create(NetcdSettings settings) => settings.Member with
     {
         WalDirectory = ResolveWalDirectory(settings),
-        RestartDelayMax = settings.Pod is null ? TimeSpan.Zero : TimeSpan.FromMinutes(5), // The kubelet's back-off.
     };
 
     /// <summary>Returns the value of --initial-cluster, which defaults to this member alone.</summary>

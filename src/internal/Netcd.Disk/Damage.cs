@@ -31,6 +31,9 @@ public sealed record Damage(DamagedPart Part, string File, long? Offset, string 
     /// <summary>The affected v3 keys, as far as they are known.</summary>
     public IReadOnlyList<byte[]> Keys { get; init; } = [];
 
+    /// <summary>The length of the read that has failed, or 0 if the content is wrong. A read error may pass.</summary>
+    public int UnreadableBytes { get; init; }
+
     /// <summary>Returns the damage behind a failure. Null if it has another cause, such as a flag, a lock or a full disk.</summary>
     public static Damage? Of(Exception failure) => failure switch
     {
@@ -38,7 +41,7 @@ public sealed record Damage(DamagedPart Part, string File, long? Offset, string 
         WalCorruptException wal => new(DamagedPart.Wal, wal.File, wal.Offset, wal.Problem),
         SnapshotCorruptException snapshot => new(DamagedPart.Snapshot, snapshot.File, snapshot.Offset, snapshot.Problem),
         DiskFailedException { Operation: "read", Error: DiskError.InputOutput } read =>
-            new(PartOf(read.File), read.File, read.Offset, $"it cannot be read: {read.Cause}"),
+            new(PartOf(read.File), read.File, read.Offset, $"it cannot be read: {read.Cause}") { UnreadableBytes = read.Bytes },
         _ => null,
     };
 
@@ -68,6 +71,20 @@ public sealed record Damage(DamagedPart Part, string File, long? Offset, string 
         var keys = Keys.Count == 0 ? ""
             : $", with the {(Keys.Count == 1 ? "key" : "keys")} {string.Join(", ", Keys.Select(Quote))}";
         return $" This affects {revisions}{keys}{(Keys.Count >= KeysMax ? " and perhaps more" : "")}.";
+    }
+
+    /// <summary>Returns what a function reads, or null if it meets damage.</summary>
+    internal static T? UnlessFound<T>(Func<T?> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (IOException failure) when (Of(failure) is not null)
+        {
+            return null;
+        }
     }
 
     private static DamagedPart PartOf(string file) =>

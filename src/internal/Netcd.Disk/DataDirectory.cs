@@ -1,6 +1,7 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Checking;
@@ -222,8 +223,12 @@ public sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Returns the members that netcd has stored in <c>db</c>. None if an etcd wrote it: its restore keeps the old ones.</summary>
-    public IReadOnlyList<MemberId> ListBackendMembers() =>
-        _backend.Summarize() is { IsCheckpoint: true, IsFromEtcd: false } ? new DamagedBackend(_fileSystem, BackendPath).ListMembers() : [];
+    public IReadOnlyList<MemberId> ListBackendMembers()
+    {
+        var isOwn = KeepsV3Data && _backend.Summarize() is { IsCheckpoint: true, IsFromEtcd: false };
+        using var file = isOwn ? _fileSystem.Open(BackendPath, FileOpenMode.Observe) : null;
+        return file is null ? [] : DamagedBackend.ReadMembers(new BoltReader(file));
+    }
 
     /// <summary>Reads only the log, from one of its snapshot markers on. <c>db</c> and the snapshots must be set aside.</summary>
     public RecoveredState ReadLog(EntryId start)
@@ -325,7 +330,7 @@ public sealed class DataDirectory : IDisposable
             MarkIfHasV3Data();
         }
 
-        Repairs.Finish(RepairStep.FetchState);
+        Repairs.Finish(RepairStage.FetchState);
         _segments.Release(id.Index);
         if (backend?.HandOver(_backend.FilePath) is { } received && received != _store)
         {

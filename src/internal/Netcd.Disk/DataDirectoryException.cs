@@ -51,8 +51,7 @@ public sealed class DataDirectoryException(string path, string problem, string a
         "lacks data, because its member has not finished a repair"
             + (aside.Count == 0 ? "" : $", and has set aside {string.Join(", ", aside)}"),
         "Run the member with its peers until it has caught up, or use the directory of another member. If they are lost for good, "
-            + "restore a backup. Without one, copy the directory. In the copy, delete member/repair, take \".damaged\" off the file "
-            + "names, and run \"netcdctl repair --salvage --without-peers\".");
+            + "run \"netcdctl recover\", which finds the newest copy. \"netcdctl repair --salvage --without-peers\" saves this one.");
 
     internal static DataDirectoryException LockedElsewhere(string path, string flag) =>
         new(path, "is locked by another process", AdviceOn(DiskError.Locked, flag));

@@ -18,6 +18,9 @@ public sealed class DiskFailedException(string file, string operation, long? off
     /// <summary>The byte offset in the file; null if not applicable.</summary>
     public long? Offset { get; } = offset;
 
+    /// <summary>How many bytes a read has asked for.</summary>
+    public int Bytes { get; init; } = 1;
+
     public DiskError Error { get; } = error;
 
     public string Cause { get; } = cause;

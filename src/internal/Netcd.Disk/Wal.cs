@@ -135,10 +135,13 @@ public sealed class Wal : IDisposable
     }
 
     /// <summary>Begins a new segment, so that a later snapshot makes all present ones obsolete.</summary>
-    public void BeginSegment()
+    /// <returns>False if its file cannot be created. The log then goes on in the present segment.</returns>
+    public bool TryBeginSegment()
     {
+        var previous = _tail;
         _cutOffset = 0;
         CutIfFull();
+        return _tail != previous;
     }
 
     /// <summary>Whether a snapshot after this index was marked since the log was opened.</summary>

@@ -83,6 +83,7 @@ public sealed class MvccStore : MvccReader
     /// <param name="cacheBytes">The memory for the newest values.</param>
     public void Attach(IValueFile file, long cacheBytes)
     {
+        Invariant.Holds(!HasPendingChanges);
         var values = Data.Log.Values;
         (values.File, values.Recent.CacheBytes) = (file, cacheBytes);
         (values.Recent.SavedRevision, Data.SavedBytes) = (CurrentRevision, Data.Log.AppendedBytes);
@@ -91,6 +92,7 @@ public sealed class MvccStore : MvccReader
     /// <summary>Returns a function that any thread calls once the file has all records so far.</summary>
     public Action PrepareToMarkSaved()
     {
+        Invariant.Holds(!HasPendingChanges);
         var (data, revision, bytes) = (Data, CurrentRevision, Data.Log.AppendedBytes);
         return () => (data.Log.Values.Recent.SavedRevision, data.SavedBytes) = (revision, bytes);
     }
@@ -129,6 +131,7 @@ public sealed class MvccStore : MvccReader
     /// <param name="rules">The rules of the etcds that apply the same entry.</param>
     public V3Result Apply(MvccRequest request, bool hasWaiter = true, ApplyRules rules = default)
     {
+        Invariant.Holds(!HasPendingChanges);
         if (WriteView.FindAlarm(request, rules) is { } alarm)
         {
             return new V3Result.Rejected(alarm);

@@ -4,6 +4,7 @@ using Netcd.Raft.Messages;
 using Netcd.Raft.Progress;
 using Netcd.Raft.ReadIndex;
 using Netcd.Raft.Roles;
+using Netcd.Wire;
 
 namespace Netcd.Raft;
 
@@ -123,7 +124,7 @@ public sealed class RaftNode
     public void Campaign() => _roles.Campaign();
 
     /// <summary>Processes a message from another member. Ignores local and unknown types.</summary>
-    /// <exception cref="InvariantViolatedException">The leader's log and this one contradict each other.</exception>
+    /// <exception cref="LogConflictException">The leader's log and this one contradict each other.</exception>
     public void Step(Message message)
     {
         if (message.Term > long.MaxValue || message.Snapshot?.Id.Index > long.MaxValue)

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
-using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Admission;
@@ -20,7 +19,6 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
-using Netcd.Server.State;
 using Netcd.Server.V2.Auth;
 using Netcd.Server.V2.Statistics;
 using Netcd.Server.V3.Corruption;
@@ -268,31 +266,9 @@ public sealed class Member : IAsyncDisposable
         var logger = loggers.CreateLogger("etcdserver");
         var instruments = options.Meter is { } meter ? new MemberInstruments(meter, options.DataDirectory) : null;
         var repair = new StartRepair(options, files, options.ForDirectory(instruments: null), inquiry, time, logger);
-        var plan = await repair.ResumeAsync(cancellationToken);
-        while (true)
-        {
-            try
-            {
-                return await StartAsync(options, files, time, loggers, connect, inquiry, instruments, plan, cancellationToken);
-            }
-            catch (Exception failure) when (repair.MayBegin && DamageAtStart(failure) is { } damage)
-            {
-                if (!repair.HasPeers())
-                {
-                    throw;
-                }
-
-                plan = await repair.BeginAsync(failure, damage, cancellationToken);
-            }
-        }
-
-        Damage? DamageAtStart(Exception failure) => failure is MemberStartException { Outvoting: { } finding }
-            ? new Damage(DamagedPart.Backend, options.DataDirectory, Offset: null, finding)
-            : DamageOf(failure);
+        return await repair.RunAsync(
+            plan => StartAsync(options, files, time, loggers, connect, inquiry, instruments, plan, cancellationToken), cancellationToken);
     }
-
-    private static Damage? DamageOf(Exception failure) =>
-        Netcd.Disk.Damage.Of(failure is ValueUnavailableException { InnerException: { } cause } ? cause : failure);
 
     private static async Task<Member> StartAsync(
         MemberOptions options,
@@ -536,10 +512,17 @@ public sealed class Member : IAsyncDisposable
         }
     }
 
-    /// <summary>Marks a task's exception as observed, since awaiting the task is optional.</summary>
-    private static void ObserveException(Task task) => task.ContinueWith(
-        static completed => completed.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
-        TaskScheduler.Default);
+    /// <summary>Logs the failure of a task that nobody need await, unless that only follows from the member's end.</summary>
+    private void ObserveException(Task task) => task.ContinueWith(
+        completed =>
+        {
+            if (completed.Exception?.InnerException is { } failure and not MemberStartException
+                && !_parts.Lifetime.Stopping.IsCancellationRequested)
+            {
+                MemberLog.BackgroundTaskFailed(_parts.Logger, failure);
+            }
+        },
+        CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 
     private void OnStopped(MemberStopReason end)
     {
@@ -551,56 +534,12 @@ public sealed class Member : IAsyncDisposable
 
     private void OnFailed(Exception failure)
     {
-        var repairs = RepairsFromPeers && Dialect == Dialect.Etcd34;
-        StoppedForRepair = repairs && (failure is MemberStartException { IsRepairRefused: true } || DamageOf(failure) is not null);
-        if (failure is InvariantViolatedException { LostEntries: { } proof })
-        {
-            // If no quorum lacks the other voter, that has every committed entry, and only its match index is wrong.
-            var voters = Cluster.Members.Values.Where(static member => !member.IsLearner).ToList();
-            var isOneOfTwo = voters.Count == 2 && voters.Exists(voter => voter.Id == Id);
-            StoppedForRepair = repairs && !isOneOfTwo && TryNoteLostEntries();
-            var remedy = StoppedForRepair ? "The member fetches them from its peers when it starts again"
-                : isOneOfTwo ? "The other voter has them. Restart that one, and then start this one: it catches up in the new term"
-                : "The leader has them. Move this member's data directory and its log away, and start it with --rejoin";
-            failure = new IOException(
-                $"the data directory has lost entries, or was replaced by an older copy. {proof}. {remedy}.", failure);
-        }
-        else if (failure is InvariantViolatedException { LostByLeader: { } conflict })
-        {
-            failure = new IOException(
-                $"the other members have lost entries, or were replaced by older copies. {conflict}. This member may have the only copy "
-                + "of those writes, so do not empty its data directory. To keep them, back up and stop the others, start this member "
-                + "once with --force-new-cluster, and start the others with --rejoin: their newer writes are then only in that backup. "
-                + "To give them up, move this member's data directory and its log away, and start it with --rejoin.",
-                failure);
-        }
-
+        var verdict = new StopVerdict(new(Id, ClusterId), Cluster, _parts.Directory.Repairs, _parts.Time.GetUtcNow(), _parts.Logger);
+        (failure, StoppedForRepair) = verdict.Of(failure, mayRepair: RepairsFromPeers && Dialect == Dialect.Etcd34);
         var reason = failure is OutOfMemoryException ? _describeShortage() : failure.Message;
         MemberLog.Failed(_parts.Logger, reason);
         Release();
         _parts.Lifetime.Complete(failure);
-    }
-
-    /// <summary>Only the leader can tell that a log has lost its end. No later start could.</summary>
-    private bool TryNoteLostEntries()
-    {
-        var urls = Cluster.Members.Values.Where(other => other.Id != Id).SelectMany(static other => other.PeerUrls);
-        try
-        {
-            if (_parts.Directory.Repairs.TryBegin(_parts.Time.GetUtcNow()))
-            {
-                _parts.Directory.Repairs.Write(new RepairNote(RepairStep.DropLog, new WalMetadata(Id, ClusterId), [.. urls]));
-                return true;
-            }
-
-            MemberLog.RepairGivesUp(_parts.Logger, RepairFiles.TooManyAttempts);
-        }
-        catch (IOException failure)
-        {
-            MemberLog.RepairGivesUp(_parts.Logger, failure.Message);
-        }
-
-        return false;
     }
 
     /// <summary>Runs before Completion is set, because its continuations may dispose of everything.</summary>

@@ -289,6 +289,17 @@ public sealed class DoctorTests
         Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitUnhealthy, level, text);
     }
 
+    [Fact]
+    public async Task A_scrub_that_never_ends_is_a_fault()
+    {
+        using var member = new MockMember { Metrics = "netcd_disk_scrub_overdue 1" };
+
+        var result = await Netcdctl.RunAtAsync(member.Url, "doctor");
+
+        Assert.NotEqual(ExitHealthy, result.ExitCode);
+        Assert.Contains("The scrub of member one fails or does not end", result.Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(
         "etcd_disk_wal_fsync_duration_seconds_sum 12\netcd_disk_wal_fsync_duration_seconds_count 100",

@@ -106,7 +106,7 @@ public sealed class DamagedMemberTests : IDisposable
 
         FileText.Flip(Directory.GetFiles(Path.Combine(Data, "member", "wal"), "*.wal").Single(), "<precious>");
         var repairs = new RepairFiles(new PhysicalFileSystem(), new DataDirectoryOptions { Path = Data });
-        repairs.Write(new RepairNote(RepairStep.DropLog, Identity: null, PeerUrls: []));
+        repairs.Write(new RepairNote(RepairStage.DropLog, Identity: null, PeerUrls: []));
         repairs.SetStateAside();
         repairs.SetLogAside();
 
@@ -119,8 +119,7 @@ public sealed class DamagedMemberTests : IDisposable
             Assert.Contains($"a repair, and has set aside {Db}.damaged", refused.Output + refused.Errors, StringComparison.Ordinal);
         }
 
-        File.Delete(Path.Combine(Data, "member", "repair"));
-        repairs.ListAside().ToList().ForEach(static path => File.Move(path, Path.ChangeExtension(path, extension: null)));
+        Assert.Contains("damaged, has lost 1 entries", (await RunAsync($"recover {Data}")).Output, StringComparison.Ordinal);
         Assert.Equal(0, (await RunAsync($"repair --salvage --without-peers --data-dir {Data}")).ExitCode);
         var snapshot = Directory.GetFiles(Path.Combine(Data, "member", "snap"), "*.snap").Single();
         using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))
@@ -149,7 +148,7 @@ public sealed class DamagedMemberTests : IDisposable
         }
 
         new RepairFiles(new PhysicalFileSystem(), new DataDirectoryOptions { Path = Data })
-            .Write(new RepairNote(RepairStep.FetchLog, Identity: null, PeerUrls: []));
+            .Write(new RepairNote(RepairStage.FetchLog, Identity: null, PeerUrls: []));
 
         var output = _directory.Child("output");
         foreach (var line in (string[])

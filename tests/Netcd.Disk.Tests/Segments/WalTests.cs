@@ -2,6 +2,7 @@ using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Tests.Segments;
 

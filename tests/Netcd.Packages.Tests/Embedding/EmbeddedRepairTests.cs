@@ -46,7 +46,7 @@ public sealed class EmbeddedRepairTests : IAsyncLifetime, IDisposable
         FileText.Flip(Segment, Value);
 
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync(0));
-        Assert.Contains("Start them, and then this member", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Start those members. Then start this one again", refusal.Message, StringComparison.Ordinal);
 
         await Task.WhenAll((await StartAsync(1)).Ready, (await StartAsync(2)).Ready).WaitAsync(Poll.Deadline);
         Assert.Equal(Value, await ReadAsync(await StartAsync(0), "key"));

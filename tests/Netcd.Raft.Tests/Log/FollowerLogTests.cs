@@ -36,7 +36,7 @@ public sealed class FollowerLogTests
         var member = Follower(commit: 2, terms: [1, 1, 1]);
         var append = FakePeers.Append(FakePeers.Two, term: 2, new EntryId(term, index), commit: 2, terms);
 
-        Assert.Throws<InvariantViolatedException>(() => member.Step(append));
+        Assert.Throws<LogConflictException>(() => member.Step(append));
 
         Assert.Equal([1UL, 1, 1], member.LogTerms);
     }
@@ -74,7 +74,7 @@ public sealed class FollowerLogTests
     {
         var member = Follower(commit: 1, terms: [1, 1]);
 
-        var failure = Assert.Throws<InvariantViolatedException>(() => member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 3)));
+        var failure = Assert.Throws<LogConflictException>(() => member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 3)));
 
         Assert.Contains("expects index 3 in this log, which ends at 2", failure.Message, StringComparison.Ordinal);
     }

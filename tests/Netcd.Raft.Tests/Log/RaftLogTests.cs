@@ -1,4 +1,5 @@
 using Netcd.Raft.Log;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Tests.Log;
 

@@ -3,6 +3,7 @@ using System.Text;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Tests.Cluster;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Tests.Scenarios;
 
@@ -27,7 +28,7 @@ internal sealed class ScenarioRunner
             {
                 Run(command.Split(' ', StringSplitOptions.RemoveEmptyEntries));
             }
-            catch (InvariantViolatedException failure)
+            catch (InvalidOperationException failure) when (failure is InvariantViolatedException or LogConflictException)
             {
                 _output.Add($"stopped: {failure.Message}"); // A member may stop on invalid input.
             }

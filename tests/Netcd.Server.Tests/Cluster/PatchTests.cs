@@ -85,6 +85,44 @@ public sealed class PatchTests
         await AssertWholeAsync(cluster);
     }
 
+    [Fact]
+    public async Task A_read_error_that_passes_at_all_members_costs_no_election_and_no_snapshot()
+    {
+        await using var cluster = await FillAndStopAsync();
+        var members = await RestartAllAsync(cluster);
+        await cluster.PublishedAsync();
+        var term = (await cluster.LeaderAsync()).Progress.Term;
+        foreach (var name in Names)
+        {
+            SingleMember.Break(cluster.DiskOf(name), Backend, TextOf(7));
+            SingleMember.Break(cluster.DiskOf(name), Backend, TextOf(17));
+            cluster[name].Scrubber.Request();
+        }
+
+        await cluster.TickUntilAsync(() => members.All(static member => member.IsDamaged), "the read errors");
+        await cluster.TickAsync(50);
+        Array.ForEach(Names, name => cluster.DiskOf(name).HealSectors(Backend));
+        await cluster.TickUntilAsync(() => !members.Any(static member => member.IsDamaged), "the end of the read errors");
+
+        Assert.Equal(term, members[0].Progress.Term);
+        await AssertWholeAsync(cluster);
+    }
+
+    [Fact]
+    public async Task A_start_changes_nothing_for_a_read_error_that_passes()
+    {
+        await using var cluster = await FillAndStopAsync();
+        cluster.DiskOf("a").DeleteFile("/data/member/taken-over"); // It could replay its log.
+        SingleMember.Break(cluster.DiskOf("a"), Backend, TextOf(7));
+
+        var start = cluster.RestartAsync("a");
+        await cluster.TickAsync(30);
+        cluster.DiskOf("a").HealSectors(Backend);
+        var member = await cluster.TickUntilDoneAsync(start);
+
+        Assert.Equal((ValueOf(7), 0), (V3ReplicationTests.Read(member, "k7"), member.Repair.RecentCount));
+    }
+
     [Theory]
     [InlineData(4)]
     [InlineData(5)]
@@ -166,12 +204,12 @@ public sealed class PatchTests
     }
 
     [Fact]
-    public async Task A_start_waits_for_a_peer_that_its_supervisor_restarts_late()
+    public async Task A_supervised_start_waits_for_its_peers_however_late_they_come()
     {
         await using var cluster = await FillAndStopAsync();
         SingleMember.Zero(cluster.DiskOf("a"), Backend, TextOf(4));
 
-        var start = cluster.StartAsync("a", static options => options with { RestartDelayMax = TimeSpan.FromDays(1) });
+        var start = cluster.StartAsync("a", static options => options with { RestartsForRepair = true });
         await cluster.TickAsync(600);
         await cluster.RestartAsync("b");
 

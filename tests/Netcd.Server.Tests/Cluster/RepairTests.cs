@@ -205,7 +205,12 @@ public sealed class RepairTests
         var refusal = await Assert.ThrowsAsync<MemberStartException>(() => cluster.RestartAsync("a"));
 
         Assert.Contains("too many repairs", refusal.Message, StringComparison.Ordinal);
-        Assert.Single(cluster.DiskOf("a").List("/data/member/snap"), static name => name.EndsWith(".damaged", StringComparison.Ordinal));
+        var disk = cluster.DiskOf("a");
+        Assert.Single(disk.List("/data/member/snap"), static name => name.EndsWith(".damaged", StringComparison.Ordinal));
+        Assert.Contains("delete member/repair-at-* and restart it", refusal.Message, StringComparison.Ordinal);
+        disk.List("/data/member").Where(static name => name.StartsWith("repair-at-", StringComparison.Ordinal)).ToList()
+            .ForEach(name => disk.DeleteFile($"/data/member/{name}"));
+        Assert.Equal(Value, V3ReplicationTests.Read(await cluster.RestartAsync("a"), "k"));
     }
 
     [Fact]
@@ -311,9 +316,10 @@ public sealed class RepairTests
         var (disk, now) = (cluster.DiskOf("a"), cluster.Clock.GetUtcNow());
         disk.WriteAll($"{Backend}.damaged", "secret"u8);
         var repairs = new RepairFiles(disk, new DataDirectoryOptions { Path = "/data" });
-        repairs.ExpireAside(now.AddDays(-7));
+        repairs.ExpireAside(now); // No attempt says how old it is.
+        disk.WriteAll($"/data/member/repair-at-{now.AddDays(-7).ToUnixTimeMilliseconds()}", []);
         repairs.ExpireAside(now.AddHours(-1));
-        repairs.Write(new RepairNote(RepairStep.FetchLog, Identity: null, PeerUrls: []));
+        repairs.Write(new RepairNote(RepairStage.FetchLog, Identity: null, PeerUrls: []));
         repairs.ExpireAside(now.AddDays(30));
         Assert.Single(repairs.ListAside());
 
@@ -321,6 +327,59 @@ public sealed class RepairTests
         cluster.Clock.Jump(TimeSpan.FromMinutes(10));
 
         await cluster.TickUntilAsync(() => repairs.ListAside().Count == 0, "the deletion");
+    }
+
+    [Fact]
+    public async Task A_new_attempt_keeps_what_an_unfinished_repair_has_set_aside()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a");
+        await cluster.StopAsync("a");
+        var repairs = new RepairFiles(cluster.DiskOf("a"), new DataDirectoryOptions { Path = "/data" });
+        repairs.Write(new RepairNote(RepairStage.FetchState, new WalMetadata(new(1), new(2)), PeerUrls: []));
+        repairs.SetStateAside();
+
+        repairs.CountAttempt(cluster.Clock.GetUtcNow());
+        Assert.Single(repairs.ListAside());
+
+        repairs.Finish(RepairStage.FetchState);
+        repairs.CountAttempt(cluster.Clock.GetUtcNow());
+        Assert.Empty(repairs.ListAside());
+    }
+
+    [Fact]
+    public async Task The_damaged_files_make_room_once_a_peer_has_sent_an_intact_copy()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await cluster.StopAsync("a");
+        var disk = cluster.DiskOf("a");
+        disk.WriteAll("/data/member/taken-over", []); // So that the log is not replayed.
+        SingleMember.Write(disk, Backend, offset: 0, new byte[8192]);
+        disk.HasNoRoomFor = path => path.Contains("incoming", StringComparison.Ordinal) && disk.FileExists($"{Backend}.damaged");
+
+        var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.PublishedAsync();
+
+        Assert.Equal((Value, false), (V3ReplicationTests.Read(member, "k"), disk.FileExists($"{Backend}.damaged")));
+    }
+
+    [Fact]
+    public async Task Damage_in_the_log_is_not_forgotten_while_no_new_segment_can_be_begun()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        var (disk, segment) = (cluster.DiskOf("a"), NewestSegment(cluster.DiskOf("a")));
+        disk.HasNoRoomFor = path => path.StartsWith(Wal, StringComparison.Ordinal) && path != segment;
+        Flip(disk, segment);
+        cluster["a"].Scrubber.Request();
+        await cluster.TickUntilAsync(() => cluster["a"].Repair.RecentCount == 1, "the attempt");
+        await cluster.TickAsync(100);
+        Assert.Equal((0, true), (cluster["a"].Repair.Count, cluster["a"].IsDamaged));
+
+        disk.HasNoRoomFor = null;
+        await cluster.TickUntilAsync(() => cluster["a"].Repair.Count == 1, "the repair");
+        await cluster.StopAsync("a");
+
+        var member = await cluster.StartAsync("a", static options => options with { Repairs = false });
+        Assert.Equal(Value, V3ReplicationTests.Read(member, "k"));
     }
 
     [Fact]
@@ -362,7 +421,7 @@ public sealed class RepairTests
         var repairs = new RepairFiles(cluster.DiskOf("a"), new DataDirectoryOptions { Path = "/data" });
         for (var attempt = 0; attempt < RepairFiles.AttemptsPerDayMax; attempt++)
         {
-            repairs.TryBegin(cluster.Clock.GetUtcNow().AddMilliseconds(-attempt));
+            repairs.CountAttempt(cluster.Clock.GetUtcNow().AddMilliseconds(-attempt));
         }
 
         await cluster.RestartAsync("a");

@@ -58,7 +58,7 @@ public sealed class RestoredLogTests
         var refusal = await Assert.ThrowsAsync<DataDirectoryException>(() => cluster.RestartAsync("a"));
         Assert.Throws<DataDirectoryException>(() => new DirectoryReader(cluster.DiskOf("a"), Directory).ReadWithV3Data());
         var (_, losses) = DirectorySalvage.Run(
-            cluster.DiskOf("a"), Directory, static member => IdentityHash.OfCluster([member]),
+            cluster.DiskOf("a"), Directory, commitsAll: false, static member => IdentityHash.OfCluster([member]),
             static log => LogFolding.Fold(log, DateTimeOffset.UnixEpoch), static _ => { });
 
         Assert.Contains("repair --salvage", refusal.Message, StringComparison.Ordinal);

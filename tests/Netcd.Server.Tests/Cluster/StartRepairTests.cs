@@ -195,24 +195,36 @@ public sealed class StartRepairTests
     }
 
     [Fact]
-    public async Task Without_every_voter_the_files_are_put_back_and_two_lost_logs_among_five_still_heal()
+    public async Task Without_every_voter_no_file_changes_and_two_lost_logs_among_five_still_heal()
     {
         await using var cluster = await BootstrapAsync("a", "b", "c", "d", "e");
         await LoseLogAsync(cluster, "a");
         await LoseLogAsync(cluster, "b");
-        var before = ListFiles(cluster.DiskOf("a"));
 
-        var polling = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
-        await cluster.TickUntilAsync(() => polling.Completion.IsCompleted, "the end of the poll");
-        await cluster.StopAsync("a");
-        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => cluster.TickUntilDoneAsync(cluster.RestartAsync("a")));
+        await AssertRefusedAsync(cluster, "a", "every other voter, and none responds at http://b:2380. Start those members");
 
-        Assert.Contains("every other voter, and none responds at http://b:2380", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(before, ListFiles(cluster.DiskOf("a")));
-        await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
-        await cluster.TickUntilDoneAsync(cluster.RestartAsync("b"));
+        await cluster.TickUntilDoneAsync(Task.WhenAll(cluster.RestartAsync("a"), cluster.RestartAsync("b")));
         await cluster.PublishedAsync();
         Assert.All(cluster.Members, static member => Assert.Equal(ValueOf("one"), V3ReplicationTests.Read(member, "one")));
+    }
+
+    [Fact]
+    public async Task Removing_a_lost_voter_lets_a_waiting_member_repair_itself()
+    {
+        await using var cluster = await BootstrapAsync("a", "b", "c", "d", "e");
+        var lost = cluster["b"].Id;
+        await LoseLogAsync(cluster, "a");
+        await cluster.StopAsync("b");
+        var log = new RecordingLog();
+        cluster.Loggers = log;
+
+        var start = cluster.StartAsync("a", static options => options with { RestartsForRepair = true });
+        await cluster.TickUntilAsync(() => log.Has("or remove them from the cluster"), "the advice");
+        await cluster.TickUntilDoneAsync((await cluster.LeaderAsync()).Changes.RemoveAsync(lost, isForced: true, default).AsTask());
+        var member = await cluster.TickUntilDoneAsync(start);
+        await cluster.PublishedAsync();
+
+        Assert.Equal(ValueOf("two"), V3ReplicationTests.Read(member, "two"));
     }
 
     [Fact]
@@ -313,7 +325,7 @@ public sealed class StartRepairTests
     private static async Task StopWithNoteAsync(RunningCluster cluster, string name)
     {
         var note = new RepairNote(
-            RepairStep.DropLog, new WalMetadata(cluster[name].Id, cluster[name].ClusterId), [RunningCluster.UrlOf("b")]);
+            RepairStage.DropLog, new WalMetadata(cluster[name].Id, cluster[name].ClusterId), [RunningCluster.UrlOf("b")]);
         await cluster.StopAsync(name);
         new RepairFiles(cluster.DiskOf(name), new DataDirectoryOptions { Path = "/data" }).Write(note);
     }

@@ -100,8 +100,7 @@ public sealed class PeerMessageFuzzTests
         Assert.True(await TrySendAsync(follower, message, data, backend));
     }
 
-    private static bool IsLogConflict(Exception failure) =>
-        failure.GetBaseException() is InvariantViolatedException conflict && (conflict.LostEntries ?? conflict.LostByLeader) is not null;
+    private static bool IsLogConflict(Exception failure) => failure.GetBaseException() is LogConflictException;
 
     private static async Task<bool> TrySendAsync(ScriptedMember follower, Message message, byte[] data, byte[] backend)
     {

@@ -256,7 +256,8 @@ public sealed class SalvageTests
 
     private static (IReadOnlyList<string> Repaired, IReadOnlyList<SalvageLoss> Losses) Run(
         MemoryFileSystem files, Action<RecoveredState?> approve) => DirectorySalvage.Run(
-        files, Directory, static founder => IdentityHash.OfCluster([founder]), static log => LogFolding.Fold(log, DateTimeOffset.UnixEpoch),
+        files, Directory, commitsAll: false, static founder => IdentityHash.OfCluster([founder]),
+        static log => LogFolding.Fold(log, DateTimeOffset.UnixEpoch),
         approve);
 
     private async Task FillAndStopAsync(MemberOptions options)

@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Disk;
+using Netcd.Disk.Files;
 using Netcd.Server.Options;
 using Netcd.Server.Repair;
 using Netcd.TestKit.Files;
@@ -127,6 +128,18 @@ public sealed class ScrubTests
 
         Assert.Equal(first.ToUnixTimeSeconds(), stored?.ToUnixTimeSeconds());
         Assert.True(running.Member.Scrubber.Status.LastEnd - stored >= TimeSpan.FromSeconds(24));
+    }
+
+    [Fact]
+    public async Task A_scrub_that_fails_is_overdue_until_a_pass_ends()
+    {
+        await using var running = await StartFilledAsync();
+        _files.FailReadAt(read: 1, DiskError.Other, keepFailing: false);
+
+        Assert.NotNull((await ScrubAsync(running)).Failure);
+        Assert.True(running.Member.Scrubber.IsOverdue);
+        Assert.Null((await ScrubAsync(running)).Failure);
+        Assert.False(running.Member.Scrubber.IsOverdue);
     }
 
     private static async Task<ScrubStatus> ScrubAsync(RunningMember running)

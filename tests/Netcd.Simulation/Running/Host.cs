@@ -266,7 +266,7 @@ internal sealed class Host
         }
 
         // The disks lose no synced end of a log here, so no leader may miss one.
-        if (member.StoppedForRepair && member.Completion.Exception?.InnerException?.GetBaseException() is not InvariantViolatedException)
+        if (member.StoppedForRepair && member.Completion.Exception?.InnerException?.GetBaseException() is not LogConflictException)
         {
             Terminate(Process!);
             _simulation.Timeline.After(TimeSpan.Zero, Start);

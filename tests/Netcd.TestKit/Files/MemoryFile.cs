@@ -1,3 +1,4 @@
+using Netcd.Disk;
 using Netcd.Disk.Files;
 
 namespace Netcd.TestKit.Files;
@@ -22,7 +23,7 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
         var count = (int)Math.Min(buffer.Length, content.Length - offset);
         if (node.BadSectors.Exists(sector => Overlaps(sector, offset, count)))
         {
-            throw FaultCounter.CreateError("read", Path, offset, DiskError.InputOutput);
+            throw new DiskFailedException(Path, "read", offset, DiskError.InputOutput, "simulated InputOutput") { Bytes = count };
         }
 
         content.Slice((int)offset, count).CopyTo(buffer);
@@ -31,6 +32,11 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
 
     public void Write(long offset, ReadOnlySpan<byte> data)
     {
+        if (fileSystem.HasNoRoomFor?.Invoke(Path) == true)
+        {
+            throw FaultCounter.CreateError("write", Path, offset, DiskError.Full);
+        }
+
         var copy = data.ToArray();
         fileSystem.Mutate("write", Path, offset,
             () =>

@@ -35,6 +35,9 @@ public sealed class MemoryFileSystem : IFileSystem
     /// <summary>Called before each file read, on the reading thread.</summary>
     public Action? Reading { get; set; }
 
+    /// <summary>Selects files that cannot grow, as on a disk that is almost full.</summary>
+    public Func<string, bool>? HasNoRoomFor { get; set; }
+
     /// <summary>The number of reads, length queries, existence checks and lock attempts so far.</summary>
     public int Reads => _reads.Count;
 
@@ -132,6 +135,15 @@ public sealed class MemoryFileSystem : IFileSystem
         lock (_gate)
         {
             _names[path].BadSectors = _names[path].BadSectors.Add(offset - (offset % MemoryNode.SectorBytes));
+        }
+    }
+
+    /// <summary>Lets all sectors of a file be read again, as when an outage of its storage ends.</summary>
+    public void HealSectors(string path)
+    {
+        lock (_gate)
+        {
+            _names[path].BadSectors = [];
         }
     }
 

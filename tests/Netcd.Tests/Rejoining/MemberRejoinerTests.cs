@@ -103,7 +103,7 @@ public sealed class MemberRejoinerTests : IDisposable
         CreateDataDirectory(Cluster, Old);
         _cluster.Members.Add(new ListedMember(Old, "own", [OwnUrl]));
         var repairs = new RepairFiles(new PhysicalFileSystem(), DirectoryOptions());
-        repairs.Write(new RepairNote(RepairStep.DropLog, new WalMetadata(Old, Cluster), Other.PeerUrls));
+        repairs.Write(new RepairNote(RepairStage.DropLog, new WalMetadata(Old, Cluster), Other.PeerUrls));
         repairs.SetLogAside();
 
         await PrepareAsync();

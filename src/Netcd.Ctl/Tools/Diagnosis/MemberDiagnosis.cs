@@ -112,6 +112,14 @@ internal static class MemberDiagnosis
             yield return damage;
         }
 
+        if (probe.Metrics.IsScrubOverdue == true)
+        {
+            yield return new(
+                FindingLevel.Fault,
+                $"The scrub of member {NameOf(member)} fails or does not end, so its files are not checked",
+                "Run netcdctl scrub for the reason. If a pass only takes too long, raise --scrub-interval.");
+        }
+
         if (probe.Metrics.V2MemoryShare is > V2MemoryWarning and var share)
         {
             yield return new(

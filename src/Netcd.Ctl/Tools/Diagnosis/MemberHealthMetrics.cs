@@ -26,6 +26,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it has damaged files that it has not repaired yet; netcd only.</summary>
     public bool? IsDamaged { get; private init; }
 
+    /// <summary>Whether its scrub fails or does not end; netcd only.</summary>
+    public bool? IsScrubOverdue { get; private init; }
+
     /// <summary>Whether the member has sent none.</summary>
     public bool IsEmpty { get; private init; }
 
@@ -140,6 +143,7 @@ internal sealed record MemberHealthMetrics
             CommitWaitSeconds = Number("netcd_disk_backend_wait_seconds"),
             HasSlowDisk = Flag("netcd_server_slow_disk"),
             IsDamaged = Flag("netcd_disk_damaged"),
+            IsScrubOverdue = Flag("netcd_disk_scrub_overdue"),
             IsRepairing = Flag("netcd_repair_in_progress"),
             RecentRepairs = Number("netcd_repairs_last_day"),
             V2MemoryShare = Number("netcd_v2_memory_bytes") / Number("netcd_v2_memory_limit_bytes"),

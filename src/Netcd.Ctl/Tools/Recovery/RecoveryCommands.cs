@@ -79,6 +79,21 @@ internal static class RecoveryCommands
             ],
             Run = RepairCommand.RunAsync,
         },
+        new("recover", "find the newest copy of a stopped cluster, and print the steps that bring it back")
+        {
+            Arguments = "[data directory or report]...",
+            Description = "It changes nothing. On each machine, --report prints what its member has. Bring those reports together.",
+            IsEtcdctlCommand = false,
+            Flags =
+            [
+                DataDirectory,
+                WalDirectory,
+                new(FlagKind.Switch, "report", "only print what --data-dir has, for a run on another machine"),
+                .. ArchiveFlags.Source,
+                new(FlagKind.Text, "from", "the copy to go on from instead of the newest: a member's name, or backup"),
+            ],
+            Run = RecoverCommand.RunAsync,
+        },
         new("dump", "print the snapshots and the WAL of a data directory")
         {
             Arguments = " ",

@@ -16,8 +16,15 @@ internal static class SalvageCommand
     public static bool Run(Invocation call, DataDirectoryOptions options)
     {
         var hasPeers = false;
+        var withoutPeers = call.Flags.Switch("without-peers");
+        if (withoutPeers && new DirectoryBeforeRepair(SourceDirectory.Files, options) is { HasUnfinishedRepair: true } before)
+        {
+            before.UndoRepair();
+            call.Console.Errors.WriteLine("The unfinished repair is undone. Start this member only with --force-new-cluster.");
+        }
+
         var (repaired, losses) = DirectorySalvage.Run(
-            SourceDirectory.Files, options, static founder => IdentityHash.OfCluster([founder]),
+            SourceDirectory.Files, options, commitsAll: withoutPeers, static founder => IdentityHash.OfCluster([founder]),
             static log => LogFolding.Fold(log, DateTimeOffset.UtcNow),
             log => hasPeers = Approve(call, options, log));
         if (repaired.Count == 0)
@@ -66,7 +73,7 @@ internal static class SalvageCommand
         var hasPeers = membership.View.Members.Count > 1;
         return hasPeers && !call.Flags.Switch("without-peers")
             ? throw Refusal("this member has peers, and repairs itself from them when it starts. If they are lost for good, add "
-                + "--without-peers")
+                + "--without-peers. \"netcdctl recover\" finds the best member for that")
             : hasPeers;
     }
 

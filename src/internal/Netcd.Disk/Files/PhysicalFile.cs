@@ -32,7 +32,7 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
         }
         catch (Exception failure) when (SystemErrors.IsIoError(failure))
         {
-            throw SystemErrors.Translate(failure, Path, "read", offset + total);
+            throw SystemErrors.TranslateRead(failure, Path, offset + total, buffer.Length - total);
         }
     }
 

@@ -38,6 +38,12 @@ internal static class SystemErrors
         return new DiskFailedException(path, operation, offset, error, Describe(error, failure));
     }
 
+    public static DiskFailedException TranslateRead(Exception failure, string path, long offset, int bytes)
+    {
+        var read = Translate(failure, path, "read", offset);
+        return new DiskFailedException(path, read.Operation, offset, read.Error, read.Cause) { Bytes = bytes };
+    }
+
     private static DiskError Classify(Errno errno) => errno switch
     {
         Errno.InputOutput => DiskError.InputOutput,

@@ -19,6 +19,16 @@ internal sealed class TolerantFile(IFile file) : IFile
 
     public long Length => file.Length;
 
+    /// <summary>Reads a part of a file, or less at its end.</summary>
+    public static byte[] ReadPart(IFile file, long start, long bytesMax)
+    {
+        var bytes = new byte[Math.Clamp(file.Length - start, 0, bytesMax)];
+#pragma warning disable CA2000 // The caller owns the file.
+        _ = new TolerantFile(file).Read(start, bytes);
+#pragma warning restore CA2000
+        return bytes;
+    }
+
     public int Read(long offset, Span<byte> buffer)
     {
         if (offset >= UnreadableEnd && TryRead(offset, buffer) is { } count)

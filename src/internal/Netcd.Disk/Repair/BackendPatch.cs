@@ -4,7 +4,6 @@ using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Checking;
 using Netcd.Disk.Files;
-using Netcd.Disk.Salvage;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Repair;
@@ -24,7 +23,7 @@ public sealed class BackendPatch
     private readonly int _pageBytes;
     private readonly Queue<Gap> _gaps;
     private readonly Dictionary<RevisionId, RevisionCopy> _offered = [];
-    private readonly List<(long Offset, byte[] Pages)> _leaves = [];
+    private readonly List<RebuiltLeaf> _leaves = [];
 
     private BackendPatch(IFileSystem fileSystem, string path, int pageBytes, IEnumerable<Gap> gaps) =>
         (_fileSystem, _path, _pageBytes, _gaps) = (fileSystem, path, pageBytes, new Queue<Gap>(gaps));
@@ -64,31 +63,24 @@ public sealed class BackendPatch
 
         // Others may have compacted less or more. And each may lack a revision that another has.
         var gap = _gaps.Peek();
-        var pages = Rebuild(gap.Tree, gap.Listed.Select(_offered.GetValueOrDefault).OfType<RevisionCopy>())
+        var leaf = Rebuild(gap.Tree, gap.Listed.Select(_offered.GetValueOrDefault).OfType<RevisionCopy>())
             ?? Rebuild(gap.Tree, copies)
             ?? Rebuild(gap.Tree, _offered.Values.OrderBy(static copy => (copy.Id.Main, copy.Id.Sub)));
-        if (pages is not null)
+        if (leaf is not null)
         {
-            _leaves.Add((_gaps.Dequeue().Tree.Root.Offset, pages));
+            _gaps.Dequeue();
+            _leaves.Add(leaf);
             _offered.Clear();
         }
 
-        return pages is not null;
+        return leaf is not null;
     }
 
-    /// <summary>Writes the leaves as they were, so a crash in between does no harm. Durable on return.</summary>
-    /// <param name="keep">Gets the offset and the old bytes of each, before they are overwritten.</param>
+    /// <inheritdoc cref="RebuiltLeaf.Write"/>
     public void Write(Action<long, byte[]> keep)
     {
-        ArgumentNullException.ThrowIfNull(keep);
         using var file = _fileSystem.Open(_path, FileOpenMode.Edit);
-        foreach (var (offset, pages) in _leaves)
-        {
-            keep(offset, WalSalvage.ReadTolerantly(file, offset, pages.Length));
-            file.Write(offset, pages);
-        }
-
-        file.Sync();
+        _leaves.ForEach(leaf => leaf.Write(file, keep));
     }
 
     /// <summary>Returns the revisions that a damaged node names, if it still looks like a leaf.</summary>
@@ -99,27 +91,21 @@ public sealed class BackendPatch
         return [.. Enumerable.Range(0, count).Select(element => RevisionId.Read(leaf.KeyAt(element), out _)).OfType<RevisionId>()];
     }
 
-    /// <summary>Returns the pages of the leaf if it had these revisions. The last leaf may have had only the first of them.</summary>
-    private byte[]? Rebuild(BoltSubtree tree, IEnumerable<RevisionCopy> copies)
+    /// <summary>Returns the leaf if it had these revisions. The last leaf may have had only the first of them.</summary>
+    private RebuiltLeaf? Rebuild(BoltSubtree tree, IEnumerable<RevisionCopy> copies)
     {
         var node = new BoltNode(BoltLayout.LeafFlag, _pageBytes, hasChecksum: true);
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         foreach (var copy in copies.TakeWhile(copy => node.Bytes <= LeafBytesMax || !node.IsFullFor(copy.Value.Length)))
         {
             node.AddPair(copy.Id.WriteTo(key, copy.IsTombstone), copy.Value);
-            if (tree.NextKey is null && TryWrite() is { } pages)
+            if (tree.NextKey is null && RebuiltLeaf.Of(node, tree.Root.Offset, tree.Root.Sum, _pageBytes) is { } leaf)
             {
-                return pages;
+                return leaf;
             }
         }
 
-        return node.Count > 0 ? TryWrite() : null;
-
-        byte[]? TryWrite()
-        {
-            var pages = new byte[node.Pages * _pageBytes];
-            return node.WriteTo(pages, (ulong)(tree.Root.Offset / _pageBytes)).Sum == tree.Root.Sum ? pages : null;
-        }
+        return node.Count > 0 ? RebuiltLeaf.Of(node, tree.Root.Offset, tree.Root.Sum, _pageBytes) : null;
     }
 
     private sealed record Gap(BoltSubtree Tree, List<RevisionId> Listed);

@@ -17,13 +17,15 @@ internal sealed class DamagedBackend(IFileSystem fileSystem, string path)
     private const int NodesMax = 4096;
 
     /// <summary>Returns none if they are not readable.</summary>
-    public IReadOnlyList<MemberId> ListMembers() => Read<List<MemberId>>(static reader =>
+    public IReadOnlyList<MemberId> ListMembers() => Read(ReadMembers) ?? [];
+
+    public static List<MemberId> ReadMembers(BoltReader reader) =>
     [
         .. from pair in reader.ReadBucket(BackendMembership.MembersBucket).Pairs
            select ulong.TryParse(pair.Key, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id) ? id : 0 into id
            where id != 0
            select new MemberId(id),
-    ]) ?? [];
+    ];
 
     /// <summary>Returns the first sound revisions of a range, even from a leaf in which others are damaged.</summary>
     /// <param name="first">The first revision.</param>
@@ -77,16 +79,9 @@ internal sealed class DamagedBackend(IFileSystem fileSystem, string path)
 
     /// <summary>Returns null if the file is missing, or the function meets damage.</summary>
     public T? Read<T>(Func<BoltReader, T?> read)
-        where T : class
+        where T : class => Damage.UnlessFound(() =>
     {
-        try
-        {
-            using var file = fileSystem.FileExists(path) ? fileSystem.Open(path, FileOpenMode.Observe) : null;
-            return file is null ? null : read(new BoltReader(file));
-        }
-        catch (IOException failure) when (Damage.Of(failure) is not null)
-        {
-            return null;
-        }
-    }
+        using var file = fileSystem.FileExists(path) ? fileSystem.Open(path, FileOpenMode.Observe) : null;
+        return file is null ? null : read(new BoltReader(file));
+    });
 }

@@ -4,7 +4,6 @@ using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Raft.Wire;
 
 namespace Netcd.Disk.Repair;
 
@@ -16,11 +15,13 @@ public sealed class Remains : IDisposable
     private readonly List<LockedSegment> _segments = [];
     private readonly List<EntryId> _markers = [];
     private readonly List<Entry> _confChanges = [];
+    private readonly SnapshotFile? _snapshot;
 
     public Remains(IFileSystem fileSystem, DataDirectoryOptions options)
     {
         _fileSystem = fileSystem;
         _layout = new DirectoryLayout(fileSystem, options);
+        _snapshot = OpenSnapshot(fileSystem, _layout.Snapshots);
         try
         {
             foreach (var name in List(_layout.Wal))
@@ -28,9 +29,10 @@ public sealed class Remains : IDisposable
                 if (SegmentName.Parse(name) is { } segment)
                 {
                     _segments.Add(new LockedSegment(segment, fileSystem.Open(Path.Combine(_layout.Wal, name), FileOpenMode.Read)));
-                    Scan(new TolerantFile(_segments[^1].File));
                 }
             }
+
+            Scan();
         }
         catch
         {
@@ -51,31 +53,24 @@ public sealed class Remains : IDisposable
     public string WalPath => _layout.Wal;
 
     /// <summary>Whether the WAL's directory has segments, in use or set aside. Otherwise it is the wrong one, or not mounted.</summary>
-    public bool HasLog => _segments.Count > 0 || HasLogAside;
-
-    public bool HasLogAside => List(_layout.Wal).Any(RepairFiles.IsAside);
+    public bool HasLog => _segments.Count > 0 || List(_layout.Wal).Any(RepairFiles.IsAside);
 
     /// <summary>Whether a repair has taken any file away.</summary>
-    public bool HasFilesAside => HasLogAside || List(_layout.Snapshots).Any(RepairFiles.IsAside);
+    public bool HasFilesAside => List(_layout.Wal).Concat(List(_layout.Snapshots)).Any(RepairFiles.IsAside);
 
-    /// <summary>Whether the log has a readable term or entry. A new one has neither until its member has heard all voters.</summary>
-    public bool IsLogUsed { get; private set; }
+    /// <summary>The last entry and the members of the newest sound snapshot, or null.</summary>
+    public SnapshotMetadata? Snapshot => _snapshot?.Metadata;
 
-    /// <summary>Returns the index and the data of the newest sound snapshot, or null.</summary>
-    public (ulong Index, IEnumerable<ReadOnlyMemory<byte>> Data)? FindSnapshot() =>
-        OpenSnapshot() is var (_, snapshot) ? (snapshot.Metadata.Id.Index, snapshot.ReadData(_fileSystem)) : null;
-
-    /// <summary>Returns the last entry and the members of the newest sound snapshot, or null.</summary>
-    public SnapshotMetadata? FindSnapshotMetadata() => OpenSnapshot()?.File.Metadata;
+    public IEnumerable<ReadOnlyMemory<byte>>? ReadSnapshotData() => _snapshot?.ReadData(_fileSystem);
 
     /// <summary>Returns the members that <c>db</c> and the newest sound snapshot name, as far as they can be read.</summary>
     public IReadOnlyList<(string Path, IReadOnlyList<MemberId> Members)> ListStates()
     {
         var backend = Path.Combine(_layout.Snapshots, BackendFile.Name);
         List<(string Path, IReadOnlyList<MemberId> Members)> states = [(backend, new DamagedBackend(_fileSystem, backend).ListMembers())];
-        if (OpenSnapshot() is var (path, snapshot))
+        if (_snapshot is { } snapshot)
         {
-            states.Add((path, [.. snapshot.Metadata.Voters, .. snapshot.Metadata.Learners]));
+            states.Add((snapshot.Path, [.. snapshot.Metadata.Voters, .. snapshot.Metadata.Learners]));
         }
 
         return states.FindAll(static state => state.Members.Count > 0);
@@ -105,30 +100,21 @@ public sealed class Remains : IDisposable
 
     /// <summary>Returns what follows the damage in the part of the log that a start reads, or null if that is of no use.</summary>
     /// <param name="bytesMax">If its entries take more, it begins at a later snapshot.</param>
-    public SoundTail? FindSoundTail(long bytesMax) => SoundTail.Find(
-        _segments[Math.Max(0, FirstSegmentOf(_markers.DefaultIfEmpty().MaxBy(static marker => marker.Index)))..], bytesMax);
+    public SoundTail? FindSoundTail(long bytesMax) =>
+        SoundTail.Find(LogFrom(FirstSegmentOf(_markers.DefaultIfEmpty().MaxBy(static marker => marker.Index))), bytesMax);
 
     public void Dispose() => _segments.ForEach(static segment => segment.Dispose());
 
+    /// <summary>Returns the newest sound snapshot of a directory, or null.</summary>
+    internal static SnapshotFile? OpenSnapshot(IFileSystem fileSystem, string directory) =>
+        (fileSystem.DirectoryExists(directory) ? fileSystem.List(directory) : []).Where(static name => SnapshotName.Parse(name) is not null)
+            .Reverse().Select(name => Damage.UnlessFound(() => SnapshotFile.Open(fileSystem, Path.Combine(directory, name))))
+            .FirstOrDefault(static snapshot => snapshot is not null);
+
     private IReadOnlyList<string> List(string directory) => _fileSystem.DirectoryExists(directory) ? _fileSystem.List(directory) : [];
 
-    private (string Path, SnapshotFile File)? OpenSnapshot()
-    {
-        foreach (var name in List(_layout.Snapshots).Where(static name => SnapshotName.Parse(name) is not null).Reverse())
-        {
-            try
-            {
-                var path = Path.Combine(_layout.Snapshots, name);
-                return (path, SnapshotFile.Open(_fileSystem, path));
-            }
-            catch (IOException failure) when (Damage.Of(failure) is not null)
-            {
-                // An older one may do.
-            }
-        }
-
-        return null;
-    }
+    private DamagedLog LogFrom(int first) =>
+        new(_fileSystem, [.. _segments.Skip(first).Select(static segment => segment.File.Path)]) { EndsAtTornWrite = true };
 
     private int FirstSegmentOf(EntryId start) => _segments.FindLastIndex(segment => segment.Name.Index <= start.Index);
 
@@ -161,21 +147,16 @@ public sealed class Remains : IDisposable
         }
     }
 
-    private void Scan(IFile segment)
+    private void Scan()
     {
-        var reader = new SegmentReader(segment, crc: null);
-        for (var position = 0; reader.Next() && RecordValidator.FindProblem(reader.Type, reader.Data, position) is null; position++)
+        foreach (var record in LogFrom(first: 0).Read())
         {
-            IsLogUsed |= reader.Type is RecordType.Entry or RecordType.State;
-            if (reader.Type == RecordType.Metadata)
+            Identity = record as WalMetadata ?? Identity;
+            if (record is DamagedLog.Marker marker)
             {
-                Identity = WalMetadataCodec.Decode(reader.Data);
+                _markers.Add(marker.Snapshot);
             }
-            else if (reader.Type == RecordType.SnapshotMarker)
-            {
-                _markers.Add(SnapshotMarkerCodec.Decode(reader.Data));
-            }
-            else if (reader.Type == RecordType.Entry && EntryCodec.Decode(reader.Data) is { Type: EntryType.ConfChange } change)
+            else if (record is Entry { Type: EntryType.ConfChange } change)
             {
                 _confChanges.Add(change);
             }

@@ -20,10 +20,9 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
 
     internal const string AsideSuffix = ".damaged";
     private const string AttemptPrefix = "repair-at-";
-    private const string KeptPrefix = "damaged-since-";
     private const int NoteBytesMax = 1024 * 1024;
 
-    /// <summary>How long damaged files outlast their repair. They have values that were deleted since.</summary>
+    /// <summary>How long after its start a finished repair keeps the damaged files. They have values that were deleted since.</summary>
     private static readonly TimeSpan AsideAgeMax = TimeSpan.FromDays(7);
 
     private readonly DirectoryLayout _layout = new(fileSystem, options);
@@ -32,10 +31,10 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
     /// <summary>Whether there is a note.</summary>
     public bool IsUnfinished => fileSystem.FileExists(NotePath);
 
-    private string NotePath => Path.Combine(_layout.Member, "repair");
+    internal string NotePath => Path.Combine(_layout.Member, "repair");
 
     /// <summary>Returns the note of an unfinished repair, or null.</summary>
-    /// <remarks>A note that is damaged itself yields the step that is always safe, and nothing else.</remarks>
+    /// <remarks>A note that is damaged itself yields the stage that is always safe, and nothing else.</remarks>
     public RepairNote? ReadNote()
     {
         if (!fileSystem.FileExists(NotePath))
@@ -46,15 +45,15 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
         using var file = fileSystem.Open(NotePath, FileOpenMode.Read);
         var bytes = new byte[Math.Min(file.Length, NoteBytesMax)];
         return RepairNote.Decode(bytes.AsSpan(0, file.Read(offset: 0, bytes)))
-            ?? new RepairNote(RepairStep.DropLog, Identity: null, PeerUrls: []);
+            ?? new RepairNote(RepairStage.DropLog, Identity: null, PeerUrls: []);
     }
 
     public void Write(RepairNote note) => AtomicFile.Replace(fileSystem, NotePath, file => file.Write(offset: 0, note.Encode()));
 
-    /// <summary>Deletes the note if it is at this step.</summary>
-    public void Finish(RepairStep step)
+    /// <summary>Deletes the note if it is at this stage.</summary>
+    public void Finish(RepairStage stage)
     {
-        if (ReadNote()?.Step == step)
+        if (ReadNote()?.Stage == stage)
         {
             fileSystem.DeleteFile(NotePath);
             fileSystem.SyncDirectory(_layout.Member);
@@ -65,7 +64,16 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
     public static bool IsRecent(long attemptMs, DateTimeOffset now) => IsWithin(TimeSpan.FromDays(1), attemptMs, now);
 
     /// <summary>Returns when the last repairs began, in milliseconds since 1970.</summary>
-    public IReadOnlyList<long> ListAttempts() => ListTimes(AttemptPrefix);
+    public IReadOnlyList<long> ListAttempts() =>
+    [
+        .. from name in fileSystem.List(_layout.Member)
+           where name.StartsWith(AttemptPrefix, StringComparison.Ordinal)
+           select long.TryParse(name.AsSpan(AttemptPrefix.Length), CultureInfo.InvariantCulture, out var then) ? then : 0 into then
+           where then > 0
+           select then,
+    ];
+
+    public bool IsExhausted(DateTimeOffset now) => ListAttempts().Count(then => IsRecent(then, now)) >= AttemptsPerDayMax;
 
     /// <summary>Returns the paths of the files that are set aside.</summary>
     public IReadOnlyList<string> ListAside() =>
@@ -77,40 +85,53 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
            select Path.Combine(directory, name),
     ];
 
-    /// <summary>Deletes the files that are set aside, a week after the first call that has found their repair finished.</summary>
+    /// <summary>Deletes the files that are set aside, once their repair is finished and a week old.</summary>
     public void ExpireAside(DateTimeOffset now)
     {
-        if (IsUnfinished || ListAside().Count == 0)
-        {
-            return;
-        }
-
-        if (ListTimes(KeptPrefix) is not [var since, ..])
-        {
-            MarkerAt(KeptPrefix, now.ToUnixTimeMilliseconds()).Set(value: true);
-        }
-        else if (!IsWithin(AsideAgeMax, since, now))
+        if (!IsUnfinished && ListAttempts() is [_, ..] attempts && !attempts.Any(then => IsWithin(AsideAgeMax, then, now)))
         {
             DeleteAside();
         }
     }
 
-    /// <summary>Counts an attempt, and deletes what the one before has set aside. Returns false if there were too many.</summary>
-    public bool TryBegin(DateTimeOffset now)
+    /// <summary>Counts an attempt. Deletes what the last repair has set aside, unless that is unfinished and may need it.</summary>
+    public void CountAttempt(DateTimeOffset now)
     {
-        foreach (var then in ListAttempts().Where(then => !IsRecent(then, now)))
+        if (!IsUnfinished)
         {
-            MarkerAt(AttemptPrefix, then).Set(value: false);
+            DeleteAside();
         }
 
-        if (ListAttempts().Count >= AttemptsPerDayMax)
+        foreach (var then in ListAttempts().Where(then => !IsRecent(then, now)))
+        {
+            AttemptAt(then).Set(value: false);
+        }
+
+        AttemptAt(now.ToUnixTimeMilliseconds()).Set(value: true); // Last, so that a call that fails does not count.
+    }
+
+    /// <summary>Call it only if a sound copy is known to exist. Thread-safe.</summary>
+    public void DeleteAside()
+    {
+        foreach (var path in ListAside())
+        {
+            fileSystem.DeleteFile(path);
+            fileSystem.SyncDirectory(Path.GetDirectoryName(path)!); // A file path always has a directory.
+        }
+    }
+
+    /// <summary>Whether the device now returns the bytes that it could not read. Thread-safe.</summary>
+    public bool HasPassed(Damage damage)
+    {
+        try
+        {
+            using var file = damage is { UnreadableBytes: > 0 } ? fileSystem.Open(damage.File, FileOpenMode.Uncached) : null;
+            return file?.Read(damage.Offset ?? 0, new byte[damage.UnreadableBytes]) is not null;
+        }
+        catch (IOException)
         {
             return false;
         }
-
-        DeleteAside();
-        MarkerAt(AttemptPrefix, now.ToUnixTimeMilliseconds()).Set(value: true); // Last, so that a call that fails does not count.
-        return true;
     }
 
     /// <summary>Locks the directory of a member that does not run.</summary>
@@ -121,26 +142,6 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
     public void SetStateAside() => SetAside(_layout.Snapshots, IsState);
 
     public void SetLogAside() => SetAside(_layout.Wal, IsSegment);
-
-    /// <summary>Replaces the empty files of a new log with those that were set aside. The note must be back at the step before.</summary>
-    public void PutBack()
-    {
-        foreach (var directory in (string[])[_layout.Snapshots, _layout.Wal])
-        {
-            foreach (var name in fileSystem.List(directory).Where(static name => IsState(name) || IsSegment(name)))
-            {
-                fileSystem.DeleteFile(Path.Combine(directory, name));
-            }
-
-            fileSystem.SyncDirectory(directory);
-            foreach (var path in fileSystem.List(directory).Where(IsAside).Select(name => Path.Combine(directory, name)))
-            {
-                fileSystem.Rename(path, path[..^AsideSuffix.Length]);
-            }
-
-            fileSystem.SyncDirectory(directory);
-        }
-    }
 
     /// <summary>Writes a tail as the newest segment, which a start prefers at once. Then sets the others aside.</summary>
     public void ReplaceLog(SoundTail tail, WalMetadata identity)
@@ -162,6 +163,11 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
     internal static bool IsAside(string name) =>
         name.EndsWith(AsideSuffix, StringComparison.Ordinal) && name[..^AsideSuffix.Length] is var own && (IsState(own) || IsSegment(own));
 
+    internal static bool IsSegment(string name) => SegmentName.Parse(name) is not null;
+
+    internal static bool IsState(string name) => name == BackendFile.Name || SnapshotName.Parse(name) is not null
+        || name.EndsWith($"{SnapshotName.Suffix}.{BackendFile.Name}", StringComparison.Ordinal);
+
     internal void SetDamagedBackendAside()
     {
         if (_keepsBackend)
@@ -174,33 +180,7 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
     private static bool IsWithin(TimeSpan span, long thenMs, DateTimeOffset now) =>
         Math.Abs(now.ToUnixTimeMilliseconds() - (double)thenMs) < span.TotalMilliseconds;
 
-    private MarkerFile MarkerAt(string prefix, long ms) => new(fileSystem, _layout.Member, $"{prefix}{ms}");
-
-    private List<long> ListTimes(string prefix) =>
-    [
-        .. from name in fileSystem.List(_layout.Member)
-           where name.StartsWith(prefix, StringComparison.Ordinal)
-           select long.TryParse(name.AsSpan(prefix.Length), CultureInfo.InvariantCulture, out var then) ? then : 0 into then
-           where then > 0
-           select then,
-    ];
-
-    private void DeleteAside()
-    {
-        foreach (var path in ListAside())
-        {
-            fileSystem.DeleteFile(path);
-        }
-
-        fileSystem.SyncDirectory(_layout.Snapshots);
-        fileSystem.SyncDirectory(_layout.Wal);
-        ListTimes(KeptPrefix).ForEach(since => MarkerAt(KeptPrefix, since).Set(value: false));
-    }
-
-    private static bool IsSegment(string name) => SegmentName.Parse(name) is not null;
-
-    private static bool IsState(string name) => name == BackendFile.Name || SnapshotName.Parse(name) is not null
-        || name.EndsWith($"{SnapshotName.Suffix}.{BackendFile.Name}", StringComparison.Ordinal);
+    private MarkerFile AttemptAt(long ms) => new(fileSystem, _layout.Member, $"{AttemptPrefix}{ms}");
 
     private void SetAside(string directory, Func<string, bool> matches)
     {

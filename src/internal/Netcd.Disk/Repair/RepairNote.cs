@@ -6,7 +6,7 @@ using Netcd.Raft;
 namespace Netcd.Disk.Repair;
 
 /// <summary>What an unfinished repair has to do next.</summary>
-public enum RepairStep
+public enum RepairStage
 {
     /// <summary>The log is sound. <c>db</c> and the snapshots are to be replaced.</summary>
     FetchState = 1,
@@ -19,17 +19,17 @@ public enum RepairStep
 }
 
 /// <summary>The file <c>member/repair</c>, by which a repair survives a crash.</summary>
-/// <param name="Step">What is to be done.</param>
+/// <param name="Stage">What is to be done.</param>
 /// <param name="Identity">The member and its cluster. Null if the note is damaged.</param>
 /// <param name="PeerUrls">Where the other members were last seen.</param>
-public sealed record RepairNote(RepairStep Step, WalMetadata? Identity, IReadOnlyList<string> PeerUrls)
+public sealed record RepairNote(RepairStage Stage, WalMetadata? Identity, IReadOnlyList<string> PeerUrls)
 {
     private const int ChecksumChars = 8;
 
     /// <summary>One line: a checksum, and then the fields, with spaces between.</summary>
     internal byte[] Encode()
     {
-        var fields = $" {Step} {Identity?.Member.Value:x} {Identity?.Cluster.Value:x} {string.Join(' ', PeerUrls)}\n";
+        var fields = $" {Stage} {Identity?.Member.Value:x} {Identity?.Cluster.Value:x} {string.Join(' ', PeerUrls)}\n";
         return Encoding.UTF8.GetBytes(ChecksumOf(fields) + fields);
     }
 
@@ -37,9 +37,9 @@ public sealed record RepairNote(RepairStep Step, WalMetadata? Identity, IReadOnl
     internal static RepairNote? Decode(ReadOnlySpan<byte> bytes)
     {
         var text = Encoding.UTF8.GetString(bytes);
-        return text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries) is [var checksum, var step, var id, var cluster, .. var urls]
+        return text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries) is [var checksum, var stage, var id, var cluster, .. var urls]
             && checksum.Length == ChecksumChars && checksum == ChecksumOf(text[ChecksumChars..])
-            && Enum.TryParse<RepairStep>(step, out var known)
+            && Enum.TryParse<RepairStage>(stage, out var known)
             ? new RepairNote(known, new WalMetadata(new MemberId(Parse(id)), new ClusterId(Parse(cluster))), urls)
             : null;
 

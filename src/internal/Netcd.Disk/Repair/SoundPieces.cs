@@ -33,9 +33,34 @@ public sealed class SoundPieces(IFileSystem fileSystem, DataDirectoryOptions opt
     public IReadOnlyList<Entry> ReadEntries(ulong first, ulong last) =>
         ReadRun(first, last, suffix: "") is { Count: > 1 } entries ? entries : ReadRun(first, last, RepairFiles.AsideSuffix);
 
-    /// <summary>Returns the entries from an index on that the WAL shows to be committed. Damage leaves gaps.</summary>
-    internal IEnumerable<Entry> ReadCommitted(ulong first, string suffix = "") =>
-        CommittedEntries.Read(fileSystem, ListSegments(first, suffix)).Where(entry => entry.Index >= first);
+    /// <summary>Returns the entries from an index on that a later record commits, with no gap between the two.</summary>
+    internal IEnumerable<Entry> ReadCommitted(ulong first, string suffix = "")
+    {
+        var pending = new List<Entry>();
+        foreach (var record in new DamagedLog(fileSystem, ListSegments(first, suffix)).Read())
+        {
+            switch (record)
+            {
+                case DamagedLog.Gap:
+                    pending.Clear();
+                    break;
+                case Entry entry:
+                    DamagedLog.Append(pending, entry);
+                    break;
+                case DamagedLog.Marker(var snapshot, _) when !pending.Exists(entry => entry.Id == snapshot):
+                    pending.RemoveAll(entry => entry.Index <= snapshot.Index); // A leader's snapshot may have replaced them.
+                    break;
+                case HardState state:
+                    foreach (var committed in pending.Where(entry => entry.Index >= first && entry.Index <= state.Commit))
+                    {
+                        yield return committed;
+                    }
+
+                    pending.RemoveAll(entry => entry.Index <= state.Commit);
+                    break;
+            }
+        }
+    }
 
     private List<Entry> ReadRun(ulong first, ulong last, string suffix)
     {

@@ -1,3 +1,5 @@
+using Netcd.Disk.Files;
+using Netcd.Disk.Segments;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 using Netcd.Wire;
@@ -11,11 +13,18 @@ internal static class DamagedEntry
     private const int V3KeyField = 1;
 
     /// <summary>Returns a noun, such as <c>a v3 Put of the key "a"</c>; null if the bytes do not tell.</summary>
-    public static string? Describe(ReadOnlySpan<byte> record)
+    public static string? Describe(IFile segment, long offset)
     {
+        var frame = new FrameScanner(segment, offset, segment.Length);
+        if (!frame.Next() || frame.Offset != offset || frame.Record is not { Type: RecordType.Entry } record)
+        {
+            return null;
+        }
+
         try
         {
-            var entry = EntryCodec.Decode(record);
+            var bytes = TolerantFile.ReadPart(segment, offset + FrameHeader.Bytes, record.Bytes);
+            var entry = EntryCodec.Decode(bytes.AsSpan(record.DataStart));
             if (entry.Type != EntryType.Normal)
             {
                 return "a change of the members";

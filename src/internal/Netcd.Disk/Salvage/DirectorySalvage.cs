@@ -23,13 +23,14 @@ public static class DirectorySalvage
 
     /// <param name="fileSystem">The file system.</param>
     /// <param name="options">The directory.</param>
+    /// <param name="commitsAll">Whether to commit the whole log. A lost leader may have acknowledged its last entries.</param>
     /// <param name="clusterOf">Returns the ID of the cluster that a member founds alone, for a log that has lost it.</param>
     /// <param name="fold">Returns the snapshot at the end of a log.</param>
     /// <param name="approve">Gets the log as it will be, or null if none can be made, before any change. It throws to refuse.</param>
     /// <returns>The files that were rewritten or set aside, and what the directory now lacks.</returns>
     /// <exception cref="IOException">The directory is in use, or its member has not finished a repair.</exception>
     public static (IReadOnlyList<string> Repaired, IReadOnlyList<SalvageLoss> Losses) Run(
-        IFileSystem fileSystem, DataDirectoryOptions options, Func<MemberId, ClusterId> clusterOf,
+        IFileSystem fileSystem, DataDirectoryOptions options, bool commitsAll, Func<MemberId, ClusterId> clusterOf,
         Func<RecoveredState, SalvageSnapshot> fold, Action<RecoveredState?> approve)
     {
         var layout = new DirectoryLayout(fileSystem, options);
@@ -38,20 +39,18 @@ public static class DirectorySalvage
         reader.RequireNoRepair();
         FinishReplacing(fileSystem, reader.Backend);
 
-        var log = UnlessDamaged(() => reader.Read().Content);
-        var wal = log is null ? new WalSalvage(fileSystem, layout) : null;
+        RecoveredState? log;
+        WalSalvage? wal;
+        List<SalvageLoss> losses;
         var repaired = new List<string>();
-        var losses = new List<SalvageLoss>();
         SalvageSnapshot? folded = null;
         using (var file = fileSystem.FileExists(reader.Backend) ? fileSystem.Open(reader.Backend, FileOpenMode.Observe) : null)
         {
-            var (backend, index) = ReadBackend(fileSystem, layout, reader, file, log, wal?.Start ?? log?.Snapshot?.Id ?? EntryId.Zero);
-            if (log is null || index > log.LastIndex)
+            (log, wal, var backend, var index, losses) = Plan(fileSystem, options, file, clusterOf);
+            if (commitsAll && log is not null && log.State.Commit < log.LastIndex)
             {
+                log = log with { State = log.State with { Commit = log.LastIndex } };
                 wal ??= new WalSalvage(fileSystem, layout);
-                var completed = wal.Complete(index, file is null ? null : BackendSalvage.FindSoleMember(file), clusterOf);
-                log = completed?.Log;
-                losses.AddRange(completed?.Losses ?? []);
             }
 
             if (backend is not null || wal is not null)
@@ -60,7 +59,6 @@ public static class DirectorySalvage
             }
 
             Invariant.Holds(log is not null);
-            losses.AddRange(backend?.Losses ?? []);
             if (losses.Count > 0)
             {
                 wal ??= new WalSalvage(fileSystem, layout);
@@ -96,7 +94,7 @@ public static class DirectorySalvage
             repaired.Add(layout.Wal);
         }
 
-        foreach (var path in reader.SnapshotFiles.Where(path => UnlessDamaged(() => reader.ReadSnapshot(path)) is null))
+        foreach (var path in reader.SnapshotFiles.Where(path => Damage.UnlessFound(() => reader.ReadSnapshot(path)) is null))
         {
             fileSystem.Rename(path, path + SegmentSet.BrokenSuffix);
             fileSystem.SyncDirectory(layout.Snapshots);
@@ -104,6 +102,25 @@ public static class DirectorySalvage
         }
 
         return (repaired, losses);
+    }
+
+    /// <summary>Reads what a salvage would keep. Its log is null if none can be made, and so is each part that needs no salvage.</summary>
+    internal static (RecoveredState? Log, WalSalvage? Wal, BackendSalvage? Backend, ulong Index, List<SalvageLoss> Losses) Plan(
+        IFileSystem fileSystem, DataDirectoryOptions options, IFile? file, Func<MemberId, ClusterId> clusterOf)
+    {
+        var layout = new DirectoryLayout(fileSystem, options);
+        var reader = new DirectoryReader(fileSystem, options);
+        var log = Damage.UnlessFound(() => reader.Read().Content);
+        var wal = log is null ? new WalSalvage(fileSystem, layout) : null;
+        var (backend, index) = ReadBackend(fileSystem, layout, reader, file, log, wal?.Start ?? log?.Snapshot?.Id ?? EntryId.Zero);
+        if (index <= log?.LastIndex)
+        {
+            return (log, wal, backend, index, [.. backend?.Losses ?? []]);
+        }
+
+        wal ??= new WalSalvage(fileSystem, layout);
+        var completed = wal.Complete(index, file is null ? null : BackendSalvage.FindSoleMember(file), clusterOf);
+        return (completed?.Log, wal, backend, index, [.. completed?.Losses ?? [], .. backend?.Losses ?? []]);
     }
 
     /// <summary>Returns the content of a new <c>db</c>, or null if the old one will do; and the last entry that it includes.</summary>
@@ -147,7 +164,7 @@ public static class DirectorySalvage
     }
 
     /// <summary>Returns null if any part of the file is damaged.</summary>
-    private static BackendSummary? TrySummarize(IFileSystem fileSystem, IFile file) => UnlessDamaged(() =>
+    private static BackendSummary? TrySummarize(IFileSystem fileSystem, IFile file) => Damage.UnlessFound(() =>
     {
         var commit = new BoltReader(file);
         BackendChecksums.Verify(commit);
@@ -155,18 +172,5 @@ public static class DirectorySalvage
     });
 
     /// <summary>Returns the consistent index; 0 if it cannot be read.</summary>
-    private static ulong FindIndex(IFile file) => UnlessDamaged(() => BackendSummary.Read(new BoltReader(file)))?.Index ?? 0;
-
-    private static T? UnlessDamaged<T>(Func<T?> read)
-        where T : class
-    {
-        try
-        {
-            return read();
-        }
-        catch (IOException failure) when (Damage.Of(failure) is not null)
-        {
-            return null;
-        }
-    }
+    private static ulong FindIndex(IFile file) => Damage.UnlessFound(() => BackendSummary.Read(new BoltReader(file)))?.Index ?? 0;
 }

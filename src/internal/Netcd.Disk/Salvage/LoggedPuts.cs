@@ -23,7 +23,7 @@ internal sealed class LoggedPuts(IFileSystem fileSystem, IReadOnlyList<string> s
             for (var start = 0L; start < file.Length && left.Count > 0; start += WindowBytes)
             {
                 // A put is shorter than its record, so each is whole in the window in which it begins.
-                var log = WalSalvage.ReadTolerantly(file, start, WindowBytes + left.Max(static next => next.Record.Length));
+                var log = TolerantFile.ReadPart(file, start, WindowBytes + left.Max(static next => next.Record.Length));
                 left.RemoveAll(next => TryMend(next.Record, log, next.IsSound));
             }
         }

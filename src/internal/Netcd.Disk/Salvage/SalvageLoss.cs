@@ -7,4 +7,7 @@ public sealed record SalvageLoss(string File, string Description)
 {
     /// <summary>The v3 key, if it is about one.</summary>
     public byte[]? Key { get; init; }
+
+    /// <summary>How many entries of the log it is about.</summary>
+    public ulong Entries { get; init; }
 }

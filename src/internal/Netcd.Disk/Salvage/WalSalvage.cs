@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
+using Netcd.Disk.Repair;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 using Netcd.Raft;
@@ -13,8 +14,6 @@ namespace Netcd.Disk.Salvage;
 /// <summary>The sound records of a damaged log. An entry that is lost becomes an empty one, so that all others keep their index.</summary>
 internal sealed class WalSalvage
 {
-    private const int WriteBytes = 1 << 20;
-
     /// <summary>The empty entries of a gap are in memory.</summary>
     private const ulong GapEntriesMax = 10_000_000;
 
@@ -32,11 +31,13 @@ internal sealed class WalSalvage
     {
         _fileSystem = fileSystem;
         _layout = layout;
-        _snapshot = fileSystem.List(layout.Snapshots).Reverse().Where(static name => SnapshotName.Parse(name) is not null)
-            .Select(TryOpenSnapshot).FirstOrDefault(static snapshot => snapshot is not null);
+        _snapshot = Remains.OpenSnapshot(fileSystem, layout.Snapshots);
         _segments = [.. fileSystem.List(layout.Wal).Where(static name => SegmentName.Parse(name) is not null)];
         var first = _segments.FindLastIndex(name => SegmentName.Parse(name)?.Index <= Start.Index);
-        _segments.Skip(first).ToList().ForEach(name => ReadSegment(Path.Combine(layout.Wal, name)));
+        foreach (var record in new DamagedLog(fileSystem, [.. _segments.Skip(first).Select(name => Path.Combine(layout.Wal, name))]).Read())
+        {
+            Accept(record);
+        }
     }
 
     /// <summary>The newest sound snapshot.</summary>
@@ -95,7 +96,7 @@ internal sealed class WalSalvage
                 var gap = last.Index + 2 == index ? $"entry {index - 1} is" : $"the entries {last.Index + 1} to {index - 1} are";
                 var effect = index - 1 <= backendIndex ? "v2 writes there are lost, and db has the v3 writes"
                     : "the writes there are lost, so later ones may get other revisions and results";
-                losses.Add(new SalvageLoss(_layout.Wal, $"{gap} dropped: {effect}"));
+                losses.Add(new SalvageLoss(_layout.Wal, $"{gap} dropped: {effect}") { Entries = index - 1 - last.Index });
             }
 
             while (last.Index + 1 < index)
@@ -124,22 +125,9 @@ internal sealed class WalSalvage
         AtomicFile.Replace(_fileSystem, Path.Combine(_layout.Wal, name.ToString()), file =>
         {
             _fileSystem.CopyAccess(newest, file.Path);
-            var records = new RecordWriter();
-            records.AddCrc();
-            records.AddMetadata(log.Metadata);
-            records.AddSnapshotMarker(start, folded?.MarkerHasMembers ?? _markerHasMembers ? snapshot : null);
-            foreach (var entry in log.Entries.Where(entry => entry.Index > start.Index))
-            {
-                records.AddEntry(entry);
-                if (records.Frames.Length >= WriteBytes)
-                {
-                    file.Write(file.Length, records.Frames);
-                    records.Reset(records.Crc);
-                }
-            }
-
-            records.AddState(log.State with { Commit = Math.Max(log.State.Commit, start.Index) });
-            file.Write(file.Length, records.Frames);
+            var members = folded?.MarkerHasMembers ?? _markerHasMembers ? snapshot : null;
+            var state = log.State with { Commit = Math.Max(log.State.Commit, start.Index) };
+            DamagedLog.Write(file, log.Metadata, start, members, log.Entries, state);
         });
     }
 
@@ -154,26 +142,6 @@ internal sealed class WalSalvage
         _fileSystem.SyncDirectory(_layout.Wal);
     }
 
-    /// <summary>Reads a part of a segment. What the device cannot read stays zero.</summary>
-    public static byte[] ReadTolerantly(IFile file, long start, long bytesMax)
-    {
-        const int PageBytes = 4096;
-        var bytes = new byte[Math.Clamp(file.Length - start, 0, bytesMax)];
-        for (var offset = 0; offset < bytes.Length; offset += PageBytes)
-        {
-            try
-            {
-                file.Read(start + offset, bytes.AsSpan(offset, Math.Min(PageBytes, bytes.Length - offset)));
-            }
-            catch (DiskFailedException failure) when (failure.Error == DiskError.InputOutput)
-            {
-                // The records there are dropped.
-            }
-        }
-
-        return bytes;
-    }
-
     private static Entry AdditionOf(MemberId member, byte[] json)
     {
         var data = new ArrayBufferWriter<byte>();
@@ -181,100 +149,28 @@ internal sealed class WalSalvage
         return new Entry { Type = EntryType.ConfChange, Id = new EntryId(Term: 1, Index: 1), Data = data.WrittenMemory };
     }
 
-    private SnapshotFile? TryOpenSnapshot(string name)
+    private void Accept(object record)
     {
-        try
+        switch (record)
         {
-            return SnapshotFile.Open(_fileSystem, Path.Combine(_layout.Snapshots, name));
+            case DamagedLog.Gap(var segment, var start, var end) when start < end:
+                var first = DamagedEntry.Describe(segment, start) is { } guess ? $"; the first looks like {guess}" : "";
+                _skipped.Add(new SalvageLoss(segment.Path, $"the records between byte {start} and byte {end} are dropped{first}"));
+                break;
+            case WalMetadata metadata:
+                _metadata = metadata;
+                break;
+            case HardState state:
+                _state = state;
+                break;
+            case DamagedLog.Marker marker when marker.Snapshot == Start:
+                _markerHasMembers = marker.HasMembers;
+                break;
+            case Entry entry:
+                var kept = _entries.FindLastIndex(earlier => earlier.Index < entry.Index) + 1;
+                _entries.RemoveRange(kept, _entries.Count - kept); // A new leader overwrote the end of the log (Raft §5.3).
+                _entries.AddRange(entry.Index > Start.Index ? [entry] : []);
+                break;
         }
-        catch (IOException failure) when (Damage.Of(failure) is not null)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>
-    /// A record's checksum continues that of the one before. So after a gap, the first record only yields the checksum for the next.
-    /// </summary>
-    private void ReadSegment(string path)
-    {
-        using var file = _fileSystem.Open(path, FileOpenMode.Observe);
-        var bytes = ReadTolerantly(file, start: 0, file.Length);
-        var end = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
-        var soundEnd = 0;
-        uint crc = 0;
-        string? guess = null;
-        for (var offset = 0; offset < end;)
-        {
-            var rest = bytes.AsSpan(offset);
-            if (rest.Length < FrameHeader.Bytes || !FrameHeader.TryParse(rest, out var frame) || frame.FrameBytes > rest.Length
-                || !RecordLayout.TryParse(rest.Slice(FrameHeader.Bytes, frame.RecordBytes), out var record)
-                || record.Bytes != frame.RecordBytes)
-            {
-                offset++;
-                continue;
-            }
-
-            var data = rest.Slice(FrameHeader.Bytes, record.Bytes)[record.DataStart..];
-            if (offset == 0 ? record.Type == RecordType.Crc
-                : record.Crc == Crc32C.Update(crc, data) && TryAccept(record.Type, data, offset))
-            {
-                Skip(offset);
-                soundEnd = offset + (int)frame.FrameBytes;
-            }
-            else if (offset == soundEnd && record.Type == RecordType.Entry)
-            {
-                guess = DamagedEntry.Describe(data);
-            }
-
-            crc = record.Crc;
-            offset += (int)frame.FrameBytes;
-        }
-
-        Skip(end);
-
-        void Skip(int to)
-        {
-            if (soundEnd < to)
-            {
-                var first = guess is null ? "" : $"; the first looks like {guess}";
-                _skipped.Add(new SalvageLoss(path, $"the records between byte {soundEnd} and byte {to} are dropped{first}"));
-                guess = null;
-            }
-        }
-    }
-
-    private bool TryAccept(RecordType type, ReadOnlySpan<byte> data, int offset)
-    {
-        var isHead = type == RecordType.Metadata && offset <= SegmentReader.CrcFrameBytesMax; // No checksum covers the type.
-        if (RecordValidator.FindProblem(type, data, position: isHead ? 1 : 2) is not null)
-        {
-            return false;
-        }
-
-        if (type == RecordType.Metadata)
-        {
-            _metadata = WalMetadataCodec.Decode(data);
-        }
-        else if (type == RecordType.State)
-        {
-            _state = HardStateCodec.Decode(data);
-        }
-        else if (type == RecordType.SnapshotMarker && SnapshotMarkerCodec.Decode(data) == Start)
-        {
-            _markerHasMembers = SnapshotMarkerCodec.HasMembers(data);
-        }
-        else if (type == RecordType.Entry)
-        {
-            var entry = EntryCodec.Decode(data);
-            var kept = _entries.FindLastIndex(earlier => earlier.Index < entry.Index) + 1;
-            _entries.RemoveRange(kept, _entries.Count - kept); // A new leader overwrote the end of the log (Raft §5.3).
-            if (entry.Index > Start.Index)
-            {
-                _entries.Add(entry);
-            }
-        }
-
-        return true;
     }
 }

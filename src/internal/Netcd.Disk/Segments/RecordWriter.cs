@@ -92,7 +92,7 @@ internal sealed class RecordWriter
             length += data.Length;
         }
 
-        Raft.Invariant.Holds(length <= FrameHeader.RecordBytesMax);
+        Invariant.Holds(length <= FrameHeader.RecordBytesMax);
         BinaryPrimitives.WriteUInt64LittleEndian(frame, (ulong)length);
         _count += FrameHeader.Bytes + length;
     }

@@ -30,9 +30,6 @@ internal sealed class SegmentReader(IFile file, uint? crc)
     /// <summary>The offset of the last valid record's frame.</summary>
     public long FrameOffset { get; private set; }
 
-    /// <summary>Whether the record is one of the two that begin a segment. Later metadata is a record whose type is damaged.</summary>
-    public bool IsHeadRecord => Type == RecordType.Crc || (Type == RecordType.Metadata && FrameOffset <= CrcFrameBytesMax);
-
     /// <summary>The data of the last valid record. Usable until the next call to <see cref="Next"/>.</summary>
     public ReadOnlySpan<byte> Data => _buffer.AsSpan(_dataStart, _dataBytes);
 
@@ -84,11 +81,12 @@ internal sealed class SegmentReader(IFile file, uint? crc)
         return Fill(frameBytes) == frameBytes && Check(View(frameBytes)[FrameHeader.Bytes..], frameBytes);
     }
 
-    /// <summary>Goes on after the next frame behind the invalid one. That only yields the checksum that the others continue.</summary>
+    /// <summary>Goes on after the invalid frame, or after the next if it has no known end.</summary>
+    /// <remarks>That frame only yields the checksum that the others continue.</remarks>
     /// <returns>False if there is no such frame.</returns>
     public bool TrySkipDamage()
     {
-        var frames = new FrameScanner(file, Offset + 1, file.Length);
+        var frames = new FrameScanner(file, Offset, file.Length);
         if (!frames.Next())
         {
             return false;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
-using Netcd.Raft;
 
 namespace Netcd.Disk.Segments;
 

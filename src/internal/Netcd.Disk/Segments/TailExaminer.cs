@@ -145,7 +145,7 @@ internal sealed class TailExaminer
     {
         var bytes = new byte[Math.Min(bytesMax, _bytes - start)];
         var count = _file.Read(_offset + start, bytes);
-        Raft.Invariant.Holds(count == bytes.Length);
+        Invariant.Holds(count == bytes.Length);
         return bytes;
     }
 }

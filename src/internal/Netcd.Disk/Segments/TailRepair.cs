@@ -46,7 +46,7 @@ internal sealed class TailRepair(IFileSystem fileSystem, ILogger logger)
         for (var offset = start; offset < end;)
         {
             var count = file.Read(offset, buffer.AsSpan(0, (int)Math.Min(buffer.Length, end - offset)));
-            Raft.Invariant.Holds(count > 0); // These records were just read.
+            Invariant.Holds(count > 0); // These records were just read.
             file.Write(offset, buffer.AsSpan(0, count));
             offset += count;
         }

@@ -139,7 +139,11 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
         return new FileStream(file, FileAccess.Write, bufferSize: 0);
     }
 
-    protected override Errno Translate(int number) => (Errno)number;
+    /// <remarks>
+    /// A direct read gets the block layer's own error, such as ENODATA for a bad sector, and file systems have theirs for a bad checksum:
+    /// EBADE, ENODATA, EBADMSG, EILSEQ, EUCLEAN and EREMOTEIO.
+    /// </remarks>
+    protected override Errno Translate(int number) => number is 52 or 61 or 74 or 84 or 117 or 121 ? Errno.InputOutput : (Errno)number;
 
     protected override void SyncWithMetadata(SafeFileHandle file) =>
         SystemCallException.ThrowIfFailed(UnixCalls.Retry(file, static file => UnixCalls.FSync(file)));

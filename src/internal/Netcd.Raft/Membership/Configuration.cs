@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Membership;
 

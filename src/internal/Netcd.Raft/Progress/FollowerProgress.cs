@@ -1,3 +1,5 @@
+using Netcd.Wire;
+
 namespace Netcd.Raft.Progress;
 
 /// <summary>The leader's replication state and flow control for one member (etcd's Progress: probe, replicate, snapshot).</summary>

@@ -1,3 +1,5 @@
+using Netcd.Wire;
+
 namespace Netcd.Raft.Roles;
 
 /// <summary>Counts ticks without a leader, up to the randomized election timeout (Raft §5.2).</summary>

@@ -100,13 +100,8 @@ internal sealed class FollowerHandler(RaftNodeState member)
         Adopt(snapshot);
     }
 
-    private static InvariantViolatedException Conflict(Message message, string problem, bool isLostHere) => new(
-        $"a follower's log matches its leader's. Leader {message.From} {problem}. A data directory has lost entries, or was replaced "
-        + "by an older copy.")
-    {
-        LostEntries = isLostHere ? $"Leader {message.From} {problem}" : null,
-        LostByLeader = isLostHere ? null : $"Leader {message.From} {problem}",
-    };
+    private static LogConflictException Conflict(Message message, string problem, bool isLostHere) =>
+        new($"Leader {message.From} {problem}", isLostHere);
 
     private void InstallSnapshot(SnapshotMetadata snapshot)
     {

@@ -1,4 +1,5 @@
 using Netcd.Raft.Messages;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Roles;
 

@@ -9,6 +9,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
+using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Entries;
 using Netcd.Server.Memory;
@@ -52,7 +53,12 @@ public sealed class LogReplay : IDisposable
     /// <exception cref="Store.V2.Persistence.V2StoreFormatException">The snapshot is not a v2 store.</exception>
     /// <exception cref="Lifecycle.MemberStartException">The snapshot has a malformed member.</exception>
     /// <exception cref="EntryNotApplicableException">An entry is malformed.</exception>
-    public static V2Store RunV2(RecoveredState content, long nowNs)
+    public static V2Store RunV2(RecoveredState content, long nowNs) => RunWithoutV3(content, nowNs).V2Store;
+
+    /// <summary>Returns the members at the end of a log, with the names and client URLs that they have published.</summary>
+    public static ClusterView ReadMembers(RecoveredState content) => RunWithoutV3(content, nowNs: 0).Cluster.View;
+
+    private static AppliedState RunWithoutV3(RecoveredState content, long nowNs)
     {
         using var replay = new LogReplay(
             AppliedState.Load(content.OpenSnapshotData?.Invoke(), readBackend: null), file: null, scratchPath: null, leaseTtlSecondsMin: 0);
@@ -61,7 +67,7 @@ public sealed class LogReplay : IDisposable
             replay.Apply(entry, ApplyRules.None, nowNs);
         }
 
-        return replay.V2Store;
+        return replay.State;
     }
 
     /// <summary>Starts from a state of both stores.</summary>

@@ -1,6 +1,6 @@
 using Netcd.Mvcc.Commands;
-using Netcd.Raft;
 using Netcd.Raft.Membership;
+using Netcd.Wire;
 
 namespace Netcd.Server.Cluster;
 

@@ -7,6 +7,7 @@ using Netcd.Server.Counters;
 using Netcd.Server.Entries;
 using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
+using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.State;
 using Netcd.Server.Time;
@@ -68,6 +69,7 @@ internal sealed class ApplyLoop(
         {
             var entry = committed[count];
             var revision = store.CurrentRevision;
+            Invariant.Holds(entry.Index == committed[0].Index + (ulong)count);
             inFlight.OnApplying(entry.Term);
             try
             {
@@ -85,6 +87,8 @@ internal sealed class ApplyLoop(
                 break;
             }
 
+            Invariant.Holds(!store.HasPendingChanges);
+            Invariant.Holds(store.CurrentRevision - revision is 0 or 1);
             snapshots.RecordApplied(entry);
             Tail?.Add(entry);
             var endedAt = time.GetTimestamp();

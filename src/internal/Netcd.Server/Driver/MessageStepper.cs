@@ -1,6 +1,7 @@
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Proposals;
+using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 
 namespace Netcd.Server.Driver;

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Files;
 using Netcd.Disk.Snapshots;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
@@ -65,11 +66,12 @@ internal sealed class SnapshotReceiver(
     {
         var file = directory.ReceiveSnapshot();
         var backend = directory.ReceiveBackend();
+        Message? message = null;
         Interlocked.Increment(ref _receivingCount);
         try
         {
             var bytes = await CopyAsync(buffer => data.ReadAsync(buffer, cancellationToken), file.Data);
-            var message = readMessage();
+            message = readMessage();
             var metadata = message.Snapshot ?? throw new IOException("the message has no snapshot");
             MemberLog.ReceivesSnapshot(logger, metadata.Id.Index, message.From);
             file.Finish(metadata);
@@ -77,10 +79,29 @@ internal sealed class SnapshotReceiver(
             await new LongWork(estimateNs: backendBytes);
             return new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata.Id, bytes, backendBytes));
         }
-        catch
+        catch (Exception failure)
         {
             file.Dispose();
             backend?.Dispose();
+            if (failure is DiskFailedException { Error: DiskError.Full } && directory.Repairs.ListAside() is [_, ..] aside)
+            {
+                // The sender verifies all that it reads. So once the rest has arrived, the damaged files are not the only copy.
+                if (message is null)
+                {
+                    await data.CopyToAsync(Stream.Null, cancellationToken);
+                    _ = readMessage();
+                }
+
+                for (var rest = new byte[BufferBytes]; await readBackend(rest) > 0;)
+                {
+                    await Task.Yield();
+                }
+
+                await Task.Yield(); // Leave the socket thread.
+                directory.Repairs.DeleteAside();
+                MemberLog.RepairMadeRoom(logger, string.Join(", ", aside));
+            }
+
             throw;
         }
         finally

@@ -527,8 +527,8 @@ internal static partial class MemberLog
     public static partial void RepairHandsOver(ILogger logger, MemberId successor);
 
     [LoggerMessage(EventId = 3985, Level = LogLevel.Error,
-        Message = "repair: no other member has sent a sound snapshot. This member keeps asking. It needs a netcd whose db is sound. "
-            + "If no member has a sound db, restore a backup")]
+        Message = "repair: no other member has sent a sound snapshot. This member keeps asking. It needs a netcd whose db is sound, "
+            + "and room for a copy of it. If no member has a sound db, \"netcdctl recover\" finds the newest copy")]
     public static partial void RepairHasNoSource(ILogger logger);
 
     [LoggerMessage(EventId = 3986, Level = LogLevel.Error, Message = "repair: this member does not repair itself: {Reason}")]
@@ -540,6 +540,19 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3988, Level = LogLevel.Warning,
         Message = "repair: mending a page of db with values from other members or the WAL. The old one is kept as db.*.damaged")]
     public static partial void RepairFetchesValues(ILogger logger);
+
+    [LoggerMessage(EventId = 3989, Level = LogLevel.Error, Message = "repair: {Cause} This member waits: {Reason}. {WayOut}")]
+    public static partial void RepairWaits(ILogger logger, string cause, string? reason, string wayOut);
+
+    [LoggerMessage(EventId = 3978, Level = LogLevel.Warning,
+        Message = "repair: deleted {Files}, because the disk has no room for the intact copy that another member has just sent")]
+    public static partial void RepairMadeRoom(ILogger logger, string files);
+
+    [LoggerMessage(EventId = 3977, Level = LogLevel.Information, Message = "{File} can be read again at byte {Offset}")]
+    public static partial void ReadErrorHasPassed(ILogger logger, string file, long? offset);
+
+    [LoggerMessage(EventId = 3976, Level = LogLevel.Error, Message = "a background task has failed; restart this member")]
+    public static partial void BackgroundTaskFailed(ILogger logger, Exception failure);
 
     [LoggerMessage(EventId = 3979, Level = LogLevel.Warning,
         Message = "repair: {File} is whole again, with pieces from other members or the WAL. What was damaged is kept as *.damaged")]

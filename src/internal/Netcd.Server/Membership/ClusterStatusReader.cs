@@ -10,6 +10,7 @@ using Netcd.Server.Leadership;
 using Netcd.Server.Proposals;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
+using Netcd.Wire;
 
 namespace Netcd.Server.Membership;
 

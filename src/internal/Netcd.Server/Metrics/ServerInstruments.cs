@@ -40,6 +40,9 @@ internal static class ServerInstruments
             "netcd_disk_scrub_interval_seconds", () => member.ScrubInterval?.TotalSeconds ?? 0,
             unit: null, "The time between two passes of the scrub; 0 if they run only on request.");
         meter.CreateObservableGauge(
+            "netcd_disk_scrub_overdue", () => OneIf(member.Scrubber.IsOverdue),
+            unit: null, "1 if the last pass of the scrub has failed, or none has ended for two intervals and an hour.");
+        meter.CreateObservableGauge(
             "netcd_disk_wal_wait_seconds", () => member.DiskWait.TotalSeconds,
             unit: null, "For how long the oldest write to the WAL has waited for its sync.");
         meter.CreateObservableGauge(

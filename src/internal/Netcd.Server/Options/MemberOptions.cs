@@ -127,10 +127,7 @@ public sealed record MemberOptions
     /// <summary>Serves the peer port until the result is disposed, while the start of a damaged member waits for its peers.</summary>
     public Func<PieceResponder, Task<IAsyncDisposable>>? ServePieces { get; init; }
 
-    /// <summary>The longest that a supervisor waits before it restarts a member. A start waits as long for the pieces of a peer.</summary>
-    public TimeSpan RestartDelayMax { get; init; }
-
-    /// <summary>Whether the host starts the member again if it stops for a repair.</summary>
+    /// <summary>Whether the host starts the member again if it stops for a repair, and lets a damaged start wait for its peers.</summary>
     public bool RestartsForRepair { get; init; }
 
     /// <summary>Whether the leader logs the remaining TTLs of long leases (<c>LeaseCheckpoint</c>).</summary>

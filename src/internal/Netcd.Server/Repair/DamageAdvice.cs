@@ -10,6 +10,19 @@ public static class DamageAdvice
 {
     private const int PlacesMax = 5;
 
+    /// <summary>Returns the message of a start that has met damage. For a member without peers, it adds keys and remedies.</summary>
+    public static string Describe(Exception failure, Damage damage, MemberOptions options, IFileSystem files)
+    {
+        try
+        {
+            return RepairPeers.Exist(files, options) ? failure.Message : $"{failure.Message} {AtStart(damage, options, files)}";
+        }
+        catch (IOException)
+        {
+            return failure.Message;
+        }
+    }
+
     /// <summary>Names the keys in the damaged file of a member that cannot start, and the remedies. Reads the whole <c>db</c>.</summary>
     public static string AtStart(Damage damage, MemberOptions options, IFileSystem files)
     {
@@ -61,7 +74,7 @@ public static class DamageAdvice
     }
 
     /// <summary>Quotes an argument for a shell, if it needs that.</summary>
-    private static string Quote(string argument) =>
+    public static string Quote(string argument) =>
         argument.All(static next => char.IsAsciiLetterOrDigit(next) || "/:.,=_-@+".Contains(next) || next == Path.DirectorySeparatorChar)
             ? argument
             : OperatingSystem.IsWindows() ? $"\"{argument}\"" : $"'{argument.Replace("'", "'\\''", StringComparison.Ordinal)}'";

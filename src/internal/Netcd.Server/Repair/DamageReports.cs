@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Mvcc;
 using Netcd.Server.Logging;
+using Netcd.Server.State;
 
 namespace Netcd.Server.Repair;
 
@@ -37,6 +38,10 @@ public sealed class DamageReports
         return [.. _places];
     }
 
+    /// <summary>Returns the damage behind a failure of the member, or null.</summary>
+    internal static Damage? Behind(Exception failure) =>
+        Damage.Of(failure is ValueUnavailableException { InnerException: { } cause } ? cause : failure);
+
     /// <summary>Names the affected keys, and logs and announces a place that is not known yet.</summary>
     internal void Report(Damage damage)
     {
@@ -62,7 +67,7 @@ public sealed class DamageReports
         ? damage with { Keys = _store.ListKeysChanged(new(first.Main, first.Sub), new(last.Main, last.Sub), Damage.KeysMax) }
         : damage;
 
-    /// <summary>Forgets one place that was repaired.</summary>
+    /// <summary>Forgets one place that was repaired, or that can be read again.</summary>
     internal void Forget(Damage place)
     {
         using var scope = _gate.EnterScope();

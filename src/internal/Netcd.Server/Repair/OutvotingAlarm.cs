@@ -12,42 +12,25 @@ internal sealed class OutvotingAlarm(MemberId self, DataDirectory directory, Wal
 {
     private readonly Damage _damage = new(DamagedPart.Backend, directory.BackendPath, Offset: null, "the CORRUPT alarm names this member");
     private bool _isHandled = directory.Markers.IsAlarmHandled;
-    private bool _isReported;
 
     /// <summary>Whether an alarm names this member or no member, and the state is still the one that it is about.</summary>
     public bool CastsDoubt => Names(MemberId.None) || (Names(self) && !_isHandled);
 
-    /// <returns>Whether damage was withdrawn, because the alarm is disarmed.</returns>
-    public bool Tick(bool canRepair)
+    public void Tick(bool canRepair)
     {
         if (!Names(self))
         {
             SetHandled(isHandled: false);
-            var wasReported = _isReported;
-            if (wasReported)
-            {
-                reports.Forget(_damage);
-                _isReported = false;
-            }
-
-            return wasReported;
+            reports.Forget(_damage);
         }
-
-        if (canRepair && !_isHandled && !_isReported)
+        else if (canRepair && !_isHandled)
         {
             reports.Report(_damage);
-            _isReported = true;
         }
-
-        return false;
     }
 
     /// <summary>The state is now another member's.</summary>
-    public void OnSnapshotInstalled()
-    {
-        _isReported = false;
-        SetHandled(Names(self));
-    }
+    public void OnSnapshotInstalled() => SetHandled(Names(self));
 
     private void SetHandled(bool isHandled)
     {

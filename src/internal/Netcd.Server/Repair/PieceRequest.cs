@@ -6,6 +6,8 @@ using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
+using Netcd.Server.Options;
+using Netcd.Transport.Inquiry;
 using Netcd.Wire;
 
 namespace Netcd.Server.Repair;
@@ -98,6 +100,26 @@ internal sealed record PieceRequest(WalMetadata Sender, bool IsForEntries, Revis
         }
 
         return output.WrittenMemory;
+    }
+
+    /// <summary>Asks at all URLs at once, and offers each response as it arrives. Returns whether one was enough.</summary>
+    public async Task<bool> AskAsync(
+        IEnumerable<string> urls, IClusterInquiry inquiry, MemberOptions options,
+        Func<List<RevisionCopy>, List<Entry>, Task<bool>> isEnough, CancellationToken cancellationToken)
+    {
+        var requests = urls.Select(url => inquiry.GetPiecesAsync(url, Encode(), 2 * options.ElectionTimeout, cancellationToken)).ToList();
+        while (requests.Count > 0)
+        {
+            var ended = await Task.WhenAny(requests);
+            requests.Remove(ended);
+            var (revisions, entries) = DecodeResponse(await ended);
+            if (revisions.Count + entries.Count > 0 && await isEnough(revisions, entries))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Reads what the files have of the range, and returns the response.</summary>

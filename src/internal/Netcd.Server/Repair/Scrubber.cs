@@ -31,6 +31,7 @@ public sealed class Scrubber
     private IEnumerator<long>? _pass;
     private Task _job = Task.CompletedTask;
     private long _jobStart;
+    private long _endedAt;
     private long _waitStart;
     private TimeSpan? _wait;
     private volatile bool _isStopped;
@@ -42,6 +43,7 @@ public sealed class Scrubber
         _options = options;
         _time = time;
         _logger = logger;
+        _endedAt = time.GetTimestamp();
         _status = new ScrubStatus(IsRunning: false, ReadBytes: 0, directory.Markers.ReadScrubEnd());
 
         // A start has just read everything. The ID keeps the members' first passes apart.
@@ -58,6 +60,10 @@ public sealed class Scrubber
             return _isRequested ? _status with { IsRunning = true } : _status;
         }
     }
+
+    /// <summary>Whether the last pass has failed, or none has ended for two intervals and an hour of this process.</summary>
+    public bool IsOverdue => Status.Failure is not null
+        || _time.GetElapsedTime(Volatile.Read(ref _endedAt)) > (2 * _options.ScrubInterval) + TimeSpan.FromHours(1);
 
     /// <summary>Asks for a pass. One that is running begins again, since it may be past what the caller suspects.</summary>
     public void Request()
@@ -154,6 +160,7 @@ public sealed class Scrubber
 
         var now = _time.GetUtcNow();
         _directory.Markers.SetScrubEnd(now);
+        Volatile.Write(ref _endedAt, _time.GetTimestamp());
         MemberLog.ScrubEnded(_logger, _status.ReadBytes, _found.Count);
         End(_status with { LastEnd = now, Failure = null }, _options.ScrubInterval);
     }

@@ -8,104 +8,49 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Repair;
 
-/// <summary>Mends one damaged leaf of <c>db</c> with values from other members or its own WAL, while it serves. Driver only.</summary>
+/// <summary>Repairs one damaged leaf of <c>db</c> in place while the member serves, with values from its peers or its WAL.</summary>
 internal sealed class ValueFetcher(
     MemberId self, DataDirectory directory, ClusterMembership membership, IClusterInquiry inquiry, MemberOptions options)
 {
-    private readonly Dictionary<RevisionId, byte[]> _copies = [];
-    private readonly Dictionary<string, Task<byte[]?>> _requests = []; // By peer URL.
-    private readonly HashSet<string> _asked = []; // Those whose first request has ended.
-    private Task _job = Task.CompletedTask;
-    private IReadOnlyList<RevisionId>? _missing; // The job's result.
-    private bool _hasSearchedLog;
-    private int _ticks;
-
-    /// <summary>Whether the leaf is sound again.</summary>
-    public bool IsDone => _job.IsCompleted && _missing is [];
-
-    /// <summary>Whether only a snapshot helps: the damage is of another kind, or nothing has yielded the values in time.</summary>
-    public bool HasFailed =>
-        _job.IsCompleted && (_missing is null || (_ticks > 2 * options.ElectionTicks && _requests.Keys.All(_asked.Contains)));
-
-    public void Begin(Damage damage)
+    /// <summary>Asks each source once. Returns the values that are still missing, or null if only a snapshot helps.</summary>
+    public async Task<IReadOnlyList<RevisionId>?> MendAsync(Damage leaf, bool searchesLog)
     {
-        _requests.Clear();
-        _asked.Clear();
-        _copies.Clear();
-        (_ticks, _hasSearchedLog) = (0, false);
-        Mend(damage, static () => []);
-    }
-
-    /// <summary>Call it on each tick until it is done or has failed. Asks all members for what is still missing.</summary>
-    public void Tick(Damage damage)
-    {
-        if (!_job.IsCompleted || _missing is not [var first, ..] missing)
+        var copies = new Dictionary<RevisionId, byte[]>();
+        IReadOnlyList<RevisionId>? missing = null;
+        await IsOverAsync(static () => []);
+        if (missing is [var first, ..])
         {
-            return;
+            var last = missing[^1];
+            var urls = membership.Current.Members.Remove(self).Values.SelectMany(static peer => peer.PeerUrls);
+            var request = new PieceRequest(new WalMetadata(self, membership.ClusterId), IsForEntries: false, first, last);
+            var isOver = await request.AskAsync(urls, inquiry, options, (sent, _) => IsOverAsync(() => sent), CancellationToken.None);
+            if (!isOver && searchesLog)
+            {
+                await IsOverAsync(() => directory.Pieces.RecoverRevisions(first, last)); // Last, since it reads the whole WAL.
+            }
         }
 
-        _job.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
-        _ticks++;
-        var urls = membership.Current.Members.Remove(self).Values.SelectMany(static peer => peer.PeerUrls).ToList();
-        foreach (var url in urls.Skip(_ticks % Math.Max(urls.Count, 1)).Union(urls)) // In turn, since one may have other values.
+        return missing;
+
+        async Task<bool> IsOverAsync(Func<IReadOnlyList<RevisionCopy>> read)
         {
-            if (_requests.TryGetValue(url, out var request) && request.IsCompleted)
+            await options.Threads.Run(() =>
             {
-                _requests.Remove(url);
-                _asked.Add(url);
-                var copies = PieceRequest.DecodeResponse(request.IsCompletedSuccessfully ? request.Result : null).Revisions;
-                if (copies.Exists(copy => missing.Contains(copy.Id)))
+                try
                 {
-                    Mend(damage, () => copies);
-                    return;
+                    foreach (var copy in read().Where(copy => missing?.Contains(copy.Id) == true))
+                    {
+                        copies[copy.Id] = copy.Value;
+                    }
+
+                    missing = directory.Backend.Mend(leaf, copies, directory.Repairs.KeepDamagedPages);
                 }
-            }
-        }
-
-        var wanted = new PieceRequest(new WalMetadata(self, membership.ClusterId), IsForEntries: false, first, missing[^1]).Encode();
-        foreach (var url in urls.Where(url => !_requests.ContainsKey(url)))
-        {
-            _requests[url] = inquiry.GetPiecesAsync(url, wanted, 2 * options.ElectionTimeout, CancellationToken.None);
-        }
-
-        // A peer responds sooner than the whole WAL is read.
-        if (!_hasSearchedLog && (_asked.Count > 0 || _ticks > options.ElectionTicks / 2))
-        {
-            _hasSearchedLog = true;
-            Mend(damage, () => Search(first, missing[^1]));
+                catch (IOException)
+                {
+                    missing = null; // A snapshot goes to other blocks, and logs it if that fails too.
+                }
+            });
+            return missing is not [_, ..];
         }
     }
-
-    private IReadOnlyList<RevisionCopy> Search(RevisionId first, RevisionId last)
-    {
-        try
-        {
-            return directory.Pieces.RecoverRevisions(first, last);
-        }
-        catch (IOException)
-        {
-            return []; // A segment was purged meanwhile.
-        }
-    }
-
-    private void Mend(Damage damage, Func<IReadOnlyList<RevisionCopy>> read) => _job = options.Threads.Run(() =>
-    {
-        try
-        {
-            foreach (var copy in read())
-            {
-                _copies.TryAdd(copy.Id, copy.Value);
-            }
-
-            _missing = directory.Backend.Mend(damage, _copies, directory.Repairs.KeepDamagedPages);
-            foreach (var id in _missing is [_, ..] ? _missing : [.. _copies.Keys])
-            {
-                _copies.Remove(id); // Its sender has other keys, or none is needed any more.
-            }
-        }
-        catch (IOException)
-        {
-            _missing = null; // A snapshot goes to other blocks, and logs it if that fails too.
-        }
-    });
 }

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
-using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Cluster;
 using Netcd.Server.Logging;

@@ -9,6 +9,7 @@ using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
+using Netcd.Server.Repair;
 using Netcd.Server.State;
 using Netcd.Server.V3.Corruption;
 using Netcd.Transport.Inquiry;
@@ -33,7 +34,7 @@ internal sealed class StartupStateLoader(
         {
             directory.CreateIn(Dialect.Etcd34, plan.Identity);
         }
-        else if (plan.Step == RepairStep.FetchState)
+        else if (plan.Stage == RepairStage.FetchState)
         {
             var log = directory.ReadLog(plan.LogStart);
             state = new PersistedRaftState { Snapshot = plan.LogStart, HardState = log.State, Entries = log.Entries, LacksState = true };
@@ -57,7 +58,7 @@ internal sealed class StartupStateLoader(
             State = state with
             {
                 Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous),
-                Witnesses = plan.Step == RepairStep.FetchLog ? plan.OtherVoters : [],
+                Witnesses = plan.Stage == RepairStage.FetchLog ? plan.OtherVoters : [],
             },
             Applied = applied,
             LastAmbiguousIndex = lastAmbiguous,
@@ -161,7 +162,7 @@ internal sealed class StartupStateLoader(
         {
             var forced = ForceNewClusterRewriter.Rewrite(options, directory, identity, state, recovered, logger);
             directory.WasForced = true;
-            directory.Repairs.Finish(RepairStep.DropLog); // It had not begun.
+            directory.Repairs.Finish(RepairStage.DropLog); // It had not begun.
             return start with { State = forced };
         }
 

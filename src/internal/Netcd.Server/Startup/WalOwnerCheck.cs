@@ -9,6 +9,7 @@ using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using Netcd.Server.Repair;
 
 namespace Netcd.Server.Startup;
 

@@ -27,6 +27,8 @@ internal sealed class WalQueue
     private int _syncingCount; // How many of the unsynced steps the sync job has.
     private int _urgentCount;
     private ulong _queuedCommit;
+    private long _queuedNumber;
+    private long _syncedNumber;
     private long _bytes;
     private long _tick;
     private bool _isSyncAfterWrite; // The next sync waits for the steps that were queued during the last.
@@ -77,6 +79,9 @@ internal sealed class WalQueue
     public void Add(LogWrite write, Action? installSnapshot)
     {
         var step = new WalStep(installSnapshot, write) { IsUrgent = installSnapshot is not null || write.HardState.Commit > _queuedCommit };
+        Invariant.Holds(write.Number > _queuedNumber);
+        Invariant.Holds(write.HardState.Commit >= _queuedCommit);
+        _queuedNumber = write.Number;
         _queuedCommit = write.HardState.Commit;
         TryAdd(step);
     }
@@ -118,6 +123,13 @@ internal sealed class WalQueue
     {
         using var scope = _gate.EnterScope();
         _failure?.Throw();
+        CheckCounts();
+        if (_progress.TryPeek(out var next) && next is { Event: WalEvent.Synced, Write.Number: var number })
+        {
+            Invariant.Holds(number > _syncedNumber);
+            _syncedNumber = number;
+        }
+
         return _progress.TryDequeue(out progress);
     }
 
@@ -232,6 +244,16 @@ internal sealed class WalQueue
         CloseIfHopeless();
     }
 
+    /// <summary>The driver checks for the jobs, which must not throw.</summary>
+    private void CheckCounts()
+    {
+        Invariant.Holds(_writingCount <= _queued.Count);
+        Invariant.Holds(_syncingCount <= _unsynced.Count);
+        Invariant.Holds(_urgentCount >= 0);
+        Invariant.Holds(_urgentCount <= _queued.Count);
+        Invariant.Holds((_queued.Count + _unsynced.Count == 0) == (_bytes == 0));
+    }
+
     private bool Read(Func<WalQueue, bool> read)
     {
         using var scope = _gate.EnterScope();
@@ -249,7 +271,11 @@ internal sealed class WalQueue
         step.AddedAtTick = _tick;
         _queued.Add(step);
         _bytes += step.Bytes;
-        _urgentCount += step.IsUrgent ? 1 : 0;
+        if (step.IsUrgent)
+        {
+            _urgentCount++;
+        }
+
         return true;
     }
 

@@ -3,6 +3,7 @@ using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
 using Netcd.TestKit.Files;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Tests.Backend.InPlace;
 
@@ -111,8 +112,8 @@ public sealed class LostWriteTests
         allocator.Mark(first: 2, pages: 3);
         allocator.Free([(3, 1)]);
 
-        Assert.Throws<Raft.InvariantViolatedException>(() => allocator.Free([(3, 1)]));
-        Assert.Throws<Raft.InvariantViolatedException>(() => allocator.Mark(first: 4, pages: 1));
+        Assert.Throws<InvariantViolatedException>(() => allocator.Free([(3, 1)]));
+        Assert.Throws<InvariantViolatedException>(() => allocator.Mark(first: 4, pages: 1));
     }
 
     private static void AssertRefused(byte[] file, int offset, ReadOnlySpan<byte> page)

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Netcd.Raft;
 
 namespace Netcd.Disk.Backend.Bolt;
 

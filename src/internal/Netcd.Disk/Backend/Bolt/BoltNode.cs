@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Netcd.Disk.Segments;
-using Netcd.Raft;
 
 namespace Netcd.Disk.Backend.Bolt;
 

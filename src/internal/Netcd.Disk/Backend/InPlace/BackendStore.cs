@@ -3,7 +3,6 @@ using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
-using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Netcd.Disk.Backend.Bolt;
-using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;

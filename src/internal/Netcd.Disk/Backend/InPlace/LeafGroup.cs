@@ -1,5 +1,4 @@
 using Netcd.Disk.Backend.Bolt;
-using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;

@@ -6,7 +6,7 @@ using Netcd.Wire.Buckets;
 namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>Writes a damaged leaf again, as it was. Memory has its keys and checksums, so only values are needed.</summary>
-/// <remarks>Only the damaged bytes change, so a crash in between does no harm. No commit may run meanwhile.</remarks>
+/// <remarks>No commit may run meanwhile.</remarks>
 internal sealed class LeafMender(IFile file, KeyTree keys, int pageBytes)
 {
     /// <inheritdoc cref="BackendStore.Mend"/>
@@ -17,7 +17,8 @@ internal sealed class LeafMender(IFile file, KeyTree keys, int pageBytes)
             return null;
         }
 
-        var old = ReadWhatIsLeft(leaf);
+        var old = TolerantFile.ReadPart(file, leaf.Offset, leaf.Pages * pageBytes);
+        Array.Resize(ref old, leaf.Pages * pageBytes); // The file may be cut.
         var node = new BoltNode(BoltLayout.LeafFlag, pageBytes, hasChecksum: true);
         var missing = new List<RevisionId>();
         var hasLostValues = false;
@@ -40,9 +41,14 @@ internal sealed class LeafMender(IFile file, KeyTree keys, int pageBytes)
 
         var isHere = damage.Offset >= leaf.Offset && damage.Offset < leaf.Offset + old.Length;
         var isMovedHere = hasLostValues && damage.Revisions == (first, first);
-        return !isHere && !isMovedHere ? null // It is in a branch.
-            : missing.Count > 0 ? missing
-            : TryWrite(leaf, node, () => keep(leaf.Offset, old)) ? [] : null;
+        if (!isHere && !isMovedHere)
+        {
+            return null; // It is in a branch.
+        }
+
+        var rebuilt = missing.Count > 0 ? null : RebuiltLeaf.Of(node, leaf.Offset, leaf.Sum, pageBytes);
+        rebuilt?.Write(file, keep);
+        return missing.Count > 0 || rebuilt is not null ? missing : null; // An older netcd may have laid it out differently.
     }
 
     private static bool IsContentOf(StoredValue value, ReadOnlySpan<byte> bytes) =>
@@ -51,35 +57,4 @@ internal sealed class LeafMender(IFile file, KeyTree keys, int pageBytes)
     /// <summary>Returns the first leaf that does not end before a revision.</summary>
     private StoredLeaf? FindLeaf(RevisionId id) =>
         Array.Find(keys.Groups, group => !group.Values[^1].Id.IsBefore(id))?.ListLeaves().First(leaf => !leaf.Last.IsBefore(id));
-
-    private byte[] ReadWhatIsLeft(StoredLeaf leaf)
-    {
-        var bytes = new byte[leaf.Pages * pageBytes];
-        try
-        {
-            _ = file.Read(leaf.Offset, bytes);
-        }
-        catch (DiskFailedException failure) when (failure.Error == DiskError.InputOutput)
-        {
-            // Then all its values are missing. The write makes the device replace the sector.
-        }
-
-        return bytes;
-    }
-
-    /// <summary>Returns false if the node is not the one that its parent vouches for, as when an older netcd has laid it out.</summary>
-    private bool TryWrite(StoredLeaf leaf, BoltNode node, Action keep)
-    {
-        var bytes = new byte[leaf.Pages * pageBytes];
-        var pointer = leaf.PointerIn(pageBytes);
-        if (node.Pages != leaf.Pages || node.WriteTo(bytes, pointer.Page) != pointer)
-        {
-            return false;
-        }
-
-        keep();
-        file.Write(leaf.Offset, bytes);
-        file.Sync();
-        return true;
-    }
 }

@@ -1,6 +1,5 @@
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Segments;
-using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;

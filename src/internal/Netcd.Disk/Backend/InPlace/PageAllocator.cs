@@ -1,5 +1,4 @@
 using System.Numerics;
-using Netcd.Raft;
 
 namespace Netcd.Disk.Backend.InPlace;
 

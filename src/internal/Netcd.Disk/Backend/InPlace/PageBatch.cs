@@ -1,7 +1,6 @@
 using System.Buffers;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Files;
-using Netcd.Raft;
 
 namespace Netcd.Disk.Backend.InPlace;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Netcd.Raft;
+namespace Netcd.Wire;
 
 /// <summary>Assertions that stay on in Release builds. A member with inconsistent state must stop rather than respond.</summary>
 public static class Invariant

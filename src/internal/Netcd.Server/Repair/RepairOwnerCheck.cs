@@ -6,7 +6,7 @@ using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
 using Netcd.Server.Options;
 
-namespace Netcd.Server.Startup;
+namespace Netcd.Server.Repair;
 
 /// <summary>Tells a wrong <c>--wal-dir</c> from damage. Both look like a log that does not fit the state.</summary>
 /// <remarks>Each method returns what is wrong and what to do, or null.</remarks>

@@ -6,14 +6,14 @@ using Netcd.Raft.Log;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 
-namespace Netcd.Server.Startup;
+namespace Netcd.Server.Repair;
 
 /// <summary>How a member starts that needs its peers to become whole.</summary>
-/// <param name="Step"><see cref="RepairStep.FetchState"/> or <see cref="RepairStep.FetchLog"/>.</param>
+/// <param name="Stage"><see cref="RepairStage.FetchState"/> or <see cref="RepairStage.FetchLog"/>.</param>
 /// <param name="Identity">The member and its cluster.</param>
 /// <param name="Members">All members, as the peers list them.</param>
 /// <param name="Survey">What the peers said about their versions.</param>
-internal sealed record RepairPlan(RepairStep Step, WalMetadata Identity, ImmutableArray<MemberRecord> Members, PeerSurvey Survey)
+internal sealed record RepairPlan(RepairStage Stage, WalMetadata Identity, ImmutableArray<MemberRecord> Members, PeerSurvey Survey)
 {
     /// <summary>The snapshot marker from which a sound log is read.</summary>
     public EntryId LogStart { get; init; }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Netcd.Disk;
+using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
@@ -12,7 +13,7 @@ using Netcd.Server.State;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
-namespace Netcd.Server.Startup;
+namespace Netcd.Server.Repair;
 
 /// <summary>The running members of a damaged member's cluster, and what they say.</summary>
 /// <param name="Identity">The damaged member and its cluster.</param>
@@ -43,9 +44,8 @@ internal sealed record RepairPeers(
     /// <summary>Returns the peer URLs of the other members, from the files if they name any member, or else from the flags.</summary>
     public static IReadOnlyList<string> ListUrls(Remains remains, MemberOptions options)
     {
-        var snapshot = remains.FindSnapshot();
-        var members = AppliedState.Load(snapshot?.Data, readBackend: null).Cluster.View.Members.ToBuilder();
-        foreach (var entry in remains.ConfChanges.Where(entry => entry.Index > (snapshot?.Index ?? 0)))
+        var members = AppliedState.Load(remains.ReadSnapshotData(), readBackend: null).Cluster.View.Members.ToBuilder();
+        foreach (var entry in remains.ConfChanges.Where(entry => entry.Index > (remains.Snapshot?.Id.Index ?? 0)))
         {
             var change = ConfChangeCodec.Decode(entry.Data.Span);
             if (change.Type == ConfChangeType.RemoveMember)
@@ -58,12 +58,17 @@ internal sealed record RepairPeers(
             }
         }
 
-        return members.ContainsKey(remains.Identity?.Member ?? MemberId.None) && (members.Count > 1 || snapshot is not null)
-            ? [.. members.Where(other => other.Key != remains.Identity?.Member).SelectMany(static other => other.Value.PeerUrls)]
-            : [
-                .. members.Where(other => other.Key != remains.Identity?.Member).SelectMany(static other => other.Value.PeerUrls)
-                    .Union(options.InitialCluster.Where(other => other.Name != options.Name).SelectMany(static other => other.PeerUrls)),
-            ];
+        var isNamed = members.Remove(remains.Identity?.Member ?? MemberId.None) && (members.Count > 0 || remains.Snapshot is not null);
+        var initial = options.InitialCluster.Where(other => !isNamed && other.Name != options.Name);
+        return [.. members.Values.SelectMany(static other => other.PeerUrls).Union(initial.SelectMany(static other => other.PeerUrls))];
+    }
+
+    /// <summary>Whether a stopped member has or had peers. A single one is left as it is, for its operator.</summary>
+    public static bool Exist(IFileSystem files, MemberOptions options)
+    {
+        var directory = options.ForDirectory(instruments: null);
+        using var remains = new Remains(files, directory);
+        return new RepairFiles(files, directory).IsUnfinished || (!remains.WasForced && ListUrls(remains, options).Count > 0);
     }
 
     /// <summary>Asks at the URLs, and at those that the responses add. Returns null if nobody of the cluster responds.</summary>

@@ -1,0 +1,164 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive;
+using Netcd.Disk;
+using Netcd.Disk.Reading;
+using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Repair;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>The <c>recover</c> command: compares what is left of a stopped cluster, and prints the way out. It changes nothing.</summary>
+internal static class RecoverCommand
+{
+    private const string FlagNotes =
+        "With authentication on, --rejoin needs --rejoin-login-file, or a client certificate of root. It keeps the old data aside.\n"
+        + "A member with --config-file ignores flags: put them into that file, as in \"force-new-cluster: true\".";
+
+    public static async Task<int> RunAsync(Invocation call)
+    {
+        var own = SourceDirectory.Optional(call, "data-dir") is null ? null : SourceDirectory.Of(call);
+        if (call.Flags.Switch("report"))
+        {
+            var copy = own is not null && call.Arguments.Count == 0 ? Examine(call, own) : throw Error("--report needs only --data-dir");
+            call.Console.Output.WriteLine(copy?.ToReport() ?? throw Error("leave this member out"));
+            return ExitCode.Success;
+        }
+
+        List<SurvivingCopy> copies =
+            [.. call.Arguments.Select(path => Load(call, path)).Append(own is null ? null : Examine(call, own)).OfType<SurvivingCopy>()];
+        RequireOneCluster(copies);
+        if (SourceDirectory.Optional(call, "backup-url") is not null)
+        {
+            await ArchiveSession.RunAsync(call, session => Task.FromResult(AddBackup(call, session, copies)));
+        }
+
+        if (copies.Count == 0)
+        {
+            throw Error("no usable copy. Name the data directory or the report of each member, and --backup-url if there is one");
+        }
+
+        var wanted = SourceDirectory.Optional(call, "from") is not { } name ? null
+            : copies.Find(copy => copy.Name == name || copy.Member == name)
+                ?? throw Error($"--from must be one of {string.Join(", ", copies.Select(static copy => copy.Name))}");
+        Print(call, copies, new RecoveryPlan(copies, wanted), isWanted: wanted is not null);
+        return ExitCode.Success;
+    }
+
+    private static SurvivingCopy? Load(Invocation call, string path)
+    {
+        if (Directory.Exists(path))
+        {
+            var options = new DataDirectoryOptions { Path = path, LeavesV3DataUntouched = true };
+            SourceDirectory.RequireReadable(new DirectoryReader(SourceDirectory.Files, options));
+            return Examine(call, options);
+        }
+
+        try
+        {
+            using var report = File.OpenRead(path);
+            return SurvivingCopy.Parse(report) ?? throw Error($"{path} is no output of \"netcdctl recover --report\"");
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw Error($"{path} is neither a data directory nor a readable report");
+        }
+    }
+
+    /// <summary>A directory that is of no use must not hide the others.</summary>
+    private static SurvivingCopy? Examine(Invocation call, DataDirectoryOptions options)
+    {
+        var reason = "its intact part does not say whose it is.";
+        try
+        {
+            if (SurvivingCopy.Read(options) is { } copy)
+            {
+                return copy;
+            }
+        }
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
+        {
+            reason = $"{problem.Message} A member with a --wal-dir needs --data-dir and --wal-dir here.";
+        }
+
+        call.Console.Errors.WriteLine($"{options.Path} is of no use: {reason}");
+        return null;
+    }
+
+    private static void RequireOneCluster(List<SurvivingCopy> copies)
+    {
+        if (copies.DistinctBy(static copy => copy.Cluster).ToList() is [var one, var other, ..])
+        {
+            throw Error($"{one.Name} is of cluster {one.Cluster}, and {other.Name} of {other.Cluster}. Leave out the wrong one");
+        }
+
+        if (copies.GroupBy(static copy => copy.Member).FirstOrDefault(static same => same.Count() > 1) is { } twice)
+        {
+            throw Error($"member {twice.First().Name} is given twice. Leave out one copy");
+        }
+    }
+
+    /// <summary>A forced cluster keeps its ID, so only the members know which timeline is theirs.</summary>
+    private static int AddBackup(Invocation call, ArchiveSession session, List<SurvivingCopy> copies)
+    {
+        var known = copies.SelectMany(static copy => copy.Histories).ToList();
+        var spans = copies.Count == 0 || call.Flags.IsGiven("history")
+            ? session.ReadHistory()
+            : session.Histories.Where(history => known.Contains(history.Key)).SelectMany(own => ArchiveSpan.Read(session.Store, own));
+        if (spans.MaxBy(static span => span.Last.Id.Index) is { } newest)
+        {
+            copies.Add(SurvivingCopy.Of(newest));
+            RequireOneCluster(copies);
+        }
+        else
+        {
+            call.Console.Errors.WriteLine("The backup is of no use: the members know none of its histories. --history names one.");
+        }
+
+        return ExitCode.Success;
+    }
+
+    private static void Print(Invocation call, List<SurvivingCopy> copies, RecoveryPlan plan, bool isWanted)
+    {
+        foreach (var copy in copies)
+        {
+            var state = !copy.IsDamaged ? "intact"
+                : $"damaged, has lost {(copy.LosesState ? "data in db and " : "")}{copy.DroppedEntries} entries";
+            var line = $"{copy.Name}: {state}; reaches entry {copy.Last.Index} of term {copy.Last.Term}, committed up to {copy.Commit}";
+            ResultPrinter.Print(call, line, json =>
+            {
+                json.WriteString("copy", copy.Name);
+                json.WriteBoolean("damaged", copy.IsDamaged);
+                json.WriteNumber("last", copy.Last.Index);
+                json.WriteNumber("commit", copy.Commit);
+            });
+        }
+
+        var backupFlags = string.Join(' ',
+            from flag in (string[])["backup-url", "backup-key-file"]
+            where SourceDirectory.Optional(call, flag) is not null
+            select $"--{flag} {DamageAdvice.Quote(call.Flags.Text(flag))}");
+        List<string> losses = plan.NeedsOnlyStart ? [] : [.. plan.ListLosses()];
+        List<string> steps = [.. plan.ListSteps(backupFlags)];
+        string[] lines =
+        [
+            "",
+            plan.NeedsOnlyStart ? "A quorum is intact, and has all that these copies have committed."
+                : $"The {(isWanted ? "chosen" : "newest usable")} copy is {plan.Source.Name}. What may be lost:",
+            .. losses.Select(static loss => $"  - {loss}."),
+            "",
+            "Nothing was changed. To bring the cluster back:",
+            .. steps.Select(static (step, position) => $"  {position + 1}. {step}"),
+            .. plan.NeedsOnlyStart || plan.Source.IsBackup ? [] : (string[])["", FlagNotes],
+        ];
+        ResultPrinter.Print(call, string.Join('\n', lines), json =>
+        {
+            json.WriteString("source", plan.NeedsOnlyStart ? null : plan.Source.Name);
+            json.WriteTexts("losses", losses);
+            json.WriteTexts("steps", steps);
+        });
+    }
+
+    private static CommandException Error(string reason) => new(ExitCode.BadArguments, $"Error:  {reason}.");
+}

@@ -117,7 +117,8 @@ int RunBackups()
 
     Console.WriteLine(
         $"{passed.Count} of {count} runs passed, with {passed.Sum(static run => run.Faults.Count)} faults; "
-            + $"{passed.Sum(static run => run.TimesRestored)} times restored, {passed.Sum(static run => run.TimesRefused)} refused");
+            + $"{passed.Sum(static run => run.TimesRestored)} times restored, {passed.Sum(static run => run.TimesRefused)} refused; "
+            + $"{passed.Sum(static run => run.Repairs)} repairs");
     return (ulong)passed.Count == count ? 0 : 1;
 }
 

@@ -19,7 +19,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [Trait("Takes", "Long")]
     public void The_daily_seeds_pass()
     {
-        var first = LongRun.IsOn ? (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000 : FirstSeedOf(DateTimeOffset.UtcNow);
+        var first = LongRun.IsOn ? (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000 : SeedList.FirstOfToday;
         output.WriteLine($"seeds from {first} on");
         output.WriteLine(SeedSweep.Run(
             new SimulationOptions { Seed = first },
@@ -34,8 +34,8 @@ public sealed class SeedTests(ITestOutputHelper output)
     public void Members_repair_their_damaged_files()
     {
         var sum = SeedSweep.Run(
-            new SimulationOptions { Seed = 1, Damages = true }, LongRun.Inputs(SeedsInFull / 20, SeedsInLongRun / 10), TimeSpan.MaxValue,
-            parallel: 1, static _ => { });
+            new SimulationOptions { Seed = SeedList.FirstOfToday, Damages = true }, LongRun.Inputs(SeedsInFull / 20, SeedsInLongRun / 10),
+            TimeSpan.MaxValue, parallel: 1, static _ => { });
 
         output.WriteLine(sum.ToString());
         Assert.NotEqual(0, sum.Repairs);
@@ -57,7 +57,4 @@ public sealed class SeedTests(ITestOutputHelper output)
             Assert.Equal(SeedRun.Run(options).TraceHash, SeedRun.Run(options).TraceHash);
         }
     }
-
-    /// <summary>Returns the first seed of a day. Within one day, a change is tested with the same seeds before and after.</summary>
-    private static ulong FirstSeedOf(DateTimeOffset day) => (ulong)((((day.Year * 100L) + day.Month) * 100) + day.Day) * 1_000_000;
 }

@@ -1,7 +1,10 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft.Roles;
 using Netcd.Server;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Simulation.Bugs;
@@ -13,6 +16,7 @@ using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
 using Netcd.Simulation.Runs;
 using Netcd.Store.V2;
+using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation;
 
@@ -20,7 +24,7 @@ namespace Netcd.Simulation;
 /// A deterministic simulation of a cluster of complete members with their hosts, network and clients. Runs on one thread and depends
 /// only on the seed.
 /// </summary>
-internal sealed class Simulation
+internal sealed class Simulation : ISimulatedCluster
 {
     /// <summary>The election timeout of every member.</summary>
     public static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(1);
@@ -28,6 +32,9 @@ internal sealed class Simulation
     private static readonly TimeSpan SkewMax = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ClockDifferenceMax = TimeSpan.FromSeconds(1);
     private const int DriftPpmMax = 500;
+
+    private static readonly string[] JoinErrors =
+        ["error validating peerURLs", "cannot fetch cluster info from peer urls", "couldn't find local name"];
 
     private readonly SimulationOptions _options;
     private readonly ClusterParameters _parameters;
@@ -84,8 +91,9 @@ internal sealed class Simulation
     /// <summary>Null unless the run damages files.</summary>
     public DamageScript? Damage { get; }
 
-    /// <summary>The repairs that members have finished, other than by their own logs.</summary>
-    public long Repairs { get; set; }
+    public TimeSpan StopTimeMax => TimeSpan.FromSeconds(15);
+
+    public bool TellsBackup => false;
 
     /// <summary>Whether the run has ended with a cluster that stands still, as it must without a sound copy.</summary>
     public bool HasStopped { get; private set; }
@@ -197,7 +205,7 @@ internal sealed class Simulation
         });
         var skew = _hostRandom.Between(-SkewMax, SkewMax);
         var drift = _hostRandom.Below((2 * DriftPpmMax) + 1) - DriftPpmMax;
-        var host = new Host(this, name, options, new HostClock(Timeline, skew, drift), _hostRandom.Fork());
+        var host = new Host(this, options, new HostClock(Timeline, skew, drift), _hostRandom.Fork(), new MemoryFileSystem());
         Hosts.Add(host);
         return host;
     }
@@ -221,6 +229,47 @@ internal sealed class Simulation
         {
             AddHost(member.Name, options => options with { InitialCluster = current, JoinsExisting = true });
         }
+    }
+
+    public (MemberOptions, ILoggerFactory, Action) PrepareStart(Host host, MemberOptions options, TimeProvider time)
+    {
+        return (options, NullLoggerFactory.Instance, OnOpened);
+
+        static void OnOpened()
+        {
+        }
+    }
+
+    /// <summary>Only a member with an empty disk asks its peers for the membership: at its first start, or after a power failure.</summary>
+    public bool MayRefuse(Host host, MemberStartException refusal) =>
+        host.Options.JoinsExisting && JoinErrors.Any(prefix => refusal.Message.StartsWith(prefix, StringComparison.Ordinal));
+
+    public void OnBoot(Host host)
+    {
+        Bug.OnBoot(host.Files);
+        host.Clock.ResetSteps(); // A member that gets no time from a leader would mistake a step for elapsed time.
+    }
+
+    public void OnStart(Host host) => Checks.OnStart(host);
+
+    public void AfterIteration(Host host, Member member)
+    {
+        Damage?.Observe(host, member);
+        Checks.AfterIteration(host, member);
+    }
+
+    public void OnExit(Member? member, MemoryFileSystem files) => Versions?.CheckFiles(member, files);
+
+    /// <summary>Forces a new cluster from the copy. A member that has joined but applied nothing would try to join again.</summary>
+    public bool BackUp(Host host, SimulationRandom random)
+    {
+        if (host.ServingMember is null or { V2Store.CurrentIndex: 0 } || Damage?.IsHarmed(host) == true)
+        {
+            return false;
+        }
+
+        new ForceNewClusterCopy(this, host, random.Fork()).Start(host.CopyFiles(), Checks.CreateCopyCheck(host));
+        return true;
     }
 
     private void Bootstrap()
@@ -292,7 +341,7 @@ internal sealed class Simulation
         UserRequestsDenied = Checks.V3.Auth.Denied,
         Leaders = Checks.Members.LeaderCount,
         Damages = Damage?.Notes.Count ?? 0,
-        Repairs = Repairs,
+        Repairs = Hosts.Sum(static host => host.Repairs),
         Stops = HasStopped ? 1 : 0,
         Snapshots = Network.Counters.Snapshots,
         LostMessages = Network.Counters.Lost,

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Raft.Roles;
@@ -7,11 +9,13 @@ using Netcd.Server;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Entries;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Simulation.Bugs;
 using Netcd.Simulation.Checks;
+using Netcd.Simulation.Faults;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
 using Netcd.Store.V2;
@@ -21,8 +25,11 @@ using Netcd.Wire;
 namespace Netcd.Simulation.Backup;
 
 /// <summary>A cluster on a network of its own, and its client. Each write has a key of its own, so a restore shows whose it is.</summary>
-internal sealed class BackupCluster
+internal sealed class BackupCluster : ISimulatedCluster
 {
+    private const string MemberFolder = "/data/member";
+
+    private static readonly TimeSpan SkewMax = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan WritePauseMax = TimeSpan.FromMilliseconds(600);
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(12);
 
@@ -39,7 +46,8 @@ internal sealed class BackupCluster
         _random = run.Random.Fork();
         Name = $"c{run.Clusters.Count}";
         Archive = archive;
-        Network = new HostNetwork(run.Timeline, run.Random.Fork(), new PlantedBug(), run.Trace);
+        Network = new HostNetwork(run.Timeline, run.Random.Fork(), Bug, run.Trace);
+        Damage = new DamageScript(this, _random.Next());
         StartedAt = run.Timeline.Now;
         PossibleKeys = [.. original?.PossibleKeys ?? []];
         HasRemovedMembers = original?.HasRemovedMembers ?? false;
@@ -53,10 +61,26 @@ internal sealed class BackupCluster
 
     public HostNetwork Network { get; }
 
+    Timeline ISimulatedCluster.Timeline => _run.Timeline;
+
+    public PlantedBug Bug { get; } = new();
+
+    public bool IsQuiet => _run.IsQuiet;
+
+    /// <summary>A stop uploads the last writes, and the store may be slow.</summary>
+    public TimeSpan StopTimeMax => TimeSpan.FromMinutes(2);
+
+    public bool TellsBackup => _run.Mistake != BackupMistake.ForgetTag;
+
+    public DamageScript Damage { get; }
+
+    /// <summary>The only host whose files may be damaged, so that a repair is always possible.</summary>
+    public Host? Victim { get; set; }
+
     /// <summary>The settings of each member's next start.</summary>
     public ArchiveOptions Archive { get; set; }
 
-    public List<BackupHost> Hosts { get; } = [];
+    public List<Host> Hosts { get; } = [];
 
     /// <summary>The writes of its own client.</summary>
     public List<BackupWrite> Writes { get; } = [];
@@ -75,7 +99,7 @@ internal sealed class BackupCluster
     /// <summary>The timeline of its original, if that must keep it. This cluster may never add to it, however briefly.</summary>
     public uint? OriginalTimeline { get; init; }
 
-    public BackupHost? Leader => Hosts.Where(static host => host.Member?.Progress.Role == RaftRole.Leader)
+    public Host? Leader => Hosts.Where(static host => host.Member?.Progress.Role == RaftRole.Leader)
         .MaxBy(static host => host.Member!.Progress.Term);
 
     /// <summary>The timeline that its leader writes.</summary>
@@ -83,9 +107,9 @@ internal sealed class BackupCluster
 
     public bool IsBackupCurrent => Leader?.Member!.ArchiveStatus is { State: ArchiverState.Appending, BehindSince: null };
 
-    public BackupHost AddHost(string name, MemoryFileSystem files, Func<MemberOptions, MemberOptions> adapt)
+    public Host AddHost(string name, MemoryFileSystem files, Func<MemberOptions, MemberOptions> adapt)
     {
-        var host = new BackupHost(_run, this, adapt(new MemberOptions
+        var options = adapt(new MemberOptions
         {
             Name = name,
             DataDirectory = "/data",
@@ -93,11 +117,14 @@ internal sealed class BackupCluster
             AdvertiseClientUrls = [$"http://{name}:2379"],
             AdvertisePeerUrls = [Host.UrlOf(name)],
             ServesV3 = true,
+            Repairs = true,
             SnapshotCount = _run.SnapshotCount,
             SnapshotCatchUpEntries = 5,
             Memory = new MemoryBudget(1024 * MemoryBudget.MiB),
             SegmentBytes = 16_384,
-        }), files);
+        });
+        var clock = new HostClock(_run.Timeline, _random.Between(-SkewMax, SkewMax), driftPpm: 0);
+        var host = new Host(this, options, clock, _random.Fork(), files);
         Hosts.Add(host);
         _run.Timeline.After(TimeSpan.Zero, host.Start);
         return host;
@@ -121,17 +148,45 @@ internal sealed class BackupCluster
         }
     }
 
-    /// <summary>Returns the members in the form of --initial-cluster.</summary>
-    public ImmutableArray<InitialMember> ListMembers() =>
+    public Host? FindLeader() => Leader;
+
+    public (MemberOptions, ILoggerFactory, Action) PrepareStart(Host host, MemberOptions options, TimeProvider time)
+    {
+        var threads = new WaitingThreads(options.Threads, time);
+        var tags = PlantMistakeInFiles(host);
+        var archive = Archive with { OpenBucket = _ => _run.Bucket.Connect(threads.Wait, OnUpload), NewId = NewId };
+        return (
+            options with { Threads = threads, Seed = _random.Next(), Archive = archive },
+            _run.Log?.For($"{Name}/{host.Name}") ?? NullLoggerFactory.Instance,
+            () => tags.ForEach(name => host.Files.WriteAll($"{MemberFolder}/{name}", [])));
+    }
+
+    public bool MayRefuse(Host host, MemberStartException refusal) => host.Options.JoinsExisting || HasRemovedMembers;
+
+    public void OnBoot(Host host)
+    {
+    }
+
+    public void OnStart(Host host) => host.Options = host.Options with { ForceNewCluster = false };
+
+    public void AfterIteration(Host host, Member member) => Damage.Observe(host, member);
+
+    public void OnExit(Member? member, MemoryFileSystem files)
+    {
+    }
+
+    public bool BackUp(Host host, SimulationRandom random) => false;
+
+    public ImmutableArray<InitialMember> CurrentMembers() =>
     [
         .. (Hosts.Select(static host => host.Member).MaxBy(static member => member?.Progress.AppliedIndex)?.Cluster.Members.Values ?? [])
             .Select(static row => new InitialMember(new Uri(row.PeerUrls[0]).Host, row.PeerUrls)),
     ];
 
     /// <summary>Sends a write of either API to a host.</summary>
-    public void Write(BackupHost? host)
+    public void Write(Host? host)
     {
-        if (host is not { Member: { } member, Process: { } process })
+        if (host is not { ServingMember: { } member, Process: { } process })
         {
             return;
         }
@@ -160,6 +215,22 @@ internal sealed class BackupCluster
         var entry = EntryEnvelope.Decode(V3CommandCodec.Encode(new PutRequest { Key = Encoding.UTF8.GetBytes(key) }, header: default));
         return member.Proposals.ProposeRequestAsync(entry.Kind, entry.Body, int.MaxValue, CancellationToken.None);
     }
+
+    /// <summary>Returns the names of the files to put back once the directory is open.</summary>
+    private List<string> PlantMistakeInFiles(Host host)
+    {
+        var markers = !host.Files.DirectoryExists(MemberFolder) ? []
+            : host.Files.List(MemberFolder).Where(static name => name.StartsWith("backup-", StringComparison.Ordinal)).ToList();
+        if (_run.Mistake == BackupMistake.ForgetTag)
+        {
+            markers.FindAll(static name => !name.StartsWith("backup-after-", StringComparison.Ordinal))
+                .ForEach(name => host.Files.DeleteFile($"{MemberFolder}/{name}"));
+        }
+
+        return _run.Mistake == BackupMistake.KeepTagWhenForced && host.Options.ForceNewCluster ? markers : [];
+    }
+
+    private uint NewId() => _run.Mistake == BackupMistake.ShareNames ? 1 : (uint)_random.Next() | 1;
 
     private void KeepWriting()
     {

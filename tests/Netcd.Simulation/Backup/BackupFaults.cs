@@ -71,15 +71,15 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
                 run.Bucket.Empty();
                 break;
             case BackupFault.Crash:
-                host.Crash(random.Percent(50) ? CrashKind.KillProcess : CrashKind.LoseUnsynced);
+                host.CutPower(random.Percent(50) ? CrashKind.KillProcess : CrashKind.LoseUnsynced);
                 After(duration, host.Start);
                 break;
             case BackupFault.CrashOfAll:
-                cluster.Hosts.ForEach(static each => each.Crash(CrashKind.LoseUnsynced));
+                cluster.Hosts.ForEach(static each => each.CutPower(CrashKind.LoseUnsynced));
                 After(duration, () => cluster.Hosts.ForEach(static each => each.Start()));
                 break;
             case BackupFault.Restart:
-                host.Stop(() => After(duration / 4, host.Start));
+                Restart(host, duration / 4);
                 break;
             case BackupFault.Partition:
                 Isolate(cluster, host, duration);
@@ -93,18 +93,22 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
                 break;
             case BackupFault.NewKey:
                 cluster.Archive = cluster.Archive with { KeyFile = run.CreateKey() };
-                cluster.Hosts.ForEach(each => After(Draw(DurationMax), () => each.Stop(each.Start)));
+                cluster.Hosts.ForEach(each => After(Draw(DurationMax), () => Restart(each, TimeSpan.Zero)));
                 break;
-            case BackupFault.Replacement:
+            case BackupFault.Damage when cluster is { Hosts.Count: 3, HasRemovedMembers: false, Leader.Member.Cluster.LearnerCount: 0 }:
+                cluster.Damage.Prepare(cluster.Victim ??= host);
+                After(DurationMax, () => cluster.Damage.Scrub(cluster.Victim));
+                break;
+            case BackupFault.Replacement when cluster.Victim is null:
                 Replace(cluster, host);
                 break;
-            case BackupFault.ForcedClone when run.Clusters.Count < ClustersMax:
+            case BackupFault.ForcedClone when run.Clusters.Count < ClustersMax && host != cluster.Victim:
                 Force(cluster, host, duration);
                 break;
             case BackupFault.RestoredClone when run.Clusters.Count < ClustersMax:
                 Restore(cluster);
                 break;
-            case BackupFault.Copy or BackupFault.CopyWhileCalm when run.Clusters.Count < ClustersMax:
+            case BackupFault.Copy or BackupFault.CopyWhileCalm when run.Clusters.Count < ClustersMax && cluster.Victim is null:
                 Copy(cluster, isNoticed: fault == BackupFault.CopyWhileCalm && cluster.IsBackupCurrent);
                 break;
             default:
@@ -113,7 +117,17 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
         }
     }
 
-    private void Isolate(BackupCluster cluster, BackupHost host, TimeSpan duration)
+    private void Restart(Host host, TimeSpan pause)
+    {
+        host.Stop(() => After(pause, host.Start));
+        if (host.Member is null)
+        {
+            host.CutPower(CrashKind.KillProcess); // It is off, or still starting.
+            After(pause, host.Start);
+        }
+    }
+
+    private void Isolate(BackupCluster cluster, Host host, TimeSpan duration)
     {
         var links = cluster.Hosts.Where(other => other != host)
             .SelectMany(other => new[] { cluster.Network[host.Number, other.Number], cluster.Network[other.Number, host.Number] }).ToList();
@@ -122,11 +136,11 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
     }
 
     /// <summary>The clock is corrected later: while the member runs, or at its next start.</summary>
-    private void StartWithWrongClock(BackupCluster cluster, BackupHost host, TimeSpan duration)
+    private void StartWithWrongClock(BackupCluster cluster, Host host, TimeSpan duration)
     {
         var error = random.Pick(ClockErrors);
         cluster.HadClockBehind |= error < TimeSpan.Zero;
-        host.Crash(CrashKind.KillProcess);
+        host.CutPower(CrashKind.KillProcess);
         host.Clock.ResetSteps();
         host.Clock.Step(error);
         host.Start();
@@ -134,7 +148,7 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
         {
             if (random.Percent(50))
             {
-                host.Crash(CrashKind.KillProcess);
+                host.CutPower(CrashKind.KillProcess);
             }
 
             host.Clock.ResetSteps();
@@ -142,10 +156,10 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
         });
     }
 
-    /// <summary>Two members keep both: a survivor that loses the commit of the other's removal could never be elected.</summary>
-    private void Replace(BackupCluster cluster, BackupHost host) => Grow(cluster, then: () =>
+    /// <summary>A cluster keeps three members, so that it outlives the other faults.</summary>
+    private void Replace(BackupCluster cluster, Host host) => Grow(cluster, then: () =>
     {
-        if (cluster.ListMembers().Length > 2)
+        if (cluster.CurrentMembers().Length > 2)
         {
             Remove(cluster, host, attempts: 10);
         }
@@ -168,14 +182,14 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
         {
             if (await member.Changes.AddAsync([Host.UrlOf(name)], isForced: false, CancellationToken.None) is MembershipResult.Done)
             {
-                var members = cluster.ListMembers();
+                var members = cluster.CurrentMembers();
                 cluster.AddHost(name, new MemoryFileSystem(), options => options with { InitialCluster = members, JoinsExisting = true });
                 After(Draw(PauseMax), then);
             }
         });
     }
 
-    private void Remove(BackupCluster cluster, BackupHost host, int attempts)
+    private void Remove(BackupCluster cluster, Host host, int attempts)
     {
         if (attempts == 0 || host.Member is not { Id: var id })
         {
@@ -193,7 +207,7 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
     }
 
     /// <summary>The clone grows by a member, which may get the original's log from its start. The original may be down meanwhile.</summary>
-    private void Force(BackupCluster original, BackupHost host, TimeSpan duration)
+    private void Force(BackupCluster original, Host host, TimeSpan duration)
     {
         if (host.Member is not { IsLearner: false, Published.IsCompletedSuccessfully: true } || original.HasRemovedMembers)
         {
@@ -288,6 +302,9 @@ internal enum BackupFault
     Freeze,
     WrongClock,
     NewKey,
+
+    /// <summary>A file of a member, mostly the one that uploads, is damaged.</summary>
+    Damage,
     Replacement,
     ForcedClone,
     RestoredClone,

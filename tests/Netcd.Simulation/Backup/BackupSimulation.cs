@@ -76,10 +76,11 @@ internal sealed class BackupSimulation : IDisposable
             _faults.Start(count: 3 + Random.Below(8));
             RunUntil(() => _faults.IsDone, TimeSpan.FromHours(1), "the faults to end");
             Settle();
+            var repairs = Clusters.SelectMany(static cluster => cluster.Hosts).Sum(static host => host.Repairs);
             var checks = new BackupChecks(this, Random.Fork());
             checks.Run();
             return new BackupStatistics(
-                [.. _faults.Injected.Select(static injected => injected.Fault)], checks.TimesRestored, checks.TimesRefused,
+                [.. _faults.Injected.Select(static injected => injected.Fault)], checks.TimesRestored, checks.TimesRefused, repairs,
                 $"{Trace.Hash:x16} {string.Join(' ', Bucket.Names)}");
         }
 #pragma warning disable CA1031 // Whatever it is, the seed that found it must be named.
@@ -102,7 +103,7 @@ internal sealed class BackupSimulation : IDisposable
         Bootstrap();
         Settle();
         var before = Bucket.Names.ToList();
-        Clusters[0].Hosts.ForEach(static host => host.Crash(CrashKind.KillProcess));
+        Clusters[0].Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
         Clusters[0].Hosts.ForEach(static host => host.Start());
         var end = Timeline.Now + TimeSpan.FromSeconds(20);
         RunUntil(() => Timeline.Now > end, RecoveryTimeMax, "the trials to end");
@@ -197,5 +198,6 @@ internal sealed class BackupSimulation : IDisposable
 /// <param name="Faults">The faults that it has injected.</param>
 /// <param name="TimesRestored">The times that a restore has reached.</param>
 /// <param name="TimesRefused">The times that a restore has refused.</param>
+/// <param name="Repairs">The repairs that members have finished.</param>
 /// <param name="Trace">Differs if anything in two runs does.</param>
-internal sealed record BackupStatistics(IReadOnlyList<BackupFault> Faults, int TimesRestored, int TimesRefused, string Trace);
+internal sealed record BackupStatistics(IReadOnlyList<BackupFault> Faults, int TimesRestored, int TimesRefused, long Repairs, string Trace);

@@ -12,12 +12,17 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     [Trait("Takes", "Long")]
     public void The_backup_keeps_its_invariants()
     {
-        var runs = Enumerable.Range(1, Math.Max(20, LongRun.Inputs(inFull: 30, inLongRun: 3000)))
-            .Select(static seed => Run((ulong)seed, BackupMistake.None)).ToList();
+        var first = SeedList.FirstOfToday;
+        var count = Math.Max(20, LongRun.Inputs(inFull: 30, inLongRun: 3000));
+        var runs = new List<BackupStatistics>();
+        while (runs.Count < count || (runs.Count < (int)SeedsPerMistakeMax && LacksAFault(runs)))
+        {
+            runs.Add(Run(first + (ulong)runs.Count, BackupMistake.None));
+        }
 
         // A reader that refuses every time would keep them too.
         Assert.True(runs.Sum(static run => run.TimesRestored) > runs.Sum(static run => run.TimesRefused));
-        Assert.Equal(Enum.GetValues<BackupFault>(), runs.SelectMany(static run => run.Faults).Distinct().Order());
+        Assert.False(LacksAFault(runs));
     }
 
     [Fact]
@@ -63,6 +68,10 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
 
         Assert.Fail($"{SeedsPerMistakeMax} seeds did not find {mistake} by {rule}");
     }
+
+    private static bool LacksAFault(List<BackupStatistics> runs) =>
+        runs.TrueForAll(static run => run.Repairs == 0)
+        || Enum.GetValues<BackupFault>().Except(runs.SelectMany(static run => run.Faults)).Any();
 
     private static BackupStatistics Run(ulong seed, BackupMistake mistake)
     {

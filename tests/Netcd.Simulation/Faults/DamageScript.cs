@@ -9,7 +9,7 @@ using Netcd.TestKit.Files;
 namespace Netcd.Simulation.Faults;
 
 /// <summary>Damages the files of any members, beside the run's other faults, and knows whether a sound copy is left.</summary>
-internal sealed class DamageScript(Simulation simulation, ulong seed)
+internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
 {
     private const string Backend = "/data/member/snap/db";
 
@@ -89,16 +89,8 @@ internal sealed class DamageScript(Simulation simulation, ulong seed)
             host.Process!.Driver!.Node is var node && (long)Math.Max(node.Compacted.Index, node.AppliedIndex) > newestState));
     }
 
-    private static bool IsScrubbedClean(Member member) => member.Scrubber.Status is { IsRunning: false, Damage: [], Failure: null };
-
-    /// <summary>A leader may tell late what is committed. Then a fetched snapshot lies amid entries that are only acknowledged.</summary>
-    private static Message WithholdCommit(SimulatedTransport at, Message message) =>
-        message.Type is MessageType.Append or MessageType.Heartbeat && at.Process.Driver?.Node is { AwaitsState: true } node
-            ? message with { Commit = Math.Min(message.Commit, node.CommitIndex) }
-            : message;
-
-    /// <summary>Remembers what <c>db</c> holds now, for a write that will be lost.</summary>
-    private void Prepare(Host host)
+    /// <summary>Damages a file soon. Until then it remembers what <c>db</c> holds now, for a write that will be lost.</summary>
+    public void Prepare(Host host)
     {
         var earlier = host.Files.FileExists(Backend) ? host.Files.ReadAll(Backend) : [];
         simulation.Timeline.After(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(1.5)), () =>
@@ -135,6 +127,14 @@ internal sealed class DamageScript(Simulation simulation, ulong seed)
             }
         });
     }
+
+    private static bool IsScrubbedClean(Member member) => member.Scrubber.Status is { IsRunning: false, Damage: [], Failure: null };
+
+    /// <summary>A leader may tell late what is committed. Then a fetched snapshot lies amid entries that are only acknowledged.</summary>
+    private static Message WithholdCommit(SimulatedTransport at, Message message) =>
+        message.Type is MessageType.Append or MessageType.Heartbeat && at.Process.Driver?.Node is { AwaitsState: true } node
+            ? message with { Commit = Math.Min(message.Commit, node.CommitIndex) }
+            : message;
 
     /// <summary>Restarts a member, since it keeps its newest values in memory. Then hits one that entries compare.</summary>
     private void PrepareColdValue(Host host)

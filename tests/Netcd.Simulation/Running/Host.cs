@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Server.Lifecycle;
@@ -14,29 +13,25 @@ namespace Netcd.Simulation.Running;
 /// <summary>One simulated machine: its clock, its disk, and the member process on it, if any.</summary>
 internal sealed class Host
 {
-    private static readonly TimeSpan StopTimeMax = TimeSpan.FromSeconds(15);
-
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    private static readonly string[] JoinErrors =
-        ["error validating peerURLs", "cannot fetch cluster info from peer urls", "couldn't find local name"];
-
-    private readonly Simulation _simulation;
+    private readonly ISimulatedCluster _cluster;
     private readonly SimulationRandom _random;
-    private MemoryFileSystem _files = new();
+    private MemoryFileSystem _files;
     private SimulatedDisk? _disk;
     private int _starts;
     private int _repairs; // Of the running member.
 
-    public Host(Simulation simulation, string name, MemberOptions options, HostClock clock, SimulationRandom random)
+    public Host(ISimulatedCluster cluster, MemberOptions options, HostClock clock, SimulationRandom random, MemoryFileSystem files)
     {
-        _simulation = simulation;
+        _cluster = cluster;
         _random = random;
-        Name = name;
+        _files = files;
+        Name = options.Name;
         Options = options;
         Clock = clock;
-        DiskSettings = new DiskSettings(simulation.Bug);
-        Number = simulation.Network.AddHost(UrlOf(name));
+        DiskSettings = new DiskSettings(cluster.Bug);
+        Number = cluster.Network.AddHost(UrlOf(Name));
     }
 
     public int Number { get; }
@@ -59,6 +54,9 @@ internal sealed class Host
 
     /// <summary>Whether the member has ever been a full part of its cluster.</summary>
     public bool HasPublished { get; private set; }
+
+    /// <summary>The repairs that its members have finished, other than by their own logs.</summary>
+    public long Repairs { get; private set; }
 
     public MemoryFileSystem Files => _files;
 
@@ -88,9 +86,8 @@ internal sealed class Host
         IsOn = true;
         _starts++;
         _repairs = 0;
-        _simulation.Bug.OnBoot(_files);
-        Clock.ResetSteps(); // A member that gets no time from a leader would mistake a step for elapsed time.
-        var process = new SimulatedProcess(_simulation.Timeline, _random.Fork(), AfterIteration);
+        _cluster.OnBoot(this);
+        var process = new SimulatedProcess(_cluster.Timeline, _random.Fork(), AfterIteration);
         process.WriteTime = () => DiskSettings.WriteTime(_random);
         Process = process;
         _disk = new SimulatedDisk(_files, process, _random.Fork(), DiskSettings);
@@ -109,35 +106,25 @@ internal sealed class Host
         Process!.Kill(); // A host that is on has a process.
         if (kind == CrashKind.KillProcess)
         {
-            _simulation.Network.Close(Number);
+            _cluster.Network.Close(Number);
             BackUp();
         }
 
         _files = _files.Crash(kind, _random.Next() & int.MaxValue);
         if (kind == CrashKind.KillProcess)
         {
-            _simulation.Versions?.CheckFiles(Member, _files);
+            _cluster.OnExit(Member, _files);
         }
 
         Member = null;
         return true;
     }
 
-    /// <summary>
-    /// Copies the directory of a running member and starts a forced new cluster from the copy. Returns false if there is no such
-    /// member. A member that has joined but applied nothing is skipped: it has acknowledged nothing, and would try to join again.
-    /// </summary>
-    public bool BackUp()
-    {
-        if (ServingMember is null or { V2Store.CurrentIndex: 0 } || _simulation.Damage?.IsHarmed(this) == true)
-        {
-            return false;
-        }
+    /// <inheritdoc cref="ISimulatedCluster.BackUp"/>
+    public bool BackUp() => _cluster.BackUp(this, _random);
 
-        new ForceNewClusterCopy(_simulation, this, _random.Fork()).Start(
-            _files.Crash(CrashKind.KillProcess, seed: 0), _simulation.Checks.CreateCopyCheck(this));
-        return true;
-    }
+    /// <summary>Returns what a snapshot of its volume would have.</summary>
+    public MemoryFileSystem CopyFiles() => _files.Crash(CrashKind.KillProcess, seed: 0);
 
     /// <summary>Cuts the power during one of the next disk operations, whatever it is part of.</summary>
     public void CutPowerAfter(int operations, CrashKind kind, Action then) => _disk?.FailPowerAfter(operations, () =>
@@ -157,11 +144,11 @@ internal sealed class Host
         var process = Process!;
         var isDone = false;
         process.Spawn(() => StopAsync());
-        _simulation.Timeline.After(StopTimeMax, () =>
+        _cluster.Timeline.After(_cluster.StopTimeMax, () =>
         {
             if (!isDone && Process == process && IsOn)
             {
-                _simulation.Fail(Rule.MembersRun, $"{Name} did not stop within {StopTimeMax}");
+                throw new SimulationFailedException(Rule.MembersRun, $"{Name} did not stop within {_cluster.StopTimeMax}");
             }
         });
 
@@ -181,24 +168,30 @@ internal sealed class Host
     {
         try
         {
-            var time = new ProcessClock(_simulation.Timeline, Clock, process);
+            var time = new ProcessClock(_cluster.Timeline, Clock, process);
+            var (prepared, loggers, onOpened) = _cluster.PrepareStart(
+                this, Options with { Threads = process, Seed = Options.Seed + (ulong)_starts, ServePieces = ServePiecesAsync }, time);
             var member = await Member.StartAsync(
-                Options with { Threads = process, Seed = Options.Seed + (ulong)_starts, ServePieces = ServePiecesAsync },
+                prepared,
                 disk,
                 time,
-                NullLoggerFactory.Instance,
+                loggers,
                 (options, receiver) =>
                 {
+                    onOpened();
                     Id = options.Id;
                     var transport = new SimulatedTransport(
-                        _simulation.Network, Number, process, Clock, _simulation.Bug, options, receiver, time);
-                    _simulation.Network.Listen(Number, transport);
+                        _cluster.Network, Number, process, Clock, _cluster.Bug, options, receiver, time);
+                    _cluster.Network.Listen(Number, transport);
                     return transport;
                 },
-                new SimulatedInquiry(_simulation.Network, Number, process, _simulation.MemberOn),
+                new SimulatedInquiry(_cluster.Network, Number, process, number => _cluster.Hosts[number].Member)
+                {
+                    TellsBackup = _cluster.TellsBackup,
+                },
                 CancellationToken.None);
             Member = member;
-            _simulation.Checks.OnStart(this);
+            _cluster.OnStart(this);
         }
 #pragma warning disable CA1031 // Whatever it is, it is what the simulation looks for.
         catch (Exception failure) when (failure is not SimulationFailedException)
@@ -212,34 +205,30 @@ internal sealed class Host
             if ((failure is IOException && _files.IsFull) || failure is MemberStartException { IsRepairRefused: true })
             {
                 Terminate(process); // The member reports the error, and a supervisor restarts it.
-                _simulation.Timeline.After(RetryInterval, Start);
+                _cluster.Timeline.After(RetryInterval, Start);
                 return;
             }
 
-            if (Options.JoinsExisting && IsJoinError(failure))
+            if (failure is MemberStartException refusal && _cluster.MayRefuse(this, refusal))
             {
                 Terminate(process); // The queried member does not know this one yet, or the membership has changed since.
-                _simulation.Timeline.After(RetryInterval, () =>
+                _cluster.Timeline.After(RetryInterval, () =>
                 {
-                    Options = Options with { InitialCluster = _simulation.CurrentMembers() };
+                    Options = Options with { InitialCluster = _cluster.CurrentMembers() };
                     Start();
                 });
                 return;
             }
 
-            _simulation.Fail(Rule.MembersRun, $"{Name} cannot start: {failure.Message}", failure);
+            throw new SimulationFailedException(Rule.MembersRun, $"{Name} cannot start: {failure.Message}", failure);
         }
     }
 
     private Task<IAsyncDisposable> ServePiecesAsync(PieceResponder respond)
     {
-        _simulation.Network.Waiting[Number] = (Process, respond);
-        return Task.FromResult<IAsyncDisposable>(new AsyncCleanup(() => _simulation.Network.Waiting.Remove(Number)));
+        _cluster.Network.Waiting[Number] = (Process, respond);
+        return Task.FromResult<IAsyncDisposable>(new AsyncCleanup(() => _cluster.Network.Waiting.Remove(Number)));
     }
-
-    /// <summary>Only a member with an empty disk asks its peers for the membership: at its first start, or after a power failure.</summary>
-    private static bool IsJoinError(Exception failure) => failure is MemberStartException
-        && JoinErrors.Any(prefix => failure.Message.StartsWith(prefix, StringComparison.Ordinal));
 
     private void AfterIteration()
     {
@@ -249,10 +238,9 @@ internal sealed class Host
         }
 
         HasPublished |= member.Published.IsCompletedSuccessfully;
-        _simulation.Repairs += member.Repair.Count - _repairs;
+        Repairs += member.Repair.Count - _repairs;
         _repairs = member.Repair.Count;
-        _simulation.Damage?.Observe(this, member);
-        _simulation.Checks.AfterIteration(this, member);
+        _cluster.AfterIteration(this, member);
         if (!member.Completion.IsCompleted)
         {
             return;
@@ -261,7 +249,7 @@ internal sealed class Host
         if (member.Completion.IsFaulted && member.Completion.Exception.InnerException is MemberStartException && _files.IsFull)
         {
             Terminate(Process!); // The member reports that it cannot publish its attributes, and a supervisor restarts it.
-            _simulation.Timeline.After(RetryInterval, Start);
+            _cluster.Timeline.After(RetryInterval, Start);
             return;
         }
 
@@ -269,18 +257,19 @@ internal sealed class Host
         if (member.StoppedForRepair && member.Completion.Exception?.InnerException?.GetBaseException() is not LogConflictException)
         {
             Terminate(Process!);
-            _simulation.Timeline.After(TimeSpan.Zero, Start);
+            _cluster.Timeline.After(TimeSpan.Zero, Start);
             return;
         }
 
         if (member.Completion.Exception?.InnerException is SimulationFailedException found)
         {
-            _simulation.Fail(found.Rule, found.Message, found); // Detected during the iteration, in a message that was sent.
+            throw new SimulationFailedException(found.Rule, found.Message, found); // Detected in a message that was sent.
         }
 
         if (member.Completion.IsFaulted)
         {
-            _simulation.Fail(Rule.MembersRun, $"{Name} ended by itself: {member.Completion.Exception.InnerException!.Message}",
+            throw new SimulationFailedException(
+                Rule.MembersRun, $"{Name} ended by itself: {member.Completion.Exception.InnerException!.Message}",
                 member.Completion.Exception);
         }
 
@@ -295,9 +284,9 @@ internal sealed class Host
     {
         IsOn = false;
         process.Kill();
-        _simulation.Network.Close(Number);
+        _cluster.Network.Close(Number);
         _files = _files.Crash(CrashKind.KillProcess, seed: 0); // The process is gone, which releases its locks.
-        _simulation.Versions?.CheckFiles(Member, _files);
+        _cluster.OnExit(Member, _files);
         Member = null;
     }
 }

@@ -62,7 +62,10 @@ internal static class GatewayCommand
             var balancer = new GatewayBalancer(endPoints, flags.Get(GatewayFlags.RetryDelay), TimeProvider.System, logger);
             var limits = PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax).ForProxy();
             await using var listeners = new HttpListeners(limits.Clients, loggers);
-            listeners.Add(Listen(listenEndPoint), new GatewayConnection(balancer));
+            var memory = new ConnectionMemory(bytesMax: null, new RejectedConnectionLog(TimeProvider.System, logger), TimeProvider.System);
+            listeners.Add(
+                Listen(listenEndPoint),
+                memory.Admit(ConnectionCost.Of(isTls: false, isHttp2: false), new GatewayConnection(balancer), overflow: null));
             await listeners.StartAsync(CancellationToken.None);
             var endPointList = string.Join(' ', endPoints.Select(place => $"{place.Host}:{place.Port}"));
             HostLog.GatewayReady(logger, endPointList);

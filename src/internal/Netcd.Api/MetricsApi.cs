@@ -41,7 +41,8 @@ public sealed class MetricsApi : IHttpHandler
         return HandleProbesAsync(exchange);
     }
 
-    internal static bool HasPath(ReadOnlySpan<byte> path) =>
+    /// <summary>Whether probes or scrapers ask for this path.</summary>
+    public static bool HasPath(ReadOnlySpan<byte> path) =>
         path.SequenceEqual("/health"u8) || path.SequenceEqual("/metrics"u8) || path.StartsWith("/livez"u8) || path.StartsWith("/readyz"u8);
 
     /// <summary>Serves <c>/livez</c> and <c>/readyz</c>, and returns 404 for any other path.</summary>

@@ -104,7 +104,8 @@ public sealed class MemberHost : IAsyncDisposable
         await using var metricsListeners = await server.ServeMetricsAsync(_clientApi.Metrics);
         await using var peerListeners = await server.ServePeersAsync(_peerApi);
         var end = Task.WhenAny(Member.Completion, Task.Delay(Timeout.Infinite, stop));
-        await ServeClientsAsync(() => server.ServeClientsAsync(clients, _v3Api?.Grpc), onReady, end);
+        await ServeClientsAsync(
+            () => server.ServeClientsAsync(clients, _v3Api?.Grpc, () => Member.V3.Quota.ConnectionBytesMax), onReady, end);
         await end;
         await Member.StopAsync(); // While the peer port is open, for the proposals in flight.
     }

@@ -135,10 +135,10 @@ public sealed class ListenPortTests : IDisposable
         Assert.False(File.Exists(name));
     }
 
-    internal static void Open(ListenPorts ports, string urls, ITlsSource? tls)
+    internal static void Open(ListenPorts ports, string urls, ITlsSource? tls, PortKind kind = PortKind.Client)
     {
         Assert.True(HostUrlList.Read(urls, out var list, out _));
-        ports.Open(PortKind.Client, list.Urls, Flag, tls);
+        ports.Open(kind, list.Urls, Flag, tls);
     }
 
     /// <summary>Opens the URLs in a new <see cref="ListenPorts"/>, as a separate server would.</summary>

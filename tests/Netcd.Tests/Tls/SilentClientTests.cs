@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Net.Sockets;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
@@ -35,6 +36,7 @@ public sealed class SilentClientTests : IAsyncLifetime, IDisposable
         using var client = new TcpClient("127.0.0.1", Host.SecurePort);
         await client.GetStream().WriteAsync(sent);
         await WaitForHandshakesAsync(1);
+        await Poll.UntilAsync("the server has read what was sent", () => Host.Handshakes == Math.Sign(sent.Length));
 
         _clock.Advance(HandshakeTimeout - TimeSpan.FromMilliseconds(1));
         Assert.Empty(Host.Rejections);
@@ -42,6 +44,21 @@ public sealed class SilentClientTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(0, await ReadAsync(client));
         Assert.Equal("tls: no handshake within 10 s", await Host.NextRejectionAsync());
+    }
+
+    [Fact]
+    public async Task A_client_has_a_minute_once_the_server_has_responded()
+    {
+        using var hello = new MemoryStream();
+        await using var tls = new SslStream(hello, leaveInnerStreamOpen: true);
+        await Assert.ThrowsAsync<IOException>(() => tls.AuthenticateAsClientAsync("localhost"));
+        using var client = new TcpClient("127.0.0.1", Host.SecurePort);
+        await client.GetStream().WriteAsync(hello.ToArray());
+        Assert.Equal(1, await ReadAsync(client));
+
+        _clock.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal("tls: no handshake within 60 s", await Host.NextRejectionAsync());
     }
 
     [Fact]
@@ -91,7 +108,7 @@ public sealed class SilentClientTests : IAsyncLifetime, IDisposable
     }
 
     private Task WaitForHandshakesAsync(int count) =>
-        Poll.UntilAsync("the server waits for them", () => Host.Handshakes == count);
+        Poll.UntilAsync("the server waits for them", () => Host.Connections == count);
 
     private static async Task<int> ReadAsync(TcpClient client) => await client.GetStream().ReadAsync(new byte[1]);
 }

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
 using Netcd.Host.Tls;
@@ -23,16 +24,18 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
     private readonly HttpListeners _listeners = new(new ConnectionLimit(1000, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
     private readonly TlsServer _tls;
     private int _handshakes;
+    private int _connections;
+    private int _closedConnections;
 
-    private TlsHost(TlsFileReloader files, TimeProvider time)
+    private TlsHost(TlsFileReloader files, TimeProvider time, HandshakeQueue queue)
     {
         var plain = new HttpConnectionHandler(this, time, NullLogger<HttpConnectionHandler>.Instance, this);
-        var secure = new TlsConnectionHandler(plain, this, this, time);
+        var secure = new TlsConnectionHandler(plain, this, queue, this, time);
         _tls = new TlsServer(files, time, servesHttp2: false);
         Socket[] sockets = [Listen(), Listen()];
         (PlainPort, SecurePort) = (PortOf(sockets[0]), PortOf(sockets[1]));
         _listeners.Add(sockets[0], plain);
-        _listeners.Add(sockets[1], secure);
+        _listeners.Add(sockets[1], new CountingHandler(secure, this));
     }
 
     public int PlainPort { get; }
@@ -42,6 +45,11 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
     /// <summary>The number of handshakes started.</summary>
     public int Handshakes => Volatile.Read(ref _handshakes);
 
+    /// <summary>The number of connections to the secure port whose timeout has started.</summary>
+    public int Connections => Volatile.Read(ref _connections);
+
+    public int ClosedConnections => Volatile.Read(ref _closedConnections);
+
     /// <summary>The reasons for rejected connections.</summary>
     public ConcurrentQueue<string> Rejections { get; } = [];
 
@@ -50,9 +58,9 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
 
     public static Task<TlsHost> StartAsync(TlsSettings settings) => StartAsync(settings, TimeProvider.System);
 
-    public static async Task<TlsHost> StartAsync(TlsSettings settings, TimeProvider time)
+    public static async Task<TlsHost> StartAsync(TlsSettings settings, TimeProvider time, HandshakeQueue? queue = null)
     {
-        var host = new TlsHost(new TlsFileReloader(settings, time, NullLogger.Instance), time);
+        var host = new TlsHost(new TlsFileReloader(settings, time, NullLogger.Instance), time, queue ?? new HandshakeQueue());
         await host._listeners.StartAsync(CancellationToken.None);
         return host;
     }
@@ -158,4 +166,15 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
     private static Socket Listen() => ListenSocket.Open(new IPEndPoint(IPAddress.Loopback, port: 0));
 
     private static int PortOf(Socket socket) => Assert.IsType<IPEndPoint>(socket.LocalEndPoint).Port;
+
+    private sealed class CountingHandler(ConnectionHandler inner, TlsHost host) : ConnectionHandler
+    {
+        public override Task OnConnectedAsync(ConnectionContext connection)
+        {
+            connection.ConnectionClosed.Register(() => Interlocked.Increment(ref host._closedConnections));
+            var serving = inner.OnConnectedAsync(connection);
+            Interlocked.Increment(ref host._connections);
+            return serving;
+        }
+    }
 }

@@ -33,6 +33,7 @@ public sealed class RejectedConnectionLog(TimeProvider time, ILogger logger) : I
 
     private static string AdviceOn(RejectedConnection connection) => connection.Reason switch
     {
+        ConnectionMemory.Reason => "; give this process more memory, or spread its clients (docs/sizing.md)",
         TlsFailures.NotTls => "; it has to use https",
         { } reason when reason.StartsWith("http: client sent a TLS", StringComparison.Ordinal) => "; it has to use http",
         { } reason when reason.Contains("unknown certificate authority", StringComparison.Ordinal)

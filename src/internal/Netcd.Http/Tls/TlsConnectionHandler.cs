@@ -9,27 +9,23 @@ namespace Netcd.Http.Tls;
 
 /// <summary>Terminates TLS on each Kestrel connection and passes the decrypted connection to <paramref name="inner"/>.</summary>
 public sealed class TlsConnectionHandler(
-    ConnectionHandler inner, ITlsServer server, IRejectedConnectionListener rejections, TimeProvider time) : ConnectionHandler
+    ConnectionHandler inner, ITlsServer server, HandshakeQueue queue, IRejectedConnectionListener rejections, TimeProvider time)
+    : ConnectionHandler
 {
-    /// <summary>Keeps a silent client from holding a connection forever.</summary>
-    private static readonly TimeSpan HandshakeTimeMax = TimeSpan.FromSeconds(10);
-
-    private const byte HandshakeRecord = 22;
-
     private static readonly StreamPipeReaderOptions ReaderOptions = new(leaveOpen: true, useZeroByteReads: true);
 
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
-        await Task.Yield(); // A handshake needs too much CPU time to run on the socket thread.
         var transport = connection.Transport;
         var output = SocketOutput.For(connection, time);
         try
         {
             await using var stream = new TransportStream(transport.Input, output);
             await using var tls = new SslStream(stream, leaveInnerStreamOpen: true);
-            if (await TryHandshakeAsync(connection, tls, output))
+            if (await TryHandshakeAsync(connection, tls, stream, output))
             {
+                await Task.Yield(); // Requests are no part of the handshake's last step.
                 connection.Transport = new DecryptedPipe(
                     PipeReader.Create(new TlsInputStream(tls, failure => OnReadFailed(connection, failure)), ReaderOptions),
                     new TlsOutput(tls, output));
@@ -46,38 +42,51 @@ public sealed class TlsConnectionHandler(
     }
 
     /// <summary>Performs the handshake. If either side rejects it, reports that and returns false.</summary>
-    private async Task<bool> TryHandshakeAsync(ConnectionContext connection, SslStream tls, PipeWriter output)
+    private async Task<bool> TryHandshakeAsync(ConnectionContext connection, SslStream tls, TransportStream stream, PipeWriter output)
     {
-        using var deadline = new CancellationTokenSource(HandshakeTimeMax, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, connection.ConnectionClosed);
-        var handshake = server.Begin();
+        using var pacer = new HandshakePacer(queue, time);
+        ServerHandshake? handshake = null;
         string reason;
         try
         {
-            if (!await StartsWithTlsAsync(connection.Transport.Input, output, deadline.Token))
+            var read = await connection.Transport.Input.ReadAsync(pacer.TimedOut);
+            if (read.Buffer.IsEmpty)
             {
-                reason = TlsFailures.NotTls;
+                return false; // Only a probe for an open port.
             }
-            else
-            {
-                await tls.AuthenticateAsServerAsync(handshake.Options, deadline.Token);
-                var client = tls.RemoteCertificate as X509Certificate2;
-                if (await server.CheckAsync(client, connection.RemoteEndPoint, linked.Token) is not { } error)
-                {
-                    connection.Features.Set(new TlsPeer(handshake.Validation().CommonNames));
-                    return true;
-                }
 
-                reason = error;
+            var (first, isGrpc) = (read.Buffer.FirstSpan[0], ClientHello.IsOfGrpc(read.Buffer));
+            connection.Transport.Input.AdvanceTo(read.Buffer.Start);
+            if (first != ClientHello.RecordType)
+            {
+                await RespondToPlainHttpAsync(first, output);
+                rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, TlsFailures.NotTls));
+                return false;
             }
+
+            await pacer.PauseAsync(isGrpc ? HandshakeStep.FirstOfGrpc : HandshakeStep.FirstOfHttp, connection.ConnectionClosed);
+            if (connection.ConnectionClosed.IsCancellationRequested)
+            {
+                rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, "EOF"));
+                return false;
+            }
+
+            pacer.Resume();
+            (handshake, stream.Handshake) = (server.Begin(), pacer);
+            await tls.AuthenticateAsServerAsync(handshake.Options, pacer.TimedOut);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(pacer.TimedOut, connection.ConnectionClosed);
+            var client = tls.RemoteCertificate as X509Certificate2;
+            if (await server.CheckAsync(client, connection.RemoteEndPoint, linked.Token) is not { } error)
+            {
+                connection.Features.Set(new TlsPeer(handshake.Validation().CommonNames));
+                return true;
+            }
+
+            reason = error;
         }
-        catch (ClosedBeforeHandshakeException)
+        catch (OperationCanceledException) when (pacer.TimedOut.IsCancellationRequested)
         {
-            return false; // Only a probe for an open port.
-        }
-        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
-        {
-            reason = "tls: no handshake within 10 s";
+            reason = $"tls: no handshake within {(int)pacer.Limit.TotalSeconds} s";
         }
         catch (OperationCanceledException)
         {
@@ -85,39 +94,32 @@ public sealed class TlsConnectionHandler(
         }
         catch (Exception failure) when (TlsFailures.IsTlsFailure(failure))
         {
-            reason = handshake.Validation().Error ?? TlsFailures.Describe(failure);
+            reason = handshake?.Validation().Error ?? TlsFailures.Describe(failure);
             await output.FlushAsync(CancellationToken.None); // Send a buffered alert.
         }
+        finally
+        {
+            stream.Handshake = null;
+        }
 
-        var validation = handshake.Validation();
+        var validation = handshake?.Validation();
         rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, reason)
         {
             ServerName = tls.TargetHostName,
-            Subject = validation.Subject,
-            Issuer = validation.Issuer,
+            Subject = validation?.Subject ?? "",
+            Issuer = validation?.Issuer ?? "",
         });
         return false;
     }
 
-    /// <summary>Whether the first byte starts a TLS handshake. As in Go, a plain HTTP client gets an HTTP error.</summary>
-    private static async Task<bool> StartsWithTlsAsync(
-        PipeReader input, PipeWriter output, CancellationToken cancellationToken)
+    /// <summary>As in Go, a plain HTTP client gets an HTTP error.</summary>
+    private static async Task RespondToPlainHttpAsync(byte first, PipeWriter output)
     {
-        var read = await input.ReadAsync(cancellationToken);
-        if (read.Buffer.IsEmpty)
-        {
-            throw new ClosedBeforeHandshakeException();
-        }
-
-        var first = read.Buffer.FirstSpan[0];
-        input.AdvanceTo(read.Buffer.Start);
         if (char.IsAsciiLetterUpper((char)first))
         {
             output.Write("HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n"u8);
-            await output.FlushAsync(cancellationToken);
+            await output.FlushAsync();
         }
-
-        return first == HandshakeRecord;
     }
 
     /// <summary>Sends close_notify, so the client can tell a clean close from truncation.</summary>
@@ -144,6 +146,4 @@ public sealed class TlsConnectionHandler(
     }
 
     private sealed record DecryptedPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;
-
-    private sealed class ClosedBeforeHandshakeException : Exception;
 }

@@ -8,6 +8,9 @@ namespace Netcd.Http.Tls;
 /// <summary>Adapts a connection's pipes to the inner stream that SslStream needs.</summary>
 internal sealed class TransportStream(PipeReader input, PipeWriter output) : Stream
 {
+    /// <summary>Set during a handshake, which then goes on through its queue after each wait.</summary>
+    public HandshakePacer? Handshake { get; set; }
+
     public override bool CanRead => true;
 
     public override bool CanSeek => false;
@@ -25,7 +28,7 @@ internal sealed class TransportStream(PipeReader input, PipeWriter output) : Str
     /// <summary>Reads the available bytes. With an empty buffer, only waits for data (a zero-byte read).</summary>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var pending = input.ReadAsync(cancellationToken);
+        var pending = Handshake?.ReadAsync(input, cancellationToken) ?? input.ReadAsync(cancellationToken);
         return pending.IsCompletedSuccessfully
             ? new ValueTask<int>(Consume(pending.Result, buffer))
             : AwaitReadAsync(pending, buffer);
@@ -33,6 +36,7 @@ internal sealed class TransportStream(PipeReader input, PipeWriter output) : Str
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        Handshake?.OnSent();
         var flush = output.WriteAsync(buffer, cancellationToken);
         if (!flush.IsCompletedSuccessfully)
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Enumeration;
+using Netcd.LoadTest.Workloads.Crowd;
 using Netcd.LoadTest.Workloads.V3.Scale;
 
 namespace Netcd.LoadTest;
@@ -23,6 +24,9 @@ internal sealed record LoadTestOptions
           --value N          bytes of each value in "v3scale" and "v3trickle" (default 4000)
           --steps NAMES      steps of "v3scale", separated by commas (default restart,serve,join,shrink,restore; also scrub)
           --ctl COMMAND      restores the snapshots of "v3scale" (default: etcdutl of Debian's 3.5)
+          --clients N        clients of "crowd" (default 5000)
+          --events NAMES     events of "crowd", separated by commas (default hiccup,pause,kill,restart,reconnect,dns,delete)
+          --largest          search for the largest "crowd" that passes, beginning with --clients
         """;
 
     public string[] Only { get; init; } = ["*"];
@@ -60,20 +64,27 @@ internal sealed record LoadTestOptions
     /// <summary>The command that has <c>snapshot restore</c>, or null for etcdutl.</summary>
     public string? Ctl { get; init; }
 
+    public int Clients { get; init; } = 5000;
+
+    public string[] Events { get; init; } = CrowdMetrics.Events;
+
+    public bool FindsLargestCrowd { get; init; }
+
     /// <summary>The number of keys of <c>v3scale</c>.</summary>
     public long ScaleKeyCount => Megabytes * 1_000_000L / ValueBytes;
 
     /// <exception cref="ArgumentException">The arguments are invalid.</exception>
     public static LoadTestOptions Parse(string[] arguments)
     {
-        const string List = "--list", Tls = "--tls", Alone = "--alone";
+        const string List = "--list", Tls = "--tls", Alone = "--alone", Largest = "--largest";
         var options = new LoadTestOptions
         {
             ListOnly = arguments.Contains(List),
             UsesTls = arguments.Contains(Tls),
             IsAlone = arguments.Contains(Alone),
+            FindsLargestCrowd = arguments.Contains(Largest),
         };
-        foreach (var pair in arguments.Where(argument => argument is not (List or Tls or Alone)).Chunk(2))
+        foreach (var pair in arguments.Where(argument => argument is not (List or Tls or Alone or Largest)).Chunk(2))
         {
             if (pair.Length != 2)
             {
@@ -93,6 +104,8 @@ internal sealed record LoadTestOptions
                 "--value" => options with { ValueBytes = ParsePositiveInt(pair) },
                 "--steps" => options with { Steps = pair[1].Split(',') },
                 "--ctl" => options with { Ctl = pair[1] },
+                "--clients" => options with { Clients = ParsePositiveInt(pair) },
+                "--events" => options with { Events = [.. pair[1].Split(',').Distinct()] },
                 _ => throw new ArgumentException($"{pair[0]} is unknown."),
             };
         }
@@ -100,6 +113,11 @@ internal sealed record LoadTestOptions
         if (options.Steps.Except(ScaleWorkload.Steps).FirstOrDefault() is { } step)
         {
             throw new ArgumentException($"--steps: no step is called {step}.");
+        }
+
+        if (options.Events.Except(CrowdMetrics.Events).FirstOrDefault() is { } unknown)
+        {
+            throw new ArgumentException($"--events: no event is called {unknown}.");
         }
 
         return options.ScaleKeyCount is >= 100 and <= 10_000_000 // A key has seven digits.

@@ -2,6 +2,12 @@ using Netcd.LoadTest;
 using Netcd.LoadTest.Measures;
 using Netcd.LoadTest.Servers;
 using Netcd.LoadTest.Workloads;
+using Netcd.LoadTest.Workloads.Crowd;
+
+if (args is [CrowdWorkload.ChildCommand, ..])
+{
+    return CrowdWorkload.RunChild(args);
+}
 
 // Poll all sockets and run their completions inline on one thread. The load generator must use less CPU than the servers.
 Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");

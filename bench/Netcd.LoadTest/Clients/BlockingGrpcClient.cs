@@ -12,6 +12,7 @@ internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly byte[] _buffer = new byte[64 * 1024];
     private readonly GrpcSession _session;
+    private readonly GrpcCallTemplate _template;
     private readonly Stream _stream;
     private int _responseBytes;
     private bool _isComplete;
@@ -19,7 +20,7 @@ internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
     /// <exception cref="SocketException">The connection was refused.</exception>
     public BlockingGrpcClient(IPEndPoint server, GrpcCallTemplate template)
     {
-        _session = new GrpcSession(template, this);
+        (_session, _template) = (new GrpcSession(this), template);
         _socket.NoDelay = true;
         var (address, isTls) = BenchEndPoint.ForGrpc(server);
         _socket.Connect(address);
@@ -50,7 +51,7 @@ internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
     public int Call(int key)
     {
         (_responseBytes, _isComplete) = (0, false);
-        _session.Begin(key);
+        _session.Begin(_template, key);
         while (true)
         {
             if (!_session.Output.IsEmpty)

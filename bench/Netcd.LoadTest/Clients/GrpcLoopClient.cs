@@ -13,6 +13,7 @@ internal sealed class GrpcLoopClient : ReceivingSocket, ILoopClient, IGrpcStream
 {
     private readonly ClosedLoop _loop;
     private readonly GrpcSession _session;
+    private readonly GrpcCallTemplate _template;
     private readonly int _concurrency;
     private readonly Dictionary<int, Call> _calls = [];
     private bool _isFinished;
@@ -21,7 +22,7 @@ internal sealed class GrpcLoopClient : ReceivingSocket, ILoopClient, IGrpcStream
         : base(BenchEndPoint.ForGrpc(server), bufferBytes: 64 * 1024)
     {
         (_loop, _concurrency) = (loop, concurrency);
-        _session = new GrpcSession(template, this);
+        (_session, _template) = (new GrpcSession(this), template);
     }
 
     public Latencies Latencies { get; } = new();
@@ -90,7 +91,7 @@ internal sealed class GrpcLoopClient : ReceivingSocket, ILoopClient, IGrpcStream
         var hasNext = _loop.TryNext(nowTicks, out var key);
         if (hasNext)
         {
-            _calls.Add(_session.Begin(key), new Call { SentTicks = nowTicks });
+            _calls.Add(_session.Begin(_template, key), new Call { SentTicks = nowTicks });
         }
 
         return hasNext;

@@ -12,6 +12,7 @@ internal sealed class LeaseKeepAliveClient : ReceivingSocket, ILoopClient, IGrpc
 {
     private readonly ClosedLoop _loop;
     private readonly GrpcSession _session;
+    private readonly GrpcCallTemplate _template = V3CallTemplates.KeepAlive();
     private readonly MessageCounter _messages = new();
     private long _sentTicks;
     private bool _isFinished;
@@ -20,7 +21,7 @@ internal sealed class LeaseKeepAliveClient : ReceivingSocket, ILoopClient, IGrpc
         : base(BenchEndPoint.ForGrpc(server), bufferBytes: 1024)
     {
         _loop = loop;
-        _session = new GrpcSession(V3CallTemplates.KeepAlive(), this);
+        _session = new GrpcSession(this);
     }
 
     public Latencies Latencies { get; } = new();
@@ -38,7 +39,7 @@ internal sealed class LeaseKeepAliveClient : ReceivingSocket, ILoopClient, IGrpc
             return;
         }
 
-        _session.Begin(key);
+        _session.Begin(_template, key);
         var first = _session.Output.ToArray(); // Copy: a response may be handled while this is still being sent.
         _session.ClearOutput();
         Open(first);

@@ -22,12 +22,12 @@ internal sealed class V3WatchConnection : ReceivingSocket, IWatcher, IGrpcStream
         : base(BenchEndPoint.ForGrpc(server), bufferBytes: 16 * 1024)
     {
         (_watchers, _watchCount) = (watchers, watchCount);
-        _session = new GrpcSession(V3CallTemplates.Watch(WatcherGroup.Directory), this);
+        _session = new GrpcSession(this);
     }
 
     public void Start()
     {
-        var stream = _session.Begin(key: 0);
+        var stream = _session.Begin(V3CallTemplates.Watch(WatcherGroup.Directory), key: 0);
         while (_requested < Math.Min(_watchCount, MaxPendingCreates))
         {
             RequestWatch(stream);

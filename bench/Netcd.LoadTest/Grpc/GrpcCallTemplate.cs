@@ -65,6 +65,14 @@ internal sealed class GrpcCallTemplate
         output.Write(bytes);
     }
 
+    /// <summary>Writes the frames of a call on a connection that also makes other calls.</summary>
+    public void WriteLiteral(IBufferWriter<byte> output, int stream)
+    {
+        SetStream(_first, stream);
+        SetStream(_first.AsSpan(_first.Length - _dataBytes), stream);
+        output.Write(_first);
+    }
+
     /// <summary>Writes an additional message on a stream.</summary>
     public static void WriteMessage(IBufferWriter<byte> output, int stream, ReadOnlySpan<byte> message)
     {

@@ -5,7 +5,7 @@ namespace Netcd.LoadTest.Grpc;
 
 /// <summary>The client side of an HTTP/2 connection, without socket I/O. It advertises maximum flow-control windows.</summary>
 /// <remarks>Handles only what gRPC servers send. Headers are not decoded: a failed call is one without a response message.</remarks>
-internal sealed class GrpcSession(GrpcCallTemplate template, IGrpcStreamHandler handler)
+internal sealed class GrpcSession(IGrpcStreamHandler handler)
 {
     private const int HeaderBytes = 9;
     private const int PingBytes = 8;
@@ -13,7 +13,7 @@ internal sealed class GrpcSession(GrpcCallTemplate template, IGrpcStreamHandler 
     private const byte Ack = 1;
     private const byte EndStream = 1;
 
-    private readonly ArrayBufferWriter<byte> _output = new();
+    private readonly ArrayBufferWriter<byte> _output = WithPreface();
     private readonly byte[] _header = new byte[HeaderBytes];
     private readonly byte[] _ping = new byte[PingBytes];
     private int _headerLength;
@@ -28,31 +28,33 @@ internal sealed class GrpcSession(GrpcCallTemplate template, IGrpcStreamHandler 
         Reset = 3,
         Settings = 4,
         Ping = 6,
+        GoAway = 7,
         WindowUpdate = 8,
     }
 
     /// <summary>The bytes waiting to be sent.</summary>
     public ReadOnlySpan<byte> Output => _output.WrittenSpan;
 
+    public bool HasSettings { get; private set; }
+
+    public bool HasGoAway { get; private set; }
+
     /// <summary>Clears the output after it has been sent.</summary>
     public void ClearOutput() => _output.ResetWrittenCount();
 
-    /// <summary>Starts a call. The first call also writes the connection preface.</summary>
+    /// <summary>Starts a call, on a connection that uses only this template.</summary>
     /// <returns>The stream ID.</returns>
-    public int Begin(int key)
+    public int Begin(GrpcCallTemplate template, int key)
     {
-        if (_lastStream < 0)
-        {
-            _output.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
-            WriteHeader(FrameType.Settings, flags: 0, length: 6);
-            _output.Write<byte>([0, 4]); // SETTINGS_INITIAL_WINDOW_SIZE, for each stream.
-            WriteInt32(WindowBytes);
-            WriteHeader(FrameType.WindowUpdate, flags: 0, length: sizeof(int));
-            WriteInt32(WindowBytes - ushort.MaxValue); // The connection's window starts at 65,535.
-        }
+        template.Write(_output, _lastStream += 2, key);
+        return _lastStream;
+    }
 
-        _lastStream += 2;
-        template.Write(_output, _lastStream, key);
+    /// <summary>Starts a call, on a connection that uses several templates.</summary>
+    /// <returns>The stream ID.</returns>
+    public int BeginLiteral(GrpcCallTemplate template)
+    {
+        template.WriteLiteral(_output, _lastStream += 2);
         return _lastStream;
     }
 
@@ -96,6 +98,15 @@ internal sealed class GrpcSession(GrpcCallTemplate template, IGrpcStreamHandler 
 
     private int Stream => BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(5));
 
+    private static ArrayBufferWriter<byte> WithPreface()
+    {
+        var output = new ArrayBufferWriter<byte>();
+        output.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
+        output.Write<byte>([0, 0, 6, (byte)FrameType.Settings, 0, 0, 0, 0, 0, 0, 4, 0x7f, 0xff, 0xff, 0xff]); // The window of each stream.
+        output.Write<byte>([0, 0, 4, (byte)FrameType.WindowUpdate, 0, 0, 0, 0, 0, 0x7f, 0xff, 0, 0]); // The connection's starts at 65,535.
+        return output;
+    }
+
     private void OnPayload(ReadOnlySpan<byte> chunk)
     {
         if (Type == FrameType.Ping)
@@ -126,7 +137,11 @@ internal sealed class GrpcSession(GrpcCallTemplate template, IGrpcStreamHandler 
                 handler.OnEnd(Stream, isReset: true);
                 break;
             case FrameType.Settings when _header[4] != Ack:
+                HasSettings = true;
                 WriteHeader(FrameType.Settings, Ack, length: 0);
+                break;
+            case FrameType.GoAway:
+                HasGoAway = true;
                 break;
             case FrameType.Ping when _header[4] != Ack:
                 WriteHeader(FrameType.Ping, Ack, PingBytes);

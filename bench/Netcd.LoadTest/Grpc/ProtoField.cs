@@ -11,18 +11,8 @@ internal static class ProtoField
     /// <summary>Returns the first field with a number, as a number or as bytes. It is zero and empty if the message lacks it.</summary>
     public static (long Number, byte[] Bytes) Find(byte[] message, int field)
     {
-        using var reader = new BinaryReader(new MemoryStream(message));
-        while (reader.BaseStream.Position < message.Length)
-        {
-            var (tag, number) = (reader.Read7BitEncodedInt(), reader.Read7BitEncodedInt64());
-            var bytes = (tag & 7) == 2 ? reader.ReadBytes((int)number) : [];
-            if (tag >> 3 == field)
-            {
-                return (number, bytes);
-            }
-        }
-
-        return (0, []);
+        var found = ProtoFields.Find(message, field);
+        return (found.Number, found.Bytes.ToArray());
     }
 
     public static byte[] Varint(ulong number)

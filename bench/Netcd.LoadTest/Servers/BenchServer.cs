@@ -149,9 +149,10 @@ internal sealed class BenchServer : IDisposable
     private Process Start()
     {
         var client = $"http://{Endpoint}";
-        var tls = Endpoint.Tls is null ? "" : $",https://{Endpoint.Tls} {BenchTls.WriteFiles(Folder)}";
+        var hasCertificate = ExtraFlags.Contains("--cert-file", StringComparison.Ordinal);
+        var tls = Endpoint.Tls is null ? "" : $",https://{Endpoint.Tls} {(hasCertificate ? "" : BenchTls.WriteFiles(Folder))}";
         var flags = $"--data-dir '{Folder}/data' --listen-client-urls {client}{tls} --advertise-client-urls {client} " +
-            $"--listen-peer-urls {_spec.PeerUrl} --initial-advertise-peer-urls {_spec.PeerUrl} " +
+            $"--listen-peer-urls {_spec.ListenPeerUrl} --initial-advertise-peer-urls {_spec.PeerUrl} " +
             $"--name {_spec.Name} --initial-cluster {_spec.InitialCluster} --enable-v2 {ExtraFlags}";
 
         // setpriv kills the server when this process exits, for whatever reason.

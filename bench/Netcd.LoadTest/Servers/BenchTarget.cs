@@ -22,6 +22,8 @@ internal sealed class BenchTarget(string name, string command, string workFolder
     private int _serverCount;
     private bool _usesTls;
 
+    public string Command => command;
+
     /// <summary>Provides the command of <see cref="V3"/>, if that is another program.</summary>
     public Func<string>? V3Command { get; init; }
 
@@ -71,6 +73,8 @@ internal sealed class BenchTarget(string name, string command, string workFolder
     /// <summary>Loads keys into a server and warms it up.</summary>
     public void Prepare(BenchServer server) => prepare(server);
 
+    public string NewFolder() => Path.Combine(workFolder, $"{name}-{++_serverCount}");
+
     public void Dispose()
     {
         _shared?.Dispose();
@@ -83,6 +87,4 @@ internal sealed class BenchTarget(string name, string command, string workFolder
     {
         _usesTls = V3UsesTls,
     };
-
-    private string NewFolder() => Path.Combine(workFolder, $"{name}-{++_serverCount}");
 }

@@ -11,9 +11,14 @@ internal sealed class ServerCluster : IDisposable
 
     /// <summary>Starts the members and waits until each accepts writes.</summary>
     public ServerCluster(string command, string folder, bool usesTls)
+        : this(MemberSpec.ForCluster(MemberCount).Select(spec => new BenchServer(command, Path.Combine(folder, spec.Name), spec, usesTls)))
     {
-        Members = [.. MemberSpec.ForCluster(MemberCount).Select(
-            spec => new BenchServer(command, Path.Combine(folder, spec.Name), spec, usesTls))];
+    }
+
+    /// <summary>Waits until each member accepts writes.</summary>
+    public ServerCluster(IEnumerable<BenchServer> members)
+    {
+        Members = [.. members];
         foreach (var member in Members)
         {
             member.WaitUntilWritable();
@@ -74,7 +79,7 @@ internal sealed class ServerCluster : IDisposable
         }
     }
 
-    private static bool IsLeader(BenchServer member)
+    public static bool IsLeader(BenchServer member)
     {
         using var client = new BlockingHttpClient(member.Endpoint);
         return client.GetText("/v2/stats/self").Contains("\"StateLeader\"", StringComparison.Ordinal);

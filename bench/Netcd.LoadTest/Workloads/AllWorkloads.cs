@@ -1,6 +1,7 @@
 using Netcd.LoadTest.Clients;
 using Netcd.LoadTest.Http;
 using Netcd.LoadTest.Servers;
+using Netcd.LoadTest.Workloads.Crowd;
 using Netcd.LoadTest.Workloads.V3;
 using Netcd.LoadTest.Workloads.V3.Store;
 
@@ -67,6 +68,8 @@ internal static class AllWorkloads
         {
             yield return workload;
         }
+
+        yield return new CrowdWorkload(options);
 
         KeyValueWorkload Requests(string name, int clientCount, Func<V2RequestTemplate> template) => new(
             name, v2, (server, keys) => ClosedLoop.Run(server, clientCount, template, keys, duration));

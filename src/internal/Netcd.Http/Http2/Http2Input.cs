@@ -48,6 +48,7 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
         while (true)
         {
             var read = await inner.ReadAsync(cancellationToken);
+            await ReadThrottle.OfThreadPool.WaitAsync();
             if (TryPassOn(ref read))
             {
                 return read;

@@ -5,6 +5,7 @@ using Google.Protobuf.Reflection;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.GoText;
+using Netcd.Server.Memory;
 using Netcd.Wire;
 
 namespace Netcd.Api.V3.Gateway;
@@ -13,9 +14,6 @@ namespace Netcd.Api.V3.Gateway;
 internal sealed class JsonResponseWriter
 {
     private const int PieceBytes = 64 * 1024;
-
-    /// <summary>Some clients read a stream's messages one HTTP chunk at a time, so only a huge message is split.</summary>
-    private const int StreamMessageBytes = 16 * 1024 * 1024;
 
     private readonly Stack<OpenMessage> _parents = new();
     private OpenMessage _current;
@@ -33,7 +31,8 @@ internal sealed class JsonResponseWriter
         V3Method method, V3Response response, IBufferWriter<byte> output, Action begin, Func<ValueTask> flushAsync)
     {
         var writer = new JsonResponseWriter(method.Descriptor.OutputType, response.Length);
-        var (buffered, bufferedMax) = (0L, method.HasResponseStream ? StreamMessageBytes : PieceBytes);
+        var (buffered, bufferedMax) = (0L, (long)PieceBytes);
+        var keepsWhole = method.HasResponseStream; // Some clients read a stream's messages one HTTP chunk at a time.
         for (var isFirst = true; isFirst || !response.IsComplete; isFirst = false)
         {
             var buffer = ArrayPool<byte>.Shared.Rent(response.NextChunkBytes);
@@ -46,6 +45,12 @@ internal sealed class JsonResponseWriter
 
             while (!chunk.IsEmpty)
             {
+                if (buffered >= bufferedMax && keepsWhole)
+                {
+                    keepsWhole = false;
+                    bufferedMax = MemoryBudget.OfThisProcess.StreamMessageBytesMax(GC.GetTotalMemory(forceFullCollection: false));
+                }
+
                 if (buffered >= bufferedMax)
                 {
                     await flushAsync();

@@ -75,6 +75,10 @@ public readonly record struct MemoryBudget(long LimitBytes)
     public long ConnectionBytesMax(long storeBytes, long v2Bytes) =>
         ConnectionBytesMin + (Math.Max(StoreBytesMax - storeBytes - (v2Bytes * V2NeedPerTwoBytes / 2), 0) / 3 * 2);
 
+    /// <summary>Returns how much of a JSON stream's message may be buffered. The buffer's earlier sizes stay in the pool.</summary>
+    /// <param name="heapBytes">The heap in use.</param>
+    public long StreamMessageBytesMax(long heapBytes) => Math.Clamp((BodyHeapBytesMax - heapBytes) / 32, 0, 16 << 20);
+
     /// <summary>Returns the heap that a member needs.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of its v3 store.</param>
     /// <param name="loadedBytes">The size of its v2 snapshot and of the log after it.</param>

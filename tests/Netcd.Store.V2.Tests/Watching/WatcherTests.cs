@@ -31,6 +31,24 @@ public class WatcherTests
     }
 
     [Fact]
+    public void Stalled_watchers_of_many_paths_share_one_limit()
+    {
+        var store = new StoreDriver();
+        store.Store.LimitHistory(bytesMax: 1 << 20);
+        using var stalled = store.Watch("/stalled", recursive: false, stream: true, sinceIndex: 0);
+        using var brief = store.Watch("/brief", recursive: false, stream: true, sinceIndex: 0);
+        Write("/brief", V2Watcher.QueueEventsMin);
+        Write("/stalled", V2Watcher.QueueEventsMin + 1);
+        Assert.False(stalled.Overflowed);
+
+        Write("/other", count: 1024);
+
+        Assert.Equal((true, false), (stalled.Overflowed, brief.Overflowed));
+
+        void Write(string key, int count) => Array.ForEach(new int[count], _ => store.Set(key, "1"));
+    }
+
+    [Fact]
     public void A_burst_costs_no_memory_for_each_watcher()
     {
         var (one, thousand) = (MeasureBytes(watchers: 1), MeasureBytes(watchers: 1000));

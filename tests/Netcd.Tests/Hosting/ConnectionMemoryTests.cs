@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -99,6 +100,24 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     }
 
     [Fact]
+    public void Connections_that_have_sent_nothing_do_not_count_as_grpc()
+    {
+        var (plain, grpc) = (ConnectionCost.Of(isTls: false, isHttp2: false), ConnectionCost.Of(isTls: false, isHttp2: true));
+        var memory = new ConnectionMemory(() => 2 * grpc, this, TimeProvider.System);
+
+        var connections = Connect(memory.Admit(plain, new OpenHandler(), overflow: null, spareBytes: grpc - plain), count: 4);
+        Assert.Empty(_rejections);
+
+        foreach (var connection in connections[..2])
+        {
+            connection.Transport = new FakeTransport(PipeReader.Create(Stream.Null), PipeWriter.Create(Stream.Null));
+            _ = memory.Recount(isHttp2: true, new OpenHandler()).OnConnectedAsync(connection);
+        }
+
+        Assert.Equal([ConnectionMemory.Reason], _rejections);
+    }
+
+    [Fact]
     public void The_overflow_closes_its_oldest_connection()
     {
         var handler = new ConnectionMemory(() => 0, this, TimeProvider.System).Admit(bytes: 1, new OpenHandler(), new OpenHandler());
@@ -113,14 +132,19 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     {
         var clock = new TestClock(DateTimeOffset.UnixEpoch);
         _bytesMax = 18;
-        var memory = new ConnectionMemory(() => _bytesMax, this, clock) { BytesMin = 8 };
+        var isHeapShort = true;
+        var memory = new ConnectionMemory(() => _bytesMax, this, clock) { BytesMin = 8, IsHeapShort = () => isHeapShort };
         var connections = Connect(memory.Admit(bytes: 1, new OpenHandler(), overflow: null), count: 18);
 
         _bytesMax = 16;
         clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Empty(_rejections);
 
-        _bytesMax = 8;
+        (_bytesMax, isHeapShort) = (8, false);
+        clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.Empty(_rejections);
+
+        isHeapShort = true;
         clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(connections[9..], connections.Where(static connection => connection.IsAborted));
         Assert.Equal(9, _rejections.Count);
@@ -176,6 +200,8 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     {
         public override Task OnConnectedAsync(ConnectionContext connection) => new TaskCompletionSource().Task;
     }
+
+    private sealed record FakeTransport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     private sealed class FakeConnection : DefaultConnectionContext
     {

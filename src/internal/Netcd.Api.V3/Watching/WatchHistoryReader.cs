@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Mvcc;
 using Netcd.Mvcc.History;
@@ -14,6 +15,7 @@ internal sealed class WatchHistoryReader(MvccReader revisions, V3Options options
 {
     private readonly SemaphoreSlim _shortReads = new(initialCount: 1);
     private readonly SemaphoreSlim _longReads = new(initialCount: 1);
+    private readonly ConcurrentDictionary<int, Task> _queuedReads = [];
     private readonly HistoryCache _cache = new(revisions, time);
 
     /// <summary>The number of long reads so far.</summary>
@@ -43,6 +45,40 @@ internal sealed class WatchHistoryReader(MvccReader revisions, V3Options options
             _shortReads.Release();
         }
 
+        // One watch of each range queues, and the others wait for it. In the queue, reads of other ranges would evict its batch.
+        var (range, done) = (HashRange(watch), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        while (_queuedReads.GetOrAdd(range, done.Task) is var queued && queued != done.Task)
+        {
+            await queued.WaitAsync(cancellationToken);
+            if (_cache.Find(watch) is { } shared)
+            {
+                return shared;
+            }
+        }
+
+        try
+        {
+            return await QueueLongReadAsync(watch, cancellationToken);
+        }
+        finally
+        {
+            _queuedReads.TryRemove(range, out _);
+            done.SetResult();
+        }
+    }
+
+    /// <summary>A collision only makes a watch wait for a read that does not cover it.</summary>
+    private static int HashRange(V3Watch watch)
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(watch.Keys.Key.Span);
+        hash.AddBytes(watch.Keys.End.Span);
+        hash.Add(watch.WithPrevious);
+        return hash.ToHashCode();
+    }
+
+    private async Task<MvccChangeBatch?> QueueLongReadAsync(V3Watch watch, CancellationToken cancellationToken)
+    {
         await _longReads.WaitAsync(cancellationToken);
         try
         {

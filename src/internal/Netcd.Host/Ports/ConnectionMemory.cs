@@ -8,7 +8,7 @@ namespace Netcd.Host.Ports;
 /// <summary>Keeps the connections of clients within their share of memory (decision 30). Thread-safe.</summary>
 /// <remarks>
 /// A connection that does not fit goes to the overflow, which is small and gives way to newer ones. The share shrinks as the stores grow.
-/// The newest connections are then closed.
+/// If the heap then runs short, the newest connections are closed.
 /// </remarks>
 /// <param name="bytesMax">Returns the share; null in a process without stores.</param>
 /// <param name="rejections">Is told of the connections that are closed.</param>
@@ -31,17 +31,22 @@ public sealed class ConnectionMemory(Func<long>? bytesMax, IRejectedConnectionLi
     /// <summary>The share never falls below this.</summary>
     internal long BytesMin { get; init; } = MemoryBudget.OfThisProcess.ConnectionBytesMin;
 
+    /// <summary>Whether the last collection left less than a quarter of the heap free. Connections may take less than they count.</summary>
+    internal Func<bool> IsHeapShort { get; init; } = static () =>
+        GC.GetGCMemoryInfo() is var heap && heap.HeapSizeBytes - heap.FragmentedBytes > heap.TotalAvailableMemoryBytes / 4 * 3;
+
     /// <summary>A proxy or gateway has a second connection for each client, so it takes half.</summary>
     private long BytesMax => bytesMax?.Invoke() ?? (_budget.ConnectionBytesMax(storeBytes: 0, v2Bytes: 0) / 2);
 
     /// <summary>Returns a handler that admits the connections that fit.</summary>
-    /// <param name="bytes">The most that a connection of this port counts.</param>
+    /// <param name="bytes">What a connection counts until its protocol is known.</param>
     /// <param name="inner">Serves those that fit.</param>
     /// <param name="overflow">Serves the others; null closes them.</param>
-    public ConnectionHandler Admit(long bytes, ConnectionHandler inner, ConnectionHandler? overflow) =>
+    /// <param name="spareBytes">What it may add then. That must fit now, or its handshake would be wasted.</param>
+    public ConnectionHandler Admit(long bytes, ConnectionHandler inner, ConnectionHandler? overflow, long spareBytes = 0) =>
         new DelegateHandler(async connection =>
         {
-            var reservation = Reserve(connection, bytes, out var fits);
+            var reservation = Reserve(connection, bytes, spareBytes, out var fits);
             try
             {
                 if ((fits ? inner : overflow) is { } handler)
@@ -59,37 +64,58 @@ public sealed class ConnectionMemory(Func<long>? bytesMax, IRejectedConnectionLi
             }
         });
 
-    /// <summary>Returns a handler that lowers what a connection counts, now that its protocol is known.</summary>
+    /// <summary>Returns a handler that counts a connection by its protocol, and refuses one for HTTP/2 that no longer fits.</summary>
     internal ConnectionHandler Recount(bool isHttp2, ConnectionHandler inner) => new DelegateHandler(connection =>
     {
-        lock (_lock)
+        if (TryResize(connection, ConnectionCost.Of(isTls: connection.Features.Get<TlsPeer>() is not null, isHttp2)) || !isHttp2)
         {
-            if (connection.Features.Get<Reservation>() is { } reservation && reservation.Node.List == _admitted)
-            {
-                var bytes = ConnectionCost.Of(isTls: connection.Features.Get<TlsPeer>() is not null, isHttp2);
-                (_bytes, reservation.Bytes) = (_bytes - reservation.Bytes + bytes, bytes);
-            }
+            return inner.OnConnectedAsync(connection);
         }
 
-        return inner.OnConnectedAsync(connection);
+        rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, Reason));
+        return OverflowHandler.SendGoAwayAsync(connection);
     });
 
-    private Reservation Reserve(ConnectionContext connection, long bytes, out bool fits)
+    private bool TryResize(ConnectionContext connection, long bytes)
+    {
+        var max = BytesMax;
+        lock (_lock)
+        {
+            if (connection.Features.Get<Reservation>() is not { } reservation || reservation.Node.List != _admitted
+                || (bytes > reservation.Bytes && _bytes - reservation.Bytes + bytes > max))
+            {
+                return false;
+            }
+
+            Resize(reservation, bytes);
+            return true;
+        }
+    }
+
+    private void Resize(Reservation reservation, long bytes)
+    {
+        (_bytes, reservation.Bytes) = (_bytes - reservation.Bytes + bytes, bytes);
+        if (_bytes > BytesMin)
+        {
+            _check ??= time.CreateTimer(_ => Shed(), state: null, CheckInterval, CheckInterval);
+        }
+        else
+        {
+            _check?.Dispose();
+            _check = null;
+        }
+    }
+
+    private Reservation Reserve(ConnectionContext connection, long bytes, long spareBytes, out bool fits)
     {
         var (reservation, max) = (new Reservation(connection), BytesMax);
         connection.Features.Set(reservation);
         Reservation? evicted = null;
         lock (_lock)
         {
-            fits = _bytes + bytes <= max;
+            fits = _bytes + bytes + spareBytes <= max;
             (fits ? _admitted : _overflow).AddLast(reservation.Node);
-            reservation.Bytes = fits ? bytes : 0;
-            _bytes += reservation.Bytes;
-            if (_bytes > BytesMin)
-            {
-                _check ??= time.CreateTimer(_ => Shed(), state: null, CheckInterval, CheckInterval);
-            }
-
+            Resize(reservation, fits ? bytes : 0);
             if (_overflow.Count > OverflowMax)
             {
                 Remove(evicted = _overflow.First!.Value);
@@ -105,18 +131,18 @@ public sealed class ConnectionMemory(Func<long>? bytesMax, IRejectedConnectionLi
         lock (_lock)
         {
             reservation.Node.List?.Remove(reservation.Node);
-            (_bytes, reservation.Bytes) = (_bytes - reservation.Bytes, 0);
-            if (_bytes <= BytesMin)
-            {
-                _check?.Dispose();
-                _check = null;
-            }
+            Resize(reservation, bytes: 0);
         }
     }
 
     /// <summary>Tolerates an eighth more than the share, so that a store that grows and is compacted in turn closes nothing.</summary>
     private void Shed()
     {
+        if (!IsHeapShort())
+        {
+            return;
+        }
+
         var max = BytesMax;
         List<Reservation> shed = [];
         lock (_lock)

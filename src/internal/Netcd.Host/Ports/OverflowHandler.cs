@@ -23,6 +23,8 @@ internal sealed class OverflowHandler(ConnectionHandler http, IRejectedConnectio
     /// <summary>With ENHANCE_YOUR_CALM (RFC 9113 §6.8).</summary>
     private static readonly byte[] GoAway = [0, 0, (byte)(8 + Reason.Length), 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 11, .. Reason];
 
+    public static Task SendGoAwayAsync(ConnectionContext connection) => connection.Transport.Output.WriteAsync(GoAway).AsTask();
+
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         ReadOnlySequence<byte> bytes;
@@ -47,7 +49,7 @@ internal sealed class OverflowHandler(ConnectionHandler http, IRejectedConnectio
         rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, ConnectionMemory.Reason));
         if (isPlainGrpc)
         {
-            await connection.Transport.Output.WriteAsync(GoAway);
+            await SendGoAwayAsync(connection);
         }
     }
 

@@ -53,10 +53,12 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
         IEnumerable<(ListenPort, ConnectionHandler)> Admit(PortKind kind, IHttpHandler api, ConnectionHandler? grpc) =>
             from port in ports[kind]
             let probes = AddTls(port, ServeHttp(port, new OverflowHandler.ProbesOnly(api, rejections)), handshakes, servesHttp2: false)
+            let bytes = ConnectionCost.Of(port.ServesHttps, isHttp2: false)
             select (port, memory.Admit(
-                ConnectionCost.Of(port.ServesHttps, isHttp2: grpc is not null),
+                bytes,
                 AddTls(port, AddHttp2(ServeHttp(port, api), grpc, memory), handshakes, servesHttp2: grpc is not null),
-                new OverflowHandler(probes, rejections, TimeProvider.System)));
+                new OverflowHandler(probes, rejections, TimeProvider.System),
+                spareBytes: ConnectionCost.Of(port.ServesHttps, isHttp2: grpc is not null) - bytes));
     }
 
     private async Task<HttpListeners> ServeAsync(ConnectionLimit limit, IEnumerable<(ListenPort Port, ConnectionHandler Handler)> bindings)

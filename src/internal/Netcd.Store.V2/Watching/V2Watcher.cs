@@ -146,6 +146,15 @@ public sealed class V2Watcher : IDisposable, IValueTaskSource<StoreEvent?>
         }
     }
 
+    /// <summary>Whether more than <see cref="QueueEventsMin"/> events are queued, the oldest at or before an index.</summary>
+    internal bool HasLongQueueFrom(ulong index)
+    {
+        lock (_lock)
+        {
+            return _queueCount > QueueEventsMin && _queue?.Event.Index <= index;
+        }
+    }
+
     /// <summary>Closes the watch. The first of the queued events can still be read.</summary>
     internal void Close(bool overflowed)
     {

@@ -16,6 +16,8 @@ internal sealed class WatcherHub(EventHistory initialHistory)
     private readonly Lock _lock = new();
     private readonly Dictionary<KeyPath, WatcherList> _watchersByPath = new(new PathPrefixComparer());
     private int _count;
+    private long _bytesSinceCheck;
+    private ulong _checkedIndex;
 
     /// <summary>Events kept beyond the main history. Configure it before the first event.</summary>
     public ExtendedEventHistory ExtendedHistory { get; } = new();
@@ -119,6 +121,7 @@ internal sealed class WatcherHub(EventHistory initialHistory)
                 return;
             }
 
+            CloseLaggingWatchers(published);
             NotifyKeyAndAncestors(published);
             if (removed is { Children.Count: > 0 })
             {
@@ -140,7 +143,7 @@ internal sealed class WatcherHub(EventHistory initialHistory)
             var firstKnown = history.Count > 0 ? history.StartIndex : indexAfter + 1;
             if (firstKnown > indexBefore + 1)
             {
-                CloseWatchersBefore(firstKnown);
+                Close(watcher => watcher.Request.SinceIndex < firstKnown);
             }
 
             foreach (var missed in history.After(indexBefore))
@@ -158,7 +161,7 @@ internal sealed class WatcherHub(EventHistory initialHistory)
     {
         lock (_lock)
         {
-            CloseWatchersBefore(ulong.MaxValue);
+            Close(static _ => true);
         }
     }
 
@@ -267,11 +270,25 @@ internal sealed class WatcherHub(EventHistory initialHistory)
         }
     }
 
-    private void CloseWatchersBefore(ulong firstIndex)
+    /// <summary>
+    /// Bounds the long queues of all paths together: they may hold only events since the check before last. Otherwise each path with a
+    /// stalled client would keep a full queue.
+    /// </summary>
+    private void CloseLaggingWatchers(StoreEvent published)
+    {
+        _bytesSinceCheck += published.Bytes + EventBytes;
+        if (_bytesSinceCheck > HistoryBytesMax / 2)
+        {
+            Close(watcher => watcher.HasLongQueueFrom(_checkedIndex));
+            (_bytesSinceCheck, _checkedIndex) = (0, published.Index);
+        }
+    }
+
+    private void Close(Func<V2Watcher, bool> isLost)
     {
         foreach (var watchers in _watchersByPath.Values.ToList())
         {
-            _count -= watchers.CloseWatchersBefore(firstIndex);
+            _count -= watchers.Close(isLost);
             if (watchers.IsEmpty)
             {
                 _watchersByPath.Remove(watchers.Path);

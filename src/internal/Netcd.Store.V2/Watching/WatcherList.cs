@@ -53,14 +53,14 @@ internal sealed class WatcherList(KeyPath path)
         (watcher.Owner, watcher.Previous, watcher.Next) = (null, null, null);
     }
 
-    /// <summary>Closes the watchers that need events before <paramref name="firstIndex"/> and returns their number.</summary>
-    public int CloseWatchersBefore(ulong firstIndex)
+    /// <summary>Closes the watchers that have lost events or are about to, and returns their number.</summary>
+    public int Close(Func<V2Watcher, bool> isLost)
     {
         var closed = 0;
         for (var watcher = _first; watcher is not null;)
         {
             var next = watcher.Next;
-            if (watcher.Request.SinceIndex < firstIndex)
+            if (isLost(watcher))
             {
                 Remove(watcher);
                 watcher.Close(overflowed: true);

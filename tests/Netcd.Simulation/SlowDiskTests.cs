@@ -138,6 +138,7 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
     public void Each_member_hands_over_only_once_if_the_slowness_follows_the_leader()
     {
         var until = TimeSpan.FromSeconds(18);
+        var slowSync = TimeSpan.FromMilliseconds(1500); // A write may wait for four. An overdue one is a reason to hand over again.
         foreach (var (seed, simulation) in Simulations(until).Where(run => run.Simulation.Hosts.Count == 3
             && run.Simulation.FaultsUntil == until).Take(Math.Max(Clusters / 4, 1)))
         {
@@ -149,7 +150,7 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
                 simulation.Timeline.At(at, () =>
                 {
                     simulation.Hosts.ForEach(static host => host.DiskSettings.Recover());
-                    simulation.FindLeader()?.DiskSettings.SlowDown(VerySlowSync);
+                    simulation.FindLeader()?.DiskSettings.SlowDown(slowSync);
                 });
             }
 

@@ -79,11 +79,10 @@ public sealed class V2WatchEndpointTests
         await watcher.ReadHeadAsync();
 
         // The first event fills the connection's buffer. The following ones fill the watcher's queue.
-        await server.SendAsync("PUT", "/v2/keys/a", "value=" + new string('v', 200_000));
         var writer = server.Connect();
         while (server.Member.V2Store.Statistics.Watchers > 0)
         {
-            await writer.SendAsync("PUT", "/v2/keys/a", "value=1");
+            await writer.SendAsync("PUT", "/v2/keys/a?noValueOnSuccess=true", "value=" + new string('v', 200_000));
         }
 
         var text = new StringBuilder();
@@ -229,7 +228,7 @@ public sealed class V2WatchEndpointTests
         const int Writes = 200; // More than the watcher's queue and the connection's buffer hold together.
         for (var i = 0; i < Writes; i++)
         {
-            await writer.SendAsync("PUT", "/v2/keys/a?noValueOnSuccess=true", "value=" + new string('v', 10_000));
+            await writer.SendAsync("PUT", "/v2/keys/a?noValueOnSuccess=true", "value=" + new string('v', 100_000));
         }
 
         var sent = await watcher.ReadToEndAsync();

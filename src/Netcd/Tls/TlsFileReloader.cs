@@ -54,8 +54,8 @@ internal sealed class TlsFileReloader : ITlsSource
                     var stamps = ReadStamps(); // Check again: another thread may have reloaded.
                     if (!stamps.AsSpan().SequenceEqual(_stamps))
                     {
-                        _stamps = stamps;
                         Reload();
+                        _stamps = stamps; // Only now, so that other handshakes wait for the new content.
                     }
                 }
             }

@@ -57,8 +57,9 @@ public sealed class FailureTests
         using var server = await ServerProcess.StartAsync(
             ServerProgram.Netcd(typeof(FailureTests).Assembly), new ServerOptions { DataDir = directory.Path });
 
-        // With a trailing comma, as scripts that join a list often leave.
-        var result = await Netcdctl.RunAtAsync($"{lost.Url},{server.Options.ClientUrl},", "--timeout", "3s", "--no-sync", "set", "/x", "y");
+        // With a trailing comma, as scripts that join a list often leave. The connect times out a tenth before the request would.
+        var result = await Netcdctl.RunAtAsync(
+            $"{lost.Url},{server.Options.ClientUrl},", "--timeout", "15s", "--total-timeout", "60s", "--no-sync", "set", "/x", "y");
 
         Assert.Equal((0, "y\n", ""), (result.ExitCode, result.Output, result.Errors));
     }

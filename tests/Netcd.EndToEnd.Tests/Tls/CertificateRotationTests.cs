@@ -46,10 +46,10 @@ public sealed class CertificateRotationTests : IDisposable
 
         // Rotate the server and peer certificates.
         await RotateAsync(cluster, _old);
-        await RestartAsync(followers[1]);
 
         // Trust both CAs, switch to certificates from the new CA, then trust only the new CA.
         Trust(_old.Pem + _new.Pem);
+        await RestartAsync(followers[1]); // Not before: a dial that began with only the old CA could meet a new certificate.
         await RotateAsync(cluster, _new);
         writer.UseCertificate(_new.Issue("next-client"));
         var mark = writer.Acknowledged;

@@ -28,6 +28,11 @@ internal sealed class TransportStream(PipeReader input, PipeWriter output) : Str
     /// <summary>Reads the available bytes. With an empty buffer, only waits for data (a zero-byte read).</summary>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        if (Handshake is not null && buffer.IsEmpty)
+        {
+            return new(0); // Queue with the bytes in hand: a reset would discard a client's alert that is still in the pipe.
+        }
+
         var pending = Handshake?.ReadAsync(input, cancellationToken) ?? input.ReadAsync(cancellationToken);
         return pending.IsCompletedSuccessfully
             ? new ValueTask<int>(Consume(pending.Result, buffer))

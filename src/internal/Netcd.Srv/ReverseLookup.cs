@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using DnsClient;
 
 namespace Netcd.Srv;
@@ -10,24 +11,29 @@ public static class ReverseLookup
         ? Path.Combine(Environment.SystemDirectory, "drivers", "etc", "hosts")
         : "/etc/hosts";
 
-    /// <summary>Blocks until the name servers have responded.</summary>
-    /// <exception cref="System.Net.Sockets.SocketException">The address has no name, or no name server responded.</exception>
-    public static string[] ListNames(IPAddress address) =>
-        [Dns.GetHostEntry(address).HostName, .. ListNames(address, HostsFile, SrvLookup.CreateDnsClient)];
+    /// <summary>Returns the names in the hosts file, or else those of the PTR records. Blocks until a name server has responded.</summary>
+    /// <exception cref="SocketException">None has, or it reports a failure.</exception>
+    public static string[] ListNames(IPAddress address) => ListNames(address, HostsFile, SrvLookup.CreateDnsClient);
 
-    /// <summary>Returns the names in the hosts file, or else those of the PTR records.</summary>
+    /// <inheritdoc cref="ListNames(IPAddress)"/>
     public static string[] ListNames(IPAddress address, string hostsFile, Func<IDnsQuery> createDnsClient)
     {
         ArgumentNullException.ThrowIfNull(createDnsClient);
         try
         {
-            return ReadHostsFile(address, hostsFile) is [_, ..] listed
-                ? listed
-                : [.. createDnsClient().QueryReverse(address).Answers.PtrRecords().Select(static record => record.PtrDomainName.Value)];
+            if (ReadHostsFile(address, hostsFile) is [_, ..] listed)
+            {
+                return listed;
+            }
+
+            var response = createDnsClient().QueryReverse(address);
+            return response.Header.ResponseCode is DnsHeaderResponseCode.NoError or DnsHeaderResponseCode.NotExistentDomain
+                ? [.. response.Answers.PtrRecords().Select(static record => record.PtrDomainName.Value)]
+                : throw new SocketException((int)SocketError.TryAgain, response.ErrorMessage);
         }
         catch (Exception failure) when (failure is DnsResponseException or IOException or UnauthorizedAccessException)
         {
-            return [];
+            throw new SocketException((int)SocketError.TryAgain, failure.Message);
         }
     }
 

@@ -28,7 +28,7 @@ public sealed class PeerNameTests
             await File.WriteAllTextAsync(hostsFile, hosts);
             using var server = new FakeDnsServer(new() { ["9.0.0.127.in-addr.arpa"] = [("pod.clients.test", 0), (secondRecord, 0)] });
             var check = new PeerAddressCheck(
-                address => ReverseLookup.ListNames(address, hostsFile, () => new LookupClient(server.EndPoint)), TimeProvider.System);
+                TimeProvider.System, address => ReverseLookup.ListNames(address, hostsFile, () => new LookupClient(server.EndPoint)));
 
             Assert.Equal(isAccepted, await AcceptsAsync(check));
         }
@@ -41,12 +41,16 @@ public sealed class PeerNameTests
     [Fact]
     public async Task A_peer_that_matched_is_accepted_while_no_name_server_responds()
     {
-        var isSilent = false;
+        using var server = new FakeDnsServer(new() { ["9.0.0.127.in-addr.arpa"] = [("pod.clients.test", 0), ("m0.peers.test", 0)] });
+        using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, port: 0));
+        var options = new LookupClientOptions(server.EndPoint);
         var check = new PeerAddressCheck(
-            _ => isSilent ? throw new SocketException((int)SocketError.TryAgain) : ["m0.peers.test"], TimeProvider.System);
+            TimeProvider.System,
+            static _ => ["pod.clients.test"],
+            address => ReverseLookup.ListNames(address, hostsFile: "", () => new LookupClient(options)));
         Assert.True(await AcceptsAsync(check));
 
-        isSilent = true;
+        options = new LookupClientOptions((IPEndPoint)silent.Client.LocalEndPoint!) { Timeout = TimeSpan.FromMilliseconds(1), Retries = 0 };
 
         Assert.True(await AcceptsAsync(check));
     }

@@ -10,7 +10,7 @@ public interface ITlsSource
     /// <summary>The certificates to use now. Each handshake reads this, so they can be renewed.</summary>
     TlsMaterial Current { get; }
 
-    /// <summary>Returns the host names of a peer's address, and blocks meanwhile. The system's resolver returns only the first.</summary>
-    /// <exception cref="System.Net.Sockets.SocketException">There is none, or no name server responded.</exception>
-    string[] ListHostNames(IPAddress address) => [Dns.GetHostEntry(address).HostName];
+    /// <summary>Returns more host names of a peer's address than the one that the system's resolver returns. It may block.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">No name server responded.</exception>
+    string[] ListHostNames(IPAddress address) => [];
 }

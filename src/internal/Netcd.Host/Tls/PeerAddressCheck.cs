@@ -6,11 +6,12 @@ using Netcd.SharedSource;
 namespace Netcd.Host.Tls;
 
 /// <summary>Verifies a peer's address against the SANs of its certificate, as etcd does.</summary>
-/// <param name="listNames">Returns all host names of an address. It may block.</param>
 /// <param name="time">The clock.</param>
-internal sealed class PeerAddressCheck(Func<IPAddress, string[]> listNames, TimeProvider time)
+/// <param name="resolvers">Each returns host names of an address, and may block or fail without holding up the others.</param>
+internal sealed class PeerAddressCheck(TimeProvider time, params Func<IPAddress, string[]>[] resolvers)
 {
-    private readonly NameLookups<string[]> _reverseLookups = new(address => listNames(IPAddress.Parse(address)), time);
+    private readonly NameLookups<string[]>[] _reverseLookups =
+        [.. resolvers.Select(listNames => new NameLookups<string[]>(address => listNames(IPAddress.Parse(address)), time))];
 
     /// <summary>Returns null if a SAN matches the address, or if the certificate has none.</summary>
     public async ValueTask<string?> FindProblemAsync(X509Certificate2 certificate, IPAddress from, CancellationToken cancellationToken)
@@ -37,7 +38,11 @@ internal sealed class PeerAddressCheck(Func<IPAddress, string[]> listNames, Time
     /// <summary>Looks in both directions at once, since the name server may respond in only one.</summary>
     private async Task<bool> MatchesAnyAsync(IPAddress address, string[] names, CancellationToken cancellationToken)
     {
-        Task<bool>[] checks = [HasNameAsync(address, names, cancellationToken), HasAddressAsync(names, address, cancellationToken)];
+        Task<bool>[] checks =
+        [
+            .. _reverseLookups.Select(lookups => HasNameAsync(lookups.FindAsync(address.ToString(), cancellationToken), names)),
+            HasAddressAsync(names, address, cancellationToken),
+        ];
         await foreach (var check in Task.WhenEach(checks))
         {
             if (await check)
@@ -49,9 +54,8 @@ internal sealed class PeerAddressCheck(Func<IPAddress, string[]> listNames, Time
         return false;
     }
 
-    private async Task<bool> HasNameAsync(IPAddress address, string[] names, CancellationToken cancellationToken) =>
-        (await OrEmptyAsync(_reverseLookups.FindAsync(address.ToString(), cancellationToken)))
-        .Any(host => names.Any(name => Matches(name, host.TrimEnd('.'))));
+    private static async Task<bool> HasNameAsync(Task<string[]> lookup, string[] names) =>
+        (await OrEmptyAsync(lookup)).Any(host => names.Any(name => Matches(name, host.TrimEnd('.'))));
 
     private static async Task<bool> HasAddressAsync(string[] names, IPAddress address, CancellationToken cancellationToken)
     {

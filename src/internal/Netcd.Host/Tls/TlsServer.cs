@@ -14,7 +14,7 @@ internal sealed class TlsServer(ITlsSource source, TimeProvider time, bool serve
     /// <summary>Prefers HTTP/2, as etcd does: proxies offer both protocols for gRPC.</summary>
     private static readonly List<SslApplicationProtocol> AlpnProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
 
-    private readonly PeerAddressCheck _addresses = new(source.ListHostNames, time);
+    private readonly PeerAddressCheck _addresses = new(time, static address => [Dns.GetHostEntry(address).HostName], source.ListHostNames);
 
     public ServerHandshake Begin()
     {

@@ -6,6 +6,7 @@ using Netcd.Server.Options;
 using Netcd.Server.Tests;
 using Netcd.Simulation.Clients.V3;
 using Netcd.TestKit.Files;
+using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Api.V3.Tests.Watching;
 
@@ -305,6 +306,22 @@ public sealed class WatchStreamTests : IAsyncLifetime
             RequestProgress();
             return KeysOf(await ReadUntilAsync(IsProgress, static _ => Task.CompletedTask), id: 1);
         }
+    }
+
+    [Fact]
+    public async Task Watches_of_two_ranges_that_resume_together_take_one_long_read_for_each_range()
+    {
+        var history = new WatchHistoryReader(_running.Member.V3.Store, InProcessV3Api.Options, _running.Clock);
+        string[][] keys = [await FillAsync("k", count: 300), await FillAsync("m", count: 300)];
+        KeyRange[] ranges = [new("k"u8.ToArray(), "l"u8.ToArray()), new("m"u8.ToArray(), "n"u8.ToArray())];
+        using var values = _running.Member.V3.Store.HoldValues();
+
+        var batches = await Task.WhenAll(Enumerable.Range(0, 40).Select(id =>
+            history.ReadAsync(new V3Watch(id, ranges[id % 2], new WatchCreateRequest()) { NextRevision = 2 }, CancellationToken.None)));
+
+        Assert.All(batches, (batch, id) => Assert.Equal(
+            keys[id % 2], batch!.Changes.Select(static change => ByteString.CopyFrom(change.Record.Key).ToStringUtf8())));
+        Assert.Equal(2, history.LongReads);
     }
 
     private static string[] KeysOf(List<WatchResponse> responses, long id) =>

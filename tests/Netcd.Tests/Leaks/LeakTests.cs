@@ -1,8 +1,14 @@
+using System.Net;
 using System.Net.Security;
 using Google.Protobuf;
+using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Api.V3.Methods;
+using Netcd.Gateway;
+using Netcd.Http.Accepting;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
+using Netcd.TestKit.Processes;
+using Netcd.Tests.Proxying;
 using Xunit.Abstractions;
 
 namespace Netcd.Tests.Leaks;
@@ -147,6 +153,41 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
             [.. Enumerable.Repeat(watch, Copies)], ending, isAnswered: true, hasTls: false));
     }
 
+    [Fact]
+    public async Task The_peer_port_the_proxy_and_the_gateway_keep_nothing_either()
+    {
+        byte[][] ofPeers =
+        [
+            .. ((string[])["/members", "/version", "/raft/probing", "/raft/stream/message/1", "/netcd/members"]).Select(Get),
+            .. ((string[])["/raft", "/raft/snapshot", "/leases", "/leases/internal", "/netcd/pieces"]).Select(Post),
+        ];
+        await AssertNoLeakAsync("requests of peers", async ending =>
+        {
+            await RunHttpAsync(ofPeers, ending, isAnswered: true, () => ClientSocket.ConnectAsync(_member.PeerPort, tls: null));
+            await RunHttpAsync(
+                [.. ofPeers.Select(static request => request[..^1])], ending, isAnswered: false,
+                () => ClientSocket.ConnectAsync(_member.PeerPort, tls: null));
+        });
+
+        await using var proxy = await ProxyPort.OpenAsync(flags: "", $"http://127.0.0.1:{_member.ClientPort}");
+        await using var gateway = new HttpListeners(new ConnectionLimit(100, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
+        var gatewayPort = FreePorts.Take();
+        gateway.Add(
+            ListenSocket.Open(new IPEndPoint(IPAddress.Loopback, gatewayPort)),
+            new GatewayConnection(new([new("127.0.0.1", _member.ClientPort)], TimeSpan.Zero, TimeProvider.System, NullLogger.Instance)));
+        await gateway.StartAsync(CancellationToken.None);
+
+        // Streams only: the proxy keeps the connection of a finished request for the next one.
+        byte[][] watches = [.. Enumerable.Repeat(Get("/v2/keys/w?wait=true&stream=true"), Copies)];
+        foreach (var (name, port) in ((string, int)[])[("the proxy", proxy.Port), ("the gateway", gatewayPort)])
+        {
+            await AssertNoLeakAsync(
+                name, ending => RunHttpAsync(watches, ending, isAnswered: true, () => ClientSocket.ConnectAsync(port, tls: null)));
+        }
+
+        static byte[] Post(string path) => Frames.Http1("POST", path, headers: "", body: "{}");
+    }
+
     private static byte[] Get(string path) => Frames.Http1("GET", path, headers: "", body: "");
 
     private static string RequestOf(V3Method method) => method.Descriptor.Name switch
@@ -164,7 +205,7 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
             if (ending == Ending.HalfClose)
             {
                 socket.HalfClose();
-                await socket.Closed.WaitAsync(TestKit.Processes.Poll.Deadline);
+                await socket.Closed.WaitAsync(Poll.Deadline);
             }
             else if (ending == Ending.Reset)
             {
@@ -281,13 +322,16 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
         await UntilEndedAsync(kind.Name, ending);
     }
 
+    private Task RunHttpAsync(byte[][] requests, Ending ending, bool isAnswered, bool hasTls) =>
+        RunHttpAsync(requests, ending, isAnswered, () => ConnectAsync(hasTls));
+
     /// <summary>HTTP/1.1 has no deadline, and its client cancels by closing the connection.</summary>
-    private async Task RunHttpAsync(byte[][] requests, Ending ending, bool isAnswered, bool hasTls)
+    private async Task RunHttpAsync(byte[][] requests, Ending ending, bool isAnswered, Func<Task<ClientSocket>> connectAsync)
     {
         var sockets = new List<ClientSocket>();
         foreach (var request in requests)
         {
-            sockets.Add(await ConnectAsync(hasTls));
+            sockets.Add(await connectAsync());
             await sockets[^1].SendAsync(request);
         }
 

@@ -33,9 +33,12 @@ internal sealed class MeasuredMember : IAsyncDisposable
     private readonly MeterReader _meters = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
-    private readonly int _port = FreePorts.Take();
     private MemberHost _host = null!; // Set by StartAsync.
     private Task _serving = Task.CompletedTask;
+
+    public int ClientPort { get; } = FreePorts.Take();
+
+    public int PeerPort { get; } = FreePorts.Take();
 
     public Member Member => _host.Member;
 
@@ -78,22 +81,22 @@ internal sealed class MeasuredMember : IAsyncDisposable
 
     public async Task StartAsync()
     {
-        var (server, peerPort) = (_certificates.Authority.Issue("server"), FreePorts.Take());
+        var server = _certificates.Authority.Issue("server");
         var tls = TestSettings.FromFlags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls;
         _ports.Open(
             PortKind.Client,
-            [new HostUrl("http", "127.0.0.1", _port), new HostUrl("https", "127.0.0.1", _port)],
+            [new HostUrl("http", "127.0.0.1", ClientPort), new HostUrl("https", "127.0.0.1", ClientPort)],
             "clients",
             new TlsFileReloader(tls, _time, NullLogger.Instance));
-        _ports.Open(PortKind.Peer, [new HostUrl("http", "127.0.0.1", peerPort)], "peers", tls: null);
+        _ports.Open(PortKind.Peer, [new HostUrl("http", "127.0.0.1", PeerPort)], "peers", tls: null);
         var options = new MemberHostOptions
         {
             Member = new MemberOptions
             {
                 Name = "default",
                 DataDirectory = _directory.Child("data"),
-                AdvertiseClientUrls = [$"http://127.0.0.1:{_port}"],
-                InitialCluster = [new InitialMember("default", [$"http://127.0.0.1:{peerPort}"])],
+                AdvertiseClientUrls = [$"http://127.0.0.1:{ClientPort}"],
+                InitialCluster = [new InitialMember("default", [$"http://127.0.0.1:{PeerPort}"])],
                 ServesV3 = true,
             },
             Api = new ApiOptions { SetLogLevel = static _ => { }, HasConsole = true },
@@ -115,12 +118,12 @@ internal sealed class MeasuredMember : IAsyncDisposable
     {
         if (protocol is null)
         {
-            return ClientSocket.ConnectAsync(_port, tls: null);
+            return ClientSocket.ConnectAsync(ClientPort, tls: null);
         }
 
         using var handler = TlsHost.HandlerOf(client: null, _certificates.Authority);
         (handler.SslOptions.TargetHost, handler.SslOptions.ApplicationProtocols) = ("localhost", [protocol.Value]);
-        return ClientSocket.ConnectAsync(_port, handler.SslOptions);
+        return ClientSocket.ConnectAsync(ClientPort, handler.SslOptions);
     }
 
     public Task<string> PostAsync(string path, string body) => SendAsync(HttpMethod.Post, path, body);
@@ -155,7 +158,7 @@ internal sealed class MeasuredMember : IAsyncDisposable
 
     private async Task<string> SendAsync(HttpMethod method, string path, string body)
     {
-        using var request = new HttpRequestMessage(method, $"http://127.0.0.1:{_port}{path}") { Content = new StringContent(body) };
+        using var request = new HttpRequestMessage(method, $"http://127.0.0.1:{ClientPort}{path}") { Content = new StringContent(body) };
         using var response = await _http.SendAsync(request);
         var text = await response.Content.ReadAsStringAsync();
         Assert.True(response.IsSuccessStatusCode, $"{path}: {text}");

@@ -18,7 +18,6 @@ internal sealed class ProxyPort : IAsyncDisposable
     private readonly HttpListeners _listeners = new(new ConnectionLimit(100, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
     private readonly PeerHttp _members = new(TimeSpan.FromSeconds(10), TimeProvider.System, tls: null);
     private readonly MeterReader _meters = new();
-    private readonly int _port;
 
     private ProxyPort(string flags, string[] members, bool isForMetrics)
     {
@@ -34,11 +33,13 @@ internal sealed class ProxyPort : IAsyncDisposable
         var forwarder = new Forwarder(endpoints, _members, settings, metrics, TimeProvider.System, NullLogger.Instance);
         IHttpHandler api = new ProxyApi(forwarder, endpoints, metrics, new Cors(["*"]), settings.IsReadOnly);
         var socket = ListenSocket.Open(new IPEndPoint(IPAddress.Loopback, port: 0));
-        _port = Assert.IsType<IPEndPoint>(socket.LocalEndPoint).Port;
+        Port = Assert.IsType<IPEndPoint>(socket.LocalEndPoint).Port;
         _listeners.Add(socket, new HttpConnectionHandler(
             isForMetrics ? new ProxyMetricsApi(api) : api, TimeProvider.System, NullLogger<HttpConnectionHandler>.Instance,
             rejections: null));
     }
+
+    public int Port { get; }
 
     public static Task<ProxyPort> OpenAsync(string flags, params string[] members) =>
         OpenAsync(new ProxyPort(flags, members, isForMetrics: false));
@@ -47,7 +48,7 @@ internal sealed class ProxyPort : IAsyncDisposable
     public static Task<ProxyPort> OpenForMetricsAsync(params string[] members) =>
         OpenAsync(new ProxyPort(flags: "", members, isForMetrics: true));
 
-    public Task<RawConnection> ConnectAsync() => RawConnection.OpenAsync(_port);
+    public Task<RawConnection> ConnectAsync() => RawConnection.OpenAsync(Port);
 
     public async Task<RawResponse> SendAsync(RawRequest request)
     {

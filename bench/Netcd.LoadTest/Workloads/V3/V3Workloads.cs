@@ -32,6 +32,7 @@ internal static class V3Workloads
         yield return new LargeListWorkload("v3range100k", api, duration);
         yield return new PrefixWatchWorkload("v3watch1x10k", connectionCount: 1, duration);
         yield return new PrefixWatchWorkload("v3watch1kx10", connectionCount: 1000, duration);
+        yield return new FurtherWatchWorkload();
         yield return new KeyValueWorkload("v3watchidle", api, (server, keys) =>
         {
             using var idle = new WatcherGroup(watcherCount: 10_000);

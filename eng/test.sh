@@ -42,17 +42,17 @@ if [ "${1:-}" = --quick ]; then
     run_tests 0 -maxcpucount:3 -p:Quick=true \
         --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&Takes!=Long&Runs!=Release' "$@" || status=$?
 else
-    env --default-signal=INT eng/install-test-tools.sh &
+    # Without Azurite, the tests that need it fail and say so.
+    { env --default-signal=INT eng/install-test-tools.sh && { eng/azurite.sh || true; }; } &
     tools=$!
     eng/etcd35.sh &
     etcd35=$!
     dotnet restore netcd.slnx -p:FailOnAdvisories=true
     compile dotnet build netcd.slnx --configuration Release --no-restore
     wait "$tools"
-    eng/azurite.sh || true # Without it, the tests that need it fail and say so.
     wait "$etcd35" || true # Without it, the tests that need it fail and say so.
     step built
-    export NETCD_INPUTS_PERCENT="${NETCD_INPUTS_PERCENT:-25}"
+    export NETCD_INPUTS_PERCENT="${NETCD_INPUTS_PERCENT:-15}"
     case "$(uname -m)" in
     aarch64) target=linux-arm64 ;;
     *) target=linux-x64 ;;

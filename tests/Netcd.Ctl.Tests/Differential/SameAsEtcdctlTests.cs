@@ -8,25 +8,22 @@ namespace Netcd.Ctl.Tests.Differential;
 [Trait("Takes", "Long")]
 public sealed class SameAsEtcdctlTests
 {
-    public static TheoryData<string, string> Runs
-    {
-        get
-        {
-            var runs = new TheoryData<string, string>();
-            foreach (var file in CallFile.Names)
-            {
-                runs.Add(file, "etcd");
-                runs.Add(file, "netcd");
-            }
+    public static TheoryData<string> Files => [.. CallFile.Names];
 
-            return runs;
-        }
-    }
+    [Theory, MemberData(nameof(Files))]
+    public Task Calls_give_the_same_output_errors_and_exit_code(string file) =>
+        CompareAsync(file, ServerProgram.Netcd(typeof(SameAsEtcdctlTests).Assembly));
 
-    [Theory, MemberData(nameof(Runs))]
-    public async Task Calls_give_the_same_output_errors_and_exit_code(string file, string server)
+    [Theory, MemberData(nameof(Files))]
+    [Trait("Runs", "Release")]
+    public Task They_do_against_etcd_too(string file) => CompareAsync(file, ServerProgram.Etcd);
+
+    [Fact]
+    public void There_are_at_least_400_calls() =>
+        Assert.InRange(CallFile.Names.Sum(name => CallFile.Load(name).Calls.Count), 400, int.MaxValue);
+
+    private static async Task CompareAsync(string file, ServerProgram program)
     {
-        var program = server == "etcd" ? ServerProgram.Etcd : ServerProgram.Netcd(typeof(SameAsEtcdctlTests).Assembly);
         using var certificates = new CertificateFolder();
         var (stage, calls) = CallFile.Load(file);
         var plan = ServerSetup.FromName(stage, certificates);
@@ -46,10 +43,6 @@ public sealed class SameAsEtcdctlTests
 
         Assert.True(report.Length == 0, report.ToString());
     }
-
-    [Fact]
-    public void There_are_at_least_400_calls() =>
-        Assert.InRange(CallFile.Names.Sum(name => CallFile.Load(name).Calls.Count), 400, int.MaxValue);
 
     private static async Task<List<CtlResult>> RunCallsAsync(
         ServerProgram program, ServerSetup plan, IReadOnlyList<CallFile.Call> calls, Func<IEnumerable<string>, string, Task<CtlResult>> run)

@@ -70,10 +70,10 @@ public sealed class ChildProcess : IDisposable
     public void Signal(UnixSignal signal) => UnixSignals.Send(_process.Id, signal);
 
     /// <summary>Returns the exit status as a shell shows it: 128 + the signal number if a signal ended the program.</summary>
-    /// <exception cref="TimeoutException">The program runs longer than four times <see cref="Poll.Deadline"/>.</exception>
+    /// <exception cref="TimeoutException">The program runs longer than ten times <see cref="Poll.Deadline"/>.</exception>
     public async Task<int> WaitForExitAsync()
     {
-        using var deadline = new CancellationTokenSource(4 * Poll.Deadline);
+        using var deadline = new CancellationTokenSource(10 * Poll.Deadline); // Some scripts need 20 s of CPU, and get a tenth of one.
         try
         {
             await _process.WaitForExitAsync(deadline.Token);

@@ -202,7 +202,7 @@ public sealed class NetcdTestCluster : IAsyncDisposable
         }
 
         bool LeadsQuorum(Member member) =>
-            member.Progress.Leader == member.Id && ConnectedTo(member).Count() > member.Cluster.Members.Count / 2;
+            member.Progress.Leader == member.Id && member.Cluster.IsQuorum(voter => ConnectedTo(member).Any(other => other.Id == voter));
 
         IEnumerable<Member> ConnectedTo(Member one) => Running().Where(other => !_partition.AreSeparated(one.Id, other.Id));
 

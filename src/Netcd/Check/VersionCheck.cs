@@ -138,7 +138,7 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
     private CheckFinding? CheckQuorum()
     {
         var voters = members.Where(static member => !member.IsLearner).ToArray();
-        var (running, quorum) = (voters.Count(static member => member.IsRunning), (voters.Length / 2) + 1);
+        var (running, quorum) = (voters.Count(static member => member.IsRunning), Majority.Of(voters.Length));
         return running != quorum || !voters.Any(static member => member is { IsSelf: true, IsRunning: true }) ? null
             : running == voters.Length ? CheckFinding.Warning("the cluster has no quorum without this member: clients wait during the swap")
             : CheckFinding.Stop($"only {running} of {voters.Length} voters respond: stopping this one loses the quorum (start the others)");

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Netcd.Raft;
 using Netcd.Server.Options;
 
 namespace Netcd.StatefulSets;
@@ -48,7 +49,7 @@ internal sealed class MemberPlacement(
 
         // A pod that was never scheduled has no volume. A majority need not wait for it.
         SiblingState[] pods = [new(self, Volume: Volume), .. probed];
-        var isMajority = pods.Count(pod => pod.Volume == VolumeContent.Empty && pod.Pod.Ordinal < replicas) > replicas / 2;
+        var isMajority = pods.Count(pod => pod.Volume == VolumeContent.Empty && pod.Pod.Ordinal < replicas) >= Majority.Of(replicas);
         var doubts = pods.Where(pod => pod.Volume != VolumeContent.Empty
             && !(isMajority && pod.Volume is null && claims.GetValueOrDefault(pod.Pod.Ordinal) is { IsBlank: true }));
         return string.Join("; ", doubts.Select(DoubtOf)) is { Length: > 0 } doubt

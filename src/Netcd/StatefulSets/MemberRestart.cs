@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Netcd.Raft;
 using Netcd.Rejoining;
 using Netcd.Server.Options;
 using Netcd.Server.Startup;
@@ -94,7 +95,7 @@ internal sealed class MemberRestart(
         var members = (await ProbePeersAsync(volume, cancellationToken)).FirstOrDefault(IsOfThisCluster)?.Cluster!.Members ?? [];
         var votes = await Task.WhenAll(members.Where(static member => !member.IsLearner).Select(
             async voter => voter.Id == id || (await ProbeAsync(voter.PeerUrls, cancellationToken)).Any(IsOfThisCluster)));
-        return members.Any(member => member.Id == id) && votes.Count(static isRunning => isRunning) > votes.Length / 2;
+        return members.Any(member => member.Id == id) && votes.Count(static isRunning => isRunning) >= Majority.Of(votes.Length);
     }
 
     /// <summary>

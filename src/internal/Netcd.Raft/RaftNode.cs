@@ -147,7 +147,7 @@ public sealed class RaftNode
             return; // Misrouted, or from a removed member.
         }
 
-        if (message is { Type: MessageType.Snapshot, RejectHint: Message.RepairHint, Snapshot: { } state })
+        if (message is { Type: MessageType.Snapshot, IsForRepair: true, Snapshot: { } state })
         {
             TakeState(state, message.Term);
             return;
@@ -253,7 +253,7 @@ public sealed class RaftNode
         _member.Log.Wait = StateWait.ForSnapshot;
         _member.Outbox.Send(_member.NewMessage(MessageType.HeartbeatResponse, source) with
         {
-            RejectHint = Message.RepairHint,
+            IsForRepair = true,
             Previous = new EntryId(Term: 0, Math.Max(AppliedIndex, Compacted.Index)),
         });
     }

@@ -46,6 +46,22 @@ public class MessageCodecTests
         },
     };
 
+    [Theory]
+    [InlineData(MessageType.HeartbeatResponse, 1, true, false)]
+    [InlineData(MessageType.HeartbeatResponse, 2, false, true)]
+    [InlineData(MessageType.Snapshot, 2, false, true)]
+    [InlineData(MessageType.AppendResponse, 1, false, false)]
+    [InlineData(MessageType.AppendResponse, 2, false, false)]
+    public void The_flags_of_netcd_travel_in_the_reject_hint(MessageType type, ulong hint, bool avoidsLeadership, bool isForRepair)
+    {
+        var bytes = Encoded(new Message { Type = type, RejectHint = hint }, Dialect.Etcd34);
+
+        var read = MessageCodec.Decode(bytes);
+
+        Assert.Equal((avoidsLeadership, isForRepair), (read.AvoidsLeadership, read.IsForRepair));
+        Assert.Equal(bytes, Encoded(read, Dialect.Etcd34));
+    }
+
     [Theory, MemberData(nameof(Recorded))]
     public void Messages_from_etcd_round_trip_byte_for_byte(Dialect dialect, MessageType type, string hex)
     {

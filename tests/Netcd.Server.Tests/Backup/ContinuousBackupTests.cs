@@ -1,10 +1,13 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
+using Netcd.Raft.Messages;
 using Netcd.Server.Admission;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
+using Netcd.Server.Proposals;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;
@@ -21,6 +24,30 @@ public sealed class ContinuousBackupTests : IDisposable
     private ArchiveOptions Archive => new(_directory.Child("backup"));
 
     public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task The_leader_can_tell_the_reads_of_the_backup_from_those_of_clients()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, Names);
+        var leader = await run.Cluster.LeaderAsync();
+        var follower = run.Cluster.Members.First(member => member != leader);
+        var areBackground = new ConcurrentQueue<bool>();
+        run.Cluster.Network.ShouldDrop = message =>
+        {
+            if (message.Type == MessageType.ReadIndex)
+            {
+                areBackground.Enqueue(ReadIndexBatcher.IsBackground(message));
+            }
+
+            return false;
+        };
+
+        await run.Cluster.TickUntilAsync(() => areBackground.Count >= 4, "reads of the backup");
+        Assert.DoesNotContain(false, areBackground);
+
+        Assert.Null(await run.Cluster.TickUntilDoneAsync(follower.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask()));
+        Assert.Contains(false, areBackground);
+    }
 
     [Theory]
     [InlineData(1UL)]

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
+using Netcd.Server.Cluster;
 using Netcd.Server.Proposals;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Watching;
@@ -85,6 +87,19 @@ public class FailoverTests
 
         Assert.IsType<ProposalResult.V2Applied>(await cluster.TickUntilDoneAsync(waiting));
         Assert.Equal(ProposalResult.TimedOutByLeaderFailure, await cluster.TickUntilDoneAsync(lost));
+    }
+
+    [Fact]
+    public void Learners_count_neither_toward_a_quorum_nor_against_it()
+    {
+        var cluster = new ClusterView
+        {
+            Members = Enumerable.Range(1, 5).Select(static id => new MemberRecord { Id = new((ulong)id), IsLearner = id > 3 })
+                .ToImmutableSortedDictionary(static member => member.Id, static member => member),
+        };
+
+        Assert.True(cluster.IsQuorum(static member => member.Value <= 2));
+        Assert.False(cluster.IsQuorum(static member => member.Value >= 3));
     }
 
     [Fact]

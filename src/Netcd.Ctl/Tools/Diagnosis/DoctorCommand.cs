@@ -4,6 +4,7 @@ using Netcd.Client.Statistics;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.V2.Keys;
+using Netcd.Raft;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 
@@ -175,7 +176,7 @@ internal static class DoctorCommand
 
     private static Finding CheckQuorum(int members, int healthy, bool isAnyDown)
     {
-        var majority = (members / 2) + 1;
+        var majority = Majority.Of(members);
         return healthy < majority
             ? new(
                 FindingLevel.Fault,

@@ -1,3 +1,4 @@
+using Netcd.Raft;
 using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -24,7 +25,7 @@ internal sealed class RecoveryPlan(IReadOnlyList<SurvivingCopy> copies, Survivin
         {
             var voters = Members.Where(static member => member.IsVoter).Select(static member => member.Id).ToList();
             var intact = copies.Where(copy => !copy.IsDamaged && voters.Contains(copy.Member)).ToList();
-            var quorum = (voters.Count / 2) + 1;
+            var quorum = Majority.Of(voters.Count);
             return wanted is null && intact.Count >= quorum && copies.All(other => intact.Count(copy => copy.Lacks(other)) < quorum);
         }
     }

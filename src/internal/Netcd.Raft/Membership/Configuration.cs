@@ -15,7 +15,7 @@ public sealed record Configuration
     public ImmutableSortedSet<MemberId> Learners { get; init; } = [];
 
     /// <summary>The number of voters that form a majority (Raft §5.2).</summary>
-    public int Quorum => (Voters.Count / 2) + 1;
+    public int Quorum => Majority.Of(Voters.Count);
 
     public bool IsVoter(MemberId member) => Voters.Contains(member);
 

@@ -5,14 +5,6 @@ namespace Netcd.Raft.Messages;
 /// <summary>A Raft message between members. Immutable. Do not compare with <c>==</c>.</summary>
 public sealed record Message
 {
-    /// <summary>In a heartbeat response, the <see cref="RejectHint"/> of a member that avoids the leadership. etcd ignores it.</summary>
-    internal const ulong AvoidsLeadershipHint = 1;
-
-    /// <summary>
-    /// The <see cref="RejectHint"/> of a heartbeat response that asks any member for its state, and of the snapshot that it sends.
-    /// </summary>
-    public const ulong RepairHint = 2;
-
     public required MessageType Type { get; init; }
 
     /// <summary>Zero in a message that must not be sent.</summary>
@@ -41,6 +33,12 @@ public sealed record Message
 
     /// <summary>In a rejected append, the follower's last index.</summary>
     public ulong RejectHint { get; init; }
+
+    /// <summary>In a heartbeat response, that the sender should not get the leadership.</summary>
+    public bool AvoidsLeadership { get; init; }
+
+    /// <summary>Marks a heartbeat response that asks any member for its state, and the snapshot that this member sends.</summary>
+    public bool IsForRepair { get; init; }
 
     /// <summary>In a heartbeat, a value that the recipient echoes. In a vote request, marks a leadership transfer.</summary>
     public ReadOnlyMemory<byte> Context { get; init; }

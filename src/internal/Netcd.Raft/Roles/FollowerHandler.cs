@@ -55,7 +55,7 @@ internal sealed class FollowerHandler(RaftNodeState member)
         member.Outbox.Send(member.NewMessage(MessageType.HeartbeatResponse, heartbeat.From) with
         {
             Context = heartbeat.Context,
-            RejectHint = member.Config.AvoidsLeadership || member.IsUnfitToLead ? Message.AvoidsLeadershipHint : 0,
+            AvoidsLeadership = member.Config.AvoidsLeadership || member.IsUnfitToLead,
         });
     }
 

@@ -129,7 +129,7 @@ internal sealed class LeaderState
         }
 
         follower.IsRecentlyActive = true;
-        follower.AvoidsLeadership = response.RejectHint == Message.AvoidsLeadershipHint;
+        follower.AvoidsLeadership = response.AvoidsLeadership;
         if (follower.OnHeartbeatResponse(response.Context.Span))
         {
             Retransmit(follower);

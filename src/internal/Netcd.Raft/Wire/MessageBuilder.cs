@@ -95,6 +95,7 @@ internal sealed class MessageBuilder
             throw new WireFormatException($"message has the unknown type {_type}");
         }
 
+        var hint = RejectHints.Decode((MessageType)_type, _rejectHint);
         return new Message
         {
             Type = (MessageType)_type, // May be an unknown type, which Raft ignores.
@@ -106,7 +107,9 @@ internal sealed class MessageBuilder
             Commit = _commit,
             Snapshot = (MessageType)_type == MessageType.Snapshot ? _snapshot : null,
             Reject = _reject,
-            RejectHint = _rejectHint,
+            RejectHint = hint.RejectHint,
+            AvoidsLeadership = hint.AvoidsLeadership,
+            IsForRepair = hint.IsForRepair,
             Context = _context,
         };
     }

@@ -77,7 +77,7 @@ public static class MessageCodec
     {
         var writer = new ProtoWriter(output);
         writer.Bool(MessageFields.Reject, message.Reject);
-        writer.Varint(MessageFields.RejectHint, message.RejectHint);
+        writer.Varint(MessageFields.RejectHint, RejectHints.Encode(message));
         if (!message.Context.IsEmpty)
         {
             writer.Bytes(MessageFields.Context, message.Context.Span);

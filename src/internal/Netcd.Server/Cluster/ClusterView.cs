@@ -37,6 +37,10 @@ public sealed record ClusterView
 
     public int LearnerCount => Members.Values.Count(static member => member.IsLearner);
 
+    /// <summary>Whether the selected members include a majority of the voters.</summary>
+    public bool IsQuorum(Func<MemberId, bool> isSelected) =>
+        Members.Values.Count(member => !member.IsLearner && isSelected(member.Id)) >= Majority.Of(Members.Count - LearnerCount);
+
     /// <summary>Converts to the form in the backend file that etcd 3 keeps next to its snapshots.</summary>
     /// <param name="term">The term of the entry at which this is the membership.</param>
     internal BackendMembership ToBackend(ulong term) =>

@@ -18,7 +18,7 @@ internal sealed record HashDispute(IReadOnlyList<MemberId> Blamed, string Descri
             return null;
         }
 
-        var majority = groups.FirstOrDefault(group => group.Count() > memberCount / 2);
+        var majority = groups.FirstOrDefault(group => group.Count() >= Majority.Of(memberCount));
         return new HashDispute(
             majority is null ? [MemberId.None] : [.. groups.Where(group => group != majority).SelectMany(static group => group)],
             string.Join("; ", groups.Select(static group => $"{group.Key} at {string.Join(", ", group)}")));

@@ -21,7 +21,7 @@ internal static class QuorumGuard
     {
         var voters = VotersOf(view);
         var started = voters.Count(voter => voter.IsStarted);
-        var quorum = QuorumOf(voters.Length + 1);
+        var quorum = Majority.Of(voters.Length + 1);
         if (started < quorum)
         {
             return Rejected(
@@ -51,16 +51,13 @@ internal static class QuorumGuard
         var connected = ConnectedCount(voters, self, activeSince, DateTimeOffset.MaxValue);
         return Rejected(
             MembershipFailure.Unhealthy,
-            $"{connected} of {voters.Length} voters are connected and {QuorumOf(voters.Length)} are needed; start or "
+            $"{connected} of {voters.Length} voters are connected and {Majority.Of(voters.Length)} are needed; start or "
             + $"repair {FormatNames(voters.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
     }
 
     /// <summary>Whether a quorum of the voters is connected.</summary>
-    public static bool HasQuorum(ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince)
-    {
-        var voters = VotersOf(view);
-        return ConnectedCount(voters, self, activeSince, DateTimeOffset.MaxValue) >= QuorumOf(voters.Length);
-    }
+    public static bool HasQuorum(ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince) =>
+        view.IsQuorum(voter => voter == self || activeSince(voter) is not null);
 
     /// <summary>Returns why <paramref name="target"/> cannot be removed now, or null if it can.</summary>
     public static MembershipResult.Failed? ValidateRemove(
@@ -74,13 +71,13 @@ internal static class QuorumGuard
         var voters = VotersOf(view);
         var others = voters.Where(voter => voter.Id != target).ToArray();
         var started = others.Count(voter => voter.IsStarted);
-        if (started < QuorumOf(others.Length))
+        if (started < Majority.Of(others.Length))
         {
             return Rejected(
                 MembershipFailure.NotEnoughStarted,
                 others.Length == 0
                     ? "it is the only voter; add another one first"
-                    : $"of the {others.Length} voters that would be left {QuorumOf(others.Length)} must run, but only "
+                    : $"of the {others.Length} voters that would be left {Majority.Of(others.Length)} must run, but only "
                         + $"{started} ever started; start or remove those that did not");
         }
 
@@ -90,11 +87,11 @@ internal static class QuorumGuard
         }
 
         var remaining = ConnectedCount(voters, self, activeSince, now) - 1;
-        return remaining >= QuorumOf(voters.Length - 1)
+        return remaining >= Majority.Of(voters.Length - 1)
             ? null
             : Rejected(
                 MembershipFailure.Unhealthy,
-                $"of the {others.Length} voters that would be left {QuorumOf(others.Length)} must run, but {remaining} are "
+                $"of the {others.Length} voters that would be left {Majority.Of(others.Length)} must run, but {remaining} are "
                 + $"connected; start or repair {FormatNames(others.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
     }
 
@@ -114,8 +111,6 @@ internal static class QuorumGuard
                 $"nothing listens at the new URL yet, and {missing.Length} of the {others.Length} other voters do not respond at "
                 + $"theirs; first start {FormatNames(missing)} at its registered URL, or update that URL to where it runs");
     }
-
-    public static int QuorumOf(int voters) => (voters / 2) + 1;
 
     private static MemberRecord[] VotersOf(ClusterView view) =>
         [.. view.Members.Values.Where(member => !member.IsLearner)];

@@ -66,9 +66,9 @@ internal sealed class MemberDriver(
         inFlight.Observe();
         Propose(batch.Proposals);
         duties.Propose(HasLeader);
-        foreach (var reader in batch.Readers)
+        foreach (var (reader, isBackground) in batch.Readers)
         {
-            reads.Add(reader);
+            reads.Add(reader, isBackground);
         }
 
         foreach (var call in batch.Calls)

@@ -22,7 +22,7 @@ internal sealed class MessageStepper(
     public void Step(Message message)
     {
         inFlight.OnMessageFrom(message.From);
-        if (message is { Type: MessageType.HeartbeatResponse, RejectHint: Message.RepairHint })
+        if (message is { Type: MessageType.HeartbeatResponse, IsForRepair: true })
         {
             if (repairer.IsSound)
             {
@@ -32,7 +32,7 @@ internal sealed class MessageStepper(
             return;
         }
 
-        if (message.Type == MessageType.ReadIndex)
+        if (message.Type == MessageType.ReadIndex && !ReadIndexBatcher.IsBackground(message))
         {
             writes.OnForeignRead();
         }

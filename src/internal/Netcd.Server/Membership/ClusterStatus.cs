@@ -54,7 +54,7 @@ public sealed record ClusterStatus
     public int VoterCount => Members.Count(member => !member.Member.IsLearner);
 
     /// <summary>The number of voters needed for a write.</summary>
-    public int Quorum => QuorumGuard.QuorumOf(VoterCount);
+    public int Quorum => Majority.Of(VoterCount);
 
     public int ReachableVoterCount =>
         Members.Count(member => member is { Member.IsLearner: false, ReachableSince: not null });

@@ -46,7 +46,7 @@ internal sealed class DriverInbox
     }
 
     /// <summary>Queues a linearizable read. Returns false if the queue is full.</summary>
-    public bool TryRead(ulong requestId)
+    public bool TryRead(ulong requestId, bool isBackground)
     {
         lock (_gate)
         {
@@ -55,7 +55,7 @@ internal sealed class DriverInbox
                 return false;
             }
 
-            _arriving.Readers.Add(requestId);
+            _arriving.Readers.Add((requestId, isBackground));
         }
 
         Signal();

@@ -162,7 +162,11 @@ public sealed class Proposer
     /// A leader without other members needs no round trip (thesis §6.4): no other leader can exist, and it acknowledges a write only
     /// after applying it. In a cluster, all waiting readers share one round: see <see cref="ReadIndexBatcher"/>.
     /// </remarks>
-    public async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(CancellationToken cancellationToken)
+    public ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(CancellationToken cancellationToken) =>
+        ConfirmLeadershipAsync(isBackground: false, cancellationToken);
+
+    /// <summary>The same. A busy leader starts no fair queuing for a read in the background.</summary>
+    internal async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(bool isBackground, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_progress.LeadsAlone && _membership.IsAlone)
@@ -172,7 +176,7 @@ public sealed class Proposer
 
         var requestId = _requestIds.Next();
         var result = _pending.Add(requestId); // Register before posting, or the result could be missed.
-        if (!_inbox.TryRead(requestId))
+        if (!_inbox.TryRead(requestId, isBackground))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
         }

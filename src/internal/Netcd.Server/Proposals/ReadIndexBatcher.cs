@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Netcd.Raft;
+using Netcd.Raft.Messages;
 using Netcd.Raft.ReadIndex;
 using Netcd.Server.Counters;
 using Netcd.Server.Entries;
@@ -31,16 +32,27 @@ internal sealed class ReadIndexBatcher(
     /// <summary>With so many requests in flight, further readers share the next. One of them is about to return.</summary>
     private const int RequestsInFlightMax = 32;
 
+    /// <summary>A byte after the request ID marks a request that no client waits for. Any leader echoes the context unread.</summary>
+    private const int BackgroundContextBytes = sizeof(ulong) + 1;
+
     private readonly List<Request> _requests = []; // Oldest first. Those that have their index precede those that do not.
     private List<ulong> _waiting = [];
     private (ulong Term, MemberId Leader) _requestedFrom;
     private int _inFlightCount;
     private int _ticksWaited; // Since the last response.
+    private bool _isBackground; // Whether all readers that wait or are in flight are.
     private bool _usesLogFallback;
     private bool _mayProbe = true; // During the fallback, read index is tried at most once per tick.
 
     /// <summary>Queues a reader for the next request.</summary>
-    public void Add(ulong reader) => _waiting.Add(reader);
+    public void Add(ulong reader, bool isBackground)
+    {
+        _isBackground = isBackground && (_isBackground || (_waiting.Count == 0 && _inFlightCount == 0));
+        _waiting.Add(reader);
+    }
+
+    /// <summary>Whether no client waits for a follower's request.</summary>
+    public static bool IsBackground(Message request) => request.Entries is [{ Data.Length: BackgroundContextBytes }];
 
     /// <summary>Handles read index results. Duplicates are harmless.</summary>
     public void OnReadStates(IReadOnlyList<ReadState> states)
@@ -156,7 +168,7 @@ internal sealed class ReadIndexBatcher(
         if (!_usesLogFallback || _mayProbe)
         {
             _mayProbe = false;
-            var context = new byte[sizeof(ulong)];
+            var context = new byte[_isBackground ? BackgroundContextBytes : sizeof(ulong)];
             BinaryPrimitives.WriteUInt64BigEndian(context, requestId);
             node.ReadIndex(context);
         }

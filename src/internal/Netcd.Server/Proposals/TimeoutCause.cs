@@ -28,12 +28,8 @@ internal sealed class TimeoutCause(
         return isConnected ? ProposalResult.TimedOut : ProposalResult.TimedOutByLostConnection;
     }
 
-    private bool IsConnectedToQuorum(DateTimeOffset since)
-    {
-        var members = membership.Current.Members;
-        var connected = members.Keys.Count(member => member == self || IsConnected(member, since));
-        return connected >= (members.Count / 2) + 1;
-    }
+    private bool IsConnectedToQuorum(DateTimeOffset since) =>
+        membership.Current.IsQuorum(voter => voter == self || IsConnected(voter, since));
 
     private bool IsConnected(MemberId member, DateTimeOffset since) => peers.ActiveSince(member) < since;
 }

@@ -37,7 +37,7 @@ internal sealed record RepairPeers(
 
     public IReadOnlyList<string> Urls => [.. Members.Where(peer => peer.Id != Identity.Member).SelectMany(static peer => peer.PeerUrls)];
 
-    private int Quorum => QuorumGuard.QuorumOf(Members.Count(static member => !member.IsLearner));
+    private int Quorum => Majority.Of(Members.Count(static member => !member.IsLearner));
 
     private IEnumerable<MemberRecord> OtherVoters => Members.Where(member => !member.IsLearner && member.Id != Identity.Member);
 

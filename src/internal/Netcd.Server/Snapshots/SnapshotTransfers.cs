@@ -73,7 +73,7 @@ internal sealed class SnapshotTransfers(
         if (node.AppliedIndex >= request.Previous.Index && node.Configuration.Contains(to) && to != node.Id
             && !IsSendingTo(to) && !_pauses.Exists(pause => pause.To == to))
         {
-            Begin(new Message { Type = MessageType.Snapshot, From = node.Id, To = to, Term = node.Term, RejectHint = Message.RepairHint });
+            Begin(new Message { Type = MessageType.Snapshot, From = node.Id, To = to, Term = node.Term, IsForRepair = true });
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class ForceNewClusterGuard(MemberOptions options, IClusterInquir
             await QueryAsync(identity.Cluster, member.PeerUrls, cancellationToken) is not null));
         var healthy = others.Where((_, i) => running[i]).Select(NameOf).Order(StringComparer.Ordinal).ToArray();
         var availableVoters = healthy.Length + (voters.Length - others.Length); // This member would vote, too.
-        if (healthy.Length > 0 && availableVoters >= QuorumGuard.QuorumOf(voters.Length)
+        if (healthy.Length > 0 && availableVoters >= Majority.Of(voters.Length)
             && await QueryAsync(identity.Cluster, self.PeerUrls, cancellationToken) is null // If it responds, this process runs on a copy.
             && await PointsHereAsync(self.PeerUrls, cancellationToken))
         {

@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Scheduling;
@@ -51,14 +52,15 @@ internal sealed class ClusterTimeline(
     /// <summary>Asks all peers, records their settings, and takes the newest of their tags.</summary>
     public async Task<TimelineSurvey> AskPeersAsync()
     {
-        var peers = membership.Current.Members.Remove(membership.Id).Values.Where(static peer => peer.PeerUrls.Length > 0).ToList();
+        var cluster = membership.Current;
+        var peers = cluster.Members.Remove(membership.Id).Values.Where(static peer => peer.PeerUrls.Length > 0).ToList();
         var calls = peers.ConvertAll(peer => inquiry.GetStatusAsync(peer.PeerUrls[0], PeerTimeout, stopping));
-        var responses = new List<(TimelineTag? Tag, uint Writer)?>();
+        var responses = new Dictionary<MemberId, (TimelineTag? Tag, uint Writer)?>();
         foreach (var (peer, call) in peers.Zip(calls))
         {
             if (await call is { } status)
             {
-                responses.Add(TimelineTag.ReadStatus(status, peer.Id));
+                responses.Add(peer.Id, TimelineTag.ReadStatus(status, peer.Id));
                 if (NetcdPeerStatus.Parse(status) is { } netcd)
                 {
                     settings.Record(peer.Id, netcd.Settings);
@@ -66,7 +68,7 @@ internal sealed class ClusterTimeline(
             }
         }
 
-        foreach (var response in responses)
+        foreach (var response in responses.Values)
         {
             if (response?.Tag is { } told && told.Replaces(Tag))
             {
@@ -74,13 +76,14 @@ internal sealed class ClusterTimeline(
             }
         }
 
-        var othersInQuorum = (peers.Count + 1) / 2;
         var tag = Tag;
-        var writer = responses.Find(response => response is { Writer: not 0 } && response.Value.Tag == tag)?.Writer ?? 0;
+        var writer = responses.Values.FirstOrDefault(response => response is { Writer: not 0 } && response.Value.Tag == tag)?.Writer ?? 0;
         IsConfirmed |= writer != 0;
+        responses[membership.Id] = (tag, 0);
         return new TimelineSurvey(
-            HasQuorum: responses.Count >= othersInQuorum,
-            IsSpread: responses.Count(response => response is null || response.Value.Tag == tag) >= othersInQuorum,
+            HasQuorum: cluster.IsQuorum(responses.ContainsKey),
+            IsSpread: cluster.IsQuorum(
+                voter => responses.TryGetValue(voter, out var response) && (response is null || response.Value.Tag == tag)),
             writer);
     }
 }

@@ -25,6 +25,6 @@ internal sealed record KnownPeers(ClusterView Cluster, MemberId Self, IReadOnlyL
     {
         var voters = Others.Where(static peer => !peer.Record.IsLearner).ToList();
         var self = Cluster.Members.GetValueOrDefault(Self) is { IsLearner: false } ? 1 : 0;
-        return voters.Count(isSelected) + self > (voters.Count + self) / 2;
+        return voters.Count(isSelected) + self >= Majority.Of(voters.Count + self);
     }
 }

@@ -45,6 +45,35 @@ public sealed class DifferentSettingsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_forced_member_without_the_key_uploads_nothing_until_it_has_the_key()
+    {
+        await using var run = await StartAsync(
+            static options => options with { Archive = options.Archive! with { KeyFile = "" } }, reports: true);
+        await run.PutAsync("last", "1");
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await run.Cluster.StopAsync(name);
+        }
+
+        await run.Cluster.StartAsync(
+            "c",
+            static options => options with
+            {
+                ForceNewCluster = true,
+                ForceDespiteQuorum = true,
+                Archive = options.Archive! with { KeyFile = "" },
+            });
+        await run.UntilAsync("c refuses", () => run.Log.Count("Give it that --backup-key-file") > 0);
+        AssertAllEncrypted(run);
+
+        await run.Cluster.StopAsync("c");
+        await run.Cluster.StartAsync("c", static options => options with { ForceNewCluster = false });
+        await run.PutAsync("later", "2");
+        await run.UntilAsync("the backup has the write", () => run.ReadSpans()[^1].Last.Revision == 3);
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), [run.ReadSpans()[^1]]));
+    }
+
+    [Fact]
     public async Task The_longest_retention_holds_and_each_member_logs_the_difference_once()
     {
         await using var run = await StartAsync(

@@ -52,6 +52,15 @@ internal sealed class ChainFinder(
 
         if (end is null)
         {
+            // A forced cluster has no peer left that could say that it encrypts.
+            if (archive.KeyId is null && await ListTimelinesAsync() is [var newest, ..]
+                && await threads.CallAsync(() => TimelineEnd.Read(archive, newest)) is { Chain: null, Fault.HasOtherKey: true })
+            {
+                throw new ArchiveException(
+                    $"history {newest[0].Chain.HistoryId} of this cluster is encrypted, and this member has no key, so it uploads nothing. "
+                    + "Give it that --backup-key-file, or another --backup-url.");
+            }
+
             // Once a majority has the tag, no later leader begins a second timeline.
             return survey.IsSpread || !mayWait ? Start(tag, last, end: null, claims) : null;
         }

@@ -34,7 +34,12 @@ public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOp
     }
 
     /// <summary>Returns the WAL's directory if that has no log although the member has a state, as when it is not mounted.</summary>
-    public string? FindMissingLog() => ListSegments().Count == 0 && List(_layout.Snapshots).Count > 0 ? _layout.Wal : null;
+    /// <remarks>If <c>member/wal</c> itself is gone, it was neither a mount point nor a link, and the log is lost.</remarks>
+    public string? FindMissingLog() =>
+        (options.WalPath is not null || List(_layout.Member).Contains(Path.GetFileName(_layout.Wal)))
+        && ListSegments().Count == 0 && List(_layout.Snapshots).Count > 0
+            ? _layout.Wal
+            : null;
 
     /// <summary>Moves the member's files away so that a new member can start here. Returns the new paths.</summary>
     /// <remarks>A separate WAL directory stays, since it may be a mount point or a link. Its files go to a subdirectory.</remarks>

@@ -98,6 +98,18 @@ public sealed class MemberRejoinerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_member_that_has_lost_its_own_WAL_directory_is_replaced()
+    {
+        CreateDataDirectory(Cluster, Old);
+        _cluster.Members.Add(new ListedMember(Old, "own", [OwnUrl]));
+        Directory.Delete(Path.Combine(DataDir, "member", "wal"), recursive: true);
+
+        await PrepareAsync();
+
+        Assert.Equal($"add {OwnUrl}", _cluster.Changes[^1]);
+    }
+
+    [Fact]
     public async Task A_member_that_has_quarantined_its_log_is_left_to_its_repair()
     {
         CreateDataDirectory(Cluster, Old);

@@ -32,7 +32,7 @@ internal static class MissedMemberCheck
 
         var source = given.NameOf(EtcdFlags.DataDir);
         if (file.Length > 0 && given.Get(EtcdFlags.DataDir) is { Length: > 0 } ignored
-            && (source.StartsWith('-') || !PackagedDirectories.Contains(ignored)) && HasMember(ignored))
+            && (source.StartsWith('-') || !IsLeftByPackage(ignored)) && HasMember(ignored))
         {
             yield return $"{source} {StrayText.Sanitize(ignored)} holds a member, but the settings come from "
                 + $"{StrayText.Sanitize(file)}, {refusal} (move that directory to {settings.DataDir}, or write it as data-dir in the file)";
@@ -42,7 +42,7 @@ internal static class MissedMemberCheck
         var children = ListChildren(settings.DataDir);
         var named = Path.Combine(settings.DataDir, settings.Name);
         var nested = HasMember(named) ? named : children is [var first, ..] && children.All(HasMember) ? first : null;
-        if (nested is not null && !PackagedDirectories.Contains(nested))
+        if (nested is not null && !IsLeftByPackage(nested))
         {
             yield return $"the member is in {nested}, one level too deep, {refusal} (move {Path.Combine(nested, "member")} into "
                 + $"{settings.DataDir})";
@@ -51,6 +51,11 @@ internal static class MissedMemberCheck
         bool HasMember(string directory) =>
             memberExists(settings with { Member = settings.Member with { DataDirectory = directory, WalDirectory = null } });
     }
+
+    /// <summary>A member that a package has started has no snapshot. One that was restored, or is in real use, has.</summary>
+    private static bool IsLeftByPackage(string directory) =>
+        PackagedDirectories.Any(packaged => directory.EndsWith(packaged, StringComparison.Ordinal))
+        && !ListChildren(Path.Combine(directory, "member", "snap")).Any(static file => file.EndsWith(".snap", StringComparison.Ordinal));
 
     private static string[] ListChildren(string directory)
     {

@@ -31,10 +31,28 @@ public sealed class ConfigFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("restored", true)]
-    [InlineData("/var/lib/etcd/default", false)] // The package's unit always sets it.
-    public void A_variable_names_the_member_that_was_meant_too(string member, bool isRefused)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_a_restored_member_in_the_directory_of_the_package_was_meant(bool isRestored)
     {
+        var member = _directory.Child("var/lib/etcd/default");
+        Directory.CreateDirectory($"{member}/member/snap");
+        File.WriteAllText($"{member}/member/snap/{(isRestored ? "0000000000000001-0000000000000001.snap" : "db")}", "");
+
+        var outcome = CommandLine.Read(
+            [], new Dictionary<string, string> { ["ETCD_DATA_DIR"] = _directory.Child("var/lib/etcd") },
+            memberExists: settings => settings.DataDir == member);
+
+        Assert.Equal(isRestored, outcome is CommandLine.Invalid { Problems: [var problem] } && problem.Contains("one level too deep"));
+        Assert.Equal(!isRestored, outcome is CommandLine.RunServer);
+    }
+
+    [Theory]
+    [InlineData("restored", true)]
+    [InlineData("var/lib/etcd/default", false)] // The package's unit always sets it.
+    public void A_variable_names_the_member_that_was_meant_too(string path, bool isRefused)
+    {
+        var member = _directory.Child(path);
         File.WriteAllText(_directory.Child("n1.yml"), "name: n1\ndata-dir: data");
 
         var outcome = CommandLine.Read(

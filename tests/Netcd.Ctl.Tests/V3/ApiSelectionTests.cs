@@ -127,21 +127,29 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
         using var member = await ServerProcess.StartAsync(
             program == "etcd" ? ServerProgram.Etcd : ServerProgram.Netcd(typeof(V3CtlServer).Assembly), options);
         var variables = new Dictionary<string, string> { ["ETCDCTL_CACERT"] = WriteCa(directory) };
-        foreach (var line in (string[])["set /moved old", "set /stays old", "put /moved new", "del /moved"])
+        string[] lines =
+        [
+            "set /moved old", "set /stays old", "put /moved new", "del /moved", "set /app/db/host old", "migrate --once /app",
+            "del /app/db/host",
+        ];
+        foreach (var line in lines)
         {
-            await RunAsync(line);
+            Assert.Equal(0, (await RunAsync(line)).ExitCode);
         }
 
-        Assert.Equal((0, ""), await RunAsync("get /moved"));
-        Assert.Equal((0, "old\n"), await RunAsync("get /stays"));
-        await RunAsync("compaction 3");
-        Assert.Equal((1, ""), await RunAsync("get /moved"));
+        Assert.Equal((0, "", false), await RunAsync("get /moved"));
+        Assert.Equal((0, "old\n", false), await RunAsync("get /stays"));
 
-        async Task<(int, string)> RunAsync(string line)
+        // Now only the state key of the migration tells what v3 has had.
+        await RunAsync("compaction 4");
+        Assert.Equal((0, "", false), await RunAsync("get /app/db/host"));
+        Assert.Equal((0, "old\n", true), await RunAsync("get /stays"));
+
+        async Task<(int ExitCode, string Output, bool IsDoubted)> RunAsync(string line)
         {
             var result = await Netcdctl.RunAsync(
                 "etcdctl", ["--endpoints", options.ClientUrl, .. Netcdctl.TimeoutFlags, .. line.Split(' ')], input: "", variables);
-            return (result.ExitCode, result.Output);
+            return (result.ExitCode, result.Output, result.Errors.Contains("may have deleted it", StringComparison.Ordinal));
         }
     }
 

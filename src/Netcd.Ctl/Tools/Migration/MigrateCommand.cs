@@ -93,7 +93,7 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         }
 
         prefix = MigrationPlan.WithSlash(prefix);
-        var stateKey = call.Flags.Text("state-key") is { Length: > 0 } given ? given : $"netcdctl/migrate:{prefix}";
+        var stateKey = call.Flags.Text("state-key") is { Length: > 0 } given ? given : MigrationPlan.DefaultStateKey(prefix);
         return new MigrationPlan(top, prefix, hidden, stateKey);
     }
 

@@ -13,6 +13,8 @@ internal sealed record MigrationPlan(string Top, string Prefix, IReadOnlyList<st
     /// <summary>The paths to list and to watch. A listing or watch of a directory omits what is hidden in it.</summary>
     public IEnumerable<string> Roots => Hidden.Prepend(Top);
 
+    public static string DefaultStateKey(string prefix) => $"netcdctl/migrate:{prefix}";
+
     public static string WithSlash(string path) => path.EndsWith('/') ? path : $"{path}/";
 
     public static bool IsBelow(string path, string directory) => path.StartsWith(WithSlash(directory), StringComparison.Ordinal);

@@ -21,7 +21,6 @@ internal static class V2KeyHint
     /// <param name="key">The key or prefix, as the user wrote it.</param>
     /// <param name="range">The range that v3 must lack; null if the command has found it empty.</param>
     /// <exception cref="V2MeantException">The v2 command must run instead.</exception>
-    /// <exception cref="CommandException">Nothing tells which API is meant.</exception>
     public static async Task NoteAsync(Invocation call, NetcdV3Client v3, string key, V3KeyRange? range)
     {
         var mayYield = MayYield(call, key);
@@ -34,9 +33,9 @@ internal static class V2KeyHint
                 return;
             }
 
-            if (mayYield && !(await V3KeyHistory.HasExistedAsync(v3, key) ?? throw Undecided(key)))
+            if (mayYield && await FindReasonForV2Async(v3, key) is { } reason)
             {
-                throw new V2MeantException(V3LacksKey);
+                throw new V2MeantException(reason);
             }
 
             lock (call.Console.Errors)
@@ -78,8 +77,14 @@ internal static class V2KeyHint
         }
     }
 
-    private static CommandException Undecided(string key) => V3Exit.Fail(
-        $"only v2 has the key {GoStrings.Quote(key)}, but v3 may have deleted it: its history is incomplete. Set ETCDCTL_API to 2 or 3");
+    /// <summary>Returns null if v3 is known to have had the key.</summary>
+    private static async Task<string?> FindReasonForV2Async(NetcdV3Client v3, string key) =>
+        await V3KeyHistory.HasExistedAsync(v3, key) switch
+        {
+            false => V3LacksKey,
+            null when !await V3KeyHistory.WasMigratedAsync(v3, key) => $"{V3LacksKey}, although it may have deleted it",
+            _ => null,
+        };
 
     private static bool MayYield(Invocation call, string key) => call.IsV3Guessed && call.Arguments is [var only] && only == key;
 

@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Tools.Migration;
 
 namespace Netcd.Ctl.V3.Keys;
 
@@ -44,5 +45,28 @@ internal static class V3KeyHistory
         }
 
         return silence.IsCancellationRequested ? false : null;
+    }
+
+    /// <summary>Whether <c>migrate</c> has filled a prefix of the key. Its state key outlives every compaction.</summary>
+    public static async Task<bool> WasMigratedAsync(NetcdV3Client v3, string key)
+    {
+        using var timeout = new CancellationTokenSource(v3.Options.RequestTimeout, v3.Options.Time);
+        for (var end = key.IndexOf('/'); end >= 0; end = key.IndexOf('/', end + 1))
+        {
+            try
+            {
+                var stateKey = V3KeyCommands.BytesOf(MigrationPlan.DefaultStateKey(key[..(end + 1)]));
+                if ((await v3.Keys.RangeAsync(new RangeRequest { Key = stateKey, CountOnly = true }, timeout.Token)).Count > 0)
+                {
+                    return true;
+                }
+            }
+            catch (Exception problem) when (problem is NetcdV3Exception or OperationCanceledException)
+            {
+                // The user may be allowed to read the state key of a longer prefix.
+            }
+        }
+
+        return false;
     }
 }

@@ -20,6 +20,7 @@ using Netcd.Rejoining;
 using Netcd.Server;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 using Netcd.Server.Repair;
 using Netcd.Server.V2.Auth;
 using Netcd.StatefulSets;
@@ -260,7 +261,7 @@ internal sealed class NetcdProcess : IDisposable
 
         var hostOptions = new MemberHostOptions
         {
-            Member = options with { HostSettings = ComparedSettings.Of(_settings, v3) },
+            Member = options with { HostSettings = ComparedSettings.Of(_settings, v3, _limits?.First) },
             Api = ApiOptions(),
             V3 = v3,
             RootPassword = root is null ? default : Encoding.UTF8.GetBytes(root.Decode().Password),
@@ -284,7 +285,11 @@ internal sealed class NetcdProcess : IDisposable
     {
         await using var host = started;
         var member = host.Member;
-        _limits?.Start(member.Clients.Limits.Apply);
+        _limits?.Start(limits =>
+        {
+            member.Clients.Limits.Apply(limits);
+            member.ChangeSetting(SharedSettings.LimitsFile, ComparedSettings.Format(limits));
+        });
         StartupLog.WriteNowServing(_settings, member.Id, _serverLogger);
         using var clients = ConsoleHandlers.Create(
             _settings, ForAllowedHosts(host.ClientApi), member, _meters, _time,

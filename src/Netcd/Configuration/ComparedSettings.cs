@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Api.V3;
-using Netcd.Flags;
+using Netcd.Server.Admission;
 using Netcd.Server.Options;
 
 namespace Netcd.Configuration;
@@ -10,34 +10,42 @@ internal static class ComparedSettings
 {
     /// <param name="settings">The settings.</param>
     /// <param name="v3">The options of the v3 API, with their key; null if it is off.</param>
-    public static ImmutableDictionary<string, string> Of(NetcdSettings settings, V3Options? v3)
+    /// <param name="limits">The content of the limits file; null without one.</param>
+    public static ImmutableDictionary<string, string> Of(NetcdSettings settings, V3Options? v3, LimitsFile? limits)
     {
-        var values = new Dictionary<Flag, string>
+        var values = new Dictionary<string, string>
         {
-            [EtcdFlags.EnableV2] = SharedSettings.Format(settings.ServesV2),
-            [EtcdFlags.AuditLog] = SharedSettings.FormatPresence(settings.AuditLog),
-            [EtcdFlags.ClientLimitsFile] = SharedSettings.FormatPresence(settings.ClientLimitsFile),
+            [EtcdFlags.EnableV2.Name] = SharedSettings.Format(settings.ServesV2),
+            [EtcdFlags.AuditLog.Name] = SharedSettings.FormatPresence(settings.AuditLog),
+            [SharedSettings.LimitsFile] = Format(limits),
         };
         foreach (var tls in (TlsSettings[])[settings.ClientTls, settings.PeerTls])
         {
-            values[tls.Flags.ClientCertAuth] = SharedSettings.Format(tls.IsForPeers ? tls.RequiresClientCertificate : tls.ClientCertAuth);
-            values[tls.Flags.CrlFile] = SharedSettings.FormatPresence(tls.CrlFile);
-            values[tls.Flags.AllowedCommonName] = SharedSettings.FormatPresence(tls.AllowedCommonName);
-            values[tls.Flags.AllowedHostname] = SharedSettings.FormatPresence(tls.AllowedHostname);
+            values[tls.Flags.ClientCertAuth.Name] =
+                SharedSettings.Format(tls.IsForPeers ? tls.RequiresClientCertificate : tls.ClientCertAuth);
+            values[tls.Flags.CrlFile.Name] = SharedSettings.FormatPresence(tls.CrlFile);
+            values[tls.Flags.AllowedCommonName.Name] = SharedSettings.FormatPresence(tls.AllowedCommonName);
+            values[tls.Flags.AllowedHostname.Name] = SharedSettings.FormatPresence(tls.AllowedHostname);
         }
 
         if (v3 is not null)
         {
-            values[V3Flags.TxnOpsMax] = $"{v3.TxnOpsMax}";
-            values[V3Flags.RequestBytesMax] = $"{v3.RequestBytesMax}";
-            values[V3Flags.BcryptCost] = $"{v3.BcryptCost}";
-            values[V3Flags.OpenCalls] = v3.OpenCalls.IsEmpty ? "none" : string.Join(',', v3.OpenCalls.Order(StringComparer.Ordinal));
-            values[V3Flags.TokenTtl] = SharedSettings.Format(v3.TokenTtl);
-            values[V3Flags.Token] = v3.JwtKey is { } key
-                ? $"jwt,{key.Algorithm},ttl={SharedSettings.Format(v3.JwtTtl)}{(key.Fingerprint is { } id ? $",key {id}" : "")}"
+            values[V3Flags.TxnOpsMax.Name] = $"{v3.TxnOpsMax}";
+            values[V3Flags.RequestBytesMax.Name] = $"{v3.RequestBytesMax}";
+            values[SharedSettings.BcryptCost] = $"{v3.BcryptCost}";
+            values[V3Flags.OpenCalls.Name] = v3.OpenCalls.IsEmpty ? "none" : string.Join(',', v3.OpenCalls.Order(StringComparer.Ordinal));
+            values[SharedSettings.TokenTtl] = SharedSettings.Format(v3.TokenTtl);
+            values[V3Flags.Token.Name] = v3.JwtKey is { } key
+                ? $"jwt,{key.Algorithm},{(key.ComputeFingerprint() is { } id ? $"key {id}" : "a short secret")}"
                 : "simple";
+            if (v3.JwtKey is { CanSign: true })
+            {
+                values[SharedSettings.JwtTtl] = SharedSettings.Format(v3.JwtTtl);
+            }
         }
 
-        return values.ToImmutableDictionary(static value => value.Key.Name, static value => value.Value);
+        return values.ToImmutableDictionary();
     }
+
+    public static string Format(LimitsFile? limits) => limits is null ? "none" : $"rules {limits.ComputeFingerprint()}";
 }

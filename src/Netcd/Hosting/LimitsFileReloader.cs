@@ -18,7 +18,6 @@ internal sealed class LimitsFileReloader : IDisposable
     private readonly string _path;
     private readonly ILogger _logger;
     private readonly ITimer _timer;
-    private readonly LimitsFile _first;
     private Action<LimitsFile>? _apply;
     private LimitsFileContent _handled;
     private LimitsFileContent _lastRead;
@@ -31,9 +30,12 @@ internal sealed class LimitsFileReloader : IDisposable
     {
         (_flag, _path, _logger) = (flag, path, logger);
         _lastRead = _handled = LimitsFileContent.Read(path);
-        _first = _handled.Parse(out var problem) ?? throw new IOException(Locate(problem));
+        First = _handled.Parse(out var problem) ?? throw new IOException(Locate(problem));
         _timer = time.CreateTimer(_ => Poll(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
+
+    /// <summary>The limits at the start.</summary>
+    public LimitsFile First { get; }
 
     /// <summary>Whether clients are asked for certificates.</summary>
     public bool HasCertificates { get; init; }
@@ -42,7 +44,7 @@ internal sealed class LimitsFileReloader : IDisposable
     public void Start(Action<LimitsFile> apply)
     {
         _apply = apply;
-        Apply(_first);
+        Apply(First);
         _timer.Change(Interval, Timeout.InfiniteTimeSpan);
     }
 

@@ -35,7 +35,8 @@ internal sealed class ArchiveComponents
             shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(shared.Options.ElectionTimeout) : 0, threads, logger);
         Archiver = new Archiver(
             archive, options, shared.Settings, tail, choice, timeline, finder, judge,
-            new FollowerWatch(options, tail, choice, timeline, finder, judge, threads, time, logger, stopping),
+            new FollowerWatch(
+                options, tail, choice, timeline, finder, judge, () => archive.Probe(shared.Id), threads, time, logger, stopping),
             writer => new ChainUpkeep(writer, archive, options, shared.Settings, bases, threads, time, logger), threads, time, logger,
             shared.Lifetime.Completion, stopping);
     }

@@ -7,6 +7,7 @@ using Netcd.Server.Admission;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Driver;
 using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
@@ -236,6 +237,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>The settings that the members should agree on.</summary>
     public SharedSettings Settings => _parts.Settings.Own;
 
+    /// <summary>The values that hold while those differ.</summary>
+    public SaferSettings SaferSettings => _parts.Settings.Safer;
+
     /// <inheritdoc cref="PeerSettings.Differences"/>
     internal IEnumerable<(MemberId Peer, string Flag)> DifferentSettings => _parts.Settings.Differences;
 
@@ -344,6 +348,9 @@ public sealed class Member : IAsyncDisposable
         IPeerTransport Connect(TransportOptions transport, IPeerReceiver receiver) =>
             peers = connect(transport, receiver);
     }
+
+    /// <summary>Reports another value of one of <see cref="MemberOptions.HostSettings"/>, after a file was reloaded.</summary>
+    public void ChangeSetting(string flag, string value) => _parts.Settings.Change(flag, value);
 
     /// <summary>Whether another member is reachable.</summary>
     public bool IsActive(MemberId other) => _parts.Peers.ActiveSince(other) is not null;
@@ -489,6 +496,12 @@ public sealed class Member : IAsyncDisposable
         ObserveException(Published);
         ObserveException(WarnIfV3IsOpenAsync());
         ObserveException(monitor.RunAsync());
+        if (Settings.MayChange)
+        {
+            var poll = new SettingsPoll(_parts.Membership, _parts.Settings, _parts.Inquiry, _parts.Time);
+            ObserveException(poll.RunAsync(_parts.Lifetime.Stopping));
+        }
+
         ObserveException(_archive is { } archive ? AfterRepairAsync(() => archive.RunAsync(Published)) : Task.CompletedTask);
     }
 

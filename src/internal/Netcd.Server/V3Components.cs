@@ -53,6 +53,7 @@ public sealed class V3Components
         var peers = new PeerHashes(shared.Membership, shared.Inquiry);
         Corruption = new CorruptionMonitor(
             options.CorruptionChecks,
+            shared.Settings,
             new CorruptionChecks(
                 shared.Membership, shared.State.V3Store, Hashes, peers, shared.Proposals, options.RequestTimeout, shared.Logger),
             new EtcdHashComparison(
@@ -73,7 +74,8 @@ public sealed class V3Components
         Applier = new V3Applier(
             shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.Mixed.Rules, clock, options.ElectionTimeout, shared.Logger);
         _etcdReleases = shared.Mixed.Releases;
-        var checkpoints = options.CheckpointsLeases ? new LeaseCheckpoints(shared.Node, LeaseClocks, shared.RequestIds, clock) : null;
+        var checkpoints = new LeaseCheckpoints(
+            shared.Node, LeaseClocks, () => options.CheckpointsLeases || shared.Settings.Safer.CheckpointsLeases, shared.RequestIds, clock);
         LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
         AutoCompaction = new AutoCompaction(shared.Node, Store, options.CompactionRule, shared.Settings, shared.RequestIds, clock);
     }

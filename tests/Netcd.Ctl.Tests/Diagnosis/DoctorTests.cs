@@ -123,6 +123,26 @@ public sealed class DoctorTests
         Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), level == "fault" ? ExitUnhealthy : ExitHealthy, level, text);
     }
 
+    [Theory]
+    [InlineData("", "", "ok", "The settings of one, two were not compared")]
+    [InlineData("\"bcrypt-cost\":\"10\"", "", "warning", "The settings of two were not compared")]
+    [InlineData("\"bcrypt-cost\":\"10\"", "\"bcrypt-cost\":\"4\"", "warning", "differ in --bcrypt-cost: 10 at one; 4 at two")]
+    public async Task Settings_are_compared_or_said_not_to_be(string first, string second, string level, string text)
+    {
+        using var one = new MockMember { Status = StatusOf(first) };
+        using var two = new MockMember("b2") { Status = StatusOf(second) };
+        one.Members = two.Members =
+            [MockMember.Member(one.Id, "one", one.Url), MockMember.Member(two.Id, "two", two.Url, "http://127.0.0.1:2381")];
+
+        var result = await Netcdctl.RunAtAsync(one.Url, "doctor");
+
+        Expect(result, ExitHealthy, level, text);
+        Assert.Equal(second.Length == 0, result.Output.Contains("not compared", StringComparison.Ordinal));
+
+        static string StatusOf(string settings) =>
+            """{"members":[],"self":{"netcdVersion":"1.0.0","commit":"abc","servesV3":false,"settings":{""" + settings + "}}}";
+    }
+
     [Fact]
     public async Task The_look_at_a_certificate_is_no_connection_that_a_member_rejects()
     {

@@ -13,6 +13,14 @@ public sealed class LimitsFileTests : IDisposable
 
     public LimitsFileTests() => _clients = new ClientTable(periodTicks: 10, _clock, _log);
 
+    [Theory]
+    [InlineData("# ours\n\nUSER \"a\"  bytes=1Ki\nmode enforce\n", true)]
+    [InlineData("user a bytes=1025", false)]
+    [InlineData("user b bytes=1024", false)]
+    [InlineData("user a bytes=1024\nmode log", false)]
+    public void A_fingerprint_depends_only_on_the_meaning(string text, bool isSame) =>
+        Assert.Equal(isSame, LimitsFile.Parse(text).ComputeFingerprint() == LimitsFile.Parse("user a bytes=1024").ComputeFingerprint());
+
     public void Dispose() => _log.Dispose();
 
     [Theory]

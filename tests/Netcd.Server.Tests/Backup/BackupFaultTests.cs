@@ -405,6 +405,35 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
+    public async Task A_follower_that_may_only_read_says_so_until_it_may_write_and_leaves_no_object()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, isDown: false);
+        var refusals = 0;
+        run.BeforeCreate = name =>
+        {
+            if (name.StartsWith(ArchiveStore.ProbeFolder, StringComparison.Ordinal))
+            {
+                Interlocked.Increment(ref refusals);
+                throw new IOException("403 AccessDenied");
+            }
+        };
+        string[] names = ["a", "b"];
+        foreach (var name in names)
+        {
+            await run.Cluster.StartAsync(
+                name, options => options with { InitialCluster = [.. names.Select(RunningCluster.InitialMemberOf)] });
+        }
+
+        await run.UntilAsync(
+            "it notices, and tries again",
+            () => Volatile.Read(ref refusals) > 1 && run.Cluster.Members.Any(static member => member.ArchiveStatus!.IsUnreachable));
+        run.BeforeCreate = null;
+        await run.UntilAsync("it works again", () => run.Cluster.Members.All(static member => !member.ArchiveStatus!.IsUnreachable));
+
+        Assert.Empty(run.Store.Objects.List(ArchiveStore.ProbeFolder, after: ""));
+    }
+
+    [Fact]
     public async Task The_backup_goes_on_when_all_that_it_has_is_in_an_archive_tier()
     {
         await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");

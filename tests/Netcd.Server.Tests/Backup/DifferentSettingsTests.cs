@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Processes;
@@ -118,7 +119,8 @@ public sealed class DifferentSettingsTests : IDisposable
     }
 
     private static void AssertAllEncrypted(ArchivedCluster run) => Assert.All(
-        run.Store.Objects.List("", after: "").Where(static name => !name.Contains("7fffffffffffffff", StringComparison.Ordinal)),
+        run.Store.Objects.List("", after: "").Where(static name => !name.Contains("7fffffffffffffff", StringComparison.Ordinal)
+            && !name.StartsWith(ArchiveStore.ProbeFolder, StringComparison.Ordinal)), // A probe may be gone when it is read.
         name => run.Store.Read(name));
 
     /// <summary>Gives a member the status that its API would have.</summary>

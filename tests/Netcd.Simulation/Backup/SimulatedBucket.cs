@@ -47,7 +47,8 @@ internal sealed class SimulatedBucket(Timeline timeline, SimulationRandom random
     private bool Put(string name, byte[] content)
     {
         var exists = _objects.TryGetValue(name, out var stored);
-        if (exists && !content.AsSpan().SequenceEqual(stored))
+        var isProbe = name.StartsWith(ArchiveStore.ProbeFolder, StringComparison.Ordinal); // A clone's may have the same name.
+        if (exists && !isProbe && !content.AsSpan().SequenceEqual(stored))
         {
             _overwritten ??= name;
         }

@@ -44,6 +44,14 @@ public sealed class JwtKeyLoaderTests : IDisposable
         Assert.Throws<TlsFileException>(() => JwtKeyLoader.Load("--auth-token", Settings(algorithm, privateKey, publicKey))).Message);
 
     [Fact]
+    public void A_fingerprint_tells_secrets_apart_unless_they_could_be_guessed()
+    {
+        Assert.Equal("8b3a", new JwtKey("HS256", new byte[32]).ComputeFingerprint());
+        Assert.NotEqual("8b3a", new JwtKey("HS256", [.. new byte[32], (byte)'\n']).ComputeFingerprint());
+        Assert.Null(new JwtKey("HS256", "secret"u8.ToArray()).ComputeFingerprint());
+    }
+
+    [Fact]
     public void A_key_that_is_too_short_is_named_with_its_length()
     {
         using var rsa = RSA.Create(1024);

@@ -137,6 +137,7 @@ internal sealed class AuthCalls(
         }
 
         await LongWork.ForPasswordHash.Unless(call.CancellationToken);
-        return Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.Create(password.Span, options.BcryptCost)));
+        var cost = member.SaferSettings.RaiseBcryptCost(options.BcryptCost);
+        return Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.Create(password.Span, cost)));
     }
 }

@@ -16,7 +16,7 @@ namespace Netcd.Api.V3.Auth;
 internal sealed class CallAuthenticator(Member member, V3Options options, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
 {
     private readonly SimpleTokens _tokens = new(member, options);
-    private readonly JwtTokens? _jwts = options.JwtKey is { } key ? new(key, options.JwtTtl, member.Clock) : null;
+    private readonly JwtTokens? _jwts = options.JwtKey is { } key ? new(key, member.Clock) : null;
 
     /// <summary>Verifies a password and issues a token.</summary>
     /// <exception cref="Grpc.Core.RpcException">The login failed.</exception>
@@ -30,7 +30,7 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
 
         // A JWT does not say which API its user belongs to, and holds only a name in UTF-8. All other users get a simple token.
         var token = isV3User && _jwts is not null && Utf8.IsValid(name)
-            ? _jwts.Issue(user.Name, member.V3.Store.Auth.Revision)
+            ? _jwts.Issue(user.Name, member.V3.Store.Auth.Revision, member.SaferSettings.ShortenJwtTtl(options.JwtTtl))
             : await _tokens.IssueAsync(user, isV3User, call.CancellationToken);
 
         // If a new password has overtaken the login, the token would outlive the old one: a JWT everywhere, a simple token at an etcd.

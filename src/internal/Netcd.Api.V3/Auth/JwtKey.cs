@@ -8,6 +8,7 @@ namespace Netcd.Api.V3.Auth;
 public sealed class JwtKey
 {
     private const int RsaBitsMin = 2048;
+    private const int FingerprintIterations = 100_000;
 
     private readonly HashAlgorithmName _hash;
     private readonly RSASignaturePadding _padding;
@@ -40,8 +41,13 @@ public sealed class JwtKey
 
     public bool CanSign { get; }
 
-    /// <summary>Tells public keys apart. Null for a secret, which a fingerprint would let anybody guess offline.</summary>
-    public string? Fingerprint => _key is null ? null : Convert.ToHexStringLower(SHA256.HashData(_key.ExportSubjectPublicKeyInfo()), 0, 8);
+    /// <summary>Returns a text that tells keys apart, and that anybody may see. Null for a secret that is short enough to guess.</summary>
+    /// <remarks>That of a secret is slow to compute and has only 16 bits, so it confirms no guess.</remarks>
+    public string? ComputeFingerprint() =>
+        _key is not null ? Convert.ToHexStringLower(SHA256.HashData(_key.ExportSubjectPublicKeyInfo()), 0, 8)
+        : FindWeakness() is not null ? null
+        : Convert.ToHexStringLower(
+            Rfc2898DeriveBytes.Pbkdf2(_secret, "netcd JWT fingerprint"u8, FingerprintIterations, HashAlgorithmName.SHA256, sizeof(ushort)));
 
     /// <summary>Says why the key is shorter than RFC 7518 §3.2 or §3.3 demands, and what to do. Null if it is not.</summary>
     public string? FindWeakness() => _key switch

@@ -8,7 +8,7 @@ namespace Netcd.Api.V3.Auth;
 
 /// <summary>Issues and verifies JSON Web Tokens with etcd's claims: <c>exp</c>, <c>revision</c> and <c>username</c>. Thread-safe.</summary>
 /// <remarks>They name v3 users only. A verified token is cached, so only its first request pays for the signature.</remarks>
-internal sealed class JwtTokens(JwtKey key, TimeSpan ttl, TimeProvider time)
+internal sealed class JwtTokens(JwtKey key, TimeProvider time)
 {
     private const int CachedTokensMax = 10_000;
 
@@ -17,7 +17,7 @@ internal sealed class JwtTokens(JwtKey key, TimeSpan ttl, TimeProvider time)
 
     public bool CanIssue => key.CanSign;
 
-    public string Issue(string user, ulong authRevision)
+    public string Issue(string user, ulong authRevision, TimeSpan ttl)
     {
         var claims = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(claims))

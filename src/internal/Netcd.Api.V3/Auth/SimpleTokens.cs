@@ -31,6 +31,8 @@ internal sealed class SimpleTokens(Member member, V3Options options)
 
     private long NowMs => member.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
+    private TimeSpan V3TokenTtl => member.SaferSettings.ShortenTokenTtl(options.TokenTtl);
+
     /// <summary>Issues a token for a user whose password was just verified.</summary>
     /// <param name="user">The user, with the hash that the password matched.</param>
     /// <param name="isV3User">False for a user of the v2 API, whom an etcd that applies the entry must not take for a v3 user.</param>
@@ -38,7 +40,7 @@ internal sealed class SimpleTokens(Member member, V3Options options)
     public async ValueTask<string> IssueAsync(UserAccount user, bool isV3User, CancellationToken cancellationToken)
     {
         var letters = RandomNumberGenerator.GetString(Alphabet, LetterCount);
-        var record = CreateRecord(letters, user.Name, user.PasswordHash, NowMs, isV3User ? options.TokenTtl : V2TokenTtl);
+        var record = CreateRecord(letters, user.Name, user.PasswordHash, NowMs, isV3User ? V3TokenTtl : V2TokenTtl);
         var auth = member.V3.Store.Auth;
         var verifiedAt = isV3User && auth.Users.GetValueOrDefault(user.Name)?.PasswordHash == user.PasswordHash ? auth.Revision : 0;
         switch (await ProposeAsync(record.EncodeEntry(isV3User ? letters : null), verifiedAt, cancellationToken))
@@ -124,7 +126,7 @@ internal sealed class SimpleTokens(Member member, V3Options options)
         {
             foreach (var (user, letters, hash, appliedAt) in member.V3.EtcdLogins.TakeAll())
             {
-                ApplyLocally(CreateRecord(letters, user, hash, appliedAt.ToUnixTimeMilliseconds(), options.TokenTtl));
+                ApplyLocally(CreateRecord(letters, user, hash, appliedAt.ToUnixTimeMilliseconds(), V3TokenTtl));
             }
 
             return _localTokens.Find(digest);

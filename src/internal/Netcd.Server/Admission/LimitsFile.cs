@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 
 namespace Netcd.Server.Admission;
@@ -56,9 +57,11 @@ public sealed class LimitsFile
     }
 
     /// <summary>Returns each rule as it is understood, with its line.</summary>
-    public IEnumerable<string> Describe() => Rules.Select(static rule => $"line {rule.Line}: {rule.Name}" + string.Concat(
-        Enum.GetValues<LimitKind>().Where(kind => rule.LimitOf(kind) is not null)
-            .Select(kind => $" {LimitRule.NameOf(kind)}={rule.LimitOf(kind)}").DefaultIfEmpty(" has no limits")));
+    public IEnumerable<string> Describe() => Rules.Select(static rule => $"line {rule.Line}: {Describe(rule)}");
+
+    /// <summary>Returns a text that tells files apart by their meaning. It has only 16 bits, so it confirms no guess of a name.</summary>
+    public string ComputeFingerprint() => Convert.ToHexStringLower(
+        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', Rules.Select(Describe).Append($"{OnlyLogs}")))), 0, sizeof(ushort));
 
     /// <summary>Returns a warning for each line that probably limits nobody.</summary>
     /// <param name="hasCertificates">Whether clients are asked for certificates.</param>
@@ -77,6 +80,10 @@ public sealed class LimitsFile
             }
         }
     }
+
+    private static string Describe(LimitRule rule) => rule.Name + string.Concat(
+        Enum.GetValues<LimitKind>().Where(kind => rule.LimitOf(kind) is not null)
+            .Select(kind => $" {LimitRule.NameOf(kind)}={rule.LimitOf(kind)}").DefaultIfEmpty(" has no limits"));
 
     private static bool Is(string word, string keyword) => word.Equals(keyword, StringComparison.OrdinalIgnoreCase);
 

@@ -7,48 +7,74 @@ using Netcd.Server.Options;
 namespace Netcd.Server.Cluster;
 
 /// <summary>Keeps and compares the settings that the other members have last reported, also while they are down. Thread-safe.</summary>
-internal sealed class PeerSettings(ClusterMembership membership, SharedSettings own, ILogger logger)
+internal sealed class PeerSettings
 {
+    private readonly ClusterMembership _membership;
+    private readonly ILogger _logger;
     private readonly Lock _gate = new();
-    private volatile ImmutableDictionary<MemberId, SharedSettings> _reported = [];
+    private volatile ImmutableDictionary<MemberId, Report> _reports = [];
+    private volatile SharedSettings _own;
+    private volatile SaferSettings _safer;
 
-    public SharedSettings Own => own;
+    public PeerSettings(ClusterMembership membership, SharedSettings own, ILogger logger)
+    {
+        _membership = membership;
+        _logger = logger;
+        _own = own;
+        _safer = new SaferSettings([own]);
+        membership.Changed += Refresh;
+    }
+
+    public SharedSettings Own => _own;
+
+    public SaferSettings Safer => _safer;
 
     /// <summary>This member's, and those of the current members that have reported any.</summary>
-    public IEnumerable<SharedSettings> All => membership.Current.Members.Keys.Select(Of).OfType<SharedSettings>().Prepend(own);
+    public IEnumerable<SharedSettings> All => _membership.Current.Members.Keys.Select(Of).OfType<SharedSettings>().Prepend(_own);
 
     /// <summary>The flags for which a peer has another value than this member.</summary>
     public IEnumerable<(MemberId Peer, string Flag)> Differences =>
-        from id in membership.Current.Members.Keys
-        from flag in own.FindDifferences(Of(id) ?? own)
+        from id in _membership.Current.Members.Keys
+        from flag in _own.FindDifferences(Of(id) ?? _own)
         select (id, flag);
 
-    /// <summary>The longest of all members: what a shorter one deletes does not come back.</summary>
-    public TimeSpan BackupRetention => All.Max(static member => member.Retention);
-
-    /// <summary>Extends this member's rule to the longest that a peer has in the same mode.</summary>
-    public CompactionRule Extend(CompactionRule rule) => rule.Revisions > 0
-        ? rule with { Revisions = All.Select(static member => member.CompactionRule.Revisions).Append(rule.Revisions).Max() }
-        : rule with { Period = All.Select(static member => member.CompactionRule.Period).Append(rule.Period).Max() };
-
     /// <summary>Returns null for a member that has reported none: an etcd, an older netcd, or one that was not reached yet.</summary>
-    public SharedSettings? Of(MemberId id) => id == membership.Id ? own : _reported.GetValueOrDefault(id);
+    public SharedSettings? Of(MemberId id) => id == _membership.Id ? _own : _reports.GetValueOrDefault(id)?.Peer;
+
+    /// <summary>Changes a value of this member. It is logged only against new reports, since the peers may have changed it too.</summary>
+    public void Change(string flag, string value)
+    {
+        using var scope = _gate.EnterScope();
+        _own = new SharedSettings(_own.Values.SetItem(flag, value));
+        Refresh();
+    }
 
     /// <param name="peer">A member that has responded.</param>
     /// <param name="settings">What it has reported; null for nothing.</param>
     public void Record(MemberId peer, SharedSettings? settings)
     {
         using var scope = _gate.EnterScope();
-        var before = _reported.GetValueOrDefault(peer, own);
-        foreach (var flag in own.FindDifferences(settings ?? own))
+        var report = settings is null ? null : new Report(_own, settings);
+        foreach (var (flag, own, other) in report?.Differences.Except(_reports.GetValueOrDefault(peer)?.Differences ?? []) ?? [])
         {
-            if (settings?.Values[flag] is { } value && before.Values.GetValueOrDefault(flag) != value)
-            {
-                MemberLog.SettingDiffers(logger, flag, own.Values[flag], value, peer);
-            }
+            MemberLog.SettingDiffers(_logger, flag, own, other, peer);
         }
 
-        var current = _reported.RemoveRange(_reported.Keys.Where(id => !membership.Current.Members.ContainsKey(id)));
-        _reported = settings is null ? current.Remove(peer) : current.SetItem(peer, settings);
+        var current = _reports.RemoveRange(_reports.Keys.Where(id => !_membership.Current.Members.ContainsKey(id)));
+        _reports = report is null ? current.Remove(peer) : current.SetItem(peer, report);
+        Refresh();
+    }
+
+    private void Refresh()
+    {
+        using var scope = _gate.EnterScope();
+        _safer = new SaferSettings([.. All]);
+    }
+
+    /// <summary>A peer's settings, and this member's at that time.</summary>
+    private sealed record Report(SharedSettings Own, SharedSettings Peer)
+    {
+        public IEnumerable<(string Flag, string Own, string Other)> Differences =>
+            Own.FindDifferences(Peer).Select(flag => (flag, Own.Values[flag], Peer.Values[flag]));
     }
 }

@@ -10,9 +10,18 @@ namespace Netcd.Server.Options;
 /// <param name="Values">The values by the name of their flag. One that has no effect on this member is left out.</param>
 public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Values)
 {
+    public const string TokenTtl = "auth-token-ttl";
+    public const string JwtTtl = "auth-token ttl";
+    public const string BcryptCost = "bcrypt-cost";
+    public const string LimitsFile = "client-limits-file";
+
+    internal const string BackupRetention = "backup-retention";
+    internal const string PeriodicCheck = "corrupt-check-time";
+    internal const string CompactionCheck = "compact-hash-check-time";
+
+    private const string LeaseCheckpoint = "experimental-enable-lease-checkpoint";
     private const string BackupUrl = "backup-url";
     private const string BackupKey = "backup-key-file";
-    private const string BackupRetention = "backup-retention";
     private const string AutoCompaction = "auto-compaction-retention";
     private const string None = "none";
     private const int TextLengthMax = 200;
@@ -25,8 +34,10 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
 
     internal bool EncryptsBackup => Values.GetValueOrDefault(BackupKey, None) != None;
 
-    /// <summary>Zero without a backup.</summary>
-    internal TimeSpan Retention => GoDuration.TryParse(Values.GetValueOrDefault(BackupRetention, ""), out var time) ? time : default;
+    internal bool CheckpointsLeases => Values.GetValueOrDefault(LeaseCheckpoint) == Format(isOn: true);
+
+    /// <summary>Whether a value may change while the member runs.</summary>
+    internal bool MayChange => Values.GetValueOrDefault(LimitsFile, None) != None;
 
     internal CompactionRule CompactionRule => Values.GetValueOrDefault(AutoCompaction, None) switch
     {
@@ -44,6 +55,13 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
 
     /// <summary>For a path, which may be another on each machine.</summary>
     public static string FormatPresence(string? path) => string.IsNullOrEmpty(path) ? None : "set";
+
+    /// <summary>Returns null unless the flag has a positive duration.</summary>
+    internal TimeSpan? FindTime(string flag) =>
+        GoDuration.TryParse(Values.GetValueOrDefault(flag, ""), out var time) && time > TimeSpan.Zero ? time : null;
+
+    internal int? FindNumber(string flag) =>
+        int.TryParse(Values.GetValueOrDefault(flag), CultureInfo.InvariantCulture, out var number) ? number : null;
 
     /// <summary>Returns the flags that both have, with different values.</summary>
     internal IEnumerable<string> FindDifferences(SharedSettings other) =>
@@ -68,9 +86,9 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
                 : rule.Revisions > 0 ? $"{rule.Revisions} revisions"
                 : Format(rule.Period);
             values["quota-backend-bytes"] = options.QuotaBytes < 0 ? None : $"{options.EffectiveQuotaBytes}";
-            values["corrupt-check-time"] = Format(options.CorruptionChecks.PeriodicInterval);
-            values["compact-hash-check-time"] = Format(options.CorruptionChecks.CompactionInterval);
-            values["experimental-enable-lease-checkpoint"] = Format(options.CheckpointsLeases);
+            values[PeriodicCheck] = Format(options.CorruptionChecks.PeriodicInterval);
+            values[CompactionCheck] = Format(options.CorruptionChecks.CompactionInterval);
+            values[LeaseCheckpoint] = Format(options.CheckpointsLeases);
             values["experimental-enable-lease-checkpoint-persist"] = Format(options.PersistsLeaseCheckpoints);
         }
 

@@ -1,4 +1,5 @@
 using Netcd.Disk.Objects;
+using Netcd.Raft;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Backup.Archive;
@@ -10,6 +11,7 @@ public sealed class ArchiveStore : IDisposable
     internal const string PartFolder = "parts/";
     internal const string LogFolder = "log/";
     internal const string ClaimFolder = "writers/";
+    internal const string ProbeFolder = "probes/";
 
     /// <summary>Two writers of one cluster cut the log differently, so the end may have a lower number than a base's head.</summary>
     private const int NumberMargin = 100;
@@ -87,6 +89,26 @@ public sealed class ArchiveStore : IDisposable
         [.. Objects.List(folder, after).Select(LogSegmentName.Parse).OfType<LogSegmentName>()];
 
     internal void Create(WriterClaim claim) => Objects.TryCreate($"{claim}", Seal($"{claim}", content: []));
+
+    /// <summary>Shows that a member may upload, by an empty object that no reader lists, and deletes that again.</summary>
+    /// <remarks>Each has a new name, since a bucket with a retention policy refuses a second upload.</remarks>
+    internal void Probe(MemberId member)
+    {
+        var folder = $"{ProbeFolder}{member.Value:x16}/";
+        var name = $"{folder}{NowMs:x16}";
+        Objects.TryCreate(name, Seal(name, content: []));
+        try
+        {
+            foreach (var probe in Objects.List(folder, after: ""))
+            {
+                Objects.Delete(probe);
+            }
+        }
+        catch (IOException)
+        {
+            // That policy also refuses to delete a young object. A later probe deletes it.
+        }
+    }
 
     internal BaseManifest ReadManifest(BaseName name) => Decode(name.ManifestName, Read(name.ManifestName), BaseManifest.Read);
 

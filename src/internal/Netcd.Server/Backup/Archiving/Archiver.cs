@@ -229,7 +229,7 @@ internal sealed class Archiver(
             Report(failure);
             search.Retention.Set(ArchiveRetention.Interval);
             var retention = new ArchiveRetention(archive, chain, search.Age, stopping);
-            await threads.Run(() => retention.Run(settings.BackupRetention, ownIndex: 0));
+            await threads.Run(() => retention.Run(settings.Safer.BackupRetention, ownIndex: 0));
             return null;
         }
     }

@@ -75,7 +75,7 @@ internal sealed class ChainUpkeep : IDisposable
         {
             var retention = new ArchiveRetention(_archive, Chain, _time.GetElapsedTime(_startedAt), _abandon.Token);
             _retention.Set(ArchiveRetention.Interval);
-            _deletion = _threads.Run(() => retention.Run(_settings.BackupRetention, _writer.Claim.Latest.Index));
+            _deletion = _threads.Run(() => retention.Run(_settings.Safer.BackupRetention, _writer.Claim.Latest.Index));
         }
     }
 

@@ -5,18 +5,22 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>While another member writes, this learns the tag, checks that it sees that writer, and uploads what that lacks.</summary>
+/// <summary>While another member writes, this learns the tag, checks that it could take over, and uploads what that lacks.</summary>
 /// <remarks>It looks soon after each election and after the term's first write, and then ever more rarely.</remarks>
 internal sealed class FollowerWatch(
     ArchiveOptions options, AppliedTail tail, WriterChoice choice, ClusterTimeline timeline, ChainFinder finder, ClaimJudge judge,
-    IMemberThreads threads, TimeProvider time, ILogger logger, CancellationToken stopping)
+    Action probe, IMemberThreads threads, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
     private static readonly TimeSpan LookPauseMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(10);
 
+    /// <summary>A bucket with versioning keeps every probe for a while.</summary>
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromDays(1);
+
     private readonly Deadline _ask = new(time);
     private readonly Deadline _look = new(time);
     private readonly Deadline _bridge = new(time);
+    private readonly Deadline _probe = new(time);
     private readonly Deadline _log = new(time);
     private (ulong Term, bool HasWrite) _election;
     private TimeSpan _lookPause;
@@ -58,6 +62,7 @@ internal sealed class FollowerWatch(
                 _lookPause = 2 * _lookPause < LookPauseMax ? 2 * _lookPause : LookPauseMax;
                 _look.Set(_lookPause);
                 await LookAsync();
+                await ProbeAsync();
                 IsUnreachable = false;
             }
 
@@ -109,6 +114,16 @@ internal sealed class FollowerWatch(
         {
             IsApart = true;
             MemberLog.ArchiveNotShared(logger);
+        }
+    }
+
+    /// <summary>Credentials may allow only reads. The first probe comes after the bridge, for which a new leader waits.</summary>
+    private async Task ProbeAsync()
+    {
+        if (IsUnreachable ? choice.MayUpload : _isBridged && _probe.IsDue)
+        {
+            await threads.Run(probe);
+            _probe.Set(ProbeInterval);
         }
     }
 

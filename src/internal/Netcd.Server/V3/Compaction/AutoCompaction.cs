@@ -34,7 +34,7 @@ internal sealed class AutoCompaction(
             return;
         }
 
-        var rule = settings.Extend(own);
+        var rule = settings.Safer.Extend(own);
         var now = time.GetTimestamp();
         _interval = rule.Revisions > 0 ? IntervalByRevisions : rule.Period < IntervalMax ? rule.Period : IntervalMax;
         _sampledAt = now;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
 using Netcd.Raft.Roles;
+using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
@@ -19,6 +20,7 @@ internal sealed class CorruptionMonitor
     private readonly CancellationToken _stopping;
 
     /// <param name="options">Which checks recur, and how often.</param>
+    /// <param name="settings">Has those of the other members, so that the checks go on whoever leads.</param>
     /// <param name="checks">Compares hashes as the leader.</param>
     /// <param name="etcds">Compares hashes with the etcds among the members.</param>
     /// <param name="store">The v3 store; null if the member keeps no v3 data, and so checks nothing.</param>
@@ -28,6 +30,7 @@ internal sealed class CorruptionMonitor
     /// <param name="stopping">Cancels the running checks.</param>
     public CorruptionMonitor(
         CorruptionCheckOptions options,
+        PeerSettings settings,
         CorruptionChecks checks,
         EtcdHashComparison etcds,
         MvccReader? store,
@@ -43,15 +46,13 @@ internal sealed class CorruptionMonitor
         }
 
         Add(Etcds.RunAsync, () => PauseForEtcd(store.ReadSize().Bytes), needsLeadership: false);
-        if (options.PeriodicInterval is { } periodic)
+        Add(checks.CheckNewestAsync, () => settings.Safer.PeriodicCheckInterval ?? options.PeriodicInterval, needsLeadership: true);
+        Add(
+            checks.CheckCompactionsAsync, () => settings.Safer.CompactionCheckInterval ?? options.CompactionInterval,
+            needsLeadership: true);
+        if (options.PeriodicInterval is not null)
         {
             MemberLog.PeriodicCheckEnabled(logger);
-            Add(checks.CheckNewestAsync, () => periodic, needsLeadership: true);
-        }
-
-        if (options.CompactionInterval is { } compaction)
-        {
-            Add(checks.CheckCompactionsAsync, () => compaction, needsLeadership: true);
         }
     }
 
@@ -73,7 +74,7 @@ internal sealed class CorruptionMonitor
     /// <summary>A second per MiB, since etcd reads all its data for a hash and delays its commits meanwhile.</summary>
     private static TimeSpan PauseForEtcd(long dataBytes) => TimeSpan.FromSeconds(Math.Max(dataBytes >> 20, EtcdPauseSecondsMin));
 
-    private void Add(Func<CancellationToken, Task> check, Func<TimeSpan> pause, bool needsLeadership) =>
+    private void Add(Func<CancellationToken, Task> check, Func<TimeSpan?> pause, bool needsLeadership) =>
         _jobs.Add(new Job(check, pause, needsLeadership) { FinishedAt = _time.GetTimestamp() });
 
     private async Task RunAsync(Job job)
@@ -92,7 +93,8 @@ internal sealed class CorruptionMonitor
         }
     }
 
-    private sealed record Job(Func<CancellationToken, Task> Check, Func<TimeSpan> Pause, bool NeedsLeadership)
+    /// <summary>A check, which is off while its pause is null.</summary>
+    private sealed record Job(Func<CancellationToken, Task> Check, Func<TimeSpan?> Pause, bool NeedsLeadership)
     {
         public Task Run { get; set; } = Task.CompletedTask;
 

@@ -8,7 +8,7 @@ namespace Netcd.Server.V3.Leases;
 /// <summary>
 /// Makes the leader log the remaining TTLs of long leases, so that a new leader does not start them anew. Driver thread only.
 /// </summary>
-internal sealed class LeaseCheckpoints(RaftNode node, LeaseClocks clocks, RequestIdSequence requestIds, TimeProvider time)
+internal sealed class LeaseCheckpoints(RaftNode node, LeaseClocks clocks, Func<bool> isEnabled, RequestIdSequence requestIds, TimeProvider time)
 {
     private const int LeasesPerEntryMax = 1000; // This and the interval are the same as in etcd.
 
@@ -21,13 +21,16 @@ internal sealed class LeaseCheckpoints(RaftNode node, LeaseClocks clocks, Reques
     public void Restart()
     {
         (_due, _sweptAt) = ([], time.GetTimestamp());
-        clocks.AssumeCheckpoints(Interval);
+        if (isEnabled())
+        {
+            clocks.AssumeCheckpoints(Interval);
+        }
     }
 
     /// <summary>Proposes at most one entry. Call it while this member is the leader and accepts proposals.</summary>
     public void ProposeDue()
     {
-        if (_due.Count == 0 && time.GetElapsedTime(_sweptAt) >= Interval)
+        if (_due.Count == 0 && isEnabled() && time.GetElapsedTime(_sweptAt) >= Interval)
         {
             (_due, _sweptAt) = (new Queue<long>(clocks.ListUnordered()), time.GetTimestamp());
         }

@@ -10,7 +10,7 @@ namespace Netcd.Server.V3.Leases;
 /// Makes the leader revoke expired leases through the log, so that they end at the same index on every member. Driver thread only.
 /// </summary>
 internal sealed class LeaseExpiry(
-    RaftNode node, LeaseClocks clocks, LeaseCheckpoints? checkpoints, RequestIdSequence requestIds, TimeProvider time)
+    RaftNode node, LeaseClocks clocks, LeaseCheckpoints checkpoints, RequestIdSequence requestIds, TimeProvider time)
 {
     private const int RevocationsPerCheckMax = 500; // This and the interval are the same as in etcd.
 
@@ -39,12 +39,12 @@ internal sealed class LeaseExpiry(
         {
             _term = node.Term;
             clocks.Start();
-            checkpoints?.Restart();
+            checkpoints.Restart();
         }
 
         if (acceptsProposals)
         {
-            checkpoints?.ProposeDue();
+            checkpoints.ProposeDue();
         }
 
         if (acceptsProposals && time.GetElapsedTime(_checkedAt) >= Interval)

@@ -103,7 +103,7 @@ int RunBackups()
     for (var seed = first; seed < first + count; seed++)
     {
         using var simulation = new BackupSimulation(seed, mistake);
-        simulation.Log = count == 1 ? new BackupLog(simulation.Timeline, Console.Out) : null;
+        simulation.Log.Output = count == 1 ? Console.Out : null;
         try
         {
             passed.Add(simulation.Run());

@@ -434,6 +434,24 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
+    public async Task A_writer_whose_assertion_fails_says_so_and_begins_anew()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
+        var continued = run.Log.Count("Information 3950");
+        run.BeforeCreate = name =>
+        {
+            run.BeforeCreate = null;
+            throw new InvariantViolatedException(name);
+        };
+
+        await PutAndWaitAsync(run, "a");
+
+        Assert.Equal(1, run.Log.Count("has met a bug"));
+        Assert.True(run.Log.Count("Information 3950") > continued, run.Log.All);
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), run.ReadSpans()));
+    }
+
+    [Fact]
     public async Task The_backup_goes_on_when_all_that_it_has_is_in_an_archive_tier()
     {
         await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Raft.Roles;
@@ -157,7 +156,7 @@ internal sealed class BackupCluster : ISimulatedCluster
         var archive = Archive with { OpenBucket = _ => _run.Bucket.Connect(threads.Wait, OnUpload), NewId = NewId };
         return (
             options with { Threads = threads, Seed = _random.Next(), Archive = archive },
-            _run.Log?.For($"{Name}/{host.Name}") ?? NullLoggerFactory.Instance,
+            _run.Log.For($"{Name}/{host.Name}"),
             () => tags.ForEach(name => host.Files.WriteAll($"{MemberFolder}/{name}", [])));
     }
 

@@ -1,32 +1,51 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Simulation.Running;
+using Netcd.Wire;
 
 namespace Netcd.Simulation.Backup;
 
-/// <summary>Prints what members log about the backup, with the true time.</summary>
-internal sealed class BackupLog(Timeline timeline, TextWriter output, string host = "") : ILoggerFactory, ILogger
+/// <summary>Gets what members log about the backup.</summary>
+internal sealed class BackupLog(Timeline timeline)
 {
-    public ILoggerFactory For(string name) => new BackupLog(timeline, output, name);
+    private InvariantViolatedException? _violation;
 
-    public ILogger CreateLogger(string categoryName) => this;
+    /// <summary>Where the lines go, with the true time; null for nowhere.</summary>
+    public TextWriter? Output { get; set; }
 
-    public bool IsEnabled(LogLevel logLevel) => true;
+    public ILoggerFactory For(string host) => new HostLog(this, timeline, host);
 
-    public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    /// <summary>An archiver survives any exception, so the run asks.</summary>
+    public void CheckNoViolation()
     {
-        if (eventId.Name?.StartsWith("Archive", StringComparison.Ordinal) == true)
+        if (_violation is not null)
         {
-            output.WriteLine($"{timeline.Now.TotalSeconds:F3} s {host}: {formatter(state, exception)}");
+            throw new InvalidOperationException($"An archiver has logged {_violation}");
         }
     }
 
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-    public void Dispose()
+    private sealed class HostLog(BackupLog log, Timeline timeline, string host) : ILoggerFactory, ILogger
     {
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            if (eventId.Name?.StartsWith("Archive", StringComparison.Ordinal) == true)
+            {
+                log._violation ??= exception as InvariantViolatedException;
+                log.Output?.WriteLine($"{timeline.Now.TotalSeconds:F3} s {host}: {formatter(state, exception)}");
+            }
+        }
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public void Dispose()
+        {
+        }
     }
 }

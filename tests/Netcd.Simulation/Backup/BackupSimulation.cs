@@ -29,6 +29,7 @@ internal sealed class BackupSimulation : IDisposable
         Mistake = mistake;
         Random = new SimulationRandom(seed);
         TrueClock = new HostClock(Timeline, skew: TimeSpan.Zero, driftPpm: 0);
+        Log = new BackupLog(Timeline);
         Bucket = new SimulatedBucket(Timeline, Random.Fork(), mistake);
         SnapshotCount = Random.Percent(30) ? 100_000UL : (ulong)(10 + Random.Below(40));
         _faults = new BackupFaults(this, Random.Fork());
@@ -53,8 +54,7 @@ internal sealed class BackupSimulation : IDisposable
     /// <summary>The cluster that was first seen with each timeline.</summary>
     public Dictionary<uint, BackupCluster> Founders { get; } = [];
 
-    /// <summary>Prints what the archivers log, if it is set.</summary>
-    public BackupLog? Log { get; set; }
+    public BackupLog Log { get; }
 
     public bool IsQuiet { get; private set; }
 
@@ -149,6 +149,7 @@ internal sealed class BackupSimulation : IDisposable
     private void Observe()
     {
         Bucket.CheckNoOverwrite();
+        Log.CheckNoViolation();
         foreach (var cluster in Clusters)
         {
             cluster.CheckNoIntrusion();
@@ -174,6 +175,7 @@ internal sealed class BackupSimulation : IDisposable
             () => Timeline.Now > settledAt && Clusters.TrueForAll(static cluster => cluster.IsBackupCurrent), RecoveryTimeMax,
             "the last writes in the backups");
         Bucket.CheckNoOverwrite();
+        Log.CheckNoViolation();
     }
 
     private void RunUntil(Func<bool> condition, TimeSpan timeMax, string what)

@@ -21,6 +21,9 @@ internal sealed unsafe class UncachedFile : IFile
 
     public string Path { get; set; }
 
+    /// <summary>The system call. A test cannot make a real disk fail.</summary>
+    public Func<SafeFileHandle, Span<byte>, long, int> ReadBlocks { get; init; } = RandomAccess.Read;
+
     public long Length => SystemErrors.Guard(Path, "measure", () => RandomAccess.GetLength(_handle));
 
     public int Read(long offset, Span<byte> buffer)
@@ -65,7 +68,7 @@ internal sealed unsafe class UncachedFile : IFile
         {
             var skipped = (int)((offset + total) % _blockBytes);
             var wanted = (int)Math.Min(blocks.Length, AlignUp((long)skipped + buffer.Length - total));
-            var read = RandomAccess.Read(_handle, blocks[..wanted], offset + total - skipped);
+            var read = ReadBlocks(_handle, blocks[..wanted], offset + total - skipped);
             var count = Math.Clamp(read - skipped, 0, buffer.Length - total);
             blocks.Slice(skipped, count).CopyTo(buffer[total..]);
             total += count;

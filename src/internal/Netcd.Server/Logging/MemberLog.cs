@@ -501,6 +501,10 @@ internal static partial class MemberLog
         Message = "this member stops, and the backup lacks its last writes. Keep its data directory, and start it again to upload them")]
     public static partial void ArchiveIncomplete(ILogger logger);
 
+    [LoggerMessage(EventId = 6450, Level = LogLevel.Error,
+        Message = "the backup's writer has met a bug in netcd, and begins anew; the cluster is not affected")]
+    public static partial void ArchiveInconsistent(ILogger logger, Exception bug);
+
     [LoggerMessage(EventId = 3963, Level = LogLevel.Warning,
         Message = "--{Flag} is \"{Own}\" here, but \"{Other}\" at member {Member}. Give all members the same value")]
     public static partial void SettingDiffers(ILogger logger, string flag, string own, string other, MemberId member);

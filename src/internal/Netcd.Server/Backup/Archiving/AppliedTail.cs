@@ -89,6 +89,7 @@ internal sealed class AppliedTail(
             V2Index: IsV2IndexShared ? v2Index : 0);
         var added = new ArchivedEntry(entry, point, defaultRulesAt(entry.Index)) { EarliestMs = earliestMs, Clock = clockId };
         using var scope = _gate.EnterScope();
+        Invariant.Holds(entry.Index > (_entries is [.., { } last] ? last.Entry.Index : _start.Index)); // The search needs the order.
         _entries.Add(added);
         _bytes += added.Bytes;
         if (entry.Type != EntryType.Normal)
@@ -103,6 +104,7 @@ internal sealed class AppliedTail(
             _entries[_first++] = null;
         }
 
+        Invariant.Holds(_first < _entries.Count - 1 || _bytes == added.Bytes);
         if (_first > _entries.Count / 2)
         {
             _entries.RemoveRange(0, _first);

@@ -23,6 +23,7 @@ internal sealed class ArchiveRetention(ArchiveStore archive, OpenChain chain, Ti
     /// <param name="ownIndex">The latest write in the member's claim; 0 if it has none.</param>
     public void Run(TimeSpan retention, ulong ownIndex)
     {
+        Invariant.Holds(retention > TimeSpan.Zero);
         var oldestMs = _nowMs - (long)retention.TotalMilliseconds;
         var listed = archive.ListAllBases().Where(name => IsOfTimeline(name.Chain)).ToList();
         var all = archive.ListBases().Where(name => IsOfTimeline(name.Chain)).ToList();
@@ -37,6 +38,8 @@ internal sealed class ArchiveRetention(ArchiveStore archive, OpenChain chain, Ti
         var oldest = own[Math.Max(0, notKept.FindLastIndex(name => name.TakenMs <= oldestMs))];
         var expired = own[..own.IndexOf(oldest)].Concat(listed.Except(all)).ToHashSet();
         var kept = all.Except(expired).ToHashSet();
+        Invariant.Holds(kept.Contains(oldest));
+        Invariant.Holds(kept.Contains(own[^1]));
         var keptChains = kept.Select(static name => name.Chain).Append(_current).ToHashSet();
         var manifest = archive.FindUsable([oldest], onFault: static _ => { })?.Manifest;
         var firstIndex = manifest?.Head.NextIndex ?? 0;

@@ -5,6 +5,7 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Scheduling;
+using Netcd.Wire;
 
 namespace Netcd.Server.Backup.Archiving;
 
@@ -39,6 +40,7 @@ internal sealed class Archiver(
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     private readonly Deadline _log = new(time);
+    private readonly Deadline _bugLog = new(time);
     private Task _running = Task.CompletedTask;
     private Search? _search;
     private Session? _session;
@@ -136,6 +138,19 @@ internal sealed class Archiver(
             }
 
             return true;
+        }
+        catch (InvariantViolatedException bug)
+        {
+            // The member's own data is not in doubt. A new search takes nothing over from this writer.
+            _isFailing = true;
+            Enter(search: null);
+            if (_bugLog.IsDue)
+            {
+                _bugLog.Set(LogInterval);
+                MemberLog.ArchiveInconsistent(logger, bug);
+            }
+
+            return false;
         }
         catch (Exception failure) // The top of a task. Whatever it is, the member must go on.
         {

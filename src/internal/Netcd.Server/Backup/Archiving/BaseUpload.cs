@@ -19,6 +19,7 @@ internal sealed class BaseUpload(
 
     private readonly long _startedAt = time.GetTimestamp();
     private readonly List<string> _uploaded = [];
+    private int _partCount;
     private bool _hasFailed;
     private bool _isKept;
 
@@ -30,6 +31,7 @@ internal sealed class BaseUpload(
     {
         cancellationToken.ThrowIfCancellationRequested();
         var stored = archive.Seal(name, content);
+        _partCount++;
         if ((isUrgent || _hasFailed || time.GetElapsedTime(_startedAt) >= DirectTimeMax) && spool.TryAdd(name, stored.Span))
         {
             return;
@@ -58,6 +60,7 @@ internal sealed class BaseUpload(
             await RetryAsync(() => Upload(part, stored));
         }
 
+        Invariant.Holds(_uploaded.Count == _partCount); // The retention takes a manifest for a whole base.
         var isClaimed = false;
         await RetryAsync(() => isClaimed = archive.ListClaims(WriterClaim.FolderOf(claim.Cluster, claim.History)).Contains(claim));
         if (!isClaimed)

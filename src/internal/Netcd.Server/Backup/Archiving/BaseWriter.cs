@@ -50,6 +50,8 @@ internal sealed class BaseWriter(
     private (BaseName, BaseManifest) AddParts(
         BaseUpload upload, ValueHold hold, OpenChain chain, ChainHead head, Image image, long nowMs, CancellationToken cancellationToken)
     {
+        Invariant.Holds(image.Index >= head.Last.Id.Index); // A restore reads only the segments after the head.
+        Invariant.Holds(image.Index >= image.Last.Entry.Index);
         var last = image.Last.NotBefore(head.Last.TimeMs);
         var name = new BaseName(chain.Name, image.Index, nowMs);
         var parts = 0;

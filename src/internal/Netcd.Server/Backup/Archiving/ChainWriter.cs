@@ -19,7 +19,9 @@ internal sealed class ChainWriter(ArchiveStore archive, MvccReader store, OpenCh
     /// <summary>Uploads the writes after the head, or else repeats the upload that has failed.</summary>
     public void Append(List<ArchivedEntry> entries)
     {
+        Invariant.Holds(!IsOnTrial);
         var (name, stored, head) = _unconfirmed ??= Seal(entries);
+        Invariant.Holds(head.Segments == chain.Head.Segments + 1);
         archive.Objects.TryCreate(name, stored);
         chain.Head = head;
         _unconfirmed = null;
@@ -27,12 +29,18 @@ internal sealed class ChainWriter(ArchiveStore archive, MvccReader store, OpenCh
 
     private (string, ReadOnlyMemory<byte>, ChainHead) Seal(List<ArchivedEntry> entries)
     {
+        Invariant.Holds(claim.History == chain.Name.History);
+        Invariant.Holds(!entries[^1].MayBeNoWrite); // Another member could not go on from it.
         var previous = chain.Head;
+        var last = previous.Last.Id;
         var head = previous;
         var timeMs = previous.Last.TimeMs;
         for (var i = 0; i < entries.Count; i++)
         {
             var entry = entries[i].NotBefore(timeMs);
+            Invariant.Holds(entry.Entry.Index > last.Index);
+            Invariant.Holds(entry.Entry.Term >= last.Term);
+            last = entry.Entry.Id;
             entries[i] = entry with { Entry = PasswordScrubber.Scrub(entry.Entry) };
             timeMs = entry.Point.TimeMs;
             if (i == 0 || i == entries.Count - 1 || entry.Clock != entries[i - 1].Clock || entry.Clock != entries[i + 1].Clock)

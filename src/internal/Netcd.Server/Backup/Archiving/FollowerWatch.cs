@@ -146,6 +146,8 @@ internal sealed class FollowerWatch(
             {
                 return;
             }
+
+            writer.IsOnTrial = false;
         }
 
         while (chain.Head.Last.Id.Index < last.Entry.Index && tail.ReadSegmentAfter(chain.Head.Last.Id.Index) is [_, ..] entries)

@@ -50,6 +50,8 @@ backup:
   keySecretName: ""
   # "latest" or a time such as 2026-03-01T12:00:00Z. It counts only when no volume has data.
   restoreAt: ""
+  # Whether that restore also reads what was deleted from a bucket with versions.
+  restoreIncludeDeleted: false
 
 # A file of "etcdctl snapshot save" to start from. It counts only when no volume has data.
 snapshot:

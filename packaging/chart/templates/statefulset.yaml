@@ -139,6 +139,9 @@ spec:
             {{- end }}
             {{- with $backup.restoreAt }}
             - --restore-at={{ . }}
+            {{- if $backup.restoreIncludeDeleted }}
+            - --restore-include-deleted
+            {{- end }}
             {{- end }}
             {{- with $snapshot.path }}
             - {{ printf "--restore-snapshot=%s" (ternary . (clean (printf "/var/lib/snapshot/%s" .)) (not $snapshot.claimName)) | quote }}

@@ -68,6 +68,9 @@ internal sealed record NetcdSettings
     /// <summary>The moment of the backup from which a StatefulSet without data is founded; null for none.</summary>
     public required ArchiveMoment? RestoreAt { get; init; }
 
+    /// <summary>Whether that restore also reads the objects that were deleted.</summary>
+    public required bool RestoresDeleted { get; init; }
+
     /// <summary>The snapshot file from which a StatefulSet without data is founded; empty for none.</summary>
     public required string RestoreSnapshot { get; init; }
 
@@ -155,6 +158,7 @@ internal sealed record NetcdSettings
             RootPasswordFile = flags.Get(EtcdFlags.RootPasswordFile),
             Pod = StatefulSetFlags.ReadPod(flags),
             RestoreAt = StatefulSetFlags.ReadMoment(flags),
+            RestoresDeleted = flags.Get(StatefulSetFlags.RestoreDeleted),
             RestoreSnapshot = flags.Get(StatefulSetFlags.RestoreSnapshot),
             Proxy = ProxySettings.From(flags),
             ClientTls = TlsSettings.From(flags, TlsFlags.Client, member.DataDirectory),

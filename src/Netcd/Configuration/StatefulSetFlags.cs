@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Disk.Objects;
 using Netcd.Flags;
 using Netcd.Server.Backup.Archive;
 using Netcd.StatefulSets;
@@ -16,6 +17,10 @@ internal static class StatefulSetFlags
         "restore-at", "", FlagReaders.Text,
         "With --statefulset: if no member has data, restore --backup-url to this time, or to 'latest'.");
 
+    public static readonly Flag<bool> RestoreDeleted = new(
+        "restore-include-deleted", "false", FlagReaders.Boolean,
+        "With --restore-at: also read what was deleted from a bucket or container that keeps versions.");
+
     public static readonly Flag<string> RestoreSnapshot = new(
         "restore-snapshot", "", FlagReaders.Text,
         "With --statefulset: if no member has data, restore this file of 'etcdctl snapshot save'.");
@@ -25,7 +30,7 @@ internal static class StatefulSetFlags
 
     private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
 
-    public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt, RestoreSnapshot, Survivor];
+    public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt, RestoreDeleted, RestoreSnapshot, Survivor];
 
     /// <summary>Returns null if the member is not in a StatefulSet, or if its name and URL do not say which pod it is.</summary>
     public static StatefulSetPod? ReadPod(FlagValues flags) =>
@@ -58,6 +63,11 @@ internal static class StatefulSetFlags
             {
                 yield return $"{restore} must be latest or a time with its zone, such as 2026-03-01T12:00:00Z";
             }
+        }
+
+        if (flags.Get(RestoreDeleted) && (flags.Get(RestoreAt).Length == 0 || !ObjectStores.IsBucket(flags.Get(BackupFlags.Url))))
+        {
+            yield return $"{flags.NameOf(RestoreDeleted)} needs {RestoreAt}, and an s3:// or azblob:// URL in {BackupFlags.Url}";
         }
 
         if (flags.Get(RestoreSnapshot).Length > 0 && flags.Get(RestoreAt).Length > 0)

@@ -10,36 +10,44 @@ namespace Netcd.StatefulSets;
 /// <summary>Keeps a new cluster from hiding the data of a backup: it is founded from the backup, or not at all.</summary>
 internal static class BackupFounding
 {
+    private const string DeletedAdvice = "The bucket keeps deleted objects. Set --restore-include-deleted (backup.restoreIncludeDeleted)";
+
     /// <summary>After it, the pod logs the failure and begins anew.</summary>
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Creates the data directory from the backup. Does nothing if there is none, and none was asked for.</summary>
     /// <returns>Null, or why the cluster must not be founded yet.</returns>
-    public static Placement.Wait? Prepare(MemberOptions options, ArchiveMoment? moment, ILogger logger) => Examine(options, store =>
+    public static Placement.Wait? Prepare(MemberOptions options, ArchiveMoment? moment, bool includesDeleted, ILogger logger)
     {
-        var histories = store.ListBases().GroupBy(static name => name.Chain.HistoryId).ToList();
-        switch (histories.Count, moment)
+        var archive = includesDeleted ? options.Archive?.WithDeleted() : options.Archive;
+        return Examine(archive, store =>
         {
-            case (0, null):
-                return null;
-            case (0, _):
-                return "--restore-at finds no backup there. Correct the URL, or leave the flag out to start empty";
-            case (_, null):
-                return "no pod has data, but the backup has. Set --restore-at, or another --backup-url to start without it";
-            default:
-                HostLog.PodRestored(logger, Restore(store, histories, moment, options));
-                return null;
-        }
-    });
+            var histories = store.ListBases().GroupBy(static name => name.Chain.HistoryId).ToList();
+            switch (histories.Count, moment)
+            {
+                case (0, null):
+                    return null;
+                case (0, _) when archive?.KeepsDeletedBases() == true:
+                    return $"--restore-at finds no backup there. {DeletedAdvice}";
+                case (0, _):
+                    return "--restore-at finds no backup there. Correct the URL, or leave the flag out to start empty";
+                case (_, null):
+                    return "no pod has data, but the backup has. Set --restore-at, or another --backup-url to start without it";
+                default:
+                    HostLog.PodRestored(logger, Restore(store, histories, moment, options));
+                    return null;
+            }
+        });
+    }
 
     /// <summary>Keeps a copied volume from writing into the backup of its original, where a restore would take it for the newest.</summary>
-    public static Placement.Wait? RequireEmpty(MemberOptions options) => Examine(options, static store => store.ListBases().Any()
+    public static Placement.Wait? RequireEmpty(MemberOptions options) => Examine(options.Archive, static store => store.ListBases().Any()
         ? "this volume comes from another pod, and the backup there may be the original's. Set another --backup-url (backup.url)"
         : null);
 
-    private static Placement.Wait? Examine(MemberOptions options, Func<ArchiveStore, string?> findObjection)
+    private static Placement.Wait? Examine(ArchiveOptions? archive, Func<ArchiveStore, string?> findObjection)
     {
-        if (options.Archive is not { } archive)
+        if (archive is null)
         {
             return null;
         }
@@ -52,7 +60,7 @@ internal static class BackupFounding
         }
         catch (Exception failure) when (DataCopy.IsDataError(failure))
         {
-            objection = failure.Message.TrimEnd('.');
+            objection = failure.Message.TrimEnd('.') + (archive.MayBeCuredByDeleted(failure) ? $". {DeletedAdvice}" : "");
         }
 
         // A rolling update does not reach this pod while the others are not ready.

@@ -59,7 +59,7 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
             : new MemberPlacement(pod, options, _kubernetes, _siblings, _logger)
             {
                 Volume = volume,
-                PrepareFounding = () => BackupFounding.Prepare(options, settings.RestoreAt, _logger)
+                PrepareFounding = () => BackupFounding.Prepare(options, settings.RestoreAt, settings.RestoresDeleted, _logger)
                     ?? SnapshotFounding.Prepare(options, settings.RestoreSnapshot, _logger),
             }.TryPlaceAsync);
         return placed.JoinsExisting ? placed : placed with { InitialClusterToken = TakeToken(placed) };

@@ -42,45 +42,23 @@ public sealed class AzureObjectStore : IObjectStore
         }
     });
 
-    public byte[]? Read(string name) => Call("GET", name, async () =>
+    public byte[]? Read(string name)
     {
-        try
+        var client = _container.GetBlobClient(_url.Prefix + name);
+        if (!_url.IncludesDeleted)
         {
-            using var blob = (await _container.GetBlobClient(_url.Prefix + name).DownloadStreamingAsync()).Value;
-            var content = GC.AllocateUninitializedArray<byte>((int)blob.Details.ContentLength); // The handler has limited and set it.
-            await blob.Content.ReadExactlyAsync(content);
-            return content;
+            return Read(name, client);
         }
-        catch (RequestFailedException missing) when (missing.ErrorCode == "BlobNotFound")
-        {
-            return null;
-        }
-    });
+
+        return ScanBlobs(name, after: "").FirstOrDefault(first => first.Name == _url.Prefix + name) is { } found
+            ? Read(name, client.WithVersion(found.VersionId))
+            : null;
+    }
 
     public IReadOnlyList<string> List(string folder, string after) => [.. Scan(folder, after).Select(static found => found.Name)];
 
-    public IEnumerable<ListedObject> Scan(string folder, string after)
-    {
-        var listing = _container.GetBlobsAsync(
-            new GetBlobsOptions { Prefix = _url.Prefix + folder, StartFrom = after.Length > 0 ? _url.Prefix + after : null });
-        string? marker = null;
-        do
-        {
-            var page = Call("LIST", folder, () => listing.AsPages(marker, PageNames).FirstAsync().AsTask());
-            foreach (var blob in page.Values)
-            {
-                // The start is included, and older servers ignore it. An account with a hierarchical namespace lists its folders too.
-                var name = blob.Name[_url.Prefix.Length..];
-                if (string.CompareOrdinal(name, after) > 0 && blob.Properties is { ContentLength: > 0 and var bytes })
-                {
-                    yield return new ListedObject(name, bytes);
-                }
-            }
-
-            marker = page.ContinuationToken;
-        }
-        while (!string.IsNullOrEmpty(marker));
-    }
+    public IEnumerable<ListedObject> Scan(string folder, string after) =>
+        ScanBlobs(folder, after).Select(blob => new ListedObject(blob.Name[_url.Prefix.Length..], blob.Properties.ContentLength ?? 0));
 
     public void Delete(string name) => Call("DELETE", name, async () =>
     {
@@ -95,6 +73,50 @@ public sealed class AzureObjectStore : IObjectStore
     });
 
     public void Dispose() => _http.Dispose();
+
+    private byte[]? Read(string name, BlobClient client) => Call("GET", name, async () =>
+    {
+        try
+        {
+            using var blob = (await client.DownloadStreamingAsync()).Value;
+            var content = GC.AllocateUninitializedArray<byte>((int)blob.Details.ContentLength); // The handler has limited and set it.
+            await blob.Content.ReadExactlyAsync(content);
+            return content;
+        }
+        catch (RequestFailedException missing) when (missing.ErrorCode == "BlobNotFound")
+        {
+            return null;
+        }
+    });
+
+    /// <summary>netcd never changes an object, so a later version may be a forgery. A listing has the oldest first.</summary>
+    private IEnumerable<BlobItem> ScanBlobs(string start, string after)
+    {
+        var listing = _container.GetBlobsAsync(new GetBlobsOptions
+        {
+            Prefix = _url.Prefix + start,
+            StartFrom = after.Length > 0 ? _url.Prefix + after : null,
+            States = _url.IncludesDeleted ? BlobStates.Version : BlobStates.None,
+        });
+        string? marker = null;
+        string? previous = null;
+        do
+        {
+            var page = Call("LIST", start, () => listing.AsPages(marker, PageNames).FirstAsync().AsTask());
+            foreach (var blob in page.Values)
+            {
+                // The start is included, and older servers ignore it. An account with a hierarchical namespace lists its folders too.
+                if (blob.Name != previous && string.CompareOrdinal(blob.Name, _url.Prefix + after) > 0 && blob.Properties.ContentLength > 0)
+                {
+                    previous = blob.Name;
+                    yield return blob;
+                }
+            }
+
+            marker = page.ContinuationToken;
+        }
+        while (!string.IsNullOrEmpty(marker));
+    }
 
     private T Call<T>(string action, string name, Func<Task<T>> call)
     {

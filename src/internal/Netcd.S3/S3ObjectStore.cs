@@ -14,17 +14,19 @@ public sealed class S3ObjectStore : IObjectStore
 {
     private readonly string _bucket;
     private readonly string _prefix;
+    private readonly bool _includesDeleted;
     private readonly S3Clients _clients;
     private volatile bool _refusesConditions;
 
     /// <param name="url">The bucket and the prefix.</param>
     /// <param name="readVariable">Returns an environment variable; empty if it is not set.</param>
     /// <exception cref="IOException">The endpoint is no URL.</exception>
-    public S3ObjectStore(BucketUrl url, Func<string, string> readVariable) =>
-        (_bucket, _prefix, _clients) = (url.Bucket, url.Prefix, new S3Clients(readVariable));
-
-    /// <summary>Whether it reads the first version of each object, also where a bucket with versioning hides that.</summary>
-    public bool IncludesDeleted { get; init; }
+    public S3ObjectStore(BucketUrl url, Func<string, string> readVariable)
+    {
+        (_bucket, _prefix) = (url.Bucket, url.Prefix);
+        _includesDeleted = url.IncludesDeleted;
+        _clients = new S3Clients(readVariable);
+    }
 
     public bool TryCreate(string name, ReadOnlyMemory<byte> content) => Call("PUT", name, async s3 =>
     {
@@ -50,7 +52,7 @@ public sealed class S3ObjectStore : IObjectStore
 
     public byte[]? Read(string name)
     {
-        if (!IncludesDeleted)
+        if (!_includesDeleted)
         {
             return Read(name, version: null);
         }
@@ -63,7 +65,7 @@ public sealed class S3ObjectStore : IObjectStore
     public IReadOnlyList<string> List(string folder, string after) =>
         [.. Scan(folder, after).Select(static found => found.Name).Order(StringComparer.Ordinal)];
 
-    public IEnumerable<ListedObject> Scan(string folder, string after) => IncludesDeleted
+    public IEnumerable<ListedObject> Scan(string folder, string after) => _includesDeleted
         ? ScanFirstVersions(folder, after).Select(found => new ListedObject(found.Key[_prefix.Length..], found.Size ?? 0))
         : ScanCurrent(folder, after);
 
@@ -112,7 +114,7 @@ public sealed class S3ObjectStore : IObjectStore
         {
             return null;
         }
-        catch (AmazonS3Exception refusal) when (!IncludesDeleted
+        catch (AmazonS3Exception refusal) when (!_includesDeleted
             && refusal.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
         {
             var page = await s3.ListObjectsV2Async(new ListObjectsV2Request { BucketName = _bucket, Prefix = _prefix + name });

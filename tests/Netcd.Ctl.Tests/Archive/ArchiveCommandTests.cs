@@ -105,6 +105,10 @@ public sealed class ArchiveCommandTests : IDisposable
         await member.Server.KillAsync();
         using var s3 = new S3ObjectStore(
             new BucketUrl(IsAzure: false, S3Mock.Bucket, ""), name => _s3.Variables.GetValueOrDefault(name, ""));
+        s3.Delete(s3.List("parts/", after: "")[0]);
+        string[] save = ["restore", "--output-file", _directory.Child("saved.db")];
+        Assert.Contains("Add --include-deleted to read them too", (await RunAsync(save)).Errors, StringComparison.Ordinal);
+        await SucceedAsync([.. save, "--include-deleted"]);
         foreach (var name in s3.List("", after: ""))
         {
             s3.Delete(name);

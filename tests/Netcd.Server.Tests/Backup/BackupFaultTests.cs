@@ -3,6 +3,7 @@ using System.Text;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
+using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Processes;
 using Netcd.Wire;
 
@@ -449,6 +450,33 @@ public sealed class BackupFaultTests : IDisposable
         Assert.Equal(1, run.Log.Count("has met a bug"));
         Assert.True(run.Log.Count("Information 3950") > continued, run.Log.All);
         Assert.Equal(await run.DescribeAsync(), run.Restore(new(), run.ReadSpans()));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_console_names_the_command_that_reads_deleted_objects(bool keepsDeleted)
+    {
+        using var versions = ArchiveStore.Open(new ArchiveOptions($"{Archive.Url}-versions"));
+        if (keepsDeleted)
+        {
+            versions.Objects.TryCreate($"{ArchiveStore.PartFolder}deleted", new byte[1]);
+        }
+
+        await using var run = await ArchivedCluster.StartAsync(Archive, WithVersions, "a");
+
+        var failure = await Assert.ThrowsAsync<ArchiveException>(
+            () => run.Cluster["a"].V3.Archived!.ReadAsync(DateTimeOffset.UnixEpoch, [0], [0], CancellationToken.None));
+
+        Assert.Equal(keepsDeleted, failure.Message.Contains("netcdctl undo --include-deleted", StringComparison.Ordinal));
+
+        MemberOptions WithVersions(MemberOptions options) => options with
+        {
+            Archive = options.Archive! with
+            {
+                OpenBucket = url => url.IncludesDeleted ? versions.Objects : options.Archive.OpenBucket(url),
+            },
+        };
     }
 
     [Fact]

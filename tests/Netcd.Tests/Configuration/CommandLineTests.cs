@@ -66,6 +66,7 @@ public sealed class CommandLineTests
             "--restore-at must be latest or a time with its zone, such as 2026-03-01T12:00:00Z"
         },
         { "--restore-snapshot a.db", 1, "--restore-snapshot needs --statefulset (elsewhere, use netcdctl snapshot restore)" },
+        { "--restore-include-deleted", 1, "--restore-include-deleted needs --restore-at, and an s3:// or azblob:// URL in --backup-url" },
         { "--restore-at latest", 1, "--restore-at needs --statefulset and --backup-url (elsewhere, use netcdctl restore)" },
         {
             "--root-password-file p --enable-v3=false", 1,

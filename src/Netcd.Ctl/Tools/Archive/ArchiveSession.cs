@@ -1,5 +1,6 @@
 using Netcd.AzureBlobs;
 using Netcd.Ctl.CommandLine;
+using Netcd.Disk.Objects;
 using Netcd.S3;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
@@ -49,22 +50,24 @@ internal sealed class ArchiveSession : IDisposable
         var url = call.Flags.Text("backup-url") is { Length: > 0 } text
             ? text
             : throw ArchiveFlags.Error("--backup-url is missing: the value that the members have");
-        var includesDeleted = call.Flags.Switch("include-deleted");
-        if (includesDeleted && !IsS3(call))
+        if (IncludesDeleted(call) && !ObjectStores.IsBucket(url))
         {
-            throw ArchiveFlags.Error("--include-deleted needs an s3:// URL. In Azure, undelete the blobs first");
+            throw ArchiveFlags.Error("--include-deleted needs an s3:// or azblob:// URL: a directory keeps no versions");
         }
 
         try
         {
-            var options = OptionsOf(call, url, includesDeleted);
+            var options = IncludesDeleted(call) ? OptionsOf(call).WithDeleted() : OptionsOf(call);
             var progress = new ArchiveProgress(call.Console, call.Clock);
             using var session = new ArchiveSession(call, ArchiveStore.Open(options.ForReading(RetryTimeout, progress.Pause)), progress);
             return await run(session);
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}");
+            var hint = !IncludesDeleted(call) && OptionsOf(call).MayBeCuredByDeleted(problem)
+                ? " The bucket keeps deleted objects. Add --include-deleted to read them too."
+                : "";
+            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}{hint}");
         }
     }
 
@@ -94,32 +97,18 @@ internal sealed class ArchiveSession : IDisposable
         Store.Dispose();
     }
 
-    private static bool IsS3(Invocation call) => call.Flags.Text("backup-url").StartsWith("s3://", StringComparison.OrdinalIgnoreCase);
+    private static bool IncludesDeleted(Invocation call) => call.Flags.Switch("include-deleted");
 
-    private static ArchiveOptions OptionsOf(Invocation call, string url, bool includesDeleted) => new(url)
+    private static ArchiveOptions OptionsOf(Invocation call) => new(call.Flags.Text("backup-url"))
     {
         KeyFile = call.Flags.Text("backup-key-file"),
-        OpenBucket = bucket => bucket.IsAzure
-            ? new AzureObjectStore(bucket, call.Variable)
-            : new S3ObjectStore(bucket, call.Variable) { IncludesDeleted = includesDeleted },
+        OpenBucket = bucket => bucket.IsAzure ? new AzureObjectStore(bucket, call.Variable) : new S3ObjectStore(bucket, call.Variable),
     };
 
-    /// <summary>Object Lock does not refuse a deletion. It keeps the object as a hidden version.</summary>
-    private string DescribeDeleted()
+    private string DescribeDeleted() => IncludesDeleted(_call) ? "" : OptionsOf(_call).KeepsDeletedBases() switch
     {
-        if (!IsS3(_call))
-        {
-            return "";
-        }
-
-        try
-        {
-            using var versions = ArchiveStore.Open(OptionsOf(_call, _call.Flags.Text("backup-url"), includesDeleted: true));
-            return versions.ListBases().Count == 0 ? "" : ", but the bucket keeps the deleted versions of one. Add --include-deleted";
-        }
-        catch (IOException)
-        {
-            return ". Its deleted versions cannot be listed. If the bucket keeps any, allow that, and add --include-deleted";
-        }
-    }
+        true => ", but the bucket keeps the deleted versions of one. Add --include-deleted",
+        false => "",
+        null => ". Its deleted versions cannot be listed. If the bucket keeps any, allow that, and add --include-deleted",
+    };
 }

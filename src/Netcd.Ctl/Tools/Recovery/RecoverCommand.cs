@@ -139,6 +139,7 @@ internal static class RecoverCommand
             from flag in (string[])["backup-url", "backup-key-file"]
             where SourceDirectory.Optional(call, flag) is not null
             select $"--{flag} {DamageAdvice.Quote(call.Flags.Text(flag))}");
+        backupFlags += call.Flags.Switch("include-deleted") ? " --include-deleted" : "";
         List<string> losses = plan.NeedsOnlyStart ? [] : [.. plan.ListLosses()];
         List<string> steps = [.. plan.ListSteps(backupFlags)];
         string[] lines =

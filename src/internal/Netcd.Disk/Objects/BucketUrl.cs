@@ -9,6 +9,9 @@ public sealed record BucketUrl(bool IsAzure, string Bucket, string Prefix)
     private const string S3Scheme = "s3://";
     private const string AzureScheme = "azblob://";
 
+    /// <summary>Whether the first version of each object is read, also where a store with versioning hides that.</summary>
+    public bool IncludesDeleted { get; init; }
+
     internal bool IsValid =>
         Bucket.Length > 0 && char.IsAsciiLetterOrDigit(Bucket[0])
         && Bucket.All(c => char.IsAsciiLetterOrDigit(c) || c == '-' || (!IsAzure && c is '.' or '_'))

@@ -50,6 +50,8 @@ public static class ObjectStores
             ? $"{typo}, so the backup goes to the local folder {Path.GetFullPath(PathOf(url))}. Correct the flag"
             : null;
 
+    public static bool IsBucket(string url) => BucketUrl.Parse(url) is not null;
+
     /// <summary>Opens a store without accessing it.</summary>
     /// <param name="url">A URL without a <see cref="FindProblem">problem</see>.</param>
     /// <param name="openBucket">Opens the store of a cloud.</param>

@@ -68,7 +68,7 @@ public sealed class ArchivedKeys
         var currentRevision = _store.CurrentRevision;
         using var archive = ArchiveStore.Open(
             _archive.ForReading(RetryTimeout, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)), _time);
-        var span = moment.FindIn(ReadOwnHistory(archive));
+        var span = FindSpan(archive, moment);
         if (moment.Time > span.Last.Time && currentRevision > span.Last.Revision)
         {
             throw new ArchiveException($"The backup ends at {span.Last}, and the cluster has later writes. Try again when it has them.");
@@ -86,6 +86,24 @@ public sealed class ArchivedKeys
             }
         });
         return (replay.Point.Revision, ReadRange(replay.V3Store, range));
+    }
+
+    /// <summary>It reads no deleted object: those may be older than the retention, and only the bucket's owner may have them.</summary>
+    private ArchiveSpan FindSpan(ArchiveStore archive, ArchiveMoment moment)
+    {
+        try
+        {
+            return moment.FindIn(ReadOwnHistory(archive));
+        }
+        catch (ArchiveException failure)
+        {
+            if (!_archive.MayBeCuredByDeleted(failure))
+            {
+                throw;
+            }
+
+            throw new ArchiveException($"{failure.Message} The bucket keeps deleted objects. Use \"netcdctl undo --include-deleted\".");
+        }
     }
 
     private IReadOnlyList<ArchiveSpan> ReadOwnHistory(ArchiveStore archive)

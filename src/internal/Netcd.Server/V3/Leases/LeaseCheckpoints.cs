@@ -8,7 +8,8 @@ namespace Netcd.Server.V3.Leases;
 /// <summary>
 /// Makes the leader log the remaining TTLs of long leases, so that a new leader does not start them anew. Driver thread only.
 /// </summary>
-internal sealed class LeaseCheckpoints(RaftNode node, LeaseClocks clocks, Func<bool> isEnabled, RequestIdSequence requestIds, TimeProvider time)
+internal sealed class LeaseCheckpoints(
+    RaftNode node, LeaseClocks clocks, Func<bool> isEnabled, RequestIdSequence requestIds, TimeProvider time)
 {
     private const int LeasesPerEntryMax = 1000; // This and the interval are the same as in etcd.
 

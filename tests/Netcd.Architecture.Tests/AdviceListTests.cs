@@ -10,6 +10,9 @@ public sealed partial class AdviceListTests
     private const string NotFollowed = "not followed";
     private const string Separator = " | ";
 
+    /// <summary>The one advice that no test can follow: it begins with the start of an etcd that is newer than any release.</summary>
+    private const string NeedsUnreleasedEtcd = "netcd takes over clusters up to version";
+
     private const string Verbs = "add|allow|back up|bring|change|check|choose|compact|copy|correct|create|delete|enlarge|fix|free|give|"
         + "keep|leave|let|lower|make|mount|move|omit|promote|put|raise|remove|rename|renew|repeat|replace|restart|restore|rotate|run|"
         + "save|set|start|stop|take|turn|unset|upgrade|use|wait|wipe|write";
@@ -42,14 +45,22 @@ public sealed partial class AdviceListTests
     }
 
     [Fact]
+    public void All_advice_that_touches_data_or_membership_is_followed() => Assert.All(
+        ReadList().Where(static line => line.Mark == NotFollowed),
+        static line => Assert.True(
+            line.Text.StartsWith(NeedsUnreleasedEtcd, StringComparison.Ordinal),
+            $"Write a test that provokes this message and follows it, and name that in Advice.txt: {line.Text}"));
+
+    [Fact]
     public void Every_test_that_the_list_names_exists()
     {
-        var tests = string.Concat(Repository.Projects.Where(static project => !project.IsSource)
-            .SelectMany(static project => project.SourceFiles).Select(File.ReadAllText));
+        var declared = Repository.Projects.Where(static project => !project.IsSource).SelectMany(static project => project.SourceFiles)
+            .SelectMany(static file => TestMethod().Matches(File.ReadAllText(file))).Select(static match => match.Groups[1].Value)
+            .ToHashSet();
 
         Assert.All(
             ReadList().Select(static line => line.Mark).Except([Harmless, NotFollowed]),
-            name => Assert.True(tests.Contains($" {name}(", StringComparison.Ordinal), name));
+            name => Assert.True(declared.Contains(name), name));
     }
 
     private static bool IsComment(string line) => line.StartsWith('#');
@@ -84,6 +95,9 @@ public sealed partial class AdviceListTests
     /// <summary>Comments, characters and raw strings are matched only to be skipped.</summary>
     [GeneratedRegex($"//.*|'\\\\?.'|\\$*\"\"\"(?s:.*?)\"\"\"|(?<literal>{Literal})(?:\\s*\\+\\s*(?<literal>{Literal}))*")]
     private static partial Regex Token();
+
+    [GeneratedRegex(@"\]\s+(?://.*\s+)?public (?:async )?(?:Task|void) (\w+)\(")]
+    private static partial Regex TestMethod();
 
     [GeneratedRegex(Hole)]
     private static partial Regex Interpolation();

@@ -62,7 +62,8 @@ internal sealed class MemberPlacement(
             var claim = claims.GetValueOrDefault(sibling.Pod.Ordinal)?.Name ?? "of that pod";
             return sibling.Volume switch
             {
-                VolumeContent.OldData => $"{name} keeps the data of a former member (restore it, or delete the claim {claim})",
+                VolumeContent.OldData =>
+                    $"{name} keeps the data of a former member (restore it as docs/helm.md says, or delete the claim {claim})",
                 VolumeContent.Member => $"{name} has a member that is yet to start (see its log)",
                 _ when sibling.Pod.Ordinal >= replicas => $"the claim {claim} has no pod (scale up to {name}, or delete the claim)",
                 _ => $"{name} has not said that its volume is empty",

@@ -484,7 +484,7 @@ public sealed class DataDirectory : IDisposable
         {
             throw DataDirectoryException.BackendDamaged(
                 BackendPath, offset: null, $"lost the bucket \"{BackendSchema.KeyBucket}\", which may have held v3 keys",
-                "Restore it from a backup or, if there were none, move it away.");
+                "Restore the data directory from a backup or, if there were none, move the file away.");
         }
 
         _leavesV3DataUntouched = _inspection.LeavesV3DataUntouched(summary, hasServed: Markers.HadV3Data.IsSet);

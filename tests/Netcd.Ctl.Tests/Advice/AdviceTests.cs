@@ -93,7 +93,13 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
 
         var advice = Read((await _cluster.RunAsync("n1", "doctor")).Output, @"remove it with (member remove \w+).*ETCDCTL_API=(\d)");
         await _cluster.SucceedAsync("n1", advice[0], api: advice[1]);
-        Join("n2", await _cluster.SucceedAsync("n1", add));
+        var printed = await _cluster.SucceedAsync("n1", add);
+        _cluster.Kill("n1");
+        Join("n2", printed);
+        await _cluster.AwaitLogAsync("n2", "start the other members first");
+        _cluster.Start("n1");
+        await _cluster.AssertKeysAndUsersAsync("n1");
+        Join("n2", printed);
 
         await _cluster.AssertKeysAndUsersAsync("n2");
         Assert.DoesNotContain("differ", (await _cluster.RunAsync("n1", "doctor")).Output, StringComparison.Ordinal);
@@ -133,12 +139,21 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         await AddSecondAsync();
 
         _cluster.Start("n1", "--force-new-cluster");
-        await _cluster.AwaitLogAsync("n1", "Take --force-new-cluster away, and this member continues with them");
+        await _cluster.AwaitLogAsync("n1", "can elect a leader with this one.*Take --force-new-cluster away, and this member continues");
+        _cluster.Kill("n2");
+        _cluster.Start("n1", "--force-new-cluster");
+        var flag = (await _cluster.AwaitLogAsync("n1", @"joined since.*Take --force-new-cluster away.*for good, add (\S+);"))[0];
+        _cluster.Start("n2");
         await (settings is null ? Task.CompletedTask : File.WriteAllTextAsync(_cluster.FileOf("n1"), settings));
         _cluster.Start("n1");
 
         await _cluster.AssertKeysAndUsersAsync("n1");
         await _cluster.AssertKeysAndUsersAsync("n2");
+
+        _cluster.Kill("n2");
+        _cluster.Set("n1", "--force-new-cluster=true", $"{flag}=true");
+        _cluster.Start("n1");
+        await _cluster.AssertKeysAndUsersAsync("n1");
     }
 
     [Fact]
@@ -161,6 +176,25 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AssertKeysAndUsersAsync("n2");
         await _cluster.AwaitLogAsync("n1", "--max-txn-ops is \"500\" here, but \"128\" at member");
         Read((await _cluster.RunAsync("n1", "doctor")).Output, "differ in --max-txn-ops: (500 at n1; 128 at n2|128 at n2; 500 at n1)");
+    }
+
+    [Fact]
+    public async Task A_member_for_which_discovery_has_no_room_is_added()
+    {
+        await _cluster.BootstrapAsync(["n1"]);
+        using var registry = await BothApisFixture.TestMember.StartNetcdAsync(_cluster.NewPath());
+        await registry.PutAsync("/_etcd/registry/blue/_config/size", "1");
+        await registry.PutAsync("/_etcd/registry/blue/members/a1", _cluster.ListOf("n1"));
+        var add = await PrepareSecondAsync();
+        _cluster.Set(
+            "n2", "--initial-cluster=", "--initial-cluster-state", "--discovery-token=blue", $"--discovery-endpoints={registry.Url}");
+
+        var state = await _cluster.ProvokeAsync("n2", @"cluster is full.*use 'member add' and (\S+) (\w+)");
+        var members = ValueOf("initial-cluster", await _cluster.SucceedAsync("n1", add));
+        _cluster.Set("n2", $"--initial-cluster={members}", string.Join('=', state), "--discovery-token", "--discovery-endpoints");
+        _cluster.Start("n2");
+
+        await _cluster.AssertKeysAndUsersAsync("n2");
     }
 
     [Fact]

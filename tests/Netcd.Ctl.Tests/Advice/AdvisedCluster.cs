@@ -1,25 +1,26 @@
 using System.Text.RegularExpressions;
 using Netcd.Ctl.Tests.Certificates;
 using Netcd.Ctl.Tests.Differential;
+using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Advice;
 
-/// <summary>Real members n1 and n2 with a backup, a key and users, and an operator who does only what messages say.</summary>
+/// <summary>Real members n1 to n3 with a backup, a key and users, and an operator who does only what messages say.</summary>
 internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
 {
+    private static readonly TimeSpan Deadline = 4 * Poll.Deadline;
     private static readonly string Program = ServerProgram.Netcd(typeof(AdvisedCluster).Assembly).Path;
 
     private readonly CertWorkspace _certs = new();
     private readonly Dictionary<string, ChildProcess> _processes = [];
     private readonly Dictionary<string, string> _variables = [];
-    private readonly Dictionary<string, (int Client, int Peer)> _ports = new()
-    {
-        ["n1"] = (FreePorts.Take(), FreePorts.Take()),
-        ["n2"] = (FreePorts.Take(), FreePorts.Take()),
-    };
+    private readonly Dictionary<(string Name, string Flag), string> _flags = [];
+    private readonly Dictionary<string, (int Client, int Peer)> _ports =
+        ((string[])["n1", "n2", "n3"]).ToDictionary(static name => name, static _ => (FreePorts.Take(), FreePorts.Take()));
 
     private string[] _founders = [];
+    private int _paths;
 
     public bool HasFiles => setup != AdviceSetup.Flags;
 
@@ -37,7 +38,15 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
 
     public string PathOf(string name) => Path.Combine(_certs.Parent, name);
 
+    public string NewPath() => PathOf($"path{_paths++}");
+
     public string DataOf(string name) => PathOf($"{name}.etcd");
+
+    public string DbOf(string name) => Path.Combine(DataOf(name), "member", "snap", "db");
+
+    public string WalOf(string name) => Path.Combine(DataOf(name), "member", "wal");
+
+    public string SegmentOf(string name) => Directory.GetFiles(WalOf(name), "*.wal").Single();
 
     public string UrlOf(string name) => $"{Scheme}://127.0.0.1:{_ports[name].Client}";
 
@@ -49,6 +58,14 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
 
     public async Task BootstrapAsync(string[] names, params string[] flags)
     {
+        await PrepareAsync(names, flags);
+        Array.ForEach(names, name => Start(name));
+        await FillAsync();
+    }
+
+    /// <summary>Writes the settings of the first members.</summary>
+    public async Task PrepareAsync(string[] names, params string[] flags)
+    {
         _founders = names;
         if (HasFiles)
         {
@@ -58,14 +75,14 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
             _variables["ETCDCTL_CACERT"] = _certs.PathOf("ca/client-ca.pem");
             _variables["ETCDCTL_CERT"] = _certs.PathOf($"clients/{client}/client.pem");
             _variables["ETCDCTL_KEY"] = _certs.PathOf($"clients/{client}/client-key.pem");
-            foreach (var name in names)
-            {
-                await File.AppendAllLinesAsync(
-                    FileOf(name), flags.Prepend($"--backup-url={Backup}").Select(static flag => string.Join(": ", flag[2..].Split('='))));
-            }
         }
 
-        Array.ForEach(names, name => Start(name, HasFiles ? [] : flags));
+        Array.ForEach(names, name => Set(name, [$"--backup-url={Backup}", .. flags]));
+    }
+
+    /// <summary>Writes the key and the users.</summary>
+    public async Task FillAsync()
+    {
         await UntilAsync("n1", "put key precious", "OK");
         string[] users =
         [
@@ -89,6 +106,23 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
         "--client-urls", string.Join(',', added.Select(name => $"{name}={UrlOf(name)}")),
     ]);
 
+    /// <summary>Changes a member's usual flags, or its file. <c>--flag=value</c> sets one, and <c>--flag</c> takes it away.</summary>
+    public void Set(string name, params string[] flags)
+    {
+        foreach (var parts in flags.Select(static flag => flag.Split('=', count: 2)))
+        {
+            _flags.Remove((name, parts[0]));
+            if (HasFiles)
+            {
+                SetInFile(FileOf(name), parts[0][2..], parts.ElementAtOrDefault(1));
+            }
+            else if (parts is [var flag, var value])
+            {
+                _flags[(name, flag)] = $"{flag}={value}";
+            }
+        }
+    }
+
     /// <summary>Starts a member with its usual flags and these, after killing its last process.</summary>
     public ChildProcess Start(string name, params string[] flags)
     {
@@ -97,7 +131,7 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
         [
             "--name", name, "--data-dir", DataOf(name), "--listen-client-urls", UrlOf(name), "--advertise-client-urls", UrlOf(name),
             "--listen-peer-urls", PeerUrlOf(name), "--initial-advertise-peer-urls", PeerUrlOf(name), "--initial-cluster", ListOf(_founders),
-            "--backup-url", Backup,
+            "--backup-url", Backup, .. _flags.Where(flag => flag.Key.Name == name).Select(static flag => flag.Value),
         ];
         return _processes[name] = ChildProcess.Start(Program, [.. usual, .. flags], new Dictionary<string, string>());
     }
@@ -114,6 +148,107 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
         }
     }
 
+    /// <summary>Starts a member, and returns the groups of a pattern in its log. Then it kills the member.</summary>
+    public async Task<string[]> ProvokeAsync(string name, string pattern)
+    {
+        Start(name);
+        var groups = await AwaitLogAsync(name, pattern);
+        Kill(name);
+        return groups;
+    }
+
+    /// <summary>Starts a member with <c>--rejoin</c> and with what root has to log in.</summary>
+    public void Rejoin(string name, string url)
+    {
+        File.WriteAllText(PathOf("login"), _variables.GetValueOrDefault("ETCDCTL_USER"));
+        Set(name, $"--rejoin={url}");
+        Set(name, setup == AdviceSetup.CertificateRoot
+            ? [$"--client-cert-file={_variables["ETCDCTL_CERT"]}", $"--client-key-file={_variables["ETCDCTL_KEY"]}"]
+            : [$"--rejoin-login-file={PathOf("login")}"]);
+        Start(name);
+    }
+
+    public async Task RemoveAsync(string name, string through)
+    {
+        var id = Read(await UntilAsync(through, "member list", $"started, {name},"), $@"(\w+), started, {name},")[0];
+        await Poll.UntilAsync(
+            $"{name} is removed",
+            async () => await RunAsync(through, $"member remove {id}", api: "3") is var result
+                && (result.ExitCode == 0 || result.Errors.Contains("not found", StringComparison.Ordinal)) ? "" : null,
+            Logs);
+    }
+
+    /// <summary>Removes a member, and adds it again with an empty directory.</summary>
+    public async Task ReplaceAsync(string name, string through)
+    {
+        Kill(name);
+        await RemoveAsync(name, through);
+        MoveAway(DataOf(name));
+        var printed = await UntilAsync(through, $"member add {name} --peer-urls {PeerUrlOf(name)}", "ETCD_");
+        Set(name, "--initial-cluster-state=existing", $"--initial-cluster={Read(printed, "ETCD_INITIAL_CLUSTER=\"(.*)\"")[0]}");
+        Start(name);
+    }
+
+    /// <summary>Kills n1, and starts it on another directory at the path of its own.</summary>
+    public void StartOn(string directory)
+    {
+        Kill("n1");
+        MoveAway(DataOf("n1"));
+        Directory.Move(directory, DataOf("n1"));
+        Start("n1");
+    }
+
+    /// <summary>Restores n1 from a source, and starts it.</summary>
+    public async Task<CtlResult> RestoreAsync(string source)
+    {
+        var output = NewPath();
+        var result = await RunAsync("n1", $"restore {source} --initial-cluster {ListOf("n1")} --output-dir {output}");
+        Assert.True(result.ExitCode == 0, $"{source}: {result}");
+        StartOn(Path.Combine(output, "n1"));
+        return result;
+    }
+
+    /// <summary>Returns where a file or a directory is now.</summary>
+    public string MoveAway(string path)
+    {
+        var away = NewPath();
+        if (Path.Exists(path))
+        {
+            Directory.Move(path, away);
+        }
+
+        return away;
+    }
+
+    public async Task<string> CopyAsync(string path)
+    {
+        var copy = NewPath();
+        Assert.Equal(0, (await ChildProcess.RunAsync("/bin/cp", ["-a", path, copy], new Dictionary<string, string>())).Status);
+        return copy;
+    }
+
+    /// <summary>Writes the values <c>&lt;first&gt;</c> and <c>&lt;last&gt;</c>, and waits until each <c>db</c> has them.</summary>
+    public async Task StoreAsync()
+    {
+        await UntilAsync("n1", "put k1 <first>", "OK");
+        await UntilAsync("n1", "put k2 <last>", "OK");
+        await UntilInDbAsync("<last>");
+        await UntilAsync("n1", "put next <next>", "OK");
+        await UntilInDbAsync("<next>"); // The commit before it has ended.
+
+        Task UntilInDbAsync(string value) =>
+            Poll.UntilAsync($"db has {value}", () => _processes.Keys.All(name => FileText.Has(DbOf(name), value)));
+    }
+
+    public async Task AwaitBackupAsync()
+    {
+        // Users have no revision, so a write follows them.
+        var revision = Read(await UntilAsync("n1", "put saved 1 -w json", "revision"), "\"revision\":(\\d+)")[0];
+        await UntilAsync("n1", $"archive list --backup-url {Backup}", $"(revision {revision},");
+    }
+
+    public void KillAll() => _processes.Keys.ToList().ForEach(Kill);
+
     public void Kill(string name)
     {
         if (_processes.Remove(name, out var process))
@@ -125,8 +260,11 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
     public async Task<string[]> AwaitLogAsync(string name, string pattern) => Read(
         await Poll.UntilAsync(
             $"{name} logs {pattern}", () => Task.FromResult(_processes[name].Errors is var log && Regex.IsMatch(log, pattern) ? log : null),
-            () => _processes[name].Errors),
+            () => _processes[name].Errors, Deadline),
         pattern);
+
+    public Task AwaitAnyLogAsync(string pattern) =>
+        Poll.UntilAsync($"a member logs {pattern}", () => Task.FromResult(Regex.IsMatch(Logs(), pattern) ? "" : null), Logs);
 
     /// <summary>Runs a command as root. By default it has no <c>ETCDCTL_API</c>, like one that was copied from a message.</summary>
     public Task<CtlResult> RunAsync(string name, string line, string api = "") => Netcdctl.RunAsync(
@@ -147,21 +285,48 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
         return await Poll.UntilAsync(
             $"{line} prints {text}",
             async () => (last = await RunAsync(name, line, api)).Output.Contains(text, StringComparison.Ordinal) ? last.Output : null,
-            () => $"{last}\n{string.Concat(_processes.Values.Select(static process => process.Errors))}",
-            2 * Poll.Deadline);
+            () => $"{last}\n{Logs()}",
+            Deadline);
     }
 
     public async Task AssertKeysAndUsersAsync(string name)
     {
         await UntilAsync(name, "get key", "key\nprecious\n");
-        Assert.Equal("app\nroot\n", await SucceedAsync(name, "user list", api: "3"));
-        Assert.StartsWith("Authentication Status: true", await SucceedAsync(name, "auth status"), StringComparison.Ordinal);
-        await SucceedAsync(name, "put later 1");
+        Assert.Equal("app\nroot\n", await UntilAsync(name, "user list", "root"));
+        await UntilAsync(name, "auth status", "Authentication Status: true");
+        await UntilAsync(name, "put later 1", "OK");
+    }
+
+    /// <summary>Also finds the values of <see cref="StoreAsync"/>.</summary>
+    public async Task AssertStoredAsync(params string[] names)
+    {
+        foreach (var name in names)
+        {
+            Assert.Equal("<first>\n<last>\nprecious\n", await UntilAsync(name, "get k --prefix --print-value-only", "precious"));
+            await AssertKeysAndUsersAsync(name);
+        }
     }
 
     public void Dispose()
     {
-        _processes.Keys.ToList().ForEach(Kill);
+        KillAll();
         _certs.Dispose();
     }
+
+    private static void SetInFile(string file, string key, string? value)
+    {
+        var lines = File.ReadLines(file).Where(line => !line.TrimStart().StartsWith($"{key}:", StringComparison.Ordinal)).ToList();
+        if (value is not null && key.StartsWith("client-", StringComparison.Ordinal))
+        {
+            lines.Insert(lines.IndexOf("client-transport-security:") + 1, $"  {key}: {value}");
+        }
+        else if (value is not null)
+        {
+            lines.Add($"{key}: {(value is "" ? "''" : value)}");
+        }
+
+        File.WriteAllLines(file, lines);
+    }
+
+    private string Logs() => string.Concat(_processes.Select(static process => $"--- {process.Key}\n{process.Value.Errors}"));
 }

@@ -53,6 +53,7 @@ public sealed class CertRenewalTests : IDisposable
     public async Task A_missing_or_wrong_file_stops_the_whole_renewal(string file, string? replacement, string reason)
     {
         await CreateAsync();
+        var copy = _certs.Read(file);
         File.Delete(_certs.PathOf(file));
         if (replacement is not null)
         {
@@ -60,6 +61,10 @@ public sealed class CertRenewalTests : IDisposable
         }
 
         await _certs.AssertRefusedAsync(reason, "renew");
+
+        await File.WriteAllTextAsync(_certs.PathOf(file), copy);
+        await _certs.RunAsync("renew");
+        Assert.True(_certs.IsTrusted("members/n2/peer.pem", "members/n1/peer-ca.pem"));
     }
 
     [Theory]
@@ -99,6 +104,22 @@ public sealed class CertRenewalTests : IDisposable
         Assert.Equal(next, _certs.Read("members/n2/client-ca.pem"));
         Assert.True(_certs.IsTrusted("clients/alice/client.pem", "members/n2/client-ca.pem"));
         Assert.True(_certs.IsTrusted("members/n2/server.pem", "clients/alice/client-ca.pem"));
+    }
+
+    [Fact]
+    public async Task A_client_whose_folder_is_deleted_gets_new_keys_under_its_name()
+    {
+        await CreateAsync();
+        var old = _certs.Certificate("clients/alice/client.pem");
+        await _certs.AssertRefusedAsync(
+            $"{_certs.PathOf("clients/alice")} exists. Renew it with \"cert renew\", or delete", "add-client", "alice");
+
+        Directory.Delete(_certs.PathOf("clients/alice"), recursive: true);
+        await _certs.RunAsync("add-client", "alice");
+
+        Assert.Equal(old.Subject, _certs.Certificate("clients/alice/client.pem").Subject);
+        Assert.NotEqual(old.GetPublicKeyString(), _certs.Certificate("clients/alice/client.pem").GetPublicKeyString());
+        Assert.True(_certs.IsTrusted("clients/alice/client.pem", "members/n1/client-ca.pem"));
     }
 
     [Fact]

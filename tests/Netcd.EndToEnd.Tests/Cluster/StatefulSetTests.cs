@@ -13,6 +13,18 @@ public sealed class StatefulSetTests
     [Fact]
     public Task Copied_volumes_wait_and_become_a_cluster_whose_survivor_can_restart() => RunAsync("copy_and_survive");
 
+    [Fact]
+    [Trait("Runs", "Release")]
+    public Task TLS_is_turned_on_beside_a_member_that_is_no_pod_and_stays_on() => RunAsync("keep_tls_on");
+
+    [Fact]
+    [Trait("Runs", "Release")]
+    public Task Pods_without_data_found_a_cluster_from_a_snapshot_and_from_its_backup() => RunAsync("found_from_copies");
+
+    [Fact]
+    [Trait("Runs", "Release")]
+    public Task Pods_that_doubt_the_other_volumes_go_on_as_they_advise() => RunAsync("settle_doubts");
+
     private static async Task RunAsync(string scenario)
     {
         using var folder = new CertificateFolder();

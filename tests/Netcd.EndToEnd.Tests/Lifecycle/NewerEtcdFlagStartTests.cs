@@ -99,6 +99,11 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
         Assert.Contains("detected disallowed custom content in v2store", refused.Errors, StringComparison.Ordinal);
         Assert.Equal(404, (await server.GetAsync("/v2/keys/kept")).Status);
 
+        Assert.Contains("to read or delete it, give not-yet", refused.Errors, StringComparison.Ordinal);
+        await server.StopAsync();
+        using var serving = await ServerProcess.StartAsync(TestServers.Netcd, options with { Extra = ["--v2-deprecation=not-yet"] });
+        Assert.Equal(200, (await serving.GetAsync("/v2/keys/kept")).Status);
+
         static bool HasKey(string file)
         {
             try

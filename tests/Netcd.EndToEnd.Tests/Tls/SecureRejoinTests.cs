@@ -37,7 +37,7 @@ public sealed class SecureRejoinTests : IDisposable
         member.Launch();
         Assert.Equal(1, await member.WaitForExitAsync());
         Assert.Contains(
-            "returned 401, because authentication is enabled (give --rejoin-login-file with name:password of a user with the role root)",
+            "returned 401, because authentication is enabled (give --rejoin-login-file with name:password of a user with the role root,",
             member.Log, StringComparison.Ordinal);
 
         var login = _directory.Child("login");

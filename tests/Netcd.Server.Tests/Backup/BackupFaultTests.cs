@@ -493,6 +493,18 @@ public sealed class BackupFaultTests : IDisposable
 
         Assert.Equal(2, run.ReadSpans().Count);
         Assert.Equal(await run.DescribeAsync(), run.Restore(new(), run.ReadSpans()));
+
+        using var tiered = ArchiveStore.Open(run.Cluster.OptionsOf("a").Archive!, run.Cluster.Clock);
+        var refusal = Assert.ThrowsAny<IOException>(() => RestoreOldest());
+        Assert.Contains("move it to an online tier", refusal.Message, StringComparison.Ordinal);
+        run.IsCold = null;
+        Assert.Equal(2, RestoreOldest());
+
+        long RestoreOldest()
+        {
+            using var replay = ArchiveReplay.Open(tiered, run.ReadSpans()[0], new(), _directory.Path, static _ => { });
+            return replay.V3Store.CurrentRevision;
+        }
     }
 
     [Fact]

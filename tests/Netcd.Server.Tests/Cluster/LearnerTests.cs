@@ -279,7 +279,8 @@ public class LearnerTests
         await JoinAsync(cluster, "b", "a", "b");
         var second = AssertDone(await AddLearnerAsync(cluster, leader, "c"));
         await JoinAsync(cluster, "c", "a", "b", "c");
-        Assert.Equal(MembershipFailure.TooManyLearners, FailureOf(await AddLearnerAsync(cluster, leader, "d")));
+        var refused = Assert.IsType<MembershipResult.Failed>(await AddLearnerAsync(cluster, leader, "d"));
+        Assert.Equal(MembershipFailure.TooManyLearners, refused.Failure);
 
         var voter = AssertDone(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
         var joined = await JoinAsync(cluster, "d", "a", "b", "c", "d");
@@ -288,6 +289,13 @@ public class LearnerTests
 
         Assert.All(cluster.Members, member => Assert.Equal(
             new[] { first.Id, second.Id }.Order(), member.Cluster.Members.Values.Where(row => row.IsLearner).Select(row => row.Id)));
+
+        Assert.Contains("promote or remove one", refused.Explanation, StringComparison.Ordinal);
+        await cluster.PutAsync(leader, "/k", "x");
+        await cluster.TickAsync(5);
+        AssertDone(await PromoteAsync(cluster, leader, first));
+        AssertDone(await AddLearnerAsync(cluster, leader, "e"));
+        Assert.Equal("x", RunningCluster.Read(await JoinAsync(cluster, "e", "a", "b", "c", "d", "e"), "/k"));
     }
 
     [Fact]
@@ -301,6 +309,10 @@ public class LearnerTests
         var refused = Assert.IsType<MembershipResult.Failed>(await AddLearnerAsync(cluster, cluster["a"], "e"));
 
         Assert.StartsWith($"member {older} is down, or is netcd 0.1.0", refused.Explanation, StringComparison.Ordinal);
+
+        await cluster.RestartAsync("c");
+        await cluster.PublishedAsync();
+        AssertDone(await AddLearnerAsync(cluster, cluster["a"], "e"));
     }
 
     [Fact]
@@ -334,6 +346,47 @@ public class LearnerTests
     }
 
     [Fact]
+    public async Task Beside_an_etcd_that_allows_one_learner_the_removal_of_that_makes_room()
+    {
+        await using var cluster = await BootstrapWithStandbysAsync(learnersMax: 2, InitialMembers);
+        var (netcd, etcd) = (cluster["a"], cluster["c"]);
+        await cluster.PutAsync(netcd, "/k", "x");
+        var first = AssertDone(await AddLearnerAsync(cluster, netcd, "d"));
+        cluster.Network.IsEtcd = static url => url == RunningCluster.UrlOf("c");
+        cluster.Network.SetResponses(RunningCluster.UrlOf("c"), () => InquiryResponses.MembersOf(etcd), () => new("3.5.31", "3.4.0"));
+
+        var refused = Assert.IsType<MembershipResult.Failed>(await AddLearnerAsync(cluster, netcd, "e"));
+
+        Assert.EndsWith($"promote or remove {first.Id}", refused.Explanation, StringComparison.Ordinal);
+        AssertDone(await RemoveAsync(cluster, netcd, first.Id));
+        AssertDone(await AddLearnerAsync(cluster, netcd, "e"));
+        Assert.Equal("x", RunningCluster.Read(await JoinAsync(cluster, "e", "a", "b", "c", "e"), "/k"));
+    }
+
+    [Fact]
+    public async Task The_removal_of_a_voter_that_never_started_allows_further_changes()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(
+            static options => options with { Dialect = options.JoinsExisting ? null : Dialect.Etcd23 }, "a", "b");
+        var leader = await cluster.LeaderAsync();
+        var follower = cluster.Members.Single(member => member != leader);
+        await cluster.PutAsync(leader, "/k", "x");
+        await cluster.TickAsync(60);
+        var absent = AssertDone(await AddAsync(cluster, leader, "http://wrong:2380"));
+
+        var addition = Assert.IsType<MembershipResult.Failed>(await AddAsync(cluster, leader, RunningCluster.UrlOf("c")));
+        var removal = Assert.IsType<MembershipResult.Failed>(await RemoveAsync(cluster, leader, follower.Id));
+
+        Assert.EndsWith("start the members that were added before, or remove them", addition.Explanation, StringComparison.Ordinal);
+        Assert.EndsWith("start or remove those that did not", removal.Explanation, StringComparison.Ordinal);
+        AssertDone(await RemoveAsync(cluster, leader, absent.Id));
+        AssertDone(await AddAsync(cluster, leader, RunningCluster.UrlOf("c")));
+        var joined = await JoinAsync(cluster, "c", "a", "b", "c");
+        AssertDone(await RemoveAsync(cluster, leader, follower.Id));
+        Assert.Equal("x", RunningCluster.Read(joined, "/k"));
+    }
+
+    [Fact]
     public async Task A_learner_that_an_etcd_lists_as_a_voter_is_not_promoted()
     {
         await using var cluster = await RunningCluster.BootstrapAsync(
@@ -352,6 +405,21 @@ public class LearnerTests
 
         Assert.StartsWith($"member {etcd.Id} is an etcd that lists {standby.Id} as a voter", refused.Explanation, StringComparison.Ordinal);
         Assert.True(leader.Cluster.Members[standby.Id].IsLearner);
+
+        Assert.EndsWith("remove the learner and add it again as the only one", refused.Explanation, StringComparison.Ordinal);
+        await cluster.PutAsync(leader, "/k", "x");
+        await cluster.StopAsync("c");
+        AssertDone(await RemoveAsync(cluster, leader, standby.Id));
+        await cluster.TickAsync(10); // The new ID is derived from the second.
+        var again = AssertDone(await AddLearnerAsync(cluster, leader, "c"));
+        cluster.Network.SetResponses(
+            RunningCluster.UrlOf(etcd.Statistics.Self.Name),
+            () => InquiryResponses.MembersOf(etcd),
+            () => InquiryResponses.VersionOf(etcd));
+        cluster.PrepareDisk("c");
+        var joined = await JoinAsync(cluster, "c", "a", "b", "c");
+        Assert.False(AssertDone(await PromoteAsync(cluster, leader, again)).IsLearner);
+        Assert.Equal("x", RunningCluster.Read(joined, "/k"));
     }
 
     private static async Task<RunningCluster> BootstrapWithStandbysAsync(int learnersMax, params string[] names)
@@ -367,6 +435,9 @@ public class LearnerTests
 
     private static Task<MembershipResult> PromoteAsync(RunningCluster cluster, Member through, MemberRecord learner) =>
         cluster.TickUntilDoneAsync(through.Learners.PromoteAsync(learner.Id, isForwarded: false, CancellationToken.None));
+
+    private static Task<MembershipResult> RemoveAsync(RunningCluster cluster, Member through, MemberId id) =>
+        cluster.TickUntilDoneAsync(through.Changes.RemoveAsync(id, isForced: false, CancellationToken.None).AsTask());
 
     private static MembershipFailure FailureOf(MembershipResult result) => Assert.IsType<MembershipResult.Failed>(result).Failure;
 

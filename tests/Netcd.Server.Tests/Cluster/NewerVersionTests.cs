@@ -164,6 +164,12 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
         Assert.True(_log.Has("gets no entries and no snapshot: it is etcd 3.7.1"));
         Assert.Same(AnnouncedVersion.Etcd36, _cluster["a"].Version); // It is no upgrade to follow.
         await V3ReplicationTests.PutAsync(_cluster, _cluster["a"], "k", "v");
+
+        Assert.True(_log.Has("Remove it, or replace it by a netcd with --rejoin"));
+        await _cluster.StopAsync("c");
+        _etcds.Clear();
+        var netcd = await Rejoin.RunAsync(_cluster, "c");
+        Assert.Equal(("v", "v"), (RunningCluster.Read(netcd, "/k"), V3ReplicationTests.Read(netcd, "k")));
     }
 
     [Fact]

@@ -68,6 +68,12 @@ public sealed class RepairTests
         Assert.Contains("a quorum without it", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(segment, refusal.Message, StringComparison.Ordinal);
         Assert.True(cluster.DiskOf("a").FileExists(segment));
+
+        Assert.Contains("http://b:2380. Start those members. Then start this one again.", refusal.Message, StringComparison.Ordinal);
+        await cluster.RestartAsync("b");
+        var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.PublishedAsync();
+        Assert.Equal(Value, V3ReplicationTests.Read(member, "k"));
     }
 
     [Fact]

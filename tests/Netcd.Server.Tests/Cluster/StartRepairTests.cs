@@ -140,6 +140,74 @@ public sealed class StartRepairTests
     }
 
     [Fact]
+    public async Task An_older_copy_that_may_not_repair_itself_rejoins()
+    {
+        await using var cluster = await BootstrapAsync("a", "b", "c");
+        await LeadAsync(cluster, "b");
+        var older = cluster.DiskOf("a").Crash(CrashKind.KillProcess, seed: 1);
+        await PutAsync(cluster, "later");
+        await cluster.StopAsync("a");
+        Copy(older, cluster.DiskOf("a"), Snap);
+        Copy(older, cluster.DiskOf("a"), Wal);
+
+        var member = await cluster.StartAsync("a", static options => options with { Repairs = false });
+        await cluster.TickUntilAsync(() => member.Completion.IsCompleted, "the failure");
+
+        Assert.Matches("The leader has them. Move .* away, and start it with --rejoin", $"{member.Completion.Exception}");
+        await cluster.StopAsync("a");
+        Assert.Equal(ValueOf("later"), V3ReplicationTests.Read(await Rejoin.RunAsync(cluster, "a"), "later"));
+    }
+
+    [Fact]
+    public async Task A_member_whose_only_running_peer_is_far_behind_heals_once_the_other_runs()
+    {
+        await using var cluster = await BootstrapAsync("a", "b", "c");
+        await cluster.StopAsync("c");
+        foreach (var key in (string[])["three", "four", "five"])
+        {
+            await PutAsync(cluster, key);
+        }
+
+        await cluster.StopAsync("a");
+        await cluster.StopAsync("b");
+        SingleMember.Flip(cluster.DiskOf("a"), SegmentOf(cluster.DiskOf("a")), "three value");
+        var commit = (await cluster.RestartAsync("c")).Progress.AppliedIndex;
+        cluster.Network.StatusAt[RunningCluster.UrlOf("c")] =
+            Encoding.UTF8.GetBytes($$"""{"v3Revision":1,"v3AuthEnabled":false,"sendsRepairs":true,"commitIndex":{{commit}}}""");
+
+        await AssertRefusedAsync(cluster, "a", "too far behind. Start the others, even damaged ones. Then start this one again.");
+
+        await cluster.RestartAsync("b");
+        var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.PublishedAsync();
+        Assert.Equal(ValueOf("three"), V3ReplicationTests.Read(member, "three"));
+    }
+
+    [Fact]
+    public async Task A_member_that_has_given_up_its_log_goes_on_once_the_silent_voter_runs()
+    {
+        await using var cluster = await BootstrapAsync("a", "b", "c", "d", "e");
+        await LeadAsync(cluster, "c");
+        await StopWithNoteAsync(cluster, "a");
+        var silent = cluster["b"].Id;
+        cluster.Network.ShouldDrop = message => message.From == silent;
+        var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.StopAsync("b");
+        cluster.Network.ShouldDrop = static _ => false;
+        Assert.True(member.Repair.IsRepairing);
+
+        await cluster.TickUntilAsync(() => member.Completion.IsCompleted, "the failure");
+
+        Assert.Contains($"No response from {silent}: start them", $"{member.Completion.Exception}", StringComparison.Ordinal);
+        await cluster.StopAsync("a");
+        await cluster.RestartAsync("b");
+        member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.TickUntilAsync(() => !cluster.DiskOf("a").FileExists(Note), "the end of the repair");
+        await cluster.PublishedAsync();
+        Assert.Equal(ValueOf("two"), V3ReplicationTests.Read(member, "two"));
+    }
+
+    [Fact]
     public async Task The_only_member_with_the_newest_writes_says_how_to_keep_them_and_that_works()
     {
         await using var cluster = await BootstrapAsync("a", "b", "c");
@@ -170,6 +238,11 @@ public sealed class StartRepairTests
 
         var forced = await cluster.TickUntilDoneAsync(cluster.StartAsync("a", static options => options with { ForceNewCluster = true }));
         Assert.Equal(ValueOf("today"), V3ReplicationTests.Read(forced, "today"));
+        await cluster.PublishedAsync();
+        foreach (var name in images.Keys)
+        {
+            Assert.Equal(ValueOf("today"), V3ReplicationTests.Read(await Rejoin.RunAsync(cluster, name), "today"));
+        }
     }
 
     [Fact]

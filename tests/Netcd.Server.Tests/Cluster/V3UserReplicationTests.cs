@@ -5,6 +5,7 @@ using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Logging;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -37,6 +38,14 @@ public sealed class V3UserReplicationTests
     public async Task An_older_netcd_gets_no_snapshot_until_it_is_upgraded()
     {
         await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a", "b", "c");
+        var log = new RecordingLog();
+        cluster.Loggers = log;
+        foreach (var member in (string[])["a", "b", "c"])
+        {
+            await cluster.StopAsync(member);
+            await cluster.RestartAsync(member);
+        }
+
         var name = await LeaveFollowerBehindAsync(cluster);
         var currentStatus = cluster.Network.Status;
 
@@ -44,6 +53,7 @@ public sealed class V3UserReplicationTests
         await cluster.RestartAsync(name);
         await cluster.TickAsync(count: 30);
         Assert.Equal(0, cluster.Network.SnapshotCount);
+        Assert.True(log.Has("gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. Upgrade"), log.All);
 
         await cluster.StopAsync(name);
         await cluster.TickAsync(count: 2);

@@ -75,6 +75,9 @@ public sealed class SrvDiscoveryTests
         Assert.Contains("they lead to https://localhost:2380", otherScheme.Message, StringComparison.Ordinal);
         Assert.Contains("host n2.invalid of an SRV record does not resolve", unknown.Message, StringComparison.Ordinal);
         Assert.Contains("example.com has no SRV record", missing.Message, StringComparison.Ordinal);
+
+        var withoutRecord = await JoinAsync("", new() { ["_etcd-server._tcp.example.com"] = [("localhost", 2380)] });
+        Assert.Equal("a", Assert.Single(withoutRecord.InitialCluster).Name);
     }
 
     private static async Task<MemberOptions> JoinAsync(

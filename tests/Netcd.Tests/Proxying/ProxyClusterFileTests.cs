@@ -50,6 +50,8 @@ public sealed class ProxyClusterFileTests : IDisposable
         Assert.StartsWith(
             $"Data directory: {_file.FilePath} does not hold the peer URLs of a cluster: ", failure.Message, StringComparison.Ordinal);
         Assert.EndsWith(" Delete the file: the proxy then begins with --initial-cluster again.", failure.Message, StringComparison.Ordinal);
+        File.Delete(failure.Path);
+        Assert.Null(_file.Read());
     }
 
     [Theory]

@@ -85,7 +85,8 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"The disk of member {NameOf(member)} needs {seconds * 1000:0} ms per fsync on average",
-                "Writes wait for it unless a quorum is faster. Move the WAL to a faster or dedicated disk with --wal-dir.",
+                "Writes wait for it unless a quorum is faster. Stop it, move its member/wal to a faster or dedicated disk, and start it "
+                    + "with --wal-dir at that path.",
                 Alert.NetcdSlowDisk);
         }
 

@@ -13,7 +13,8 @@ namespace Netcd.Ctl.Tools.Recovery;
 internal static class RecoverCommand
 {
     private const string FlagNotes =
-        "With authentication on, --rejoin needs --rejoin-login-file, or a client certificate of root. It keeps the old data aside.\n"
+        "With authentication on, --rejoin needs --rejoin-login-file, or root's --client-cert-file and --client-key-file. It keeps the "
+        + "old data aside.\n"
         + "A member with --config-file ignores flags: put them into that file, as in \"force-new-cluster: true\".";
 
     public static async Task<int> RunAsync(Invocation call)

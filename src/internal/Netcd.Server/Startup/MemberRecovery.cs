@@ -35,7 +35,7 @@ internal static class MemberRecovery
                 Voters = [.. snapshot?.Voters ?? []],
                 Learners = [.. snapshot?.Learners ?? []],
             },
-            HardState = ValidateHardState(recovery, applied.ConsistentIndex),
+            HardState = RaiseCommit(recovery, applied.ConsistentIndex),
             Entries = recovery.Entries,
         };
         return (recovery.Metadata, state, applied);
@@ -60,20 +60,9 @@ internal static class MemberRecovery
         }
     }
 
-    /// <summary>Returns the hard state, whose commit index must lie between the snapshot and the end of the log.</summary>
-    private static HardState ValidateHardState(RecoveredState recovery, ulong backendIndex)
+    /// <summary>A snapshot or a backend proves that its entries were committed, even if a crash lost the hard state.</summary>
+    private static HardState RaiseCommit(RecoveredState recovery, ulong backendIndex) => recovery.State with
     {
-        var snapshot = recovery.Snapshot?.Id ?? EntryId.Zero;
-        var last = recovery.Entries.Count > 0 ? recovery.Entries[^1].Id : snapshot;
-        if (recovery.State.Commit > last.Index)
-        {
-            throw new MemberStartException(
-                $"state.commit {recovery.State.Commit} is out of range [{snapshot.Index}, {last.Index}]: the log in "
-                + "the data directory ends before entries that were committed. Files of the log are missing or were "
-                + "replaced; restore the whole data directory from a backup.");
-        }
-
-        // A snapshot or a backend proves that its entries were committed, even if a crash lost the hard state that recorded it.
-        return recovery.State with { Commit = Math.Max(recovery.State.Commit, Math.Max(snapshot.Index, backendIndex)) };
-    }
+        Commit = Math.Max(recovery.State.Commit, Math.Max(recovery.Snapshot?.Id.Index ?? 0, backendIndex)),
+    };
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Netcd.Raft;
-using Netcd.Server.Cluster;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Membership;

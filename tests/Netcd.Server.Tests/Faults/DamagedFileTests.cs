@@ -117,6 +117,11 @@ public class DamagedFileTests
 
         Assert.Contains("at byte", error.Message, StringComparison.Ordinal);
         OperatorMessageAssert.AssertComplete(error);
+
+        // A repair of other damage looks for peers in that snapshot.
+        disk.WriteAll("/data/member/snap/db", new byte[2 * PageBytes]);
+        OperatorMessageAssert.AssertComplete(await Assert.ThrowsAsync<DataDirectoryException>(
+            () => RunningMember.StartAsync(disk, history.Options with { Repairs = true })));
     }
 
     /// <summary>Returns the offsets to damage: both ends of the file, its page boundaries, and every byte of its last records.</summary>

@@ -8,8 +8,10 @@ using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
 using Netcd.Server.State;
+using Netcd.Store.V2.Persistence;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
@@ -44,7 +46,7 @@ internal sealed record RepairPeers(
     /// <summary>Returns the peer URLs of the other members, from the files if they name any member, or else from the flags.</summary>
     public static IReadOnlyList<string> ListUrls(Remains remains, MemberOptions options)
     {
-        var members = AppliedState.Load(remains.ReadSnapshotData(), readBackend: null).Cluster.View.Members.ToBuilder();
+        var members = ReadView(remains).Members.ToBuilder();
         foreach (var entry in remains.ConfChanges.Where(entry => entry.Index > (remains.Snapshot?.Id.Index ?? 0)))
         {
             var change = ConfChangeCodec.Decode(entry.Data.Span);
@@ -61,6 +63,19 @@ internal sealed record RepairPeers(
         var isNamed = members.Remove(remains.Identity?.Member ?? MemberId.None) && (members.Count > 0 || remains.Snapshot is not null);
         var initial = options.InitialCluster.Where(other => !isNamed && other.Name != options.Name);
         return [.. members.Values.SelectMany(static other => other.PeerUrls).Union(initial.SelectMany(static other => other.PeerUrls))];
+    }
+
+    /// <summary>Returns the cluster as the snapshot has it. One that holds no store says nothing, like one that is damaged.</summary>
+    public static ClusterView ReadView(Remains remains)
+    {
+        try
+        {
+            return AppliedState.Load(remains.ReadSnapshotData(), readBackend: null).Cluster.View;
+        }
+        catch (Exception malformed) when (malformed is V2StoreFormatException or MemberStartException)
+        {
+            return ClusterView.Empty;
+        }
     }
 
     /// <summary>Whether a stopped member has or had peers. A single one is left as it is, for its operator.</summary>

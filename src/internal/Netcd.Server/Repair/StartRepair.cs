@@ -7,7 +7,6 @@ using Netcd.Raft.Log;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
-using Netcd.Server.State;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Repair;
@@ -192,7 +191,7 @@ internal sealed class StartRepair(
 
     private LogPatch? BeginLogPatch(Remains remains, SoundTail tail)
     {
-        var hasMembers = AppliedState.Load(remains.ReadSnapshotData(), readBackend: null).Cluster.View.Features.StoresRaftState;
+        var hasMembers = RepairPeers.ReadView(remains).Features.StoresRaftState;
         var snapshot = remains.Snapshot;
         return LogPatch.Begin(tail, snapshot?.Id ?? EntryId.Zero, hasMembers ? snapshot : null, _pieces, 2 * options.Memory.ReplayBytesMax);
     }

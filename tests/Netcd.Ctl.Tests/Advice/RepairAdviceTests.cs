@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
+using Netcd.TestKit.Files;
 using static Netcd.Ctl.Tests.Advice.AdvisedCluster;
 
 namespace Netcd.Ctl.Tests.Advice;
@@ -45,10 +46,15 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         var advice = await _cluster.SucceedAsync("n1", $"recover {string.Join(' ', Three.Select(_cluster.PathOf))}");
 
         Read(advice, "(?s)copy is n2.*Restart the clients.*--rejoin-login-file, or root's --client-cert-file.*put them into that file");
-        await FollowAsync(advice);
+        Read(await FollowAsync(advice), "(?s)only with --force-new-cluster.*is ready to start.*Restart the clients");
         await _cluster.AssertStoredAsync(Three);
 
         Directory.Delete((await _cluster.AwaitLogAsync("n1", @"is kept in (\S+); delete it"))[0], recursive: true);
+        _cluster.Start("n1");
+        await _cluster.AssertStoredAsync("n1");
+
+        _cluster.KillAll();
+        _cluster.Set("n1", "--force-new-cluster=true"); // The steps have left nothing that excludes it.
         _cluster.Start("n1");
         await _cluster.AssertStoredAsync("n1");
     }
@@ -113,6 +119,87 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AssertStoredAsync("n3");
     }
 
+    [Fact]
+    [Trait("Runs", "Release")]
+    public async Task Recover_keeps_a_standby_a_learner()
+    {
+        await _cluster.BootstrapAsync(Three, "--standby-learners=true");
+        await _cluster.RemoveAsync("n3", through: "n1");
+        await _cluster.UntilAsync("n1", $"member add n3 --learner --peer-urls {_cluster.PeerUrlOf("n3")}", "ETCD_");
+        _cluster.Rejoin("n3", _cluster.UrlOf("n1"));
+        await _cluster.UntilAsync("n1", "member list", "started, n3,");
+        await _cluster.StoreAsync();
+        _cluster.KillAll();
+        CutLog("n2", "<first>");
+
+        await FollowAsync(await _cluster.SucceedAsync("n1", $"recover {string.Join(' ', Three.Select(_cluster.DataOf))}"));
+
+        await _cluster.AssertStoredAsync("n1", "n2");
+        Read(await _cluster.UntilAsync("n1", "member list", "started, n3,"), "started, n3, .*, true");
+    }
+
+    [Fact]
+    [Trait("Runs", "Release")]
+    public async Task Recover_asks_before_it_restores_a_newer_db_whose_log_has_lost_its_head()
+    {
+        string[] both = ["n1", "n2"];
+        await _cluster.BootstrapAsync(both);
+        _cluster.Kill("n2");
+        var stale = await _cluster.CopyAsync(_cluster.DataOf("n2"));
+        _cluster.Start("n2");
+        for (var count = 0; count < 20; count++)
+        {
+            await _cluster.UntilAsync("n1", $"put more {count}", "OK"); // More entries than the stale copy has.
+        }
+
+        await _cluster.StoreAsync();
+        _cluster.KillAll();
+        using (var segment = File.OpenWrite(_cluster.SegmentOf("n1")))
+        {
+            segment.Write(new byte[512]);
+        }
+
+        var recover = $"recover {_cluster.DataOf("n1")} {stale}";
+        var asked = await _cluster.RunAsync("n1", recover);
+        Assert.Equal(5, asked.ExitCode);
+        var advice = await _cluster.SucceedAsync("n1", $"{recover} {Read(asked.Output, "run this command again with (--from .*)")[0]}");
+
+        var restore = Read(advice, "(?s)ETCDCTL_API=3 netcdctl (.* --data-dir) NEW.*Move each voter's data directory")[0];
+        foreach (var name in both)
+        {
+            var own = restore.Replace("NAME", name, StringComparison.Ordinal)
+                .Replace("PEER-URL", _cluster.PeerUrlOf(name), StringComparison.Ordinal);
+            await _cluster.SucceedAsync(name, $"{own} {_cluster.PathOf(name)}", api: "3");
+        }
+
+        foreach (var name in both)
+        {
+            _cluster.MoveAway(_cluster.DataOf(name));
+            Directory.Move(_cluster.PathOf(name), _cluster.DataOf(name));
+            _cluster.Start(name);
+        }
+
+        await _cluster.AssertStoredAsync(both);
+    }
+
+    [Fact]
+    [Trait("Runs", "Release")]
+    public async Task Recover_advises_a_start_first_if_the_members_can_mend_each_other()
+    {
+        await FillAndKillAsync(Three);
+        FileText.Flip(_cluster.SegmentOf("n1"), "<first>");
+        FileText.Flip(_cluster.SegmentOf("n2"), "<first>");
+        var recover = $"recover {string.Join(' ', Three.Select(_cluster.DataOf))}";
+
+        var from = Read(await _cluster.SucceedAsync("n1", recover), @"(?s)Start all members.*If they still wait.*(--from \S+)")[0];
+
+        Array.ForEach(Three, name => _cluster.Start(name));
+        await _cluster.AssertStoredAsync(Three);
+        _cluster.KillAll();
+        await FollowAsync(await _cluster.SucceedAsync("n1", $"{recover} {from}"));
+        await _cluster.AssertStoredAsync(Three);
+    }
+
     private async Task FillAndKillAsync(string[] names)
     {
         await _cluster.BootstrapAsync(names);
@@ -120,8 +207,10 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         _cluster.KillAll();
     }
 
-    private async Task FollowAsync(string advice)
+    /// <returns>What the salvage has printed.</returns>
+    private async Task<string> FollowAsync(string advice)
     {
+        var notes = "";
         foreach (var step in Regex.Matches(advice, @"(?m)^  \d+\. (.*)$").Select(static match => match.Groups[1].Value))
         {
             switch (step.Split(' '))
@@ -131,7 +220,8 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
                     break;
                 case ["For", var name, "run:", "netcdctl", .. var command]:
                     var salvaged = await _cluster.RunAsync(name.TrimEnd(','), string.Join(' ', command));
-                    Read(salvaged.Errors + salvaged.Output, "(?s)only with --force-new-cluster.*is ready to start.*Restart the clients");
+                    Read(salvaged.Output, "is ready to start with --force-new-cluster");
+                    notes += salvaged.Errors + salvaged.Output;
                     break;
                 case ["Start", var name, .., "--force-new-cluster"]:
                     _cluster.Set(name, "--force-new-cluster=true");
@@ -145,11 +235,21 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
                 case ["Start", var name, .., "--rejoin", var url]:
                     _cluster.Rejoin(name, url);
                     break;
+                case ["When", "the", "voters", ..]:
+                    await _cluster.AssertStoredAsync("n1", "n2");
+                    await _cluster.UntilAsync("n1", Read(step, "run: netcdctl (.*)")[0], "ETCD_", api: "");
+                    break;
+                case ["When", "all", "are", "healthy,", "take", var flag, ..]:
+                    await Task.WhenAll(Three.Select(name => _cluster.UntilAsync(name, "get key --consistency s", "precious")));
+                    Array.ForEach(Three, name => _cluster.Set(name, flag));
+                    break;
                 default:
                     Assert.Fail($"cannot follow: {step}");
                     break;
             }
         }
+
+        return notes;
     }
 
     /// <summary>The disk drops the log from a value on. <c>db</c> shows that.</summary>

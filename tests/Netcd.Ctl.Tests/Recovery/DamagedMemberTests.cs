@@ -165,6 +165,12 @@ public sealed class DamagedMemberTests : IDisposable
                 refused.ExitCode != 0 && (refused.Output + refused.Errors).Contains("has not finished a repair", StringComparison.Ordinal),
                 $"{line}: {refused}");
         }
+
+        File.Delete(Db);
+        await File.WriteAllBytesAsync(Directory.GetFiles(Path.Combine(Data, "member", "wal"), "*.wal").Single(), new byte[512]);
+        var salvage = await RunAsync($"repair --salvage --without-peers --data-dir {Data}");
+        Assert.EndsWith("Nothing was changed.\n", salvage.Errors, StringComparison.Ordinal);
+        Assert.True(File.Exists(Path.Combine(Data, "member", "repair")));
     }
 
     [Fact]

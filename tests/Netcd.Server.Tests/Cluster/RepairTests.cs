@@ -322,8 +322,8 @@ public sealed class RepairTests
         var (disk, now) = (cluster.DiskOf("a"), cluster.Clock.GetUtcNow());
         disk.WriteAll($"{Backend}.damaged", "secret"u8);
         var repairs = new RepairFiles(disk, new DataDirectoryOptions { Path = "/data" });
-        repairs.ExpireAside(now); // No attempt says how old it is.
-        disk.WriteAll($"/data/member/repair-at-{now.AddDays(-7).ToUnixTimeMilliseconds()}", []);
+        repairs.ExpireAside(now.AddDays(-6)); // No attempt says how old it is.
+        Assert.False(RepairFiles.IsRecent(Assert.Single(repairs.ListAttempts()), now.AddDays(-6)));
         repairs.ExpireAside(now.AddHours(-1));
         repairs.Write(new RepairNote(RepairStage.FetchLog, Identity: null, PeerUrls: []));
         repairs.ExpireAside(now.AddDays(30));

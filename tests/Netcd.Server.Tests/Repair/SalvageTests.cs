@@ -254,6 +254,36 @@ public sealed class SalvageTests
         Assert.Contains("\"k7\"", Assert.Single(BackendCheck.Run(_files, Db)).Describe(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Of_an_unfinished_repair_the_side_with_more_entries_is_kept(bool isFetchedNewer)
+    {
+        await FillAndStopAsync(SingleMember.Options);
+        var older = ReadFiles();
+        await FillAndStopAsync(SingleMember.Options);
+        var newer = ReadFiles();
+        var last = new DirectoryReader(_files, Directory).Read().Content;
+        var repairs = new RepairFiles(_files, Directory);
+        repairs.Write(new RepairNote(RepairStage.FetchLog, last.Metadata, PeerUrls: []));
+        newer.ForEach(file => _files.DeleteFile(file.Path));
+        (isFetchedNewer ? older : newer).ForEach(file => _files.WriteAll(file.Path + ".damaged", file.Bytes));
+        (isFetchedNewer ? newer : older).ForEach(file => _files.WriteAll(file.Path, file.Bytes));
+
+        var preview = SalvagePreview.Read(_files, Directory, static founder => IdentityHash.OfCluster([founder]));
+        preview.Files.EndRepair();
+
+        Assert.Equal(last.LastIndex, preview.Log?.LastIndex);
+        Assert.Equal(last.LastIndex, new DirectoryReader(_files, Directory).Read().Content.LastIndex);
+
+        List<(string Path, byte[] Bytes)> ReadFiles() =>
+        [
+            .. from directory in (string[])[Wal, "/data/member/snap"]
+               from name in _files.List(directory)
+               select ($"{directory}/{name}", _files.ReadAll($"{directory}/{name}")),
+        ];
+    }
+
     private static (IReadOnlyList<string> Repaired, IReadOnlyList<SalvageLoss> Losses) Run(
         MemoryFileSystem files, Action<RecoveredState?> approve) => DirectorySalvage.Run(
         files, Directory, commitsAll: false, static founder => IdentityHash.OfCluster([founder]),

@@ -38,7 +38,7 @@ internal sealed class ArchiveSession : IDisposable
 
     /// <summary>Those that <c>--history</c> selects; at least one.</summary>
     public IReadOnlyList<IGrouping<string, BaseName>> Histories => AllHistories.Count == 0
-        ? throw ArchiveFlags.Error($"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}")
+        ? throw ArchiveFlags.Error(DescribeAbsence())
         : _call.Flags.Text("history") is not { Length: > 0 } wanted ? AllHistories
         : AllHistories.Where(history => history.Key.Equals(wanted, StringComparison.OrdinalIgnoreCase)).ToList() is [_] found ? found
         : throw ArchiveFlags.Error(
@@ -78,6 +78,8 @@ internal sealed class ArchiveSession : IDisposable
         : throw ArchiveFlags.Error(
             $"several clusters have written there. Choose with --history {string.Join(" or ", Histories.Select(static one => one.Key))}; "
             + "\"netcdctl archive list\" shows their times");
+
+    public string DescribeAbsence() => $"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}";
 
     public ArchiveReplay Replay(ArchiveSpan span, ArchiveMoment moment, string near)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
@@ -12,11 +13,6 @@ namespace Netcd.Ctl.Tools.Recovery;
 /// <summary>The <c>recover</c> command: compares what is left of a stopped cluster, and prints the way out. It changes nothing.</summary>
 internal static class RecoverCommand
 {
-    private const string FlagNotes =
-        "With authentication on, --rejoin needs --rejoin-login-file, or root's --client-cert-file and --client-key-file. It keeps the "
-        + "old data aside.\n"
-        + "A member with --config-file ignores flags: put them into that file, as in \"force-new-cluster: true\".";
-
     public static async Task<int> RunAsync(Invocation call)
     {
         var own = SourceDirectory.Optional(call, "data-dir") is null ? null : SourceDirectory.Of(call);
@@ -43,8 +39,9 @@ internal static class RecoverCommand
         var wanted = SourceDirectory.Optional(call, "from") is not { } name ? null
             : copies.Find(copy => copy.Name == name || copy.Member == name)
                 ?? throw Error($"--from must be one of {string.Join(", ", copies.Select(static copy => copy.Name))}");
-        Print(call, copies, new RecoveryPlan(copies, wanted), isWanted: wanted is not null);
-        return ExitCode.Success;
+        var plan = RecoveryPlan.Of(copies, wanted);
+        Print(call, plan);
+        return plan.Verdict is RecoveryVerdict.Choose or RecoveryVerdict.Fork ? ExitCode.ClusterNotHealthy : ExitCode.Success;
     }
 
     private static SurvivingCopy? Load(Invocation call, string path)
@@ -59,7 +56,8 @@ internal static class RecoverCommand
         try
         {
             using var report = File.OpenRead(path);
-            return SurvivingCopy.Parse(report) ?? throw Error($"{path} is no output of \"netcdctl recover --report\"");
+            var copy = SurvivingCopy.Parse(report) ?? throw Error($"{path} is no output of \"netcdctl recover --report\"");
+            return copy.Member == "" ? copy with { Name = path } : copy; // Each machine may have the same directory.
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -70,7 +68,7 @@ internal static class RecoverCommand
     /// <summary>A directory that is of no use must not hide the others.</summary>
     private static SurvivingCopy? Examine(Invocation call, DataDirectoryOptions options)
     {
-        var reason = "its intact part does not say whose it is.";
+        var reason = "its log does not say whose it is, and it has no intact db with data.";
         try
         {
             if (SurvivingCopy.Read(options) is { } copy)
@@ -89,12 +87,13 @@ internal static class RecoverCommand
 
     private static void RequireOneCluster(List<SurvivingCopy> copies)
     {
-        if (copies.DistinctBy(static copy => copy.Cluster).ToList() is [var one, var other, ..])
+        var named = copies.FindAll(static copy => copy.LoneBackend is null);
+        if (named.DistinctBy(static copy => copy.Cluster).ToList() is [var one, var other, ..])
         {
             throw Error($"{one.Name} is of cluster {one.Cluster}, and {other.Name} of {other.Cluster}. Leave out the wrong one");
         }
 
-        if (copies.GroupBy(static copy => copy.Member).FirstOrDefault(static same => same.Count() > 1) is { } twice)
+        if (named.GroupBy(static copy => copy.Member).FirstOrDefault(static same => same.Count() > 1) is { } twice)
         {
             throw Error($"member {twice.First().Name} is given twice. Leave out one copy");
         }
@@ -103,6 +102,12 @@ internal static class RecoverCommand
     /// <summary>A forced cluster keeps its ID, so only the members know which timeline is theirs.</summary>
     private static int AddBackup(Invocation call, ArchiveSession session, List<SurvivingCopy> copies)
     {
+        if (copies.Count > 0 && session.AllHistories.Count == 0)
+        {
+            call.Console.Errors.WriteLine($"The backup is of no use: {session.DescribeAbsence()}.");
+            return ExitCode.Success;
+        }
+
         var known = copies.SelectMany(static copy => copy.Histories).ToList();
         var spans = copies.Count == 0 || call.Flags.IsGiven("history")
             ? session.ReadHistory()
@@ -120,13 +125,15 @@ internal static class RecoverCommand
         return ExitCode.Success;
     }
 
-    private static void Print(Invocation call, List<SurvivingCopy> copies, RecoveryPlan plan, bool isWanted)
+    private static void Print(Invocation call, RecoveryPlan plan)
     {
-        foreach (var copy in copies)
+        foreach (var copy in plan.Copies)
         {
             var state = !copy.IsDamaged ? "intact"
-                : $"damaged, has lost {(copy.LosesState ? "data in db and " : "")}{copy.DroppedEntries} entries";
-            var line = $"{copy.Name}: {state}; reaches entry {copy.Last.Index} of term {copy.Last.Term}, committed up to {copy.Commit}";
+                : copy.LoneBackend is not null ? "has only an intact db, of an unknown member"
+                : $"damaged, has lost {(copy.LosesState || copy.LostValues > 0 ? "data in db and " : "")}{copy.DroppedEntries} entries";
+            var term = copy.HasEntry(copy.Last.Index) ? $" of term {copy.Last.Term}" : "";
+            var line = $"{copy.Name}: {state}; reaches entry {copy.Last.Index}{term}, committed up to {copy.Commit}";
             ResultPrinter.Print(call, line, json =>
             {
                 json.WriteString("copy", copy.Name);
@@ -140,23 +147,25 @@ internal static class RecoverCommand
             from flag in (string[])["backup-url", "backup-key-file"]
             where SourceDirectory.Optional(call, flag) is not null
             select $"--{flag} {DamageAdvice.Quote(call.Flags.Text(flag))}");
-        backupFlags += call.Flags.Switch("include-deleted") ? " --include-deleted" : "";
-        List<string> losses = plan.NeedsOnlyStart ? [] : [.. plan.ListLosses()];
-        List<string> steps = [.. plan.ListSteps(backupFlags)];
+        var advice = new RecoveryAdvice(
+            plan, backupFlags + (call.Flags.Switch("include-deleted") ? " --include-deleted" : ""),
+            isEncrypted: SourceDirectory.Optional(call, "backup-key-file") is not null);
+        List<string> losses = [.. advice.ListLosses()];
+        List<string> steps = [.. advice.ListSteps()];
         string[] lines =
         [
             "",
-            plan.NeedsOnlyStart ? "A quorum is intact, and has all that these copies have committed."
-                : $"The {(isWanted ? "chosen" : "newest usable")} copy is {plan.Source.Name}. What may be lost:",
+            advice.Summary + (losses.Count == 0 ? "" : " What may be lost:"),
             .. losses.Select(static loss => $"  - {loss}."),
             "",
-            "Nothing was changed. To bring the cluster back:",
+            "Nothing was changed." + (steps.Count == 0 ? "" : " To bring the cluster back:"),
             .. steps.Select(static (step, position) => $"  {position + 1}. {step}"),
-            .. plan.NeedsOnlyStart || plan.Source.IsBackup ? [] : (string[])["", FlagNotes],
+            .. advice.Notes is { } notes ? (string[])["", notes] : [],
         ];
         ResultPrinter.Print(call, string.Join('\n', lines), json =>
         {
-            json.WriteString("source", plan.NeedsOnlyStart ? null : plan.Source.Name);
+            json.WriteString("verdict", JsonNamingPolicy.KebabCaseLower.ConvertName($"{plan.Verdict}"));
+            json.WriteString("source", plan.Verdict == RecoveryVerdict.Start ? null : plan.Source.Name);
             json.WriteTexts("losses", losses);
             json.WriteTexts("steps", steps);
         });

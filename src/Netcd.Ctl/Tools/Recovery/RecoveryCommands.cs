@@ -90,7 +90,7 @@ internal static class RecoveryCommands
                 WalDirectory,
                 new(FlagKind.Switch, "report", "only print what --data-dir has, for a run on another machine"),
                 .. ArchiveFlags.Source,
-                new(FlagKind.Text, "from", "the copy to go on from instead of the newest: a member's name, or backup"),
+                new(FlagKind.Text, "from", "the copy to go on from, even if another has more: a member's name, or backup"),
             ],
             Run = RecoverCommand.RunAsync,
         },

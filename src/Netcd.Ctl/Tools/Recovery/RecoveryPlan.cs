@@ -1,82 +1,67 @@
 using Netcd.Raft;
-using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Recovery;
 
-/// <summary>Chooses the copy from which a stopped cluster goes on, and words what that costs and takes. It reads nothing.</summary>
-/// <param name="copies">At least one, all of one cluster.</param>
-/// <param name="wanted">The copy that the operator has chosen, or null.</param>
-internal sealed class RecoveryPlan(IReadOnlyList<SurvivingCopy> copies, SurvivingCopy? wanted)
+/// <summary>How a stopped cluster goes on.</summary>
+internal enum RecoveryVerdict
 {
-    /// <summary>A loss in <c>db</c> may be of any age, so it weighs more than the last entries.</summary>
-    public SurvivingCopy Source { get; } = wanted ?? copies
-        .OrderBy(static copy => copy.LosesState)
-        .ThenBy(copy => copies.Any(copy.Contradicts))
-        .ThenByDescending(static copy => copy.Last.Index - copy.DroppedEntries)
-        .ThenByDescending(static copy => copy.Last.Term)
-        .ThenBy(static copy => copy.IsDamaged)
-        .ThenBy(static copy => copy.IsBackup)
-        .First();
+    /// <summary>A quorum is intact, and cannot elect a leader that lacks a committed entry.</summary>
+    Start,
 
-    /// <summary>Whether the intact voters are a quorum, and cannot elect a leader that lacks a committed entry.</summary>
-    public bool NeedsOnlyStart
+    /// <summary>The same holds once the members have repaired each other, which they may.</summary>
+    TryStart,
+
+    /// <summary>From the source, which lacks nothing that another copy has committed, or which the operator has chosen.</summary>
+    Rebuild,
+
+    /// <summary>Each copy may lack something that another one has committed, so the operator must choose.</summary>
+    Choose,
+
+    /// <summary>Two copies have committed different entries, so the operator must choose a side.</summary>
+    Fork,
+}
+
+/// <summary>Decides how a stopped cluster goes on, and from which copy. It reads nothing.</summary>
+/// <param name="Verdict">How.</param>
+/// <param name="Source">The copy that the operator has chosen, or else the one that loses least.</param>
+/// <param name="Copies">All copies.</param>
+/// <param name="Members">The cluster's members, as far as a copy lists them.</param>
+internal sealed record RecoveryPlan(
+    RecoveryVerdict Verdict, SurvivingCopy Source, IReadOnlyList<SurvivingCopy> Copies, IReadOnlyList<CopyMember> Members)
+{
+    /// <param name="copies">At least one, all of one cluster.</param>
+    /// <param name="wanted">The copy that the operator has chosen, or null.</param>
+    public static RecoveryPlan Of(IReadOnlyList<SurvivingCopy> copies, SurvivingCopy? wanted)
     {
-        get
-        {
-            var voters = Members.Where(static member => member.IsVoter).Select(static member => member.Id).ToList();
-            var intact = copies.Where(copy => !copy.IsDamaged && voters.Contains(copy.Member)).ToList();
-            var quorum = Majority.Of(voters.Count);
-            return wanted is null && intact.Count >= quorum && copies.All(other => intact.Count(copy => copy.Lacks(other)) < quorum);
-        }
-    }
+        List<SurvivingCopy> ranked =
+        [
+            .. copies.OrderBy(static copy => copy.LosesState)
+                .ThenBy(copy => copies.Max(other => CopyComparison.Of(copy, other).Missing) + copy.LostValues)
+                .ThenBy(static copy => copy.LoneBackend is not null)
+                .ThenByDescending(static copy => copy.Last.Term) // Raft §5.4.1. A lost leader may have acknowledged uncommitted entries.
+                .ThenByDescending(static copy => copy.Last.Index)
+                .ThenBy(static copy => copy.DroppedEntries)
+                .ThenBy(static copy => copy.IsDamaged)
+                .ThenBy(static copy => copy.IsBackup)
+                .ThenBy(static copy => copy.Members.Any(member => member.Id == copy.Member && !member.IsVoter)),
+        ];
+        var source = wanted ?? ranked[0];
+        var members = ranked.Prepend(source).FirstOrDefault(static copy => copy.Members.Count > 0)?.Members ?? [];
+        var voters = ranked.FindAll(copy => members.Any(member => member.IsVoter && member.Id == copy.Member));
+        var intact = voters.FindAll(static copy => !copy.IsDamaged);
+        var quorum = Majority.Of(members.Count(static member => member.IsVoter));
+        var losesWrites = copies.Any(other => Lacks(source, other)) || (copies.Count > 1 && (source.LosesState || source.LostValues > 0));
+        var verdict = wanted is not null ? RecoveryVerdict.Rebuild
+            : copies.Any(copy => copies.Any(other => CopyComparison.Of(copy, other).IsFork)) ? RecoveryVerdict.Fork
+            : ElectSafely(intact) ? RecoveryVerdict.Start
+            : ElectSafely(voters.FindAll(static copy => copy.HasLogEnd)) && (losesWrites || intact.Count > 0) ? RecoveryVerdict.TryStart
+            : losesWrites ? RecoveryVerdict.Choose
+            : RecoveryVerdict.Rebuild;
+        return new RecoveryPlan(verdict, verdict == RecoveryVerdict.Start ? intact[0] : source, copies, members);
 
-    private IReadOnlyList<CopyMember> Members =>
-        (Source.IsBackup ? copies.Where(static copy => !copy.IsBackup).MaxBy(static copy => copy.Commit) : Source)?.Members ?? [];
+        bool ElectSafely(List<SurvivingCopy> voting) => voting.Count >= quorum
+            && copies.All(other => voting.Count(copy => Lacks(copy, other)) < quorum && voting.Exists(copy => !Lacks(copy, other)));
 
-    public IEnumerable<string> ListLosses() =>
-    [
-        .. Source.Losses,
-        .. from other in copies
-           where other != Source && Source.Lacks(other)
-           select $"{other.Name} has committed entries up to {other.Commit} that {Source.Name} lacks. To go on from that copy instead, "
-               + $"add --from {DamageAdvice.Quote(other.Name)}",
-        .. from member in Members
-           where copies.All(copy => copy.Member != member.Id)
-           select $"{member.Name} may have newer writes: no usable copy of it was given",
-        "the last writes, if every disk that has confirmed them is lost or has dropped them. Restart the clients that cache keys",
-    ];
-
-    /// <param name="backupFlags">The flags that name the backup.</param>
-    public IEnumerable<string> ListSteps(string backupFlags)
-    {
-        if (NeedsOnlyStart)
-        {
-            yield return "Start all members with their usual flags. The damaged ones repair themselves. Remove one that is lost for good.";
-            yield break;
-        }
-
-        yield return "Stop all members. If any has taken writes meanwhile, run this command again.";
-        if (Source.IsBackup)
-        {
-            var cluster = string.Join(',', Members.SelectMany(static member => member.PeerUrls.Select(url => $"{member.Name}={url}")));
-            yield return $"Run this, and do what it says: netcdctl restore {backupFlags} --history {Source.Histories[0]} --initial-cluster "
-                + $"{(cluster is "" ? "NAME=PEER-URL,..." : DamageAdvice.Quote(cluster))} --output-dir recovered";
-            yield break;
-        }
-
-        // --force-new-cluster alone would drop the entries after the commit index, which the leader may have acknowledged.
-        if (Source.IsDamaged || Source.Commit < Source.Last.Index)
-        {
-            var salvage = DamageAdvice.SalvageCommand(Source.DataDirectory!, Source.WalDirectory); // Only the backup has none.
-            yield return $"For {Source.Name}, run: {salvage} --without-peers";
-        }
-
-        yield return $"Start {Source.Name} with its usual flags and: --force-new-cluster";
-        yield return $"Once {Source.Name} is healthy, restart it without that flag.";
-        var url = Members.First(member => member.Id == Source.Member).ClientUrls is [var first, ..] ? first : "ITS-CLIENT-URL";
-        foreach (var other in Members.Where(member => member.Id != Source.Member))
-        {
-            yield return $"Start {other.Name} with its usual flags and: --rejoin {url}";
-        }
+        static bool Lacks(SurvivingCopy copy, SurvivingCopy other) => CopyComparison.Of(copy, other).Missing > 0;
     }
 }

@@ -2,6 +2,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Reading;
+using Netcd.Disk.Repair;
 using Netcd.Disk.Salvage;
 using Netcd.Server.Cluster;
 using Netcd.Server.Startup;
@@ -17,17 +18,20 @@ internal static class SalvageCommand
     {
         var hasPeers = false;
         var withoutPeers = call.Flags.Switch("without-peers");
-        if (withoutPeers && new DirectoryBeforeRepair(SourceDirectory.Files, options) is { HasUnfinishedRepair: true } before)
+        var endsRepair = withoutPeers && new RepairFiles(SourceDirectory.Files, options).IsUnfinished;
+        if (endsRepair)
         {
-            before.UndoRepair();
-            call.Console.Errors.WriteLine("The unfinished repair is undone. Start this member only with --force-new-cluster.");
+            var preview = SalvagePreview.Read(SourceDirectory.Files, options, static founder => IdentityHash.OfCluster([founder]));
+            hasPeers = Approve(call, preview.Backend, preview.Log);
+            preview.Files.EndRepair();
+            call.Console.Errors.WriteLine("The unfinished repair is given up. Start this member only with --force-new-cluster.");
         }
 
         var (repaired, losses) = DirectorySalvage.Run(
             SourceDirectory.Files, options, commitsAll: withoutPeers, static founder => IdentityHash.OfCluster([founder]),
             static log => LogFolding.Fold(log, DateTimeOffset.UtcNow),
-            log => hasPeers = Approve(call, options, log));
-        if (repaired.Count == 0)
+            log => hasPeers = Approve(call, new DirectoryReader(SourceDirectory.Files, options).Backend, log));
+        if (repaired.Count == 0 && !endsRepair)
         {
             return false;
         }
@@ -45,8 +49,9 @@ internal static class SalvageCommand
             });
         }
 
-        var result = $"Repaired {string.Join(" and ", repaired)}{(losses.Count == 0 ? " without a loss" : "")}. "
-            + $"The old files are kept as *.broken. {options.Path} is ready to start{(hasPeers ? " with --force-new-cluster" : "")}."
+        var done = $"Repaired {string.Join(" and ", repaired)}{(losses.Count == 0 ? " without a loss" : "")}. "
+            + "The old files are kept as *.broken. ";
+        var result = $"{(repaired.Count == 0 ? "" : done)}{options.Path} is ready to start{(hasPeers ? " with --force-new-cluster" : "")}."
             + (losses.Count == 0 ? "" : " Restart the clients that cache keys.");
         ResultPrinter.Print(call, result, json =>
         {
@@ -60,12 +65,11 @@ internal static class SalvageCommand
 
     /// <summary>A member that has dropped data must not meet its peers again: it would differ from them.</summary>
     /// <returns>Whether the member has peers.</returns>
-    private static bool Approve(Invocation call, DataDirectoryOptions options, RecoveredState? log)
+    private static bool Approve(Invocation call, string backend, RecoveredState? log)
     {
         var membership = log is null ? null : StoredMembership.Of(log);
         if (membership?.Self is null)
         {
-            var backend = new DirectoryReader(SourceDirectory.Files, options).Backend;
             throw Refusal("the sound part of the log does not have the member itself. Restore a backup. If db is whole, this saves the v3 "
                 + $"keys: ETCDCTL_API=3 netcdctl snapshot restore {backend} --skip-hash-check --data-dir NEW");
         }

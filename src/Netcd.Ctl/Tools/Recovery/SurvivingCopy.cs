@@ -10,74 +10,122 @@ using Netcd.Server.Cluster;
 namespace Netcd.Ctl.Tools.Recovery;
 
 /// <summary>What a member's directory or the backup still has. As JSON, it is the report of <c>recover --report</c>.</summary>
-/// <param name="Name">That of the member, or <c>backup</c>.</param>
-/// <param name="Member">The member's ID; empty for the backup.</param>
-/// <param name="Cluster">The cluster's ID.</param>
+/// <param name="Name">That of the member, <c>backup</c>, or the path of a directory that does not name its member.</param>
+/// <param name="Member">The member's ID; empty if there is none, or if it is lost.</param>
+/// <param name="Cluster">The cluster's ID; empty if it is lost.</param>
 /// <param name="Commit">The last index that it knows to be committed.</param>
-/// <param name="TermEnds">Its snapshot, and then its last entry of each term.</param>
+/// <param name="Runs">The last entry of its snapshot, and then the entries that it has. Lost ones are left out.</param>
 /// <param name="Members">The members that it lists.</param>
 /// <param name="Histories">The cluster's timelines in the backup.</param>
 /// <param name="Losses">What a salvage would drop.</param>
 internal sealed record SurvivingCopy(
-    string Name, string Member, string Cluster, ulong Commit, IReadOnlyList<EntryId> TermEnds, IReadOnlyList<CopyMember> Members,
+    string Name, string Member, string Cluster, ulong Commit, IReadOnlyList<EntryRun> Runs, IReadOnlyList<CopyMember> Members,
     IReadOnlyList<string> Histories, IReadOnlyList<string> Losses)
 {
+    /// <summary>Null for the backup.</summary>
     public string? DataDirectory { get; init; }
 
     public string? WalDirectory { get; init; }
 
+    /// <summary>The path of an intact <c>db</c> whose log is of no use; otherwise null.</summary>
+    public string? LoneBackend { get; init; }
+
     /// <inheritdoc cref="SalvagePreview.IsDamaged"/>
     public bool IsDamaged { get; init; }
 
-    /// <inheritdoc cref="SalvagePreview.LosesState"/>
+    /// <summary>Whether it knows nothing to be lost from the end of its log, so that it may vote after a repair by pieces.</summary>
+    public bool HasLogEnd { get; init; }
+
+    /// <summary>Whether the log goes on after its own commit index, even if <c>db</c> has those entries.</summary>
+    public bool HasUncommittedEntries { get; init; }
+
+    /// <summary>The last entry whose v3 write <c>db</c> includes.</summary>
+    public ulong BackendIndex { get; init; }
+
+    /// <summary>No later entry changes a v2 key or a member, which <c>db</c> would not bring back.</summary>
+    public ulong LastV2Write { get; init; }
+
+    /// <summary>How many single values <c>db</c> has lost.</summary>
+    public ulong LostValues { get; init; }
+
+    /// <summary>Whether <c>db</c> has lost more than single values, and nothing tells how much.</summary>
     public bool LosesState { get; init; }
 
-    /// <summary>How many entries before its last it has lost.</summary>
-    public ulong DroppedEntries { get; init; }
+    [JsonIgnore]
+    public bool IsBackup => DataDirectory is null;
+
+    /// <summary>Its last entry. If that is lost, the term is a lower bound.</summary>
+    [JsonIgnore]
+    public EntryId Last => new(Runs[^1].Term, Math.Max(Runs[^1].Last, Commit));
 
     [JsonIgnore]
-    public bool IsBackup => Member == "";
+    public ulong DroppedEntries => Runs.Skip(1).Aggregate(Last.Index - Runs[0].Last, static (rest, run) => rest - run.Count);
 
-    [JsonIgnore]
-    public EntryId Last => TermEnds[^1];
-
-    /// <summary>Returns null if the intact part of the directory does not say whose it is.</summary>
+    /// <summary>Returns null if the directory has neither a log that names its member nor an intact <c>db</c>.</summary>
     public static SurvivingCopy? Read(DataDirectoryOptions options)
     {
         var files = SourceDirectory.Files;
         var preview = SalvagePreview.Read(files, options, static member => IdentityHash.OfCluster([member]));
-        var members = preview is null ? null : LogReplay.ReadMembers(preview.Log).Members;
-        if (preview is not { Log: var log } || members?.GetValueOrDefault(log.Metadata.Member) is not { } self)
-        {
-            return null;
-        }
-
-        return new SurvivingCopy(
-            CopyMember.Of(self).Name, $"{self.Id}", $"{log.Metadata.Cluster}", log.State.Commit,
-            [log.Snapshot?.Id ?? EntryId.Zero, .. log.Entries.GroupBy(static entry => entry.Term, static (_, term) => term.Last().Id)],
-            [.. members.Values.Select(CopyMember.Of).OrderBy(static member => member.Name, StringComparer.Ordinal)],
-            new BackupHistoryMarkers(files, options).ListOwn(),
-            [.. preview.Losses.Select(static loss => $"{Path.GetFileName(loss.File)}: {loss.Description}")])
+        var copy = new SurvivingCopy(
+            options.Path, Member: "", Cluster: "", preview.BackendIndex, [EntryRun.Of(EntryId.Zero)], Members: [],
+            new BackupHistoryMarkers(files, options).ListOwn(), ["its v2 keys, which only the log had"])
         {
             DataDirectory = Path.GetFullPath(options.Path),
             WalDirectory = options.WalPath is { } wal ? Path.GetFullPath(wal) : null,
+            IsDamaged = true,
+            BackendIndex = preview.BackendIndex,
+        };
+        var members = preview.Log is null ? null : LogReplay.ReadMembers(preview.Log).Members;
+        if (preview.Log is not { } log || members?.GetValueOrDefault(log.Metadata.Member) is not { } self)
+        {
+            return preview is { BackendLosses: null, BackendIndex: > 0 }
+                ? copy with { LoneBackend = Path.GetFullPath(preview.Backend) }
+                : null;
+        }
+
+        var start = log.Snapshot?.Id ?? EntryId.Zero;
+        var gaps = preview.Losses.Select(static loss => loss.Entries).Where(static gap => gap.Last > 0).ToList();
+        var entries = log.Entries.Where(entry => !gaps.Exists(gap => gap.First <= entry.Index && entry.Index <= gap.Last)).ToList();
+        var backendLosses = preview.BackendLosses ?? [];
+        return copy with
+        {
+            Name = CopyMember.Of(self).Name,
+            Member = $"{self.Id}",
+            Cluster = $"{log.Metadata.Cluster}",
+            Commit = Math.Max(log.State.Commit, Math.Max(start.Index, preview.BackendIndex)),
+            Runs =
+            [
+                EntryRun.Of(start),
+                .. entries.Select(static (entry, position) => (entry.Id, Lost: entry.Index - (ulong)position)).GroupBy(
+                    static entry => (entry.Id.Term, entry.Lost),
+                    static (key, run) => new EntryRun(key.Term, run.First().Id.Index, run.Last().Id.Index)),
+            ],
+            Members = [.. members.Values.Select(CopyMember.Of).OrderBy(static member => member.Name, StringComparer.Ordinal)],
+            Losses = [.. preview.Losses.Select(static loss => $"{Path.GetFileName(loss.File)}: {loss.Description}")],
             IsDamaged = preview.IsDamaged,
-            LosesState = preview.LosesState,
-            DroppedEntries = (ulong)preview.Losses.Sum(static loss => (long)loss.Entries),
+            HasLogEnd = !preview.Files.HasDroppedLog && gaps.TrueForAll(gap => gap.Last < log.LastIndex),
+            HasUncommittedEntries = log.State.Commit < log.LastIndex,
+            LastV2Write = entries.FindLast(LogReplay.ChangesV2Store)?.Index ?? start.Index,
+            LostValues = (ulong)backendLosses.Count(static loss => loss.Key is not null),
+            LosesState = backendLosses.Any(static loss => loss.Key is null),
         };
     }
 
     public static SurvivingCopy Of(ArchiveSpan span) => new(
-        "backup", Member: "", $"{span.Chain.Cluster:x}", span.Last.Id.Index, [span.Last.Id], Members: [], [span.Chain.HistoryId],
-        [$"the backup ends at {span.Last}"]);
+        "backup", Member: "", $"{span.Chain.Cluster:x}", span.Last.Id.Index, [EntryRun.Of(span.Last.Id)], Members: [],
+        [span.Chain.HistoryId], [$"the backup ends at {span.Last}"])
+    {
+        LastV2Write = span.Last.Id.Index,
+    };
 
     /// <summary>Returns null unless the bytes are a report.</summary>
     public static SurvivingCopy? Parse(Stream report)
     {
         try
         {
-            return JsonSerializer.Deserialize(report, CopyJson.Default.SurvivingCopy) is { TermEnds: [_, ..], DataDirectory: { } } copy
-                && copy.Members.Any(member => member?.Id == copy.Member) && copy.Members.All(static member => member is not null)
+            return JsonSerializer.Deserialize(report, CopyJson.Default.SurvivingCopy) is { Runs: [_, ..], IsBackup: false } copy
+                && copy.Members.All(static member => member is not null)
+                && (copy.LoneBackend is not null || copy.Members.Any(member => member.Id == copy.Member))
                 ? copy
                 : null;
         }
@@ -89,23 +137,32 @@ internal sealed record SurvivingCopy(
 
     public string ToReport() => JsonSerializer.Serialize(this, CopyJson.Default.SurvivingCopy);
 
-    /// <summary>Whether another copy has committed an entry that this one does not have.</summary>
-    public bool Lacks(SurvivingCopy other) => Last.Index < other.Commit || Contradicts(other);
+    /// <summary>Whether the log or the snapshot has all of an entry.</summary>
+    public bool HasEntry(ulong index) => index <= Runs[0].Last || Runs.Any(run => run.First <= index && index <= run.Last);
 
-    /// <summary>Whether it has another entry where a copy has committed one. The terms of dropped entries are only guesses.</summary>
-    public bool Contradicts(SurvivingCopy other) =>
-        DroppedEntries + other.DroppedEntries == 0 && TermAt(other.Commit) is { } own && other.TermAt(other.Commit) is { } theirs
-        && own != theirs;
+    public bool HasV3Write(ulong index) => index <= BackendIndex || HasEntry(index);
+}
 
-    private ulong? TermAt(ulong index) =>
-        index < TermEnds[0].Index || index > Last.Index ? null : TermEnds.First(end => end.Index >= index).Term;
+/// <summary>Consecutive entries of one term.</summary>
+internal readonly record struct EntryRun(ulong Term, ulong First, ulong Last)
+{
+    [JsonIgnore]
+    public ulong Count => Last - First + 1;
+
+    public static EntryRun Of(EntryId entry) => new(entry.Term, Math.Max(entry.Index, 1), entry.Index);
 }
 
 /// <summary>A member, as a copy lists it.</summary>
 internal sealed record CopyMember(string Id, string Name, bool IsVoter, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls)
 {
+    /// <summary>Whether it is a learner that is meant to stay one.</summary>
+    public bool IsStandby { get; init; }
+
     public static CopyMember Of(MemberRecord member) =>
-        new($"{member.Id}", member.Name is "" ? $"{member.Id}" : member.Name, !member.IsLearner, member.PeerUrls, member.ClientUrls);
+        new($"{member.Id}", member.Name is "" ? $"{member.Id}" : member.Name, !member.IsLearner, member.PeerUrls, member.ClientUrls)
+        {
+            IsStandby = member.IsLearner && !AutoPromotionMark.IsOn(member.Id),
+        };
 }
 
 [JsonSourceGenerationOptions(

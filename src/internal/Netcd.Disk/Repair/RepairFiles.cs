@@ -88,7 +88,18 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
     /// <summary>Deletes the files that are set aside, once their repair is finished and a week old.</summary>
     public void ExpireAside(DateTimeOffset now)
     {
-        if (!IsUnfinished && ListAttempts() is [_, ..] attempts && !attempts.Any(then => IsWithin(AsideAgeMax, then, now)))
+        if (IsUnfinished || ListAside().Count == 0)
+        {
+            return;
+        }
+
+        var attempts = ListAttempts();
+        if (attempts.Count == 0)
+        {
+            // The operator has deleted the attempts. This one dates the files, and is too old to count.
+            AttemptAt(now.AddDays(-1).ToUnixTimeMilliseconds()).Set(value: true);
+        }
+        else if (!attempts.Any(then => IsWithin(AsideAgeMax, then, now)))
         {
             DeleteAside();
         }

@@ -8,6 +8,6 @@ public sealed record SalvageLoss(string File, string Description)
     /// <summary>The v3 key, if it is about one.</summary>
     public byte[]? Key { get; init; }
 
-    /// <summary>How many entries of the log it is about.</summary>
-    public ulong Entries { get; init; }
+    /// <summary>The entries of the log that it is about; zeros if none.</summary>
+    public (ulong First, ulong Last) Entries { get; init; }
 }

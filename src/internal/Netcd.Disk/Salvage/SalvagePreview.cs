@@ -1,24 +1,46 @@
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
+using Netcd.Disk.Repair;
 using Netcd.Raft;
 
 namespace Netcd.Disk.Salvage;
 
 /// <summary>What a salvage would keep of a data directory.</summary>
-/// <param name="Log">The log, with an empty entry for each that is lost.</param>
-/// <param name="IsDamaged">Whether the member cannot start without a repair or a salvage.</param>
-/// <param name="LosesState">Whether <c>db</c> has lost something that the log does not bring back, which may be of any age.</param>
+/// <param name="Files">The side of an unfinished repair that has more.</param>
+/// <param name="Log">The log, with an empty entry for each that is lost; null if none can be made.</param>
+/// <param name="Backend">Where <c>db</c> is now.</param>
+/// <param name="BackendIndex">The last entry that <c>db</c> includes.</param>
 /// <param name="Losses">All that would be dropped.</param>
-public sealed record SalvagePreview(RecoveredState Log, bool IsDamaged, bool LosesState, IReadOnlyList<SalvageLoss> Losses)
+public sealed record SalvagePreview(
+    DirectoryWithoutRepair Files, RecoveredState? Log, string Backend, ulong BackendIndex, IReadOnlyList<SalvageLoss> Losses)
 {
-    /// <summary>Reads the whole directory, and neither locks nor changes it. Returns null if no log can be made.</summary>
-    public static SalvagePreview? Read(IFileSystem fileSystem, DataDirectoryOptions options, Func<MemberId, ClusterId> clusterOf)
+    /// <summary>Whether the member cannot start without a repair or a salvage.</summary>
+    public bool IsDamaged { get; init; }
+
+    /// <summary>What <c>db</c> has lost and the log does not bring back, which may be of any age. Null if it needs no salvage.</summary>
+    public IReadOnlyList<SalvageLoss>? BackendLosses { get; init; }
+
+    /// <summary>Reads the whole directory, and neither locks nor changes it.</summary>
+    public static SalvagePreview Read(IFileSystem fileSystem, DataDirectoryOptions options, Func<MemberId, ClusterId> clusterOf)
     {
-        var files = new DirectoryBeforeRepair(fileSystem, options);
-        var path = new DirectoryReader(files, options).Backend;
-        using var file = files.FileExists(path) ? files.Open(path, FileOpenMode.Observe) : null;
-        var (log, wal, backend, _, losses) = DirectorySalvage.Plan(files, options, file, clusterOf);
-        var isDamaged = files.HasUnfinishedRepair || wal is not null || backend is not null;
-        return log is null ? null : new SalvagePreview(log, isDamaged, LosesState: backend is { Losses.Count: > 0 }, losses);
+        var old = ReadSide(keepsFetched: false);
+        return new RepairFiles(fileSystem, options).ReadNote() is { Stage: RepairStage.FetchLog }
+            && Damage.UnlessFound(() => ReadSide(keepsFetched: true)) is { Log: { } log, Losses: [] } fetched
+            && (log.LastIndex > (old.Log?.LastIndex ?? old.BackendIndex) || log.State.Commit > old.Log?.State.Commit)
+            ? fetched
+            : old;
+
+        SalvagePreview ReadSide(bool keepsFetched)
+        {
+            var files = new DirectoryWithoutRepair(fileSystem, options, keepsFetched);
+            var path = new DirectoryReader(files, options).Backend;
+            using var file = files.FileExists(path) ? files.Open(path, FileOpenMode.Observe) : null;
+            var plan = DirectorySalvage.Plan(files, options, file, clusterOf);
+            return new SalvagePreview(files, plan.Log, file?.Path ?? path, plan.Index, plan.Losses)
+            {
+                IsDamaged = files.HasUnfinishedRepair || plan.Wal is not null || plan.Backend is not null,
+                BackendLosses = plan.Backend?.Losses,
+            };
+        }
     }
 }

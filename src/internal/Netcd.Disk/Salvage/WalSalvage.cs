@@ -96,7 +96,7 @@ internal sealed class WalSalvage
                 var gap = last.Index + 2 == index ? $"entry {index - 1} is" : $"the entries {last.Index + 1} to {index - 1} are";
                 var effect = index - 1 <= backendIndex ? "v2 writes there are lost, and db has the v3 writes"
                     : "the writes there are lost, so later ones may get other revisions and results";
-                losses.Add(new SalvageLoss(_layout.Wal, $"{gap} dropped: {effect}") { Entries = index - 1 - last.Index });
+                losses.Add(new SalvageLoss(_layout.Wal, $"{gap} dropped: {effect}") { Entries = (last.Index + 1, index - 1) });
             }
 
             while (last.Index + 1 < index)

@@ -58,6 +58,10 @@ public sealed class LogReplay : IDisposable
     /// <summary>Returns the members at the end of a log, with the names and client URLs that they have published.</summary>
     public static ClusterView ReadMembers(RecoveredState content) => RunWithoutV3(content, nowNs: 0).Cluster.View;
 
+    /// <summary>Whether an entry may change a v2 key or a member.</summary>
+    public static bool ChangesV2Store(Entry entry) =>
+        entry.Type == EntryType.ConfChange || DecodedEntry.Of(entry) is not { V2: null, Cluster: null };
+
     private static AppliedState RunWithoutV3(RecoveredState content, long nowNs)
     {
         using var replay = new LogReplay(

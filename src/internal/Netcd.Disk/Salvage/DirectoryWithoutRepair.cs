@@ -4,8 +4,8 @@ using Netcd.Disk.Segments;
 
 namespace Netcd.Disk.Salvage;
 
-/// <summary>A read-only view of a data directory as it was before its unfinished repair. Without one, it is as it is.</summary>
-public sealed class DirectoryBeforeRepair : IFileSystem
+/// <summary>A read-only view of a data directory without its unfinished repair, if it has one.</summary>
+public sealed class DirectoryWithoutRepair : IFileSystem
 {
     private const string DisplacedSuffix = $".unfinished{SegmentSet.BrokenSuffix}";
 
@@ -15,12 +15,15 @@ public sealed class DirectoryBeforeRepair : IFileSystem
     private readonly Dictionary<string, string> _aside = []; // By the path that each had.
     private readonly List<string> _made = []; // By the repair.
 
-    public DirectoryBeforeRepair(IFileSystem files, DataDirectoryOptions options)
+    /// <param name="files">The file system.</param>
+    /// <param name="options">The directory.</param>
+    /// <param name="keepsFetched">Whether to show the files that the repair has fetched, instead of those that it has set aside.</param>
+    internal DirectoryWithoutRepair(IFileSystem files, DataDirectoryOptions options, bool keepsFetched)
     {
         _files = files;
         _repairs = new RepairFiles(files, options);
         _note = _repairs.ReadNote();
-        if (_note is null)
+        if (_note is null || keepsFetched)
         {
             return;
         }
@@ -39,9 +42,12 @@ public sealed class DirectoryBeforeRepair : IFileSystem
 
     public bool HasUnfinishedRepair => _note is not null;
 
+    /// <summary>Whether the member has given up its log, and so does not vote.</summary>
+    public bool HasDroppedLog => _note is { Stage: not RepairStage.FetchState };
+
     /// <summary>Makes the directory what this view shows, for a member whose peers are lost. It deletes only the note.</summary>
     /// <exception cref="DataDirectoryException">The directory is in use.</exception>
-    public void UndoRepair()
+    public void EndRepair()
     {
         if (_note is null)
         {
@@ -50,13 +56,13 @@ public sealed class DirectoryBeforeRepair : IFileSystem
 
         using var locked = _repairs.Lock();
         _made.ForEach(path => Move(path, path + DisplacedSuffix));
-        if (_note.Identity is not null)
+        if (_aside.Count > 0 && _note.Identity is not null)
         {
             _repairs.Write(_note with { Stage = RepairStage.DropLog }); // After a crash, no file in place counts as new.
         }
 
         _aside.ToList().ForEach(file => Move(file.Value, file.Key));
-        _repairs.Finish(RepairStage.DropLog);
+        _repairs.Finish(_aside.Count > 0 ? RepairStage.DropLog : _note.Stage);
     }
 
     public IFile Open(string path, FileOpenMode use) => _files.Open(_aside.GetValueOrDefault(path, path), FileOpenMode.Observe);

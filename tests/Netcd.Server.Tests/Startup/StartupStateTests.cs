@@ -93,6 +93,19 @@ public class StartupStateTests
     }
 
     [Fact]
+    public async Task Joining_asks_the_next_peer_if_one_has_not_applied_the_addition()
+    {
+        RemoteMember[] others = [Remote(2, "http://10.0.0.2:2380"), Remote(3, "http://10.0.0.3:2380")];
+        StubPeer("http://10.0.0.2:2380", "3.4.0", [.. others]);
+        StubPeer("http://10.0.0.3:2380", "3.4.0", [Remote(1, "http://10.0.0.1:2380"), .. others]);
+        var options = Options() with { InitialCluster = [.. Options().InitialCluster, InitialMemberOf("c", "http://10.0.0.3:2380")] };
+
+        var joined = await new ClusterJoiner(options, _network, NullLogger.Instance).DiscoverAsync(CancellationToken.None);
+
+        Assert.Equal(new MemberId(1), joined.Identity.Member);
+    }
+
+    [Fact]
     public async Task Joining_matches_a_name_with_its_address_although_they_sort_differently()
     {
         StubPeer("http://192.0.2.2:2380", "3.4.0", Remote(1, "http://localhost:2380"), Remote(2, "http://192.0.2.2:2380"));

@@ -37,15 +37,20 @@ internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inqui
     {
         var urls = options.InitialCluster.Where(founder => founder.Name != own.Name)
             .SelectMany(founder => founder.PeerUrls).Order(StringComparer.Ordinal).ToArray();
+        RemoteCluster? first = null;
         foreach (var url in urls)
         {
-            if (await inquiry.GetMembersAsync(url, Timeout, cancellationToken) is { } cluster)
+            // A peer that lags has not applied this member's addition yet.
+            var cluster = await inquiry.GetMembersAsync(url, Timeout, cancellationToken);
+            if (cluster is not null && cluster.Members.Length >= options.InitialCluster.Length)
             {
                 return cluster;
             }
+
+            first ??= cluster;
         }
 
-        throw new MemberStartException(
+        return first ?? throw new MemberStartException(
             "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given urls "
             + $"({string.Join(", ", urls)}); start the other members first, check that these URLs are right and can be "
             + "reached from here, or use --initial-cluster-state=new to bootstrap a new cluster");

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds in Release and runs the tests:
 #   eng/test.sh [options of dotnet test]            all but those of eng/release-check.sh; installs their tools, and starts the native file
-#   eng/test.sh --quick [options of dotnet test]    no whole servers, a tenth of the random inputs
+#   eng/test.sh --quick [options of dotnet test]    those that need only the SDK and are short; a tenth of the random inputs
 # The last line is the sum over all test projects: "total: N passed, M failed[, K skipped]".
 set -eu
 cd "$(dirname "$0")/.."
@@ -37,10 +37,11 @@ if [ "${1:-}" = --quick ]; then
     dotnet restore netcd.slnx --verbosity quiet
     compile dotnet build eng/tests.proj --configuration Release --no-restore --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
     step built
-    # Left out: whole servers, and crashes at each place of a file.
-    export NETCD_INPUTS_PERCENT=10
+    export NETCD_INPUTS_PERCENT=10 NETCD_ONLY_SDK=1
     run_tests 0 -maxcpucount:3 -p:Quick=true \
-        --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&Takes!=Long&Runs!=Release' "$@" || status=$?
+        --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&Takes!=Long&Runs!=Release&Needs!=etcd&Needs!=tools' "$@" || status=$?
+    step finished
+    eng/sum-quick-results.sh "$results" || status=1
 else
     # Without Azurite, the tests that need it fail and say so.
     { env --default-signal=INT eng/install-test-tools.sh && { eng/azurite.sh || true; }; } &
@@ -59,7 +60,7 @@ else
     esac
     # Tests that only calculate take what processor time the others leave, from here to the end. A node of MSBuild that was there
     # before would not be nice.
-    MSBUILDDISABLENODEREUSE=1 run_tests 5 -maxcpucount:2 -p:Calculating=true --filter 'Runs!=Release' "$@" &
+    MSBUILDDISABLENODEREUSE=1 NETCD_ONLY_SDK=1 run_tests 5 -maxcpucount:2 -p:Calculating=true --filter 'Runs!=Release' "$@" &
     calculating=$!
     env --default-signal=INT eng/debian-root.sh &
     root=$!
@@ -74,7 +75,7 @@ else
     step "tested the servers"
     wait "$calculating" || status=$?
     wait "$linting" || { status=$?; echo "test: formatting or linting failed; see above"; }
+    step finished
+    /usr/bin/python3 eng/sum-test-results.py "$results" || status=1
 fi
-step finished
-/usr/bin/python3 eng/sum-test-results.py "$results" || status=1
 exit "$status"

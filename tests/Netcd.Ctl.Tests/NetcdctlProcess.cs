@@ -15,5 +15,6 @@ internal static class NetcdctlProcess
 
     /// <summary>Runs a shell command in which <c>netcdctl</c> is defined and <c>$1</c> and so on are the arguments.</summary>
     public static Task<ChildProcess.ExitResult> ShellAsync(string command, params string[] arguments) => ChildProcess.RunAsync(
-        "/bin/bash", ["-c", $"netcdctl() {{ '{Program}' \"$@\"; }}; {command}", "bash", .. arguments], new Dictionary<string, string>());
+        Installed.Find("bash"), ["-c", $"netcdctl() {{ '{Program}' \"$@\"; }}; {command}", "bash", .. arguments],
+        new Dictionary<string, string>());
 }

@@ -100,7 +100,7 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
     private static async Task<string> ReadAsync(V3Server server, string name)
     {
         var read = await ChildProcess.RunAsync(
-            "/usr/bin/etcdctl",
+            Installed.Find("etcdctl"),
             [
                 "--endpoints", server.ClientUrl, "--dial-timeout=30s", "--command-timeout=30s", "--user", "patroni:p",
                 "get", "--print-value-only", $"/service/{Patroni.Cluster}/{name}",

@@ -46,7 +46,7 @@ public sealed class PythonEtcd3Tests
 
         // Use Debian's interpreter: another one that comes first on PATH would not have the package.
         var result = await ChildProcess.RunAsync(
-            "/usr/bin/python3", [Path.Combine(AppContext.BaseDirectory, "Clients", "python_etcd3_checks.py")], environment);
+            Installed.Find("python3"), [Path.Combine(AppContext.BaseDirectory, "Clients", "python_etcd3_checks.py")], environment);
 
         Assert.True(result.Status == 0, $"{result.Output}\n{result.Errors}");
     }

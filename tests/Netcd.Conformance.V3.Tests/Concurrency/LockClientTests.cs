@@ -127,7 +127,8 @@ public sealed class LockClientTests : IAsyncLifetime, IDisposable
     }
 
     private ChildProcess StartEtcdctl(params string[] arguments) => ChildProcess.Start(
-        "/usr/bin/etcdctl", ["--endpoints", _server.ClientUrl, .. arguments], new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+        Installed.Find("etcdctl"), ["--endpoints", _server.ClientUrl, .. arguments],
+        new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
 
     private async Task WaitForKeysAsync(int count)
     {

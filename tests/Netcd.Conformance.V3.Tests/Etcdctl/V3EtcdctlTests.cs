@@ -40,7 +40,7 @@ public sealed partial class V3EtcdctlTests : EtcdComparisonTestBase
     private static async Task<string> RunAsync(V3Server server, string command)
     {
         var run = await ChildProcess.RunAsync(
-            "/usr/bin/etcdctl", ["--endpoints", server.ClientUrl, .. command.Split(' ')], V3Environment);
+            Installed.Find("etcdctl"), ["--endpoints", server.ClientUrl, .. command.Split(' ')], V3Environment);
         var lines = $"{run.Output}{run.Errors}".Split('\n').Where(static line => !line.StartsWith("{\"level\"", StringComparison.Ordinal));
         var output = string.Join('\n', lines).Replace(server.ClientUrl, "URL", StringComparison.Ordinal)
             .Replace("3.4.23", "3.5.33", StringComparison.Ordinal); // netcd tells clients that it is a late 3.5.

@@ -39,7 +39,7 @@ public sealed class TakeOverTests : IDisposable
         }
 
         Assert.Equal(isKilled, Directory.GetFiles(Path.Combine(data, "member/snap"), "*.snap").Length > 0);
-        await ChildProcess.RunAsync("/bin/cp", ["-r", data, _directory.Child("copy")], new Dictionary<string, string>());
+        await ChildProcess.RunAsync(Installed.Find("cp"), ["-r", data, _directory.Child("copy")], new Dictionary<string, string>());
         var starting = V3Server.StartEtcdAsync(data);
         using var netcd = await V3Server.StartNetcdAsync(_directory.Child("copy"), snapshotCount);
         using var etcd = await starting;

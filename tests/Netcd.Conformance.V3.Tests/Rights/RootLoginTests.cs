@@ -137,7 +137,7 @@ public sealed class RootLoginTests : IDisposable
     /// <summary>Runs etcdctl and returns its exit code and output, without log lines.</summary>
     private static async Task<string> RunAsync(string endpoints, string command)
     {
-        var run = await ChildProcess.RunAsync("/usr/bin/etcdctl", ["--endpoints", endpoints, .. command.Split(' ')], V3Environment);
+        var run = await ChildProcess.RunAsync(Installed.Find("etcdctl"), ["--endpoints", endpoints, .. command.Split(' ')], V3Environment);
         var lines = $"{run.Output}{run.Errors}".Split('\n').Where(static line => !line.StartsWith("{\"level\"", StringComparison.Ordinal));
         return $"{run.Status} {string.Join('\n', lines)}";
     }

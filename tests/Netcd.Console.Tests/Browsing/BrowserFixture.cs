@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.Console.Tests.Browsing;
 
@@ -22,7 +23,7 @@ public sealed class BrowserFixture : IAsyncLifetime
         _playwright = await Playwright.CreateAsync();
         _chromium = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
         {
-            ExecutablePath = "/usr/bin/chromium-headless-shell",
+            ExecutablePath = Installed.Find("chromium-headless-shell"),
             Args = ["--disable-quic", "--disable-component-update", "--disable-background-networking", "--disable-sync"],
             Timeout = TimeoutMs,
         });

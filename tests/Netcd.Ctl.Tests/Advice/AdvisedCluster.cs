@@ -223,7 +223,7 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
     public async Task<string> CopyAsync(string path)
     {
         var copy = NewPath();
-        Assert.Equal(0, (await ChildProcess.RunAsync("/bin/cp", ["-a", path, copy], new Dictionary<string, string>())).Status);
+        Assert.Equal(0, (await ChildProcess.RunAsync(Installed.Find("cp"), ["-a", path, copy], new Dictionary<string, string>())).Status);
         return copy;
     }
 

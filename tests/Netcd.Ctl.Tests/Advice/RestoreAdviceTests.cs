@@ -154,7 +154,7 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
         await ResetAsync(older);
         _cluster.MoveAway(Data);
         await ChildProcess.RunAsync(
-            "/usr/bin/etcdctl", [.. restore.Split(' '), copy, "--data-dir", Data],
+            Installed.Find("etcdctl"), [.. restore.Split(' '), copy, "--data-dir", Data],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
         await _cluster.ProvokeAsync("n1", "stop this member and run \"netcdctl restore --data-dir OLD --output-dir NEW\"");
         var printed = await _cluster.SucceedAsync("n1", $"restore --data-dir {newer} --output-dir {_cluster.NewPath()}");

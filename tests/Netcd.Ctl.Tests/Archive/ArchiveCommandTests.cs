@@ -126,6 +126,7 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "etcd")]
     public async Task One_netcd_among_etcds_keeps_a_backup_that_etcd_restores()
     {
         _backup = ["--backup-url", _directory.Child("backup")];
@@ -303,7 +304,7 @@ public sealed class ArchiveCommandTests : IDisposable
         await member.PutAsync("k", "old");
         await WaitForAsync("(revision 2,");
         var copy = _directory.Child("stopped");
-        await ChildProcess.RunAsync("/bin/cp", ["-r", _backup[1], copy], new Dictionary<string, string>());
+        await ChildProcess.RunAsync(Installed.Find("cp"), ["-r", _backup[1], copy], new Dictionary<string, string>());
         _backup = ["--backup-url", copy];
         string[] undo = ["--endpoints", member.Url, "undo", "k", "--api", api, "--at", "0s"];
         await SucceedAsync(undo);

@@ -28,6 +28,7 @@ public sealed class AzuriteFixture : IAsyncLifetime
             root = root.Parent ?? throw new DirectoryNotFoundException("The tests do not run in the repository.");
         }
 
+        Installed.ThrowIfOnlySdk("Azurite");
         var program = Path.Combine(root.FullName, "eng/azurite/node_modules/.bin/azurite-blob");
         _azurite = ChildProcess.Start(
             File.Exists(program) ? program : throw new FileNotFoundException($"There is no {program}: run eng/azurite.sh."),

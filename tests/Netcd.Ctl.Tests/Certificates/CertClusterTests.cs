@@ -26,6 +26,7 @@ public sealed class CertClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "etcd")]
     public async Task Netcd_and_two_etcds_form_a_cluster_with_mutual_TLS_and_serve_renewed_certificates()
     {
         (string Name, string Folder, string Program, int Port)[] members =
@@ -61,7 +62,7 @@ public sealed class CertClusterTests : IDisposable
         foreach (var member in members)
         {
             var get = await ChildProcess.RunAsync(
-                "/usr/bin/etcdctl",
+                Installed.Find("etcdctl"),
                 [.. Alice, "--endpoints", $"https://localhost:{member.Port}", "--dial-timeout=30s", "--command-timeout=30s", "get", "a"],
                 Variables);
             Assert.True(get.Output == "a\nb\n", get.Errors);
@@ -78,7 +79,7 @@ public sealed class CertClusterTests : IDisposable
     }
 
     private static Task<ChildProcess.ExitResult> CurlAsync(int port, string path, string[] flags) => ChildProcess.RunAsync(
-        "/usr/bin/curl", ["--fail", "--noproxy", "*", "--max-time", "20", .. flags, $"https://127.0.0.1:{port}/{path}"], Variables);
+        Installed.Find("curl"), ["--fail", "--noproxy", "*", "--max-time", "20", .. flags, $"https://127.0.0.1:{port}/{path}"], Variables);
 
     private async Task<string> ServedThumbprintAsync(int port)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Differential;
 
@@ -7,7 +8,7 @@ internal static class EtcdctlV2
 {
     public static async Task<CtlResult> RunAsync(IEnumerable<string> arguments, string input)
     {
-        var start = new ProcessStartInfo("/usr/bin/etcdctl", [.. Netcdctl.TimeoutFlags, .. arguments])
+        var start = new ProcessStartInfo(Installed.Find("etcdctl"), [.. Netcdctl.TimeoutFlags, .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -102,7 +102,8 @@ public sealed partial class SameAsEtcdctl35Tests
         foreach (var line in (string[])["member list -w table", "endpoint status -w table", "endpoint hashkv -w table"])
         {
             var call = new V3Line(line, IsRead: true, Differs: false);
-            Assert.Equal(await call.RunAsync(placeholders, _ => "/usr/bin/etcdctl"), await call.RunAsync(placeholders, original: null));
+            Assert.Equal(
+                await call.RunAsync(placeholders, _ => Installed.Find("etcdctl")), await call.RunAsync(placeholders, original: null));
         }
     }
 

@@ -23,6 +23,7 @@ public sealed class DamagedMemberTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Trait("Needs", "etcd")]
     public async Task Scrub_names_the_damaged_key_and_both_printed_remedies_bring_it_back()
     {
         var backup = _directory.Child("backup");
@@ -64,6 +65,7 @@ public sealed class DamagedMemberTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "etcd")]
     public async Task A_member_with_peers_is_salvaged_only_if_they_are_given_up()
     {
         using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))
@@ -94,6 +96,7 @@ public sealed class DamagedMemberTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "etcd")]
     public async Task No_tool_reads_a_directory_amid_a_repair_and_etcd_opens_what_the_printed_remedy_saves()
     {
         using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))
@@ -139,6 +142,7 @@ public sealed class DamagedMemberTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "etcd")]
     public async Task No_tool_reads_a_db_amid_a_repair()
     {
         using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))

@@ -53,7 +53,7 @@ public sealed class DbCopyTests : IDisposable
         var (old, young) = (new ServerOptions { DataDir = _directory.Child("old") }, _directory.Child("young"));
         using (var member = await V3BackupFixture.StartAsync(old))
         {
-            await ChildProcess.RunAsync("/bin/cp", ["-r", old.DataDir, young], new Dictionary<string, string>());
+            await ChildProcess.RunAsync(Installed.Find("cp"), ["-r", old.DataDir, young], new Dictionary<string, string>());
             await EtcdctlV3.RunAsync(old, "put", "a", "1");
             await member.StopAsync();
         }

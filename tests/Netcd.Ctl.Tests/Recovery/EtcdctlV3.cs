@@ -9,7 +9,7 @@ internal static class EtcdctlV3
     public static async Task<string> RunAsync(ServerOptions server, params string[] arguments)
     {
         var run = await ChildProcess.RunAsync(
-            "/usr/bin/etcdctl",
+            Installed.Find("etcdctl"),
             ["--endpoints", server.ClientUrl, "--dial-timeout=30s", "--command-timeout=30s", .. arguments], // A login runs bcrypt.
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
         Assert.True(run.Status == 0, run.Errors);

@@ -67,7 +67,7 @@ public sealed class V3RestoreTests(V3BackupFixture member) : IClassFixture<V3Bac
     public async Task Corrupt_v3_keys_are_reported()
     {
         var copy = _directory.Child("copy");
-        await ChildProcess.RunAsync("/bin/cp", ["-r", member.Data, copy], new Dictionary<string, string>());
+        await ChildProcess.RunAsync(Installed.Find("cp"), ["-r", member.Data, copy], new Dictionary<string, string>());
         var file = Path.Combine(copy, "member/snap/db");
         Assert.Matches(
             $@"{Regex.Escape(file)}: whole, v3 keys up to entry \d+\n  It has \d+ v3 key",

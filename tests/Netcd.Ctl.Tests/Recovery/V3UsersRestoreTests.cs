@@ -139,7 +139,7 @@ public sealed class V3UsersRestoreTests(V3UsersFixture member) : IClassFixture<V
         {
             case "kill -9" or "--force-new-cluster" or "netcdctl backup":
                 var copied = method == "netcdctl backup" ? member.Backup : member.Data;
-                await ChildProcess.RunAsync("/bin/cp", ["-a", copied, options.DataDir], new Dictionary<string, string>());
+                await ChildProcess.RunAsync(Installed.Find("cp"), ["-a", copied, options.DataDir], new Dictionary<string, string>());
                 break;
             case "etcdctl snapshot restore":
                 await EtcdctlV3.RunAsync(

@@ -113,7 +113,7 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
 
         // The reader starts only once the pipe is full.
         var run = await ChildProcess.RunAsync(
-            "/usr/bin/python3",
+            Installed.Find("python3"),
             [
                 "-c",
                 """

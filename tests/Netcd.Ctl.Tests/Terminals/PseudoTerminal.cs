@@ -16,7 +16,7 @@ internal sealed class PseudoTerminal : IDisposable
     public PseudoTerminal(string command, params (string Name, string Value)[] environment)
     {
         var start = new ProcessStartInfo(
-            "/usr/bin/script", ["-qec", command.Replace("netcdctl", NetcdctlProcess.Program, StringComparison.Ordinal), "/dev/null"])
+            Installed.Find("script"), ["-qec", command.Replace("netcdctl", NetcdctlProcess.Program, StringComparison.Ordinal), "/dev/null"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -25,7 +25,7 @@ internal sealed class PseudoTerminal : IDisposable
         };
         start.Environment["TERM"] = "xterm";
         // Another shell may stay between script and the command, and exit with its own code on Ctrl-C.
-        start.Environment["SHELL"] = "/bin/bash";
+        start.Environment["SHELL"] = Installed.Find("bash");
         start.Environment.Remove("NO_COLOR");
         foreach (var (name, value) in environment)
         {

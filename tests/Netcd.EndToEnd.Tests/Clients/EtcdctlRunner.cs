@@ -13,11 +13,11 @@ internal sealed class EtcdctlRunner(string clientUrl)
     }
 
     public Task<ChildProcess.ExitResult> RunAsync(params string[] arguments) =>
-        ChildProcess.RunAsync("/usr/bin/etcdctl", [.. ConnectionFlags(), .. arguments], V2Environment);
+        ChildProcess.RunAsync(Installed.Find("etcdctl"), [.. ConnectionFlags(), .. arguments], V2Environment);
 
     /// <summary>Starts a long-running command.</summary>
     public ChildProcess Start(params string[] arguments) =>
-        ChildProcess.Start("/usr/bin/etcdctl", [.. ConnectionFlags(), .. arguments], V2Environment);
+        ChildProcess.Start(Installed.Find("etcdctl"), [.. ConnectionFlags(), .. arguments], V2Environment);
 
     // The default timeout of one second is too short for password verification on a busy machine.
     private string[] ConnectionFlags() => ["--endpoints", clientUrl, "--timeout", "30s", "--total-timeout", "60s"];

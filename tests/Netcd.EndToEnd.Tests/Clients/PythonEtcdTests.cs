@@ -18,7 +18,7 @@ public sealed class PythonEtcdTests
 
         // Use Debian's interpreter: another one that comes first on PATH would not have the package.
         var result = await ChildProcess.RunAsync(
-            "/usr/bin/python3",
+            Installed.Find("python3"),
             [Path.Combine(AppContext.BaseDirectory, "Clients", "python_etcd_checks.py"), group],
             new Dictionary<string, string>
             {

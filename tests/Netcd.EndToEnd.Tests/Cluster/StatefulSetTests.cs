@@ -31,7 +31,7 @@ public sealed class StatefulSetTests
         var certificate = folder.Authority.Issue("pods", new CertificateSpec { Hosts = ["*.one.test"] });
 
         var run = await ChildProcess.RunAsync(
-            "/usr/bin/unshare",
+            Installed.Find("unshare"),
             [
                 "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "--wd", folder.Path,
                 "bash", Path.Combine(AppContext.BaseDirectory, "Cluster", "pods.sh"), scenario,

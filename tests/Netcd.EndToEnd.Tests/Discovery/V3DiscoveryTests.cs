@@ -64,7 +64,7 @@ public sealed class V3DiscoveryTests : IDisposable
     private static async Task<string> EtcdctlAsync(ServerProcess server, params string[] arguments)
     {
         var run = await ChildProcess.RunAsync(
-            "/usr/bin/etcdctl", ["--endpoints", server.Options.ClientUrl, .. arguments],
+            Installed.Find("etcdctl"), ["--endpoints", server.Options.ClientUrl, .. arguments],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
         Assert.True(run.Status == 0, run.Errors);
         return run.Output;

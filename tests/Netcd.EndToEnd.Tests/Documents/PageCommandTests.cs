@@ -73,7 +73,7 @@ public sealed class PageCommandTests
         await File.WriteAllTextAsync(directory.Child("page.sh"), prelude + new DocPage(page).ToScript());
 
         var run = await ChildProcess.RunAsync(
-            "/usr/bin/unshare",
+            Installed.Find("unshare"),
             ["--net", "bash", "-c", "ip link set lo up && cd \"$1\" && exec bash page.sh", "bash", directory.Path],
             new Dictionary<string, string>
             {

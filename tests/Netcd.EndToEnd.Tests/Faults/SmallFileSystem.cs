@@ -16,7 +16,7 @@ internal sealed class SmallFileSystem : IDisposable
     {
         var mounted = new SmallFileSystem();
         var mount = await ChildProcess.RunAsync(
-            "/usr/bin/mount", ["-t", "tmpfs", "-o", $"size={megabytes}m", "netcd-test", mounted._mountPoint.Path], NoEnvironment);
+            Installed.Find("mount"), ["-t", "tmpfs", "-o", $"size={megabytes}m", "netcd-test", mounted._mountPoint.Path], NoEnvironment);
         if (mount.Status != 0)
         {
             mounted._mountPoint.Dispose();
@@ -56,7 +56,7 @@ internal sealed class SmallFileSystem : IDisposable
 
     public void Dispose()
     {
-        ChildProcess.RunAsync("/usr/bin/umount", ["--lazy", _mountPoint.Path], NoEnvironment).GetAwaiter().GetResult();
+        ChildProcess.RunAsync(Installed.Find("umount"), ["--lazy", _mountPoint.Path], NoEnvironment).GetAwaiter().GetResult();
         _mountPoint.Dispose();
     }
 }

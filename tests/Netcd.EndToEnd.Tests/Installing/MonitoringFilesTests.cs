@@ -70,7 +70,7 @@ public sealed partial class MonitoringFilesTests
 
     private static async Task RunPromtoolAsync(params string[] arguments)
     {
-        var check = await ChildProcess.RunAsync("/usr/bin/promtool", arguments, new Dictionary<string, string>());
+        var check = await ChildProcess.RunAsync(Installed.Find("promtool"), arguments, new Dictionary<string, string>());
 
         Assert.True(check.Status == 0, check.Output + check.Errors);
     }

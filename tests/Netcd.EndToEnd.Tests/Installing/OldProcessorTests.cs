@@ -13,7 +13,7 @@ public sealed class OldProcessorTests
     public async Task On_an_old_processor_the_error_names_the_baseline_build(string processor)
     {
         var refused = await ChildProcess.RunAsync(
-            "/usr/bin/qemu-x86_64", ["-cpu", processor, ShippedBinary.Path, "--version"], new Dictionary<string, string>());
+            Installed.Find("qemu-x86_64"), ["-cpu", processor, ShippedBinary.Path, "--version"], new Dictionary<string, string>());
 
         Assert.Equal(1, refused.Status);
         Assert.Equal(

@@ -77,7 +77,7 @@ public sealed class LogTests
         var arguments = argument.Length > 0 ? [argument] : new ServerOptions { DataDir = directory.Child("data") }.Arguments();
         var command = $"'{TestServers.Netcd.Path}' {string.Join(' ', arguments)}";
         using var terminal = ChildProcess.Start(
-            "/usr/bin/script", ["-qfec", command, "/dev/null"], new Dictionary<string, string> { ["TERM"] = "xterm-256color" });
+            Installed.Find("script"), ["-qfec", command, "/dev/null"], new Dictionary<string, string> { ["TERM"] = "xterm-256color" });
 
         await Poll.UntilAsync("it has said so", () => terminal.Output.Contains(expected, StringComparison.Ordinal));
 

@@ -185,7 +185,7 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
     }
 
     private static Task<ChildProcess.ExitResult> EtcdctlAsync(string endpoint, params string[] arguments) => ChildProcess.RunAsync(
-        "/usr/bin/etcdctl", ["--endpoints", endpoint, .. arguments], new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+        Installed.Find("etcdctl"), ["--endpoints", endpoint, .. arguments], new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
 
     private static (ServerOptions, ServerOptions) Pair(ServerOptions a, ServerOptions b)
     {

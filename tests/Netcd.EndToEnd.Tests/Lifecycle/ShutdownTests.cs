@@ -44,7 +44,7 @@ public sealed class ShutdownTests
     {
         using var directory = new TemporaryDirectory();
         var container = new ServerProgram(
-            "netcd", "/usr/bin/unshare", ["--pid", "--fork", "--kill-child", "--mount-proc", TestServers.Netcd.Path]);
+            "netcd", Installed.Find("unshare"), ["--pid", "--fork", "--kill-child", "--mount-proc", TestServers.Netcd.Path]);
         using var server = await ServerProcess.StartAsync(container, new ServerOptions { DataDir = directory.Child("data") });
         var child = await File.ReadAllTextAsync($"/proc/{server.Id}/task/{server.Id}/children");
 

@@ -173,7 +173,7 @@ public sealed class StartUpErrorTests : IDisposable
     public async Task An_unwritable_stdout_is_not_reported_as_a_bug(string command, int status, string errors)
     {
         var result = await ChildProcess.RunAsync(
-            "/bin/bash", ["-c", $"{command}; echo $?", "bash", TestServers.Netcd.Path, .. TestServers.Netcd.Arguments],
+            Installed.Find("bash"), ["-c", $"{command}; echo $?", "bash", TestServers.Netcd.Path, .. TestServers.Netcd.Arguments],
             new Dictionary<string, string>());
 
         Assert.Equal(($"{status}\n", errors), (result.Output, result.Errors));

@@ -159,7 +159,7 @@ public sealed class ProxyTests : IDisposable
         using var running = await ServerProcess.StartAsync(TestServers.Netcd, proxy);
 
         var put = await ChildProcess.RunAsync(
-            "/usr/bin/curl",
+            Installed.Find("curl"),
             [
                 "-sS", "--cacert", folder.Authority.File, "--cert", folder.Good.CertFile, "--key", folder.Good.KeyFile,
                 $"{proxy.SecureClientUrl}/v2/keys/a", "-XPUT", "-d", "value=1",

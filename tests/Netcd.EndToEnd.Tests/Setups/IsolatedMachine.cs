@@ -25,7 +25,7 @@ internal sealed class IsolatedMachine : IDisposable
     {
         Copy(ScriptPath(script));
         return ChildProcess.RunAsync(
-            "/usr/bin/unshare",
+            Installed.Find("unshare"),
             [
                 "--mount", "--net", "--pid", "--fork", "--kill-child", "sh", ScriptPath("Setups/own-machine.sh"), _directory.Path,
                 Path.GetDirectoryName(TestServers.Netcd.Path)!, "bash", $"/{Path.GetFileName(script)}", .. arguments,

@@ -11,7 +11,7 @@ internal static class DirectoryCopies
     public static async Task<string?> TryBackUpAsync(string data, string copy)
     {
         var result = await ChildProcess.RunAsync(
-            "/usr/bin/etcdctl",
+            Installed.Find("etcdctl"),
             ["backup", "--data-dir", data, "--backup-dir", copy],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "2" });
         return result.Status == 0 ? null : result.Output + result.Errors;

@@ -32,7 +32,8 @@ public sealed class AutoTlsTests
             Assert.Equal(generated, CertificatesOf(member));
             Assert.DoesNotContain("does not belong in the data directory", member.Log, StringComparison.Ordinal);
             var health = await ChildProcess.RunAsync(
-                "/usr/bin/curl", ["-sS", "--insecure", $"{member.Options.SecureClientUrl}/health"], new Dictionary<string, string>());
+                Installed.Find("curl"), ["-sS", "--insecure", $"{member.Options.SecureClientUrl}/health"],
+                new Dictionary<string, string>());
             Assert.Equal("{\"health\":\"true\"}", health.Output.Trim());
         }
 

@@ -53,6 +53,6 @@ public sealed class ConsolePortTests : IDisposable
     private async Task<string> CurlAsync(string[] arguments)
     {
         string[] all = ["-s", "-w", "%{http_code}", "--cacert", _tls.Authority.File, .. arguments];
-        return (await ChildProcess.RunAsync("/usr/bin/curl", all, new Dictionary<string, string>())).Output.TrimEnd();
+        return (await ChildProcess.RunAsync(Installed.Find("curl"), all, new Dictionary<string, string>())).Output.TrimEnd();
     }
 }

@@ -68,5 +68,5 @@ public sealed class MetricsPortTests : IDisposable
     }
 
     private static Task<ChildProcess.ExitResult> CurlAsync(string[] arguments) =>
-        ChildProcess.RunAsync("/usr/bin/curl", arguments, new Dictionary<string, string>());
+        ChildProcess.RunAsync(Installed.Find("curl"), arguments, new Dictionary<string, string>());
 }

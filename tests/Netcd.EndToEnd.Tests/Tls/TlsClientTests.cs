@@ -58,9 +58,9 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
     public async Task Curl_without_a_certificate_or_without_the_CA_fails_and_the_log_says_why()
     {
         var withoutCertificate = await ChildProcess.RunAsync(
-            "/usr/bin/curl", ["-sS", "--cacert", _tls.Authority.File, $"{Url}/version"], new Dictionary<string, string>());
+            Installed.Find("curl"), ["-sS", "--cacert", _tls.Authority.File, $"{Url}/version"], new Dictionary<string, string>());
         var withoutCa = await ChildProcess.RunAsync(
-            "/usr/bin/curl", ["-sS", $"{Url}/version"], new Dictionary<string, string>());
+            Installed.Find("curl"), ["-sS", $"{Url}/version"], new Dictionary<string, string>());
 
         Assert.NotEqual(0, withoutCertificate.Status);
         Assert.NotEqual(0, withoutCa.Status);
@@ -76,8 +76,8 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
             "--endpoints", Url, "--ca-file", _tls.Authority.File, "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile,
         ];
 
-        var set = await ChildProcess.RunAsync("/usr/bin/etcdctl", [.. flags, "set", "/x", "y"], VersionTwo);
-        var list = await ChildProcess.RunAsync("/usr/bin/etcdctl", [.. flags, "ls", "/"], VersionTwo);
+        var set = await ChildProcess.RunAsync(Installed.Find("etcdctl"), [.. flags, "set", "/x", "y"], VersionTwo);
+        var list = await ChildProcess.RunAsync(Installed.Find("etcdctl"), [.. flags, "ls", "/"], VersionTwo);
 
         Assert.Equal((0, "y\n"), (set.Status, set.Output));
         Assert.Equal((0, "/x\n"), (list.Status, list.Output));
@@ -109,7 +109,7 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
     private bool HasLogged(string reason) => Server.Log.Contains($"(error \"{reason}\"", StringComparison.Ordinal);
 
     private Task<ChildProcess.ExitResult> CurlAsync(string[] arguments) => ChildProcess.RunAsync(
-        "/usr/bin/curl",
+        Installed.Find("curl"),
         ["-sS", "--cacert", _tls.Authority.File, "--cert", _tls.Good.CertFile, "--key", _tls.Good.KeyFile, .. arguments],
         new Dictionary<string, string>());
 }

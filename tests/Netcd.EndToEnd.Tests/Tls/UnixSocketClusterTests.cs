@@ -46,7 +46,7 @@ public sealed class UnixSocketClusterTests : IDisposable
     private async Task<string> CurlAsync(string member, string target, params string[] arguments)
     {
         var curl = await ChildProcess.RunAsync(
-            "/usr/bin/curl",
+            Installed.Find("curl"),
             ["-sS", "--unix-socket", _folder.Child($"{member}-client.sock"), $"http://localhost{target}", .. arguments],
             new Dictionary<string, string>());
         return curl.Output + curl.Errors;

@@ -31,7 +31,8 @@ public sealed class UnreadableFileTests : IDisposable
         File.SetUnixFileMode(files[flag], UnixFileMode.None);
 
         var result = await ChildProcess.RunAsync(
-            "/usr/bin/setpriv", [.. WithoutPrivilege, TestServers.Netcd.Path, .. files.SelectMany(file => new[] { file.Key, file.Value })],
+            Installed.Find("setpriv"),
+            [.. WithoutPrivilege, TestServers.Netcd.Path, .. files.SelectMany(file => new[] { file.Key, file.Value })],
             new Dictionary<string, string>());
 
         FailedStart.AssertErrors(

@@ -31,7 +31,8 @@ public sealed class WeakCertificateTests(WeakCertificateTests.Servers servers) :
             foreach (var (program, port) in servers.Ports)
             {
                 var result = await ChildProcess.RunAsync(
-                    "/usr/bin/python3", [Client, port.ToString(CultureInfo.InvariantCulture), version, issued.CertFile, issued.KeyFile],
+                    Installed.Find("python3"),
+                    [Client, port.ToString(CultureInfo.InvariantCulture), version, issued.CertFile, issued.KeyFile],
                     new Dictionary<string, string>());
 
                 Assert.True(

@@ -28,7 +28,7 @@ public sealed class ChildProcess : IDisposable
         IEnumerable<string> arguments,
         IReadOnlyDictionary<string, string> environment)
     {
-        var start = new ProcessStartInfo("/usr/bin/setpriv")
+        var start = new ProcessStartInfo(Installed.Find("setpriv"))
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

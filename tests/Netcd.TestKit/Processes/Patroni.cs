@@ -17,7 +17,7 @@ public sealed class Patroni : IDisposable
     private static readonly string[] UnshareArguments =
     [
         "--pid", "--ipc", "--mount-proc", "--fork", "--kill-child", "--",
-        "/usr/bin/setpriv", "--reuid", "postgres", "--regid", "postgres", "--init-groups", "--pdeathsig", "KILL", "--",
+        Installed.Find("setpriv"), "--reuid", "postgres", "--regid", "postgres", "--init-groups", "--pdeathsig", "KILL", "--",
     ];
 
     // Stands in for systemd. PostgreSQL outlives Patroni, because this script is the namespace's first process.
@@ -88,7 +88,7 @@ public sealed class Patroni : IDisposable
               parameters: { unix_socket_directories: "", dynamic_shared_memory_type: mmap, fsync: "off" }
             """);
         var process = ChildProcess.Start(
-            "/usr/bin/unshare",
+            Installed.Find("unshare"),
             [.. UnshareArguments, "/bin/sh", "-c", Supervisor, "sh", settings],
             new Dictionary<string, string> { ["HOME"] = directory, ["PYTHONDONTWRITEBYTECODE"] = "1" });
         return new Patroni(name, settings, port, process);

@@ -7,12 +7,14 @@ namespace Netcd.TestKit.Processes;
 /// </summary>
 public sealed record ServerProgram(string Name, string Path, IReadOnlyList<string> Arguments)
 {
+    private static readonly string[] WithV2 = ["--enable-v2"];
+
     /// <summary>Debian's etcd 3.4.23 with its v2 API enabled.</summary>
-    public static ServerProgram Etcd { get; } = new("etcd", "/usr/bin/etcd", ["--enable-v2"]);
+    public static ServerProgram Etcd => new("etcd", Installed.Find("etcd"), WithV2);
 
     /// <summary>etcd 3.5 with its v2 API enabled.</summary>
     /// <inheritdoc cref="Etcd35Tool" path="/exception"/>
-    public static ServerProgram Etcd35 => new("etcd 3.5", Etcd35Tool("etcd"), ["--enable-v2"]);
+    public static ServerProgram Etcd35 => new("etcd 3.5", Etcd35Tool("etcd"), WithV2);
 
     /// <summary>Returns the release of <see cref="Etcd35"/>, which depends on what Debian has.</summary>
     public static async Task<Version> ReadEtcd35ReleaseAsync() =>
@@ -41,6 +43,7 @@ public sealed record ServerProgram(string Name, string Path, IReadOnlyList<strin
     /// <exception cref="FileNotFoundException"><c>eng/etcd35.sh</c> has not run.</exception>
     public static string Etcd35Tool(string name)
     {
+        Installed.ThrowIfOnlySdk(name);
         var path = System.IO.Path.Combine(PathIn(typeof(ServerProgram).Assembly, "Etcd35Folder"), name);
         return File.Exists(path) ? path : throw new FileNotFoundException($"There is no {path}: run eng/etcd35.sh.", path);
     }

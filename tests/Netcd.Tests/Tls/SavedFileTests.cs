@@ -200,7 +200,7 @@ public sealed class SavedFileTests : IDisposable
     private async Task<string> PipeAsync()
     {
         var pipe = _tls.Child("pipe");
-        Assert.Equal(0, (await ChildProcess.RunAsync("/usr/bin/mkfifo", [pipe], new Dictionary<string, string>())).Status);
+        Assert.Equal(0, (await ChildProcess.RunAsync(Installed.Find("mkfifo"), [pipe], new Dictionary<string, string>())).Status);
         return pipe;
     }
 

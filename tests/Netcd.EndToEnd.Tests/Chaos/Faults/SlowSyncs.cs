@@ -6,7 +6,7 @@ namespace Netcd.EndToEnd.Tests.Chaos.Faults;
 internal sealed class SlowSyncs(int processId, TimeSpan delay) : IDisposable
 {
     private readonly ChildProcess _tracer = ChildProcess.Start(
-        "/usr/bin/strace",
+        Installed.Find("strace"),
         [
             "-f", "-qq", "-o", "/dev/null", "-p", $"{processId}", "-e", "trace=fdatasync,fsync",
             "-e", $"inject=fdatasync,fsync:delay_enter={delay.TotalMilliseconds:F0}ms",

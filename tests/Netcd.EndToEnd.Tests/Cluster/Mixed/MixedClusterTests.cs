@@ -82,7 +82,7 @@ public sealed class MixedClusterTests(ITestOutputHelper output)
         await cluster.MakeLeaderAsync(leader);
 
         var moved = await ChildProcess.RunAsync(
-            "/usr/bin/etcdctl",
+            Installed.Find("etcdctl"),
             ["--endpoints", leader.Options.ClientUrl, "move-leader", target.Id],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
 

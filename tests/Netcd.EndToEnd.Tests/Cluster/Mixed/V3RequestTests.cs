@@ -46,7 +46,7 @@ public sealed class V3RequestTests
     /// Runs etcdctl and does not check the result: compacting a compacted revision fails, but still goes through the log.
     /// </summary>
     private static Task<ChildProcess.ExitResult> EtcdctlAsync(ProcessMember member, params string[] arguments) => ChildProcess.RunAsync(
-        "/usr/bin/etcdctl",
+        Installed.Find("etcdctl"),
         ["--endpoints", member.Options.ClientUrl, .. arguments],
         new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
 }

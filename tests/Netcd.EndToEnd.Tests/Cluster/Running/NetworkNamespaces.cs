@@ -10,7 +10,7 @@ namespace Netcd.EndToEnd.Tests.Cluster.Running;
 /// </summary>
 internal sealed class NetworkNamespaces : IAsyncDisposable
 {
-    private const string Ip = "/usr/sbin/ip";
+    private static readonly string Ip = Installed.Find("ip");
     private const string Bridge = "bridge";
     private const string HostPort = "host";
     private const string MemberLink = "eth0";
@@ -80,7 +80,7 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
     /// <summary>Sends a request with curl from inside the member's namespace. Returns the body followed by the status.</summary>
     public async Task<string> CurlAsync(ProcessMember member, string target, params string[] arguments)
     {
-        string[] curl = ["/usr/bin/curl", "--silent", "--noproxy", "*", "--write-out", "%{http_code}", .. arguments];
+        string[] curl = [Installed.Find("curl"), "--silent", "--noproxy", "*", "--write-out", "%{http_code}", .. arguments];
         var response = await ChildProcess.RunAsync(
             Ip, ["netns", "exec", NamespaceOf(member.Name), .. curl, $"{member.Options.ClientUrl}{target}"], NoEnvironment);
         return response.Output + response.Errors;

@@ -16,7 +16,7 @@ internal static class OwnNetwork
     public static async Task<string> RunAsync(Type tests, [CallerMemberName] string test = "")
     {
         var result = await ChildProcess.RunAsync(
-            "/usr/bin/unshare",
+            Installed.Find("unshare"),
             [
                 "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
                 "mount -t tmpfs tmpfs /run/netns && /usr/sbin/ip link set lo up && \"$@\"", "sh",

@@ -133,7 +133,7 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, ChaosOptions options, 
     private async Task AssertHashesAsync(ulong revision)
     {
         var result = await ChildProcess.RunAsync(
-            "/usr/bin/etcdctl",
+            Installed.Find("etcdctl"),
             ["--endpoints", string.Join(',', cluster.Members.Select(member => member.Options.ClientUrl)), "endpoint",
                 "hashkv", "--rev", $"{revision}", "-w", "json", .. options.HasUsers ? ["--user", "root:root"] : (string[])[]],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });

@@ -200,6 +200,69 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AssertStoredAsync(Three);
     }
 
+    [Fact]
+    [Trait("Runs", "Release")]
+    public async Task After_a_fork_recover_goes_on_with_the_side_that_the_operator_names()
+    {
+        var recover = await ForkAsync(otherWrites: 1);
+
+        var asked = await _cluster.RunAsync("n1", recover);
+
+        Assert.Equal(5, asked.ExitCode);
+        Read(asked.Output, "(?s)have forked.*with the name of a copy of the other side");
+        await FollowAsync(await _cluster.SucceedAsync("n1", $"{recover} --from n1"));
+        await _cluster.AssertStoredAsync(Three);
+    }
+
+    [Fact]
+    [Trait("Runs", "Release")]
+    public async Task The_copy_that_recover_says_to_keep_has_the_writes_that_a_start_overwrites()
+    {
+        var recover = await ForkAsync(otherWrites: 80, "--snapshot-count=30", "--snapshot-catchup-entries=5");
+
+        var kept = await _cluster.CopyAsync(Read(await _cluster.SucceedAsync("n1", recover), @"Keep a copy of (\S+) of n1")[0]);
+
+        Array.ForEach(Three, name => _cluster.Start(name));
+        await _cluster.UntilAsync("n1", "get other --consistency s", "other");
+        _cluster.KillAll();
+        _cluster.MoveAway(_cluster.DataOf("n1"));
+        Directory.Move(kept, _cluster.DataOf("n1"));
+        await FollowAsync(await _cluster.SucceedAsync("n1", $"{recover} --from n1"));
+        await _cluster.AssertStoredAsync(Three);
+    }
+
+    /// <summary>Rolls n2 and n3 back to before the writes that n1 keeps, and lets them commit others.</summary>
+    /// <returns>The command that compares them.</returns>
+    private async Task<string> ForkAsync(int otherWrites, params string[] flags)
+    {
+        await _cluster.BootstrapAsync(Three, flags);
+        _cluster.KillAll();
+        var images = await Task.WhenAll(Three[1..].Select(async name => (name, await _cluster.CopyAsync(_cluster.DataOf(name)))));
+        Array.ForEach(Three, name => _cluster.Start(name));
+        await _cluster.StoreAsync();
+        _cluster.KillAll();
+        foreach (var (name, image) in images)
+        {
+            _cluster.MoveAway(_cluster.DataOf(name));
+            Directory.Move(image, _cluster.DataOf(name));
+        }
+
+        // Each start raises the term. No log can tell entries of the same term and index apart.
+        for (var start = 0; start < 3; start++)
+        {
+            Array.ForEach(Three[1..], name => _cluster.Start(name));
+            await _cluster.UntilAsync("n2", "put other 0", "OK");
+        }
+
+        for (var count = 0; count < otherWrites; count++)
+        {
+            await _cluster.UntilAsync("n2", $"put other {count}", "OK");
+        }
+
+        _cluster.KillAll();
+        return $"recover {string.Join(' ', Three.Select(_cluster.DataOf))}";
+    }
+
     private async Task FillAndKillAsync(string[] names)
     {
         await _cluster.BootstrapAsync(names);

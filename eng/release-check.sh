@@ -7,7 +7,8 @@ set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages random soak chaos replace upgrade client-runtimes kubernetes kubernetes-soak chart compose backup alerts etcd-e2e wine)
+all=(packages random soak chaos replace upgrade last-release client-runtimes kubernetes kubernetes-soak chart compose backup alerts
+    etcd-e2e wine)
 first=(build)
 [ "${1:-}" != --no-build ] || { first=(); shift; }
 [ $# -gt 0 ] || set -- "${all[@]}"

@@ -54,7 +54,7 @@ public static class FreePorts
 
     private static bool TryReserve(int port)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), "netcd-test-ports"));
+        var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"netcd-test-ports-{Environment.UserName}"));
         FileStream reservation;
         try
         {

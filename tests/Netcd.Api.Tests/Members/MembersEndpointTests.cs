@@ -96,6 +96,20 @@ public sealed class MembersEndpointTests
     }
 
     [Fact]
+    public async Task A_member_is_added_again_in_the_second_of_its_removal()
+    {
+        await using var server = await ApiServer.StartAsync();
+        var id = AutoPromotionMark.ApplyTo(IdentityHash.OfAddedMember(["http://127.0.0.1:1"], ApiServer.Start));
+        await server.SendAsync("POST", "/v2/members", OtherUrl, "Content-Type: application/json");
+        Assert.Equal(204, (await server.SendAsync("DELETE", $"/v2/members/{id}")).Status);
+
+        var response = await server.SendAsync("POST", "/v2/members", OtherUrl, "Content-Type: application/json");
+
+        Assert.Equal(201, response.Status);
+        Assert.DoesNotContain($"{id}", response.Body);
+    }
+
+    [Fact]
     public async Task A_second_member_add_is_rejected_with_the_reason_until_the_first_has_started()
     {
         await using var server = await ApiServer.StartAsync();

@@ -12,7 +12,7 @@ public static class IdentityHash
     public static MemberId OfInitialMember(IEnumerable<string> peerUrls, string clusterToken) =>
         new(Sha1Prefix.Compute(Encoding.UTF8.GetBytes(string.Concat(peerUrls.Order(StringComparer.Ordinal)) + clusterToken)));
 
-    /// <summary>The ID of a member added later. Including the time ensures that a removed ID is never reused.</summary>
+    /// <summary>The ID of a member added later. It depends on the time, since a removed ID cannot be used again.</summary>
     public static MemberId OfAddedMember(IEnumerable<string> peerUrls, DateTimeOffset now) =>
         OfInitialMember(peerUrls, now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture));
 

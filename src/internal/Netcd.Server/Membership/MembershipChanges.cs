@@ -86,10 +86,9 @@ internal sealed class MembershipChanges(
 
         // Up to 3.5, a second member with the learner flag is rejected. A further learner then gets its flag from the promoter.
         var limit = isLearner ? await learners.FindEntryLimitAsync(view, cancellationToken) : null;
-        var id = IdentityHash.OfAddedMember(peerUrls, time.GetUtcNow());
         var member = new MemberRecord
         {
-            Id = isLearner && !isStandby ? AutoPromotionMark.ApplyTo(id) : id,
+            Id = NewId(view, peerUrls, isMarked: isLearner && !isStandby),
             PeerUrls = Sorted(peerUrls),
             IsLearner = isLearner && view.LearnerCount < (limit ?? 1),
         };
@@ -107,6 +106,19 @@ internal sealed class MembershipChanges(
         }
 
         return new MembershipResult.Done(member with { IsLearner = true });
+    }
+
+    /// <summary>The ID is a hash of the URLs and the second. If a member that was removed has it, a later second is taken.</summary>
+    private MemberId NewId(ClusterView view, IReadOnlyList<string> peerUrls, bool isMarked)
+    {
+        for (var second = time.GetUtcNow(); ; second = second.AddSeconds(1))
+        {
+            var hash = IdentityHash.OfAddedMember(peerUrls, second);
+            if ((isMarked ? AutoPromotionMark.ApplyTo(hash) : hash) is var id && !view.Removed.Contains(id))
+            {
+                return id;
+            }
+        }
     }
 
     /// <summary>Whether standbys are all the learners that an etcd allows. A new member then votes at once, as with etcd.</summary>

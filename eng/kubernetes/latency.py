@@ -48,9 +48,11 @@ def main() -> int:
     parser.add_argument("--sync-ms", type=float, default=2.5, help="added to each sync; default: 2.5")
     parser.add_argument("--seconds", type=int, default=20)
     arguments = parser.parse_args()
-    slow = (str(REPOSITORY / "bench/slow_syncs.py"), str(arguments.sync_ms))
+    rule = arguments.work / "disk-rule"
+    slow = (str(REPOSITORY / "tests/Netcd.TestKit/Disks/disk_faults.py"), "1", str(rule))
 
     isolate(arguments.work)
+    rule.write_text(f"1 {arguments.sync_ms / 1000} 0 ")
     print("| pod update | median ms | p99 ms |\n| --- | ---: | ---: |")
     for image in ("netcd", "etcd"):
         work = arguments.work / image

@@ -4,7 +4,8 @@ using Netcd.EndToEnd.Tests.Chaos.Faults;
 using Netcd.EndToEnd.Tests.Chaos.Load;
 using Netcd.EndToEnd.Tests.Chaos.Restores;
 using Netcd.EndToEnd.Tests.Cluster.Mixed;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Disks;
 using Netcd.TestKit.HandOver;
 using Netcd.TestKit.Histories;
 using Netcd.TestKit.Processes;
@@ -28,7 +29,6 @@ internal sealed class ChaosRun : IAsyncDisposable
 
     private readonly ChaosOptions _options;
     private readonly Action<string> _report;
-    private readonly SmallDisks _disks;
     private readonly ProcessCluster _cluster;
     private readonly ChaosLoad _load;
     private readonly RestoredCopies _copies;
@@ -39,9 +39,9 @@ internal sealed class ChaosRun : IAsyncDisposable
     private int _etcdExits;
     private int _faultsUnderNetcd;
 
-    private ChaosRun(ChaosOptions options, Action<string> report, SmallDisks disks, ProcessCluster cluster)
+    private ChaosRun(ChaosOptions options, Action<string> report, ProcessCluster cluster)
     {
-        (_options, _report, _disks, _cluster) = (options, report, disks, cluster);
+        (_options, _report, _cluster) = (options, report, cluster);
         _random = new Random(options.Seed);
         _load = new ChaosLoad(cluster, options);
         var etcd = options.Etcds > 0 ? options.Etcd : TestServers.Etcd; // netcds alone stay at cluster version 3.4.
@@ -52,42 +52,30 @@ internal sealed class ChaosRun : IAsyncDisposable
     /// <summary>Starts a cluster and its load. The first members are the etcds.</summary>
     public static async Task<ChaosRun> StartAsync(ChaosOptions options, Action<string> report)
     {
-        var disks = await SmallDisks.MountAsync(
-            Enumerable.Range(options.Etcds + 1, options.Members - options.Etcds).Select(number => $"n{number}"));
-        try
+        var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions
         {
-            var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions
-            {
-                Programs =
-                [
-                    .. Enumerable.Repeat(options.Etcd, options.Etcds),
-                    .. Enumerable.Repeat(TestServers.Netcd, options.Members - options.Etcds),
-                ],
-                HasCuttableLinks = true,
-                SnapshotCount = SnapshotCount,
-                DataDirectoryOf = disks.DirectoryOf,
-                UsesV2 = options.HasV2,
-                ExtraFlags = !options.HasUsers ? [] : options.HasV2 ? ["--enable-v2", "--bcrypt-cost=4"] : ["--bcrypt-cost=4"],
-            });
-            if (options.HasUsers)
-            {
-                await cluster.Members[0].EnableAuthAsync();
-                await (await cluster.Members[0].AsAsync("root")).CallAsync("auth/role/grant", SecuredCluster.Permission("app", "/", "0"));
-            }
+            Programs =
+                [.. Enumerable.Range(start: 0, options.Members).Select(index => index < options.Etcds ? options.Etcd : TestServers.Netcd)],
+            HasCuttableLinks = true,
+            SnapshotCount = SnapshotCount,
+            FaultyCalls = DiskCalls.Syncs,
+            MountDisk = static program => Environment.IsPrivilegedProcess && !program.IsEtcd ? new MountedDisk(megabytes: 96) : null,
+            UsesV2 = options.HasV2,
+            HasUsers = options.HasUsers,
+            ExtraFlags = !options.HasUsers ? [] : options.HasV2 ? ["--enable-v2", "--bcrypt-cost=4"] : ["--bcrypt-cost=4"],
+        });
+        if (options.HasUsers)
+        {
+            await (await cluster.Members[0].AsAsync("root")).CallAsync("auth/role/grant", V3Gateway.Permission("app", "/", "0"));
+        }
 
-            return new ChaosRun(options, report, disks, cluster);
-        }
-        catch
-        {
-            disks.Dispose();
-            throw;
-        }
+        return new ChaosRun(options, report, cluster);
     }
 
     /// <summary>Injects faults in sequence, one or two at a time. After each, the cluster must make progress.</summary>
     public async Task InjectFaultsAsync()
     {
-        var source = new ChaosFaultGenerator(_cluster, _disks, _copies, _random, RecoveryTimeout)
+        var source = new ChaosFaultGenerator(_cluster, _copies, _random, RecoveryTimeout)
         {
             Secured = _options.HasUsers || !_options.HasV2 ? new SecuredMembership(_cluster, _options.HasUsers, RecoveryTimeout) : null,
             HandOver = _handOver,
@@ -164,7 +152,6 @@ internal sealed class ChaosRun : IAsyncDisposable
         await _load.DisposeAsync();
         await _cluster.DisposeAsync();
         _copies.Dispose();
-        _disks.Dispose();
     }
 
     /// <summary>Beside etcds, has a netcd lead before every other fault, and an etcd before the rest.</summary>
@@ -292,7 +279,7 @@ internal sealed class ChaosRun : IAsyncDisposable
         var longestMs = acknowledged.Zip(acknowledged.Skip(1), (one, next) => next.ReturnedAt - one.ReturnedAt)
             .DefaultIfEmpty().Max() / 1000;
         _report($"faults: {_faultCounts.Values.Sum()} ({string.Join(", ", _faultCounts.Select(kind => $"{kind.Value} {kind.Key}"))})"
-            + (SmallDisks.IsSupported ? "" : "; no disk was filled, for that takes root"));
+            + (Environment.IsPrivilegedProcess ? "" : "; no disk was filled, for that takes root"));
         _report(_options.HasV2 ? $"{v2History}; at most {longestMs} ms without an acknowledged write" : "v2: no clients");
         _report($"v3: {v3History}; {_load.V3.Locks}; {_load.V3.OddCount} oddly encoded requests; users: {_options.HasUsers}");
         if (_options.Etcds > 0)

@@ -1,6 +1,7 @@
 using Netcd.EndToEnd.Tests.Cluster.Recording;
-using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.EndToEnd.Tests.Faults;
+using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Disks;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
@@ -22,7 +23,7 @@ public sealed class CatchUpTests
     [Fact]
     public async Task A_follower_whose_disk_fills_during_the_snapshot_answers_probes_until_there_is_space()
     {
-        using var small = await SmallFileSystem.MountAsync(megabytes: 16);
+        using var small = new MountedDisk(megabytes: 16);
         await using var cluster = await ProcessCluster.StartAsync(
             SnapshotCatchUp.Options([TestServers.Netcd, TestServers.Netcd, TestServers.Netcd]) with
             {

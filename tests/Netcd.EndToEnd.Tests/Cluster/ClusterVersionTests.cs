@@ -1,5 +1,5 @@
 using Netcd.EndToEnd.Tests.Clients;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 

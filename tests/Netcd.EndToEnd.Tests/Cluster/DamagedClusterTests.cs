@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 

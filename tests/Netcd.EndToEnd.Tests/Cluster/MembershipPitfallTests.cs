@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Netcd.EndToEnd.Tests.Cluster.Recording;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster;

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Netcd.EndToEnd.Tests.Cluster.Recording;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.EndToEnd.Tests.TakeOver;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Processes;
 

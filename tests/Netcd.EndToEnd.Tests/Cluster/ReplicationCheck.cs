@@ -1,5 +1,5 @@
-using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.EndToEnd.Tests.TakeOver;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Cluster;

@@ -1,3 +1,4 @@
+using Netcd.TestKit.Disks;
 using Netcd.TestKit.Processes;
 using Xunit.Abstractions;
 
@@ -16,7 +17,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     [Fact]
     public async Task Writes_fail_clearly_reads_work_and_freeing_space_restores_writes_without_a_restart()
     {
-        using var small = await SmallFileSystem.MountAsync(FileSystemMegabytes);
+        using var small = new MountedDisk(FileSystemMegabytes);
         small.Occupy(BallastMegabytes);
         var options = new ServerOptions { DataDir = small.Child("data"), SnapshotCount = 200 };
         V2CounterWriter[] writers = [.. Enumerable.Range(0, Writers).Select(number => new V2CounterWriter(number, valueBytes: 2000))];
@@ -34,7 +35,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     [Fact]
     public async Task A_member_killed_on_a_full_disk_loses_nothing_and_recovers_once_there_is_space()
     {
-        using var small = await SmallFileSystem.MountAsync(FileSystemMegabytes);
+        using var small = new MountedDisk(FileSystemMegabytes);
         small.Occupy(BallastMegabytes);
         var options = new ServerOptions { DataDir = small.Child("data"), SnapshotCount = 200 };
         V2CounterWriter[] writers = [.. Enumerable.Range(0, Writers).Select(number => new V2CounterWriter(number, valueBytes: 2000))];
@@ -54,7 +55,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     [Fact]
     public async Task A_start_on_a_full_disk_logs_the_cause_and_the_fix()
     {
-        using var small = await SmallFileSystem.MountAsync(megabytes: 1);
+        using var small = new MountedDisk(megabytes: 1);
         File.WriteAllBytes(small.Child("ballast"), new byte[1020 * 1024]);
         using var server = ServerProcess.Launch(TestServers.Netcd, new ServerOptions { DataDir = small.Child("data") });
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Clients;
 using Netcd.EndToEnd.Tests.Cluster;
-using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 

@@ -1,5 +1,5 @@
 using Netcd.EndToEnd.Tests.Cluster;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Tls;

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Cluster;
-using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Tls;

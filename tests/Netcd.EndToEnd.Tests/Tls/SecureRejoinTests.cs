@@ -1,5 +1,5 @@
-using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Tls;

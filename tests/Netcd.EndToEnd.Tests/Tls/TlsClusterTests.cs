@@ -1,6 +1,6 @@
 using Netcd.EndToEnd.Tests.Cluster;
-using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Tls;

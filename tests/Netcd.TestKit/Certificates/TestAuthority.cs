@@ -77,20 +77,23 @@ public sealed class TestAuthority : IDisposable
     }
 
     /// <summary>Creates TLS options for an HTTP/1.1 client that trusts this CA, with an optional client certificate.</summary>
-    public SslClientAuthenticationOptions ClientOptions(IssuedCertificate? client)
+    public SslClientAuthenticationOptions ClientOptions(IssuedCertificate? client) =>
+        ClientOptions(Pem, client is null ? null : (client.CertFile, client.KeyFile));
+
+    internal static SslClientAuthenticationOptions ClientOptions(string authorityPem, (string CertFile, string KeyFile)? client)
     {
         var trust = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
             RevocationMode = X509RevocationMode.NoCheck,
         };
-        trust.CustomTrustStore.Add(X509Certificate2.CreateFromPem(Pem));
+        trust.CustomTrustStore.Add(X509Certificate2.CreateFromPem(authorityPem));
         return new SslClientAuthenticationOptions
         {
             TargetHost = "localhost",
             CertificateChainPolicy = trust,
-            ClientCertificateContext = client is null ? null : SslStreamCertificateContext.Create(
-                X509Certificate2.CreateFromPemFile(client.CertFile, client.KeyFile), additionalCertificates: null, offline: true),
+            ClientCertificateContext = client is not { } files ? null : SslStreamCertificateContext.Create(
+                X509Certificate2.CreateFromPemFile(files.CertFile, files.KeyFile), additionalCertificates: null, offline: true),
         };
     }
 

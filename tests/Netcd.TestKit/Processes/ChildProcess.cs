@@ -67,6 +67,16 @@ public sealed class ChildProcess : IDisposable
         return new ExitResult(status, child.Output, child.Errors);
     }
 
+    /// <summary>Runs a program that must exit with 0, and returns its output.</summary>
+    public static string Succeed(string program, params string[] arguments)
+    {
+        using var child = Start(program, arguments, new Dictionary<string, string>());
+        child._process.WaitForExit();
+        return child._process.ExitCode == 0
+            ? child.Output
+            : throw new IOException($"{program} {string.Join(' ', arguments)} failed:\n{child.Output}{child.Errors}");
+    }
+
     public void Signal(UnixSignal signal) => UnixSignals.Send(_process.Id, signal);
 
     /// <summary>Returns the exit status as a shell shows it: 128 + the signal number if a signal ended the program.</summary>

@@ -40,6 +40,18 @@ public sealed record ServerOptions
     /// <summary>Additional flags, appended unchanged.</summary>
     public IReadOnlyList<string> Extra { get; init; } = [];
 
+    /// <summary>Further flags that an etcd does not get.</summary>
+    public IReadOnlyList<string> NetcdFlags { get; init; } = [];
+
+    /// <summary>A file for <c>--config-file</c>. The server then gets a copy of it, in which all its flags are set.</summary>
+    public string? SettingsFile { get; init; }
+
+    /// <summary>A command that executes the server in its own process, such as <c>ip netns exec</c>.</summary>
+    public IReadOnlyList<string> Launcher { get; init; } = [];
+
+    /// <summary>Limits the heap of .NET, or of Go. A container of a third more has the same effect on netcd.</summary>
+    public int? HeapMiB { get; init; }
+
     /// <summary>Environment variables added to those of the test host.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 

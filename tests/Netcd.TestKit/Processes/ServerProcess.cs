@@ -46,8 +46,17 @@ public sealed class ServerProcess : IDisposable
     /// <summary>Starts a server without waiting for anything.</summary>
     public static ServerProcess Launch(ServerProgram program, ServerOptions options)
     {
-        var process = ChildProcess.Start(program.Path, program.Arguments.Concat(options.Arguments()), options.Environment);
-        return new ServerProcess(program, options, process);
+        string[] flags = [.. program.Arguments, .. options.Arguments(), .. program.IsEtcd ? [] : options.NetcdFlags];
+        flags = options.SettingsFile is { } file ? ["--config-file", SettingsFile.CopyWith(file, flags)] : flags;
+        string[] command = [.. options.Launcher, program.Path, .. flags];
+        var environment = new Dictionary<string, string>(options.Environment);
+        if (options.HeapMiB is { } heap)
+        {
+            environment["DOTNET_GCHeapHardLimit"] = $"{(long)heap << 20:X}";
+            environment["GOMEMLIMIT"] = $"{heap}MiB";
+        }
+
+        return new ServerProcess(program, options, ChildProcess.Start(command[0], command[1..], environment));
     }
 
     /// <exception cref="IOException">The server is not listening, or rejects this client.</exception>

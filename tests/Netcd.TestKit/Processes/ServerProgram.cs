@@ -9,6 +9,8 @@ public sealed record ServerProgram(string Name, string Path, IReadOnlyList<strin
 {
     private static readonly string[] WithV2 = ["--enable-v2"];
 
+    public bool IsEtcd => Name.StartsWith("etcd", StringComparison.Ordinal);
+
     /// <summary>Debian's etcd 3.4.23 with its v2 API enabled.</summary>
     public static ServerProgram Etcd => new("etcd", Installed.Find("etcd"), WithV2);
 
@@ -44,9 +46,11 @@ public sealed record ServerProgram(string Name, string Path, IReadOnlyList<strin
     public static string Etcd35Tool(string name)
     {
         Installed.ThrowIfOnlySdk(name);
-        var path = System.IO.Path.Combine(PathIn(typeof(ServerProgram).Assembly, "Etcd35Folder"), name);
+        var path = InRepository($"artifacts/etcd-3.5/{name}");
         return File.Exists(path) ? path : throw new FileNotFoundException($"There is no {path}: run eng/etcd35.sh.", path);
     }
+
+    internal static string InRepository(string path) => System.IO.Path.Combine(PathIn(typeof(ServerProgram).Assembly, "Repository"), path);
 
     private static string PathIn(Assembly assembly, string key) => System.IO.Path.GetFullPath(
         assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == key).Value

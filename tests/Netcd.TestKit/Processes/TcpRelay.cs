@@ -1,81 +1,132 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Threading.Channels;
 
 namespace Netcd.TestKit.Processes;
 
-/// <summary>A TCP proxy that a test can cut and restore.</summary>
+/// <summary>A TCP proxy on the loopback address, whose connections a test can close, hold or delay.</summary>
 public sealed class TcpRelay : IDisposable
 {
-    private readonly int _port = FreePorts.Take();
+    private const int ChunksInFlightMax = 256;
+
     private readonly int _target;
-    private readonly List<TcpClient> _open = [];
-    private TcpListener _listener;
+    private readonly Func<int, int, (ILink Requests, ILink Responses)?>? _findLinks;
+    private CancellationTokenSource _stop = new();
     private Task _accepting;
 
-    public TcpRelay(int target)
+    /// <param name="target">The port to forward to.</param>
+    /// <param name="findLinks">Maps the dialer's port and the relay's to a connection's two directions. Null: bytes pass at once.</param>
+    public TcpRelay(int target, Func<int, int, (ILink Requests, ILink Responses)?>? findLinks = null)
     {
-        _target = target;
-        (_listener, _accepting) = Listen();
+        (_target, _findLinks) = (target, findLinks);
+        _accepting = Listen();
     }
 
-    public string Url => $"http://127.0.0.1:{_port}";
+    /// <summary>One direction of a connection.</summary>
+    public interface ILink
+    {
+        TimeSpan Delay { get; }
+
+        /// <summary>Completes once bytes may pass.</summary>
+        Task WaitUntilOpenAsync(CancellationToken cancellationToken);
+    }
+
+    public int Port { get; } = FreePorts.Take();
+
+    public string Url => $"http://127.0.0.1:{Port}";
 
     /// <summary>Closes all connections and refuses new ones until <see cref="Restore"/> is called.</summary>
-    public async Task CutAsync()
+    public Task CutAsync()
     {
-        _listener.Dispose();
-        await _accepting;
-        lock (_open)
-        {
-            _open.ForEach(client => client.Dispose());
-            _open.Clear();
-        }
+        _stop.Cancel();
+        return _accepting;
     }
 
-    public void Restore() => (_listener, _accepting) = Listen();
+    public void Restore()
+    {
+        _stop = new CancellationTokenSource();
+        _accepting = Listen();
+    }
 
     public void Dispose() => CutAsync().GetAwaiter().GetResult();
 
-    private (TcpListener Listener, Task Accepting) Listen()
+    private Task Listen()
     {
-        var listener = new TcpListener(IPAddress.Loopback, _port);
+        var (listener, stop) = (new TcpListener(IPAddress.Loopback, Port), _stop.Token);
         listener.Start();
-        return (listener, AcceptAsync(listener));
+        return Task.Run(async () =>
+        {
+            List<Task> connections = [];
+            await UntilClosedAsync(async () =>
+            {
+                while (await listener.AcceptSocketAsync(stop) is var accepted)
+                {
+                    connections.RemoveAll(static connection => connection.IsCompletedSuccessfully);
+                    connections.Add(Task.Run(() => UntilClosedAsync(() => ForwardAsync(accepted, stop))));
+                }
+            });
+            listener.Dispose();
+            await Task.WhenAll(connections);
+        });
     }
 
-    private async Task AcceptAsync(TcpListener listener)
+    private async Task ForwardAsync(Socket accepted, CancellationToken stop)
     {
-        try
+        using var dialer = accepted;
+        using var target = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        dialer.NoDelay = true;
+        var links = _findLinks?.Invoke(((IPEndPoint?)dialer.RemoteEndPoint)?.Port ?? 0, Port);
+        await (links?.Requests.WaitUntilOpenAsync(stop) ?? Task.CompletedTask);
+        await target.ConnectAsync(IPAddress.Loopback, _target, stop);
+        Task[] pumps = [PumpAsync(dialer, target, links?.Requests, end), PumpAsync(target, dialer, links?.Responses, end)];
+        await Task.WhenAll(pumps);
+    }
+
+    /// <summary>Bytes arrive late, but as fast as they were sent. So does the end of the stream, which closes both sides.</summary>
+    private static async Task PumpAsync(Socket from, Socket to, ILink? link, CancellationTokenSource end)
+    {
+        var inFlight = Channel.CreateBounded<(long Sent, byte[] Bytes)>(ChunksInFlightMax);
+        var receiving = UntilClosedAsync(async () =>
         {
-            while (true)
+            var buffer = new byte[64 * 1024];
+            await UntilClosedAsync(async () =>
             {
-                var client = await listener.AcceptTcpClientAsync();
-                var server = new TcpClient();
-                lock (_open)
+                while (await from.ReceiveAsync(buffer, end.Token) is > 0 and var count)
                 {
-                    _open.AddRange([client, server]);
+                    await inFlight.Writer.WriteAsync((Stopwatch.GetTimestamp(), buffer[..count]), end.Token);
+                }
+            });
+            await inFlight.Writer.WriteAsync((Stopwatch.GetTimestamp(), []), end.Token);
+        });
+        await UntilClosedAsync(async () =>
+        {
+            for (var isOpen = true; isOpen;)
+            {
+                var (sent, bytes) = await inFlight.Reader.ReadAsync(end.Token);
+                if (link?.Delay - Stopwatch.GetElapsedTime(sent) is { Ticks: > 0 } remaining)
+                {
+                    await Task.Delay(remaining, end.Token);
                 }
 
-                await server.ConnectAsync(IPAddress.Loopback, _target);
-                _ = Task.WhenAll(PumpAsync(client, server), PumpAsync(server, client)); // They complete when their connections close.
+                await (link?.WaitUntilOpenAsync(end.Token) ?? Task.CompletedTask);
+                isOpen = bytes.Length > 0 && await to.SendAsync(bytes, end.Token) > 0;
             }
-        }
-        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
-        {
-        }
+        });
+        await end.CancelAsync();
+        await receiving;
     }
 
-    private static async Task PumpAsync(TcpClient from, TcpClient to)
+    private static async Task UntilClosedAsync(Func<Task> work)
     {
         try
         {
-            await from.GetStream().CopyToAsync(to.GetStream());
+            await work();
         }
-        catch (Exception exception) when (exception is IOException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception closed) when (closed is SocketException or OperationCanceledException)
         {
+            // One side has disconnected, or the relay was cut.
         }
-
-        from.Dispose();
-        to.Dispose();
     }
 }

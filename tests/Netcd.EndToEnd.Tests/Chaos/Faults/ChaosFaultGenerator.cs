@@ -1,6 +1,6 @@
 using Netcd.Disk.Files;
 using Netcd.EndToEnd.Tests.Chaos.Restores;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.HandOver;
 using Netcd.TestKit.Processes;
 
@@ -11,7 +11,7 @@ namespace Netcd.EndToEnd.Tests.Chaos.Faults;
 /// whichever member leads at the time.
 /// </summary>
 internal sealed class ChaosFaultGenerator(
-    ProcessCluster cluster, SmallDisks disks, RestoredCopies copies, Random random, TimeSpan timeout)
+    ProcessCluster cluster, RestoredCopies copies, Random random, TimeSpan timeout)
 {
     public const string Replacement = "member replaced";
 
@@ -37,15 +37,15 @@ internal sealed class ChaosFaultGenerator(
         {
             0 or 1 or 2 => Kill(victims),
             3 or 4 => Pause(victims),
-            5 or 6 when victims.FirstOrDefault(disks.HasDisk) is { } victim => FillDisk(victim),
+            5 or 6 when victims.FirstOrDefault(static member => member.Disk is not null) is { } victim => FillDisk(victim),
             7 or 8 when victims.FirstOrDefault(victim => victim.Program == Netcd) is { } victim => SetClock(victim, offset),
             9 => Replace(victims[0]),
             10 => Stop(victims),
             11 or 12 when HandOver is { } checker => KillAndCheck(victims, checker),
             11 => RestoreBackup(victims[0]),
             12 => RestoreKilled(victims),
-            14 or 15 when SlowSyncs.IsSupported => SlowDown(victims, TimeSpan.FromMilliseconds(random.Next(2, MaxDelayMs)), kills: false),
-            16 or 17 when SlowSyncs.IsSupported => SlowDown(victims, TimeSpan.FromMinutes(1), kills: kind == 17),
+            14 or 15 => SlowDown(victims, TimeSpan.FromMilliseconds(random.Next(2, MaxDelayMs)), kills: false),
+            16 or 17 => SlowDown(victims, TimeSpan.FromMinutes(1), kills: kind == 17),
             _ => Kill(victims[..1]),
         };
     }
@@ -156,23 +156,20 @@ internal sealed class ChaosFaultGenerator(
     private ChaosFault FillDisk(ProcessMember victim) => new(
         "full disk",
         $"full disk of {victim.Name}",
-        () => RunSynchronously(() => disks.Fill(victim)),
-        () => RunSynchronously(() => disks.Free(victim)));
+        () => RunSynchronously(() => victim.Disk?.Fill()),
+        () => RunSynchronously(() => victim.Disk?.Free()));
 
     private static ChaosFault SlowDown(List<ProcessMember> victims, TimeSpan delay, bool kills)
     {
-        List<SlowSyncs> slowed = [];
         var kill = Kill(kills ? victims : []);
         return new ChaosFault(
             kills ? "kill -9 amid a sync" : delay.TotalMilliseconds > MaxDelayMs ? "stalled disk" : "slow disk",
             $"syncs of {Names(victims)} take {delay.TotalMilliseconds:F0} ms{(kills ? ", then kill -9" : "")}",
-            () => RunSynchronously(() => slowed.AddRange(
-                victims.Select(victim => victim.ProcessId).OfType<int>().Select(process => new SlowSyncs(process, delay)))),
+            () => RunSynchronously(() => victims.ForEach(victim => victim.DiskFaults?.Delay(delay))),
             async () =>
             {
-                var killed = kill.InjectAsync(); // It ends only once the tracer has let go.
-                slowed.ForEach(static syncs => syncs.Dispose());
-                await killed;
+                await kill.InjectAsync();
+                victims.ForEach(static victim => victim.DiskFaults?.Heal());
                 await kill.HealAsync();
             });
     }

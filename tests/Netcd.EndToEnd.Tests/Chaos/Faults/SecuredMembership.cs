@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Chaos.Load;
 using Netcd.EndToEnd.Tests.Chaos.Load.V3;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Chaos.Faults;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Netcd.EndToEnd.Tests.Chaos.Load.V3;
 using Netcd.EndToEnd.Tests.Cluster.Recording;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Histories;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;

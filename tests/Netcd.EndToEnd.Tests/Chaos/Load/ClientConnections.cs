@@ -1,4 +1,4 @@
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Chaos.Load;

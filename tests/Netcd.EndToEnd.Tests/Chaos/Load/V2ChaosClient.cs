@@ -1,5 +1,5 @@
 using System.Globalization;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Histories;
 using Netcd.TestKit.RawHttp;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.EndToEnd.Tests.Chaos.Load;
-using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.EndToEnd.Tests.TakeOver;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Histories;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;

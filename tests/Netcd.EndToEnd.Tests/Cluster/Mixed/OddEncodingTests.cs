@@ -1,6 +1,6 @@
 using Netcd.EndToEnd.Tests.Clients;
-using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.TestKit;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Fuzzing;
 using Netcd.TestKit.Processes;
 

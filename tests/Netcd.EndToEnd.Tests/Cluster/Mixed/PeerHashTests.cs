@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 

@@ -1,36 +1,16 @@
-using Netcd.EndToEnd.Tests.Chaos.Load.V3;
 using Netcd.EndToEnd.Tests.Clients;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
-/// <summary>Steps for a cluster with v3 authentication. The user <c>app</c> may read and write the keys under <c>app/</c>.</summary>
+/// <summary>Steps for a cluster with v3 authentication.</summary>
 internal static class SecuredCluster
 {
     /// <summary>Keeps the v2 API open at netcd too, and makes logins and membership changes quick.</summary>
     public static IReadOnlyList<string> Flags { get; } = ["--enable-v2", "--bcrypt-cost=4", "--strict-reconfig-check=false"];
 
     public static ServerProgram Etcd(string version) => version == "3.5" ? ServerProgram.Etcd35 : TestServers.Etcd;
-
-    public static async Task EnableAuthAsync(this ProcessMember member)
-    {
-        var client = new V3GatewayClient(member.Options);
-        foreach (var name in (string[])["root", "app"])
-        {
-            await client.CallAsync("auth/user/add", V3GatewayClient.Login(name, password: name));
-            await client.CallAsync("auth/role/add", $$"""{"name":"{{name}}"}""");
-            await client.CallAsync("auth/user/grant", $$"""{"user":"{{name}}","role":"{{name}}"}""");
-        }
-
-        await client.CallAsync("auth/role/grant", Permission("app", "app/", "app0"));
-        await client.CallAsync("auth/enable");
-    }
-
-    public static string Permission(string role, string key, string end) =>
-        $$$"""
-        {"name":"{{{role}}}","perm":{"permType":"READWRITE","key":"{{{V3Json.Encode(key)}}}","range_end":"{{{V3Json.Encode(end)}}}"}}
-        """;
 
     /// <summary>Logs in. An etcd refuses that until it has applied the entry that enables authentication.</summary>
     public static async Task<V3GatewayClient> AsAsync(this ProcessMember member, string user)

@@ -1,6 +1,6 @@
 using Netcd.EndToEnd.Tests.Chaos.Load.V3;
 using Netcd.EndToEnd.Tests.Clients;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
@@ -81,7 +81,7 @@ public sealed class V3MixedClusterTests
         Assert.Equal(403, (await (app with { Server = netcd.Options }).SendAsync("kv/txn", nested)).Status);
         Assert.Equal(400, (await (root with { Server = netcd.Options }).SendAsync("kv/txn", atFuture)).Status);
         await app.CallAsync("kv/txn", nested);
-        await root.CallAsync("auth/role/grant", SecuredCluster.Permission("app", "z", "a"));
+        await root.CallAsync("auth/role/grant", V3Gateway.Permission("app", "z", "a"));
         await cluster.AssertIdenticalAsync("3.4");
         Assert.Null(await root.GetAsync("x"));
         await netcd.WaitForLogAsync("despite the error PermissionDenied");

@@ -1,6 +1,6 @@
 using Netcd.EndToEnd.Tests.Clients;
 using Netcd.EndToEnd.Tests.Cluster.Recording;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
@@ -52,8 +52,8 @@ public sealed class V3ReplacementTests
     [Fact]
     public async Task A_netcd_cluster_upgrades_member_by_member()
     {
-        var older = Environment.GetEnvironmentVariable("NETCD_OLDER_PROGRAM") is { Length: > 0 } path
-            ? new ServerProgram("older netcd", path, Arguments: [])
+        var older = Environment.GetEnvironmentVariable("NETCD_OLDER_COMMIT") is { Length: > 0 } commit
+            ? NetcdRelease.Build(commit).Server
             : TestServers.Netcd;
         await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(older, members: 3) with { SnapshotCount = 50 });
         await using var v2 = RecordedLoad.Start(cluster);

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Histories;
 using Netcd.TestKit.RawHttp;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Chaos.Load.V3;
 using Netcd.EndToEnd.Tests.Clients;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Releases;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Clusters;
 
 namespace Netcd.EndToEnd.Tests.Chaos.Load.V3;
 

@@ -1,29 +1,34 @@
 using Netcd.TestKit.Processes;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Clusters;
 
 /// <summary>
-/// The links between members, which a test can cut or delay. Peers reach each member through a <see cref="PeerProxy"/>. A cut link
+/// The links between members, which a test can cut or delay. Peers reach each member through a <see cref="TcpRelay"/>. A cut link
 /// holds bytes until it heals, as TCP retransmission would.
 /// </summary>
-internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
+public sealed class ClusterNetwork(ProcessCluster cluster) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly HashSet<(ProcessMember From, ProcessMember To)> _cuts = [];
     private readonly Dictionary<(ProcessMember From, ProcessMember To), TimeSpan> _delays = [];
-    private readonly List<PeerProxy> _proxies = [];
+    private readonly List<TcpRelay> _relays = [];
     private TaskCompletionSource _changed = NewSignal();
 
-    /// <summary>Starts a proxy for a member and returns the URL that its peers should use.</summary>
-    public string Connect(ProcessMember member)
+    /// <summary>The one-way delay of all links, which <see cref="Heal"/> keeps.</summary>
+    public TimeSpan Latency { get; set; }
+
+    /// <summary>Starts a relay for a member and returns the URL that its peers should use.</summary>
+    internal string Connect(ProcessMember member)
     {
-        var proxy = new PeerProxy(this, member, FreePorts.Take());
+        var relay = new TcpRelay(
+            member.Options.PeerPort,
+            (near, far) => FindDialer(near, far) is { } from ? (new Link(this, from, member), new Link(this, member, from)) : null);
         lock (_gate)
         {
-            _proxies.Add(proxy);
+            _relays.Add(relay);
         }
 
-        return proxy.Url;
+        return $"{(member.Options.HasPeerTls ? "https" : "http")}://127.0.0.1:{relay.Port}";
     }
 
     /// <summary>Cuts a member off from all others, in both directions.</summary>
@@ -74,35 +79,14 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
         changed.SetResult();
     }
 
-    /// <summary>Completes once bytes may pass. Never delays a sender that is not a member.</summary>
-    public async Task WaitForLinkAsync(ProcessMember? from, ProcessMember? to, CancellationToken cancellationToken)
-    {
-        if (from is null || to is null)
-        {
-            return;
-        }
-
-        await Task.Delay(DelayOf(from, to), cancellationToken);
-        while (HealSignalIfCut(from, to) is { } change)
-        {
-            await change.WaitAsync(cancellationToken);
-        }
-    }
+    public void Dispose() => _relays.ForEach(static relay => relay.Dispose());
 
     /// <summary>Returns the member whose process owns the other end of a connection, or null.</summary>
-    public ProcessMember? FindDialer(int sourcePort, int targetPort)
+    private ProcessMember? FindDialer(int sourcePort, int targetPort)
     {
         var members = cluster.Members;
         var dialer = SocketOwner.Find(members.Select(member => member.ProcessId).OfType<int>(), sourcePort, targetPort);
         return dialer is null ? null : members.FirstOrDefault(member => member.ProcessId == dialer);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var proxy in _proxies)
-        {
-            await proxy.DisposeAsync();
-        }
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -111,7 +95,7 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
     {
         lock (_gate)
         {
-            return _delays.GetValueOrDefault((from, to));
+            return Latency + _delays.GetValueOrDefault((from, to));
         }
     }
 
@@ -120,6 +104,19 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
         lock (_gate)
         {
             return _cuts.Contains((from, to)) ? _changed.Task : null;
+        }
+    }
+
+    private sealed class Link(ClusterNetwork network, ProcessMember from, ProcessMember to) : TcpRelay.ILink
+    {
+        public TimeSpan Delay => network.DelayOf(from, to);
+
+        public async Task WaitUntilOpenAsync(CancellationToken cancellationToken)
+        {
+            while (network.HealSignalIfCut(from, to) is { } change)
+            {
+                await change.WaitAsync(cancellationToken);
+            }
         }
     }
 }

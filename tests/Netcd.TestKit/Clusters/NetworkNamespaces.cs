@@ -2,13 +2,13 @@ using System.Globalization;
 using System.Net;
 using Netcd.TestKit.Processes;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Clusters;
 
 /// <summary>
 /// One network namespace per member, bridged with the test host's <see cref="OwnNetwork"/>. The bridge has a namespace too. Its ports are
 /// named after the members.
 /// </summary>
-internal sealed class NetworkNamespaces : IAsyncDisposable
+public sealed class NetworkNamespaces : IAsyncDisposable
 {
     private static readonly string Ip = Installed.Find("ip");
     private const string Bridge = "bridge";
@@ -73,9 +73,8 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
     /// <summary>The member's listen address, reachable from the host and the other members.</summary>
     public IPAddress AddressOf(string member) => new([10, 211, _subnet, byte.Parse(member[1..], CultureInfo.InvariantCulture)]);
 
-    /// <summary>Wraps a program so that it runs in a member's namespace; <c>ip</c> execs it.</summary>
-    public ServerProgram Inside(string member, ServerProgram program) =>
-        new(program.Name, Ip, ["netns", "exec", NamespaceOf(member), program.Path, .. program.Arguments]);
+    /// <summary>The command that executes a program in a member's namespace.</summary>
+    internal string[] LauncherOf(string member) => [Ip, "netns", "exec", NamespaceOf(member)];
 
     /// <summary>Sends a request with curl from inside the member's namespace. Returns the body followed by the status.</summary>
     public async Task<string> CurlAsync(ProcessMember member, string target, params string[] arguments)

@@ -1,9 +1,9 @@
 using System.Globalization;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Processes;
 
 /// <summary>Environment variables that skew a program's wall clock (Debian's libfaketime). Its timers are unaffected.</summary>
-internal static class Faketime
+public static class Faketime
 {
     private const string Libraries = "/usr/lib";
 

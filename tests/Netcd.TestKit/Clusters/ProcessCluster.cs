@@ -1,12 +1,13 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Netcd.TestKit.Disks;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Clusters;
 
 /// <summary>A cluster of real processes, each with its own directory and ports. Uses the loopback address by default.</summary>
-internal sealed class ProcessCluster : IAsyncDisposable
+public sealed class ProcessCluster : IDisposable, IAsyncDisposable
 {
     // The servers' defaults. Shorter values cause repeated elections on a busy two-core machine.
     private const int HeartbeatMs = 100;
@@ -24,8 +25,21 @@ internal sealed class ProcessCluster : IAsyncDisposable
     private ProcessCluster(ProcessClusterOptions options)
     {
         _options = options;
-        Network = options.HasCuttableLinks ? new ClusterNetwork(this) : null;
+        Network = options.HasCuttableLinks || options.Latency > TimeSpan.Zero ? new(this) { Latency = options.Latency } : null;
+        Certificates = options.CertificatesBy is { } netcdctl ? new ClusterCertificates(netcdctl, _directory.Child("certs")) : null;
+        Backup = options.BackupUrl is { } url
+            ? ClusterBackup.Create(url.Contains("://", StringComparison.Ordinal) ? url : _directory.Child(url), _directory.Child("key"))
+            : null;
     }
+
+    /// <summary>A temporary directory that ends with the cluster. By default it has each member's data, under its name.</summary>
+    public string Folder => _directory.Path;
+
+    /// <inheritdoc cref="ProcessClusterOptions.CertificatesBy"/>
+    public ClusterCertificates? Certificates { get; }
+
+    /// <inheritdoc cref="ProcessClusterOptions.BackupUrl"/>
+    public ClusterBackup? Backup { get; }
 
     /// <summary>The links between members; null unless they can be cut.</summary>
     public ClusterNetwork? Network { get; }
@@ -44,53 +58,60 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     public IReadOnlyList<ProcessMember> Reachable => [.. Members.Where(member => member.IsReachable)];
 
-    /// <summary>Starts a new cluster and waits until every member is healthy.</summary>
-    public static async Task<ProcessCluster> StartAsync(ProcessClusterOptions options)
+    /// <summary>Sets up a new cluster, and launches no member.</summary>
+    public static ProcessCluster Create(ProcessClusterOptions options)
     {
         var cluster = new ProcessCluster(options);
         try
         {
-            foreach (var program in options.Programs)
-            {
-                cluster.CreateMember(program);
-            }
-
-            foreach (var member in cluster._members)
-            {
-                member.Options = member.Options with { InitialCluster = cluster.InitialCluster() };
-                member.Launch();
-            }
-
-            await cluster.WaitUntilHealthyAsync(options.StartDeadline);
+            cluster.Introduce([.. options.Programs.Select(cluster.CreateMember)]);
             return cluster;
         }
         catch
         {
-            await cluster.DisposeAsync();
+            cluster.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Starts a new cluster and waits until every member is healthy.</summary>
+    public static async Task<ProcessCluster> StartAsync(ProcessClusterOptions options)
+    {
+        var cluster = Create(options);
+        try
+        {
+            cluster._members.ForEach(static member => member.Launch());
+            await cluster.WaitUntilHealthyAsync(options.StartDeadline);
+            await (options.HasUsers ? cluster._members[0].EnableAuthAsync() : Task.CompletedTask);
+            return cluster;
+        }
+        catch
+        {
+            cluster.Dispose();
             throw;
         }
     }
 
     /// <summary>Restarts the members of an existing cluster from their data and waits until all are healthy.</summary>
-    public static async Task<ProcessCluster> RestartAsync(ServerProgram program, IReadOnlyList<ServerOptions> members)
+    public static Task<ProcessCluster> RestartAsync(ServerProgram program, IReadOnlyList<ServerOptions> members)
     {
-        var cluster = new ProcessCluster(new ProcessClusterOptions { Programs = [] });
-        try
+        var next = 0;
+        return StartAsync(ProcessClusterOptions.Of(program, members.Count) with
         {
-            foreach (var options in members)
-            {
-                var timing = options with { HeartbeatMs = HeartbeatMs, ElectionMs = ElectionMs };
-                cluster._members.Add(new ProcessMember(program, timing));
-                cluster._members[^1].Launch();
-            }
+            Configure = options =>
+                next < members.Count ? members[next++] with { HeartbeatMs = HeartbeatMs, ElectionMs = ElectionMs } : options,
+        });
+    }
 
-            await cluster.WaitUntilHealthyAsync();
-            return cluster;
-        }
-        catch
+    /// <summary>Stops members at one instant, and drops what their disks have not synced.</summary>
+    public static async Task CutPowerAsync(IReadOnlyList<ProcessMember> members)
+    {
+        var running = members.Where(static member => member.ProcessId is not null).ToList();
+        running.ForEach(static member => member.Pause());
+        await Task.WhenAll(running.Select(static member => member.KillAsync()));
+        foreach (var member in members)
         {
-            await cluster.DisposeAsync();
-            throw;
+            (member.Disk ?? throw new InvalidOperationException($"{member.Name} has no disk of its own.")).CutPower();
         }
     }
 
@@ -140,7 +161,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>Starts a member that has been created and added.</summary>
     public void Join(ProcessMember member)
     {
-        member.Options = member.Options with { InitialCluster = InitialCluster(), JoinsExisting = true };
+        member.Options = member.Options with { InitialCluster = null, JoinsExisting = true };
+        Introduce([member]);
         member.Launch();
     }
 
@@ -191,20 +213,26 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public ProcessMember CreateMember(ServerProgram program)
     {
         var name = $"n{++_lastNumber}";
-        var options = new ServerOptions
+        var calls = _options.FaultyCalls | (_options.SyncDelay > TimeSpan.Zero ? DiskCalls.Syncs : DiskCalls.None);
+        var faults = calls == DiskCalls.None ? null : new DiskFaults(_directory.Child($"{name}.rule"), calls);
+        faults?.Delay(_options.SyncDelay, calls & DiskCalls.Syncs);
+        var disk = _options.MountDisk?.Invoke(program);
+        var options = _options.Configure(new ServerOptions
         {
             Name = name,
-            DataDir = _options.DataDirectoryOf?.Invoke(name) ?? _directory.Child(name),
+            DataDir = _options.DataDirectoryOf?.Invoke(name) ?? disk?.Child("data") ?? _directory.Child(name),
             Address = _options.Namespaces?.AddressOf(name) ?? IPAddress.Loopback,
+            Launcher = [.. _options.Namespaces?.LauncherOf(name) ?? [], .. faults?.Launcher ?? []],
             HeartbeatMs = HeartbeatMs,
             ElectionMs = ElectionMs,
             SnapshotCount = _options.SnapshotCount,
-            HasPeerTls = _options.HasPeerTls,
+            HasPeerTls = _options.HasPeerTls || Certificates is not null,
             SecureClientPort = _options.HasClientTls ? FreePorts.Take() : null,
             ClientTls = _options.ClientTls,
             Extra = _options.ExtraFlags,
-        };
-        var member = new ProcessMember(_options.Namespaces?.Inside(name, program) ?? program, options) { UsesV2 = _options.UsesV2 };
+            NetcdFlags = Backup?.Flags ?? [],
+        });
+        var member = new ProcessMember(program, options) { UsesV2 = _options.UsesV2, Disk = disk, DiskFaults = faults };
         if (Network is not null)
         {
             member.Options = options with { AdvertisedPeerUrl = Network.Connect(member) };
@@ -221,24 +249,27 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>Returns the last lines of every member's log, for failure messages.</summary>
     public string LogTails() => string.Concat(Members.Select(member => member.LogTail()));
 
-    public async ValueTask DisposeAsync()
+    public void Dispose()
     {
         foreach (var member in _members.Concat(_removed))
         {
             member.Dispose();
+            member.Disk?.Dispose();
             if (LogDirectory is not null)
             {
                 Directory.CreateDirectory(LogDirectory);
-                await File.AppendAllTextAsync(Path.Combine(LogDirectory, $"{member.Name}.log"), member.Log);
+                File.AppendAllText(Path.Combine(LogDirectory, $"{member.Name}.log"), member.Log);
             }
         }
 
-        if (Network is not null)
-        {
-            await Network.DisposeAsync();
-        }
-
+        Network?.Dispose();
         _directory.Dispose();
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        Dispose();
+        return ValueTask.CompletedTask;
     }
 
     private static string PeerUrl(ProcessMember member) => member.Options.AdvertisedPeerUrl ?? member.Options.PeerUrl;
@@ -250,6 +281,16 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     private string InitialCluster() =>
         string.Join(',', Members.Select(member => $"{member.Name}={PeerUrl(member)}"));
+
+    /// <summary>Gives new members the list of all, and their certificates.</summary>
+    private void Introduce(List<ProcessMember> members)
+    {
+        members.ForEach(member => member.Options = member.Options with
+        {
+            InitialCluster = member.Options.InitialCluster ?? InitialCluster(),
+        });
+        Certificates?.Issue(members, InitialCluster());
+    }
 
     private async Task AddAsync(ProcessMember member, TimeSpan deadline)
     {

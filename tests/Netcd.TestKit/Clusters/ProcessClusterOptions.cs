@@ -1,10 +1,11 @@
 using System.Net.Security;
+using Netcd.TestKit.Disks;
 using Netcd.TestKit.Processes;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Clusters;
 
 /// <summary>Options for starting a cluster of processes.</summary>
-internal sealed record ProcessClusterOptions
+public sealed record ProcessClusterOptions
 {
     /// <summary>One program per member, in the order of their names n1, n2, ...</summary>
     public required IReadOnlyList<ServerProgram> Programs { get; init; }
@@ -38,6 +39,30 @@ internal sealed record ProcessClusterOptions
 
     /// <summary>Additional flags for every member.</summary>
     public IReadOnlyList<string> ExtraFlags { get; init; } = [];
+
+    /// <summary>The path of a netcdctl. Its <c>cert</c> commands then set up mutual TLS, and members start from their files.</summary>
+    public string? CertificatesBy { get; init; }
+
+    /// <summary>Whether v3 authentication is on, with <see cref="V3Gateway.EnableAuthAsync"/>.</summary>
+    public bool HasUsers { get; init; }
+
+    /// <summary>Where netcds keep an encrypted backup: a bucket, or a path in <see cref="ProcessCluster.Folder"/>. Null: nowhere.</summary>
+    public string? BackupUrl { get; init; }
+
+    /// <summary>The one-way delay between members.</summary>
+    public TimeSpan Latency { get; init; }
+
+    /// <summary>The calls that <see cref="ProcessMember.DiskFaults"/> can delay or fail. No others are slowed.</summary>
+    public DiskCalls FaultyCalls { get; init; }
+
+    /// <summary>How much later each sync begins, from the start on.</summary>
+    public TimeSpan SyncDelay { get; init; }
+
+    /// <summary>Makes the <see cref="ProcessMember.Disk"/> of a member that is to run a program, if it gets one.</summary>
+    public Func<ServerProgram, MountedDisk?>? MountDisk { get; init; }
+
+    /// <summary>Changes the options of each new member, such as its heap, timeouts or flags.</summary>
+    public Func<ServerOptions, ServerOptions> Configure { get; init; } = static options => options;
 
     /// <summary>The same program for every member.</summary>
     public static ProcessClusterOptions Of(ServerProgram program, int members) =>

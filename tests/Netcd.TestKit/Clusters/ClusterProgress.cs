@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using Netcd.TestKit.Processes;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Clusters;
 
 /// <summary>Queries <c>/netcd/members</c>.</summary>
-internal static class ClusterProgress
+public static class ClusterProgress
 {
     /// <summary>Waits until the queried member lists the given member as a voter.</summary>
     public static Task WaitForVoterAsync(ProcessMember queried, string id) => Poll.UntilAsync(

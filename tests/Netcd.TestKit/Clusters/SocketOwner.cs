@@ -4,7 +4,7 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Clusters;
 
 /// <summary>Finds the process that owns one end of a TCP connection on 127.0.0.1 (sock_diag(7), proc(5)).</summary>
 /// <remarks>

@@ -3,10 +3,10 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.TestKit.RawHttp;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Clusters;
 
 /// <summary>Calls a member's v3 API as JSON.</summary>
-internal static class V3Gateway
+public static class V3Gateway
 {
     public static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
@@ -23,6 +23,24 @@ internal static class V3Gateway
 
     public static Task<JsonNode> PutV3Async(this ProcessMember member, string key, string value) =>
         member.CallAsync("kv/put", $$"""{"key":"{{Base64(key)}}","value":"{{Base64(value)}}"}""");
+
+    /// <summary>Adds the users <c>root</c> and <c>app</c>, whose passwords are their names. <c>app</c> owns <c>app/</c>.</summary>
+    public static async Task EnableAuthAsync(this ProcessMember member)
+    {
+        foreach (var name in (string[])["root", "app"])
+        {
+            await member.CallAsync("auth/user/add", $$"""{"name":"{{name}}","password":"{{name}}"}""");
+            await member.CallAsync("auth/role/add", $$"""{"name":"{{name}}"}""");
+            await member.CallAsync("auth/user/grant", $$"""{"user":"{{name}}","role":"{{name}}"}""");
+        }
+
+        await member.CallAsync("auth/role/grant", Permission("app", "app/", "app0"));
+        await member.CallAsync("auth/enable", "{}");
+    }
+
+    /// <summary>Returns the request that lets a role read and write a range.</summary>
+    public static string Permission(string role, string key, string end) =>
+        $$$"""{"name":"{{{role}}}","perm":{"permType":"READWRITE","key":"{{{Base64(key)}}}","range_end":"{{{Base64(end)}}}"}}""";
 
     /// <summary>Transfers leadership. Unlike an election, that works with two voters.</summary>
     public static async Task MoveLeaderAsync(

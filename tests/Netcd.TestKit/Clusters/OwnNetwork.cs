@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using Netcd.TestKit.Processes;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Clusters;
 
 /// <summary>Runs a test in a second test host that has a network namespace of its own.</summary>
 /// <remarks>When the machine gets a link or an address, Chromium aborts the requests of the console's tests.</remarks>
-internal static class OwnNetwork
+public static class OwnNetwork
 {
     private const string Variable = "NETCD_TEST_HAS_OWN_NETWORK";
 

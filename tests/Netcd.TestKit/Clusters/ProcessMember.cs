@@ -1,13 +1,14 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Netcd.TestKit.Disks;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
-namespace Netcd.EndToEnd.Tests.Cluster.Running;
+namespace Netcd.TestKit.Clusters;
 
 /// <summary>One member: its name, ports and data directory, and its process if one is running.</summary>
-internal sealed partial class ProcessMember(ServerProgram program, ServerOptions options) : IDisposable
+public sealed partial class ProcessMember(ServerProgram program, ServerOptions options) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly StringBuilder _earlierLogs = new();
@@ -21,6 +22,12 @@ internal sealed partial class ProcessMember(ServerProgram program, ServerOptions
 
     /// <inheritdoc cref="ProcessClusterOptions.UsesV2"/>
     public bool UsesV2 { get; init; } = true;
+
+    /// <inheritdoc cref="ProcessClusterOptions.MountDisk"/>
+    public MountedDisk? Disk { get; init; }
+
+    /// <inheritdoc cref="ProcessClusterOptions.FaultyCalls"/>
+    public DiskFaults? DiskFaults { get; init; }
 
     /// <summary>The member ID, set once the member has been healthy.</summary>
     public string Id { get; set; } = "";
@@ -39,6 +46,9 @@ internal sealed partial class ProcessMember(ServerProgram program, ServerOptions
             }
         }
     }
+
+    /// <summary>The process that was launched last.</summary>
+    public ServerProcess Running => _process ?? throw new IOException($"{Name} was never started.");
 
     public bool IsPaused { get; private set; }
 
@@ -162,8 +172,6 @@ internal sealed partial class ProcessMember(ServerProgram program, ServerOptions
         $"{Name} logs '{text}'", () => Task.FromResult(Log.Contains(text, StringComparison.Ordinal) ? "yes" : null), LogTail);
 
     public void Dispose() => DisposeProcess();
-
-    private ServerProcess Running => _process ?? throw new IOException($"{Name} was never started.");
 
     [GeneratedRegex("etcd_server_id\\{server_id=\"([0-9a-f]+)\"")]
     private static partial Regex ServerId();

@@ -4,8 +4,8 @@
     bench/figures.py [--only PATTERNS] NETCD
 
 A row names its own source in its last cell, or in a comment there: "`WORKLOAD OPTIONS`: METRIC" is a row of Netcd.LoadTest. In
-bench/README.md, a row begins with workload and metric, and the command above its table has the options. The tables of disks.py and
-neighbours.py follow a comment with the script's name. All of it takes an hour, as root on an idle machine.
+bench/README.md, a row begins with workload and metric, and the command above its table has the options. Two tables combine
+several workloads, and follow the comments "cloud" and "flood". All of it takes an hour, as root on an idle machine.
 """
 import argparse
 import re
@@ -19,16 +19,25 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = [ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "README.zh-CN.md", ROOT / "bench/README.md"]
 LOAD_TEST = "bench/Netcd.LoadTest"
-ETCD = str(ROOT / "artifacts/etcd-3.5/etcd")
 SOURCE = re.compile(r"`([^`]+)`: ([^|]+?)(?: -->)? \|$")
 COMMAND = re.compile(r"^dotnet run .*Netcd.LoadTest -- --only '?([^' ]+)'? ?(.*)$")
 DEFAULTS = re.compile(r" --rounds 3\b| --seconds 2\b")
-SCRIPT_TABLE = re.compile(r"(<!-- (\w+\.py) -->\n\n.*\n.*\n)(?:\|.*\n)+")
+COMBINED_TABLE = re.compile(r"(<!-- (cloud|flood) -->\n\n.*\n.*\n)(?:\|.*\n)+")
+ONCE = "--rounds 1 --seconds 10"
+CLOUDS = {
+    "syncs of 11 ms": "cloud --sync-delay 10.5",
+    "syncs of 3 ms": "cloud --sync-delay 2.5",
+    "a follower's syncs of 200 ms": "cloudslow --sync-delay 10.5",
+    "round trips of 20 ms": "cloud --round-trip 20",
+}
 FLOODS = {
-    "small puts": "2,000 small puts in flight",
-    "large puts": "64 puts of 100 KB",
-    "lists": "16 lists of 50,000 keys",
-    "small gets": "2,000 small gets in flight",
+    "p99 alone, ms": ("floodput", "alone, p99 ms"),
+    "p99 beside 2,000 small puts in flight, ms": ("floodput", "beside it, p99 ms"),
+    "p99 beside 64 puts of 100 KB, ms": ("floodlargeput", "beside it, p99 ms"),
+    "p99 beside 16 lists of 50,000 keys, ms": ("floodlist", "beside it, p99 ms"),
+    "p99 beside 2,000 small gets in flight, ms": ("floodget", "beside it, p99 ms"),
+    "median from 3 s after the leader's syncs begin to take 200 ms, ms": ("diskleader", "after 3 s, p50 ms"),
+    "longest wait from 0.5 s after the leader's disk stalls, ms": ("diskstall", "at first, longest ms"),
 }
 
 
@@ -92,30 +101,31 @@ def fill_row(row: str, netcd: str, is_chosen: Callable[[str], bool]) -> str:
     return f"| {' | '.join([title, *[ours, theirs, ratio, spread][:len(old)], last])} |"
 
 
-def measure_disks(netcd: str) -> list[str]:
-    return run("bench/disks.py", netcd, ETCD).splitlines()[2:]
+def measure_once(netcd: str, source: str, metric: str) -> list[str]:
+    return measure(netcd, f"{source} {ONCE}", metric)[:2]
 
 
-def measure_neighbours(netcd: str) -> list[str]:
-    def find(output: str, pattern: str) -> str:
-        if not (match := re.search(pattern, output, re.MULTILINE)):
-            raise SystemExit(f"figures: neighbours.py has printed no {pattern}:\n{output}")
-        return match[1]
+def measure_clouds(netcd: str) -> dict[str, list[str]]:
+    def measure_cells(source: str, call: str) -> list[str]:
+        columns = zip(*(measure_once(netcd, source, f"{call} at {member}, {percentile} ms")
+                        for member in ("the leader", "a follower") for percentile in ("p50", "p99")))
+        return ["{} ({}) / {} ({})".format(*column) for column in columns]
 
-    patterns = {f"p99 beside {title}, ms": rf"^{name} .*? p99 +(\S+)" for name, title in FLOODS.items()}
-    patterns = {"p99 alone, ms": r"^alone .* p99 +(\S+)", **patterns,
-                "median from 3 s after the leader's syncs begin to take 200 ms, ms": r"^slow leader .*\n.* p50 +(\S+)",
-                "longest wait from 0.5 s after the leader's disk stalls, ms": r"^stalled leader .* max +(\S+)"}
-    outputs = [run("bench/neighbours.py", server, "--only", ",".join([*FLOODS, "*leader"])) for server in (netcd, ETCD)]
-    return [f"| {title} | {' | '.join(find(output, pattern) for output in outputs)} |" for title, pattern in patterns.items()]
+    rows = {f"{title}: {call}": measure_cells(source, call)
+            for title, source in CLOUDS.items() for call in ("put", "linearizable get", "lease renewal", "watch event")}
+    return rows | {"updates/s of 64 clients, syncs of 3 ms": measure_once(netcd, "v3update64 --members 3 --sync-delay 2.5", "requests/s")}
+
+
+def measure_floods(netcd: str) -> dict[str, list[str]]:
+    return {title: measure_once(netcd, *source) for title, source in FLOODS.items()}
 
 
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument("netcd", type=lambda path: str(Path(path).resolve(strict=True)))
-    parser.add_argument("--only", default="*", help="workloads and scripts, separated by commas, with wildcards: 'v3update*,disks.py'")
+    parser.add_argument("--only", default="*", help="workloads and tables, separated by commas, with wildcards: 'v3update*,flood'")
     options = parser.parse_args()
-    scripts = {"disks.py": measure_disks, "neighbours.py": measure_neighbours}
+    tables = {"cloud": measure_clouds, "flood": measure_floods}
 
     def is_chosen(source: str) -> bool:
         return is_match(source.split()[0], options.only)
@@ -123,9 +133,7 @@ def main() -> None:
     def fill_table(match: re.Match[str]) -> str:
         if not is_chosen(match[2]):
             return match[0]
-        if not (rows := scripts[match[2]](options.netcd)):
-            raise SystemExit(f"figures: {match[2]} has failed")
-        return match[1] + "".join(f"{row}\n" for row in rows)
+        return match[1] + "".join(f"| {title} | {' | '.join(cells)} |\n" for title, cells in tables[match[2]](options.netcd).items())
 
     run("eng/etcd35.sh")
     subprocess.run(["dotnet", "build", "-c", "Release", LOAD_TEST], cwd=ROOT, check=True)
@@ -134,7 +142,7 @@ def main() -> None:
         for number, row in enumerate(rows):
             rows[number] = fill_workload_row(fill_row(row, options.netcd, is_chosen), rows[:number], options.netcd, is_chosen)
             page.write_text("\n".join(rows), encoding="utf-8")  # An interrupted run keeps what it has measured.
-        page.write_text(SCRIPT_TABLE.sub(fill_table, "\n".join(rows)), encoding="utf-8")
+        page.write_text(COMBINED_TABLE.sub(fill_table, "\n".join(rows)), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.IO.Enumeration;
+using Netcd.LoadTest.Servers;
+using Netcd.LoadTest.Workloads;
 using Netcd.LoadTest.Workloads.Crowd;
 using Netcd.LoadTest.Workloads.V3.Scale;
 
@@ -15,12 +17,25 @@ internal sealed record LoadTestOptions
           --rounds N         rounds of each workload (default 3)
           --seconds N        length of one measurement (default 5)
           --keys N           keys of "ttl" and "load" (default 100000)
-          --netcd COMMAND    netcd to measure (default: published from this repository)
-          --etcd COMMAND     etcd to compare with (default: Debian's 3.4 for v2 and 3.5 for v3, installed if need be)
-          --tls              make the gRPC calls of the v3 workloads over TLS
+          --netcd COMMAND    netcd to measure, or @COMMIT of a release (default: published from this repository)
+          --etcd COMMAND     what to compare with, likewise (default: Debian's 3.4 for v2 and 3.5 for v3, installed if need be)
+          --netcdctl PATH    makes certificates and restores backups (default: published from this repository)
           --alone            measure only netcd
-          --heap N           heap limit of netcd in MiB (default: none)
-          --mb N             MB of values in "v3scale" (default 2000)
+          --members 3        run the workloads of one member at the leader of three
+          --tls              clients use TLS
+          --mtls             clients and peers use mutual TLS, as "netcdctl cert init" sets it up
+          --users            --mtls, and v3 authentication by those certificates
+          --sync-delay MS    each sync begins so much later
+          --round-trip MS    between members
+          --heap N           the side of --netcd has a heap limit, in MiB
+          --backup           that side keeps an encrypted backup
+          --followers COMMAND  runs the two followers of that side
+          --same-address     the quiet client of "flood*" has the address of the flood
+          --pairs N          "repair" only alternates a join and a lost db, so many times
+          --segments N       of the backup of "restoreday" (default 43200)
+          --points N         in time that "restoreday" restores (default 13)
+          --bucket-delay MS  of each request in "restore*" (default 30)
+          --mb N             MB of values in "v3scale", "repair" and "restorelarge" (default 2000)
           --value N          bytes of each value in "v3scale" and "v3trickle" (default 4000)
           --steps NAMES      steps of "v3scale", separated by commas (default restart,serve,join,shrink,restore; also scrub)
           --ctl COMMAND      restores the snapshots of "v3scale" (default: etcdutl of Debian's 3.5)
@@ -29,10 +44,16 @@ internal sealed record LoadTestOptions
           --largest          search for the largest "crowd" that passes, beginning with --clients
         """;
 
+    private static readonly string[] Switches =
+        ["--list", "--tls", "--mtls", "--users", "--backup", "--alone", "--largest", "--same-address"];
+
+    /// <summary>The arguments as they were given.</summary>
+    public string[] Given { get; init; } = [];
+
     public string[] Only { get; init; } = ["*"];
 
     /// <summary>Whether to list the workloads instead of running them.</summary>
-    public bool ListOnly { get; init; }
+    public bool ListOnly => Given.Contains("--list");
 
     public int Rounds { get; init; } = 3;
 
@@ -46,11 +67,40 @@ internal sealed record LoadTestOptions
     /// <summary>The etcd command, or null for Debian's etcd: 3.4 for v2, 3.5 for v3.</summary>
     public string? Etcd { get; init; }
 
-    /// <summary>Whether gRPC clients connect over TLS.</summary>
-    public bool UsesTls { get; init; }
+    public string? Netcdctl { get; init; }
+
+    /// <summary>The command of all members but the first, or null for the same.</summary>
+    public string? Followers { get; init; }
+
+    /// <summary>The commands of all servers that run, with stand-ins for the defaults.</summary>
+    public string[] Commands => [Netcd ?? "netcd", Followers ?? "netcd", .. IsAlone ? [] : (string[])[Etcd ?? "etcd"]];
+
+    public int MemberCount { get; init; } = 1;
+
+    public bool UsesTls => Given.Contains("--tls");
+
+    public bool UsesMutualTls => Given.Contains("--mtls") || HasUsers;
+
+    public bool HasUsers => Given.Contains("--users");
+
+    public bool HasBackup { get; init; }
+
+    public TimeSpan SyncDelay { get; init; }
+
+    public TimeSpan RoundTrip { get; init; }
 
     /// <summary>Whether etcd is left out.</summary>
-    public bool IsAlone { get; init; }
+    public bool IsAlone => Given.Contains("--alone");
+
+    public bool SharesAddress => Given.Contains("--same-address");
+
+    public int Pairs { get; init; }
+
+    public int Segments { get; init; } = 43_200;
+
+    public int Points { get; init; } = 13;
+
+    public TimeSpan BucketDelay { get; init; } = TimeSpan.FromMilliseconds(30);
 
     /// <summary>The heap limit of netcd, or null for none.</summary>
     public int? HeapMiB { get; init; }
@@ -68,7 +118,7 @@ internal sealed record LoadTestOptions
 
     public string[] Events { get; init; } = CrowdMetrics.Events;
 
-    public bool FindsLargestCrowd { get; init; }
+    public bool FindsLargestCrowd => Given.Contains("--largest");
 
     /// <summary>The number of keys of <c>v3scale</c>.</summary>
     public long ScaleKeyCount => Megabytes * 1_000_000L / ValueBytes;
@@ -76,15 +126,8 @@ internal sealed record LoadTestOptions
     /// <exception cref="ArgumentException">The arguments are invalid.</exception>
     public static LoadTestOptions Parse(string[] arguments)
     {
-        const string List = "--list", Tls = "--tls", Alone = "--alone", Largest = "--largest";
-        var options = new LoadTestOptions
-        {
-            ListOnly = arguments.Contains(List),
-            UsesTls = arguments.Contains(Tls),
-            IsAlone = arguments.Contains(Alone),
-            FindsLargestCrowd = arguments.Contains(Largest),
-        };
-        foreach (var pair in arguments.Where(argument => argument is not (List or Tls or Alone or Largest)).Chunk(2))
+        var options = new LoadTestOptions { Given = arguments, HasBackup = arguments.Contains("--backup") };
+        foreach (var pair in arguments.Where(argument => !Switches.Contains(argument)).Chunk(2))
         {
             if (pair.Length != 2)
             {
@@ -99,6 +142,16 @@ internal sealed record LoadTestOptions
                 "--keys" => options with { KeyCount = ParsePositiveInt(pair) },
                 "--netcd" => options with { Netcd = pair[1] },
                 "--etcd" => options with { Etcd = pair[1] },
+                "--netcdctl" => options with { Netcdctl = pair[1] },
+                "--followers" => options with { Followers = pair[1] },
+                "--members" when pair[1] is "1" or "3" => options with { MemberCount = ParsePositiveInt(pair) },
+                "--members" => throw new ArgumentException($"--members must be 1 or 3, not {pair[1]}."),
+                "--sync-delay" => options with { SyncDelay = ParseMilliseconds(pair) },
+                "--round-trip" => options with { RoundTrip = ParseMilliseconds(pair) },
+                "--bucket-delay" => options with { BucketDelay = ParseMilliseconds(pair) },
+                "--pairs" => options with { Pairs = ParsePositiveInt(pair) },
+                "--segments" => options with { Segments = ParsePositiveInt(pair) },
+                "--points" => options with { Points = ParsePositiveInt(pair) },
                 "--heap" => options with { HeapMiB = ParsePositiveInt(pair) },
                 "--mb" => options with { Megabytes = ParsePositiveInt(pair) },
                 "--value" => options with { ValueBytes = ParsePositiveInt(pair) },
@@ -108,6 +161,11 @@ internal sealed record LoadTestOptions
                 "--events" => options with { Events = [.. pair[1].Split(',').Distinct()] },
                 _ => throw new ArgumentException($"{pair[0]} is unknown."),
             };
+        }
+
+        if (options.HasBackup && options.Commands[..2].Any(BenchBinaries.IsEtcd))
+        {
+            throw new ArgumentException("--backup: an etcd keeps none. Name a netcd as --netcd and --followers.");
         }
 
         if (options.Steps.Except(ScaleWorkload.Steps).FirstOrDefault() is { } step)
@@ -125,15 +183,26 @@ internal sealed record LoadTestOptions
             : throw new ArgumentException($"--mb and --value must give 100 to 10,000,000 keys, not {options.ScaleKeyCount}.");
     }
 
-    /// <summary>Returns the names in <paramref name="workloads"/> that match <c>--only</c>.</summary>
-    /// <exception cref="ArgumentException">A pattern matches no workload.</exception>
+    /// <summary>Returns the names that match <c>--only</c>. It reports and leaves out those that refuse an option.</summary>
+    /// <exception cref="ArgumentException">A pattern matches no workload that can run.</exception>
     public IReadOnlyList<string> Choose(IReadOnlyList<string> workloads)
     {
-        var unknown = Only.FirstOrDefault(pattern => !workloads.Any(workload => Matches(pattern, workload)));
-        return unknown is null
-            ? [.. workloads.Where(workload => Only.Any(pattern => Matches(pattern, workload)))]
-            : throw new ArgumentException($"--only: no workload is called {unknown}; --list shows all.");
+        var chosen = workloads.Where(workload => Only.Any(pattern => Matches(pattern, workload))).ToList();
+        foreach (var group in chosen.ToLookup(workload => Refusals.Find(workload, this)).Where(static group => group.Key is not null))
+        {
+            Console.Error.WriteLine($"Refused, because {group.Key}. Workloads: {string.Join(", ", group)}");
+            chosen.RemoveAll(group.Contains);
+        }
+
+        return Only.FirstOrDefault(pattern => !chosen.Exists(workload => Matches(pattern, workload))) is { } unknown
+            ? throw new ArgumentException($"--only: no workload that can run is called {unknown}; --list shows all.")
+            : chosen;
     }
+
+    private static TimeSpan ParseMilliseconds(string[] pair) =>
+        decimal.TryParse(pair[1], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) && number <= 60_000
+            ? TimeSpan.FromMilliseconds((double)number)
+            : throw new ArgumentException($"{pair[0]} must be 0 to 60000 milliseconds, not {pair[1]}.");
 
     private static bool Matches(string pattern, string workload) => FileSystemName.MatchesSimpleExpression(pattern, workload);
 

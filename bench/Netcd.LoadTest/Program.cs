@@ -45,16 +45,11 @@ AppDomain.CurrentDomain.ProcessExit += (_, _) =>
     }
 };
 
-var limit = options.HeapMiB is { } heap ? $"env DOTNET_GCHeapHardLimit={(long)heap << 20:X} " : "";
-using var netcd = new BenchTarget("netcd", limit + (options.Netcd ?? BenchBinaries.PublishNetcd()), workFolder, ServerWarmup.RunV2)
-{
-    V3UsesTls = options.UsesTls,
-};
-using var etcd = new BenchTarget("etcd", options.Etcd ?? BenchBinaries.InstallEtcd(), workFolder, ServerWarmup.RunV2)
-{
-    V3Command = options.Etcd is null ? BenchBinaries.InstallEtcd35 : null,
-    V3UsesTls = options.UsesTls,
-};
+options = options with { Followers = BenchBinaries.ReleaseOf(options.Followers)?.Server.Path ?? options.Followers };
+using var netcd = Side("netcd", options, static () => BenchBinaries.Publish("Netcd", "netcd"), v3Default: null);
+using var etcd = Side(
+    "etcd", options with { Netcd = options.Etcd, HeapMiB = null, HasBackup = false, Followers = null }, BenchBinaries.InstallEtcd,
+    static () => BenchBinaries.InstallEtcd35("etcd"));
 var isValid = true;
 Console.WriteLine(WorkloadComparison.Header);
 foreach (var workload in AllWorkloads.Create(options).Where(workload => names.Contains(workload.Name)))
@@ -83,3 +78,9 @@ foreach (var workload in AllWorkloads.Create(options).Where(workload => names.Co
 }
 
 return isValid ? 0 : 1;
+
+BenchTarget Side(string name, LoadTestOptions side, Func<string> byDefault, Func<string>? v3Default) =>
+    new(name, BenchBinaries.ReleaseOf(side.Netcd)?.Server.Path ?? side.Netcd ?? byDefault(), side, workFolder)
+    {
+        V3Command = side.Netcd is null ? v3Default : null,
+    };

@@ -1,30 +1,26 @@
 using System.Net;
-using System.Net.Sockets;
 using Netcd.LoadTest.Grpc;
 using Netcd.LoadTest.Servers;
-using Netcd.LoadTest.Sockets;
 
 namespace Netcd.LoadTest.Clients;
 
 /// <summary>A synchronous v3 gRPC client, for setup and for fixed-rate writes.</summary>
 internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
 {
-    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly byte[] _buffer = new byte[64 * 1024];
     private readonly GrpcSession _session;
     private readonly GrpcCallTemplate _template;
     private readonly Stream _stream;
+    private readonly MessageCounter _messages = new();
+    private int _unreadMessages;
     private int _responseBytes;
     private bool _isComplete;
 
-    /// <exception cref="SocketException">The connection was refused.</exception>
-    public BlockingGrpcClient(IPEndPoint server, GrpcCallTemplate template)
+    public BlockingGrpcClient(IPEndPoint server, GrpcCallTemplate template, TimeSpan timeout = default, IPAddress? localAddress = null)
     {
         (_session, _template) = (new GrpcSession(this), template);
-        _socket.NoDelay = true;
-        var (address, isTls) = BenchEndPoint.ForGrpc(server);
-        _socket.Connect(address);
-        _stream = isTls ? BenchTls.Authenticate(_socket) : new NetworkStream(_socket);
+        _stream = BenchEndPoint.Connect(
+            server, isGrpc: true, timeout, localAddress is null ? null : socket => socket.Bind(new IPEndPoint(localAddress, port: 0)));
     }
 
     /// <summary>Makes one call on a new connection.</summary>
@@ -50,42 +46,69 @@ internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
     /// <returns>The length of the response in bytes, or 0 if the call failed.</returns>
     public int Call(int key)
     {
+        Begin(key);
+        return WaitForEnd();
+    }
+
+    public void Begin(int key)
+    {
         (_responseBytes, _isComplete) = (0, false);
         _session.Begin(_template, key);
-        while (true)
-        {
-            if (!_session.Output.IsEmpty)
-            {
-                _stream.Write(_session.Output);
-                _session.ClearOutput();
-            }
-
-            if (_isComplete)
-            {
-                return _responseBytes;
-            }
-
-            var received = _stream.Read(_buffer);
-            if (received == 0)
-            {
-                return 0;
-            }
-
-            _session.Feed(_buffer.AsSpan(0, received));
-        }
+        Flush();
     }
 
-    public void Dispose()
+    /// <inheritdoc cref="Call"/>
+    public int WaitForEnd()
     {
-        _stream.Dispose();
-        _socket.Dispose();
+        while (!_isComplete && TryReceive())
+        {
+        }
+
+        return _isComplete ? _responseBytes : 0;
     }
 
-    void IGrpcStreamHandler.OnData(int stream, ReadOnlySpan<byte> chunk) => _responseBytes += chunk.Length;
+    /// <summary>Waits for the next message of a stream.</summary>
+    public void WaitForMessage()
+    {
+        while (_unreadMessages == 0)
+        {
+            if (_isComplete || !TryReceive())
+            {
+                throw new IOException("The stream has ended.");
+            }
+        }
+
+        _unreadMessages--;
+    }
+
+    public void Dispose() => _stream.Dispose();
+
+    void IGrpcStreamHandler.OnData(int stream, ReadOnlySpan<byte> chunk)
+    {
+        _responseBytes += chunk.Length;
+        _unreadMessages += _messages.Feed(chunk);
+    }
 
     void IGrpcStreamHandler.OnEnd(int stream, bool isReset)
     {
         _isComplete = true;
         _responseBytes = isReset ? 0 : _responseBytes;
+    }
+
+    private bool TryReceive()
+    {
+        var received = _stream.Read(_buffer);
+        _session.Feed(_buffer.AsSpan(0, received));
+        Flush();
+        return received > 0;
+    }
+
+    private void Flush()
+    {
+        if (!_session.Output.IsEmpty)
+        {
+            _stream.Write(_session.Output);
+            _session.ClearOutput();
+        }
     }
 }

@@ -9,18 +9,11 @@ namespace Netcd.LoadTest.Clients;
 /// <summary>A closed-loop load generator: each client sends its next request when the previous response arrives.</summary>
 internal sealed class ClosedLoop : IDisposable
 {
-    private readonly long _endTicks;
     private readonly KeySource _keys;
     private readonly CountdownEvent _running;
+    private long _endTicks;
 
-    private ClosedLoop(int clientCount, KeySource keys, TimeSpan duration)
-    {
-        _keys = keys;
-        _running = new CountdownEvent(clientCount);
-        _endTicks = duration == TimeSpan.MaxValue
-            ? long.MaxValue
-            : Stopwatch.GetTimestamp() + (long)(duration.TotalSeconds * Stopwatch.Frequency);
-    }
+    private ClosedLoop(int clientCount, KeySource keys) => (_keys, _running) = (keys, new CountdownEvent(clientCount));
 
     /// <summary>Runs v2 requests until the duration has elapsed or the keys run out.</summary>
     public static ClosedLoopResult Run(
@@ -48,9 +41,10 @@ internal sealed class ClosedLoop : IDisposable
     /// <summary>Runs a closed loop with clients of any kind.</summary>
     public static ClosedLoopResult Run(int clientCount, Func<ClosedLoop, int, ILoopClient> createClient, KeySource keys, TimeSpan duration)
     {
-        using var loop = new ClosedLoop(clientCount, keys, duration);
+        using var loop = new ClosedLoop(clientCount, keys);
         var clients = Enumerable.Range(start: 0, clientCount).Select(i => createClient(loop, i)).ToArray();
-        var start = Stopwatch.GetTimestamp();
+        var start = Stopwatch.GetTimestamp(); // After the handshakes.
+        loop._endTicks = duration == TimeSpan.MaxValue ? long.MaxValue : start + (long)(duration.TotalSeconds * Stopwatch.Frequency);
         foreach (var one in clients)
         {
             one.Start();
@@ -58,13 +52,8 @@ internal sealed class ClosedLoop : IDisposable
 
         loop._running.Wait();
         var elapsed = Stopwatch.GetElapsedTime(start);
-        var latencies = new Latencies();
-        foreach (var one in clients)
-        {
-            latencies.Add(one.Latencies);
-            one.Dispose();
-        }
-
+        var latencies = Latencies.Of([.. clients.Select(static one => one.Latencies)]);
+        Array.ForEach(clients, static one => one.Dispose());
         return new ClosedLoopResult(
             elapsed, latencies, clients.Sum(static one => one.ErrorCount), clients.Sum(static one => one.BodyBytes));
     }

@@ -3,27 +3,16 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Netcd.LoadTest.Grpc;
 using Netcd.LoadTest.Measures;
-using Netcd.LoadTest.Servers;
 using Netcd.LoadTest.Sockets;
 
 namespace Netcd.LoadTest.Clients;
 
 /// <summary>A closed-loop v3 gRPC client: one connection with one or more concurrent calls.</summary>
-internal sealed class GrpcLoopClient : ReceivingSocket, ILoopClient, IGrpcStreamHandler
+internal sealed class GrpcLoopClient(ClosedLoop loop, IPEndPoint server, GrpcCallTemplate template, int concurrency)
+    : GrpcConnection(server, bufferBytes: 64 * 1024), ILoopClient
 {
-    private readonly ClosedLoop _loop;
-    private readonly GrpcSession _session;
-    private readonly GrpcCallTemplate _template;
-    private readonly int _concurrency;
     private readonly Dictionary<int, Call> _calls = [];
     private bool _isFinished;
-
-    public GrpcLoopClient(ClosedLoop loop, IPEndPoint server, GrpcCallTemplate template, int concurrency)
-        : base(BenchEndPoint.ForGrpc(server), bufferBytes: 64 * 1024)
-    {
-        (_loop, _concurrency) = (loop, concurrency);
-        (_session, _template) = (new GrpcSession(this), template);
-    }
 
     public Latencies Latencies { get; } = new();
 
@@ -33,28 +22,26 @@ internal sealed class GrpcLoopClient : ReceivingSocket, ILoopClient, IGrpcStream
 
     public void Start()
     {
-        while (_calls.Count < _concurrency && TryBegin(Stopwatch.GetTimestamp()))
+        while (_calls.Count < concurrency && TryBegin(Stopwatch.GetTimestamp()))
         {
         }
 
         if (_calls.Count == 0)
         {
-            _loop.SignalFinished();
+            loop.SignalFinished();
             return;
         }
 
-        var first = _session.Output.ToArray(); // Copy: a response may be handled while this is still being sent.
-        _session.ClearOutput();
-        Open(first);
+        Open();
     }
 
-    void IGrpcStreamHandler.OnData(int stream, ReadOnlySpan<byte> chunk)
+    public override void OnData(int stream, ReadOnlySpan<byte> chunk)
     {
         CollectionsMarshal.GetValueRefOrNullRef(_calls, stream).HasMessage = true;
         BodyBytes += chunk.Length;
     }
 
-    void IGrpcStreamHandler.OnEnd(int stream, bool isReset)
+    public override void OnEnd(int stream, bool isReset)
     {
         if (_calls.Remove(stream, out var call))
         {
@@ -67,13 +54,7 @@ internal sealed class GrpcLoopClient : ReceivingSocket, ILoopClient, IGrpcStream
 
     protected override void OnReceived(ReadOnlySpan<byte> bytes)
     {
-        _session.Feed(bytes);
-        if (!_session.Output.IsEmpty)
-        {
-            Send(_session.Output);
-            _session.ClearOutput();
-        }
-
+        base.OnReceived(bytes);
         if (_calls.Count == 0)
         {
             Finish();
@@ -88,10 +69,10 @@ internal sealed class GrpcLoopClient : ReceivingSocket, ILoopClient, IGrpcStream
 
     private bool TryBegin(long nowTicks)
     {
-        var hasNext = _loop.TryNext(nowTicks, out var key);
+        var hasNext = loop.TryNext(nowTicks, out var key);
         if (hasNext)
         {
-            _calls.Add(_session.Begin(_template, key), new Call { SentTicks = nowTicks });
+            _calls.Add(Session.Begin(template, key), new Call { SentTicks = nowTicks });
         }
 
         return hasNext;
@@ -102,7 +83,7 @@ internal sealed class GrpcLoopClient : ReceivingSocket, ILoopClient, IGrpcStream
         if (!_isFinished)
         {
             _isFinished = true;
-            _loop.SignalFinished();
+            loop.SignalFinished();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.LoadTest.Http;
+using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Clients;
 
@@ -11,17 +12,17 @@ internal sealed class SlowStreamWatcher : IDisposable
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly ResponseReader _reader = new();
     private readonly byte[] _buffer = new byte[64 * 1024];
+    private readonly Stream _stream;
 
     /// <summary>Starts the watch and blocks until the response headers arrive.</summary>
     public SlowStreamWatcher(IPEndPoint server, string directory)
     {
-        _socket.ReceiveBufferSize = ReceiveBufferBytes;
-        _socket.Connect(server);
-        _socket.Send(V2RequestTemplate.BuildGet($"/v2/keys/{directory}?wait=true&recursive=true&stream=true"));
-        var length = _socket.Receive(_buffer);
+        _stream = BenchEndPoint.Connect(
+            server, isGrpc: false, timeout: default, static socket => socket.ReceiveBufferSize = ReceiveBufferBytes);
+        _stream.Write(V2RequestTemplate.BuildGet($"/v2/keys/{directory}?wait=true&recursive=true&stream=true"));
+        var length = _stream.Read(_buffer);
         _reader.Feed(_buffer.AsSpan(0, length), out _);
     }
 
@@ -34,7 +35,7 @@ internal sealed class SlowStreamWatcher : IDisposable
     /// <summary>Reads until the stream is closed or idle.</summary>
     public void Drain()
     {
-        _socket.ReceiveTimeout = (int)IdleTimeout.TotalMilliseconds;
+        _stream.ReadTimeout = (int)IdleTimeout.TotalMilliseconds;
         try
         {
             while (!WasClosed)
@@ -42,18 +43,18 @@ internal sealed class SlowStreamWatcher : IDisposable
                 Read();
             }
         }
-        catch (SocketException)
+        catch (IOException failure)
         {
             // A timeout means that the server has nothing more to send. A reset counts as closing the stream.
-            WasClosed = !_socket.Connected;
+            WasClosed = failure.InnerException is not SocketException { SocketErrorCode: SocketError.TimedOut };
         }
     }
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose() => _stream.Dispose();
 
     private void Read()
     {
-        var received = _socket.Receive(_buffer);
+        var received = _stream.Read(_buffer);
         ReadOnlySpan<byte> rest = _buffer.AsSpan(0, received);
         while (!rest.IsEmpty)
         {

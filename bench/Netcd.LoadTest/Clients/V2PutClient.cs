@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Netcd.LoadTest.Http;
 
 namespace Netcd.LoadTest.Clients;
@@ -15,7 +14,7 @@ internal sealed class V2PutClient(IPEndPoint server, V2RequestTemplate template)
         {
             return _client.Send(template.For(key)) / 100 == 2;
         }
-        catch (SocketException)
+        catch (IOException)
         {
             return false;
         }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Netcd.LoadTest.Grpc;
 
 /// <summary>Encodes and finds protobuf fields. Messages are built once, so this need not be fast.</summary>
@@ -5,6 +7,8 @@ internal static class ProtoField
 {
     public static byte[] Bytes(int field, ReadOnlySpan<byte> value) =>
         [.. Varint(((ulong)field << 3) | 2), .. Varint((ulong)value.Length), .. value];
+
+    public static byte[] Text(int field, string text) => Bytes(field, Encoding.ASCII.GetBytes(text));
 
     public static byte[] Number(int field, long value) => [.. Varint((ulong)field << 3), .. Varint((ulong)value)];
 

@@ -1,30 +1,17 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
+using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Http;
 
 /// <summary>A synchronous HTTP client, for setup and for fixed-rate writes.</summary>
-internal sealed class BlockingHttpClient : IDisposable
+/// <param name="server">The server's address.</param>
+/// <param name="timeout">How long to wait for a response before throwing an <see cref="IOException"/>; by default for ever.</param>
+internal sealed class BlockingHttpClient(IPEndPoint server, TimeSpan timeout = default) : IDisposable
 {
-    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly ResponseReader _reader = new();
     private readonly byte[] _buffer = new byte[64 * 1024];
-
-    /// <exception cref="SocketException">The connection was refused.</exception>
-    public BlockingHttpClient(IPEndPoint server)
-        : this(server, Timeout.InfiniteTimeSpan)
-    {
-    }
-
-    /// <param name="server">The server's address.</param>
-    /// <param name="timeout">How long to wait for a response before throwing a <see cref="SocketException"/>.</param>
-    public BlockingHttpClient(IPEndPoint server, TimeSpan timeout)
-    {
-        _socket.NoDelay = true;
-        _socket.ReceiveTimeout = (int)timeout.TotalMilliseconds;
-        _socket.Connect(server);
-    }
+    private readonly Stream _stream = BenchEndPoint.Connect(server, isGrpc: false, timeout);
 
     /// <summary>Sends a request. Returns the status code, or 0 if the server closed the connection.</summary>
     public int Send(ReadOnlySpan<byte> request) => Exchange(request, body: null);
@@ -37,14 +24,14 @@ internal sealed class BlockingHttpClient : IDisposable
         return text.ToString();
     }
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose() => _stream.Dispose();
 
     private int Exchange(ReadOnlySpan<byte> request, StringBuilder? body)
     {
-        _socket.Send(request);
+        _stream.Write(request);
         do
         {
-            var received = _socket.Receive(_buffer);
+            var received = _stream.Read(_buffer);
             if (received == 0)
             {
                 return 0;

@@ -4,7 +4,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Measures;
 
@@ -36,7 +35,7 @@ internal sealed class FsyncBaseline : IDisposable
     /// <summary>Adds a socket round trip: a single-threaded server only reads the bytes, syncs them and responds.</summary>
     public Latencies RunAsServer(TimeSpan duration)
     {
-        using var listener = new TcpListener(IPAddress.Loopback, FreePort.Find());
+        using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Take());
         listener.Start();
         using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         client.Connect(listener.LocalEndpoint);

@@ -12,6 +12,21 @@ internal sealed class Latencies
 
     public double MeanMs => _ticks.Count == 0 ? 0 : Stopwatch.GetElapsedTime(0, _ticks.Sum() / _ticks.Count).TotalMilliseconds;
 
+    public static Latencies Of(Latencies[] parts)
+    {
+        var all = new Latencies();
+        Array.ForEach(parts, all.Add);
+        return all;
+    }
+
+    public Metric[] Summarize(string name) =>
+    [
+        new($"{name}, count", Count, Better.Higher),
+        new($"{name}, p50 ms", PercentileMs(percent: 50), Better.Lower),
+        new($"{name}, p99 ms", PercentileMs(percent: 99), Better.Lower),
+        new($"{name}, longest ms", PercentileMs(percent: 100), Better.Lower),
+    ];
+
     public void Add(long ticks)
     {
         _ticks.Add(ticks);

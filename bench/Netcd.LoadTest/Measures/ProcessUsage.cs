@@ -8,13 +8,10 @@ internal static class ProcessUsage
     private const int TicksPerSecond = 100; // USER_HZ, which is 100 on all current Linux machines.
 
     /// <summary>Returns the user and system CPU time of all threads.</summary>
-    public static TimeSpan Cpu(int processId)
-    {
-        var text = File.ReadAllText($"/proc/{processId}/stat");
-        var fields = text[(text.LastIndexOf(')') + 2)..].Split(' '); // Starts at the third field; see proc(5).
-        var ticks = Number(fields[11]) + Number(fields[12]);
-        return TimeSpan.FromSeconds((double)ticks / TicksPerSecond);
-    }
+    public static TimeSpan Cpu(int processId) => Times(processId, userField: 11);
+
+    /// <summary>Returns the same of all children of this process that have ended.</summary>
+    public static TimeSpan CpuOfEndedChildren() => Times(Environment.ProcessId, userField: 13);
 
     /// <summary>Returns the resident set size.</summary>
     public static long RssBytes(int processId) =>
@@ -26,6 +23,13 @@ internal static class ProcessUsage
     /// <summary>Returns the bytes that it has read from the disk, and written to it.</summary>
     public static (long Read, long Written) DiskBytes(int processId) =>
         (Field($"/proc/{processId}/io", "read_bytes:"), Field($"/proc/{processId}/io", "write_bytes:"));
+
+    private static TimeSpan Times(int processId, int userField)
+    {
+        var text = File.ReadAllText($"/proc/{processId}/stat");
+        var fields = text[(text.LastIndexOf(')') + 2)..].Split(' '); // Starts at the third field; see proc(5).
+        return TimeSpan.FromSeconds((double)(Number(fields[userField]) + Number(fields[userField + 1])) / TicksPerSecond);
+    }
 
     private static long Field(string path, string name) =>
         Number(File.ReadLines(path).First(line => line.StartsWith(name, StringComparison.Ordinal))[name.Length..].Trim().Split(' ')[0]);

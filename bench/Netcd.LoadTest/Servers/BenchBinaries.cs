@@ -1,70 +1,67 @@
-using System.Diagnostics;
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 
 namespace Netcd.LoadTest.Servers;
 
-/// <summary>Provides the executables: a production build of netcd from this repository, and Debian's etcd.</summary>
-internal static class BenchBinaries
+/// <summary>Provides the executables: production builds from this repository, released netcds, and Debian's etcd.</summary>
+internal static partial class BenchBinaries
 {
     private const string InstalledEtcd = "/usr/bin/etcd";
 
-    /// <summary>Publishes netcd with Native AOT and returns the path of the executable.</summary>
-    public static string PublishNetcd()
+    private static readonly ConcurrentDictionary<string, bool> V2ByCommand = new();
+    private static readonly Lazy<string> PublishedNetcdctl = new(static () => Publish("Netcd.Ctl", "netcdctl"));
+
+    public static string Netcdctl(LoadTestOptions options) => options.Netcdctl ?? PublishedNetcdctl.Value;
+
+    /// <summary>Publishes a project with Native AOT and returns the path of the executable.</summary>
+    public static string Publish(string project, string program)
     {
-        var root = RepositoryRoot();
-        var output = Path.Combine(root, "artifacts", "load-test", "netcd");
-        Run("dotnet", "publish", Path.Combine(root, "src", "Netcd"), "--configuration", "Release", "--runtime",
+        var output = ServerProgram.InRepository($"artifacts/load-test/{program}");
+        ChildProcess.Succeed(
+            "dotnet", "publish", ServerProgram.InRepository($"src/{project}"), "--configuration", "Release", "--runtime",
             RuntimeInformation.RuntimeIdentifier, "--output", output, "--verbosity", "quiet");
-        return Path.Combine(output, "netcd");
+        return Path.Combine(output, program);
     }
+
+    /// <summary>Builds the release that <c>@COMMIT</c> names. Returns null for any other command.</summary>
+    public static NetcdRelease? ReleaseOf(string? command) => command is ['@', .. var commit] ? NetcdRelease.Build(commit) : null;
 
     /// <summary>Installs Debian's etcd if it is missing, and returns its path.</summary>
     public static string InstallEtcd()
     {
         if (!File.Exists(InstalledEtcd))
         {
-            Run(Path.Combine(RepositoryRoot(), "eng", "install-test-tools.sh"));
+            ChildProcess.Succeed(ServerProgram.InRepository("eng/install-test-tools.sh"));
         }
 
         return InstalledEtcd;
     }
 
-    /// <summary>Unpacks Debian's etcd 3.5 if it is missing, and returns its path.</summary>
-    public static string InstallEtcd35()
+    /// <summary>Unpacks Debian's etcd 3.5 if it is missing, and returns the path of one of its programs.</summary>
+    public static string InstallEtcd35(string program)
     {
-        Run(Path.Combine(RepositoryRoot(), "eng", "etcd35.sh"));
-        return Path.Combine(RepositoryRoot(), "artifacts", "etcd-3.5", "etcd");
+        ChildProcess.Succeed(ServerProgram.InRepository("eng/etcd35.sh"));
+        return ServerProgram.Etcd35Tool(program);
     }
 
-    /// <summary>Returns whether a program's help text lists a flag.</summary>
-    /// <param name="command">The program and its first arguments, in shell syntax.</param>
-    /// <param name="flag">The flag, including its dashes.</param>
-    public static bool SupportsFlag(string command, string flag) =>
-        Run("/bin/sh", "-c", $"{command} --help 2>&1").Contains(flag, StringComparison.Ordinal);
+    public static bool IsEtcd(string command) => ProgramFile().Match(command).Groups[1].Value == "etcd";
 
-    /// <summary>Runs a program that must succeed, and returns its output.</summary>
-    public static string Run(string program, params string[] arguments)
-    {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true };
-        using var process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start.");
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        if (process.ExitCode != 0)
-        {
-            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} failed:\n{output}");
-        }
+    /// <summary>Splits a command after its program. It stays whole if the name of no file begins with netcd or etcd.</summary>
+    public static (string Program, string Flags) Split(string command) =>
+        ProgramFile().Match(command) is { Success: true } file ? (command[..(file.Index + file.Length)], file.Result("$'")) : (command, "");
 
-        return output;
-    }
+    public static bool HidesFlags(string command) => !ProgramFile().IsMatch(command) && command.Contains(" -", StringComparison.Ordinal);
 
-    private static string RepositoryRoot()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "netcd.slnx")))
-        {
-            folder = folder.Parent;
-        }
+    public static bool ServesV2(string command) =>
+        !IsEtcd(command) || V2ByCommand.GetOrAdd(command, etcd => SupportsFlag(etcd, "--enable-v2"));
 
-        return folder?.FullName ?? throw new DirectoryNotFoundException("No netcd.slnx above this program.");
-    }
+    /// <summary>Returns whether the help text of a command, which is in shell syntax, lists a flag.</summary>
+    public static bool SupportsFlag(string command, string flag) => Shell($"{command} --help").Contains(flag, StringComparison.Ordinal);
+
+    /// <summary>Runs a command that must succeed, and returns its output and errors.</summary>
+    public static string Shell(string command) => ChildProcess.Succeed("/bin/sh", "-c", $"{command} 2>&1");
+
+    [GeneratedRegex("(?:^|[ /])(n?etcd)[^ /]*(?= |$)")]
+    private static partial Regex ProgramFile();
 }

@@ -1,36 +1,39 @@
-using Netcd.LoadTest.Http;
+using System.Diagnostics;
+using System.Net.Security;
+using Netcd.LoadTest.Grpc;
 
 namespace Netcd.LoadTest.Servers;
 
-/// <summary>A three-member cluster on this machine.</summary>
+/// <summary>A <see cref="ProcessCluster"/> of <see cref="BenchServer"/>s.</summary>
 internal sealed class ServerCluster : IDisposable
 {
-    private const int MemberCount = 3;
-
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Starts the members and waits until each accepts writes.</summary>
-    public ServerCluster(string command, string folder, bool usesTls)
-        : this(MemberSpec.ForCluster(MemberCount).Select(spec => new BenchServer(command, Path.Combine(folder, spec.Name), spec, usesTls)))
+    private readonly string _folder;
+
+    /// <summary>Sets the members up, and launches none.</summary>
+    public ServerCluster(ProcessClusterOptions options, string folder)
     {
+        (Processes, _folder) = (ProcessCluster.Create(options), folder);
+        AppTls = options.HasUsers ? Processes.Certificates?.TlsOf("app") : null;
+        Members = [.. Processes.Members.Select(member => new BenchServer(this, member))];
     }
 
-    /// <summary>Waits until each member accepts writes.</summary>
-    public ServerCluster(IEnumerable<BenchServer> members)
-    {
-        Members = [.. members];
-        foreach (var member in Members)
-        {
-            member.WaitUntilWritable();
-        }
-    }
+    public ProcessCluster Processes { get; }
 
+    /// <summary>The TLS options of the user <c>app</c>; null without users.</summary>
+    public SslClientAuthenticationOptions? AppTls { get; }
+
+    /// <summary>The members that it began with.</summary>
     public IReadOnlyList<BenchServer> Members { get; }
 
-    /// <summary>The current leader. Throws if there is none.</summary>
-    public BenchServer Leader => Running.First(IsLeader);
+    /// <summary>The timestamp of the last <see cref="Launch"/>.</summary>
+    public long LaunchedAt { get; private set; }
 
-    public BenchServer Follower => Running.First(member => !IsLeader(member));
+    /// <summary>The current leader. Throws if there is none.</summary>
+    public BenchServer Leader => Running.First(static member => member.IsLeader);
+
+    public BenchServer Follower => Running.First(static member => !member.IsLeader);
 
     /// <summary>The total user and system CPU time of the running members.</summary>
     public TimeSpan Cpu => TimeSpan.FromTicks(Running.Sum(member => member.Cpu.Ticks));
@@ -39,28 +42,37 @@ internal sealed class ServerCluster : IDisposable
 
     private IEnumerable<BenchServer> Running => Members.Where(member => member.IsRunning);
 
+    /// <summary>Starts all members, on their existing data if they have any.</summary>
+    public void Launch()
+    {
+        LaunchedAt = Stopwatch.GetTimestamp();
+        Members.ToList().ForEach(static member => member.Restart());
+    }
+
+    /// <summary>Waits until each member accepts writes. With users, it then enables them, and <c>app</c> owns all keys.</summary>
+    public void WaitUntilReady()
+    {
+        Members.ToList().ForEach(static member => member.WaitUntilWritable());
+        if (AppTls is not null)
+        {
+            Members[0].Member.EnableAuthAsync().GetAwaiter().GetResult();
+            Members[0].Call("Auth/RoleGrantPermission", V3AuthSetup.Permission("app", "\0", "\0"));
+        }
+    }
+
+    /// <summary>Transfers the leadership to the first member.</summary>
+    public void LeadAtFirst()
+    {
+        if (Leader is var leader && leader != Members[0])
+        {
+            var header = ProtoField.Find(Members[0].Call("Maintenance/Status", []), field: 1).Bytes;
+            leader.Call("Maintenance/MoveLeader", ProtoField.Number(field: 1, ProtoField.Find(header, field: 2).Number));
+            Members[0].WaitUntil(() => Members[0].IsLeader);
+        }
+    }
+
     /// <summary>Sends SIGTERM to all members at once and waits until they have exited.</summary>
-    public void Stop()
-    {
-        foreach (var member in Members)
-        {
-            member.Terminate();
-        }
-
-        foreach (var member in Members)
-        {
-            member.WaitForExit();
-        }
-    }
-
-    /// <summary>Restarts all members on their existing data.</summary>
-    public void Restart()
-    {
-        foreach (var member in Members)
-        {
-            member.Restart();
-        }
-    }
+    public void Stop() => Task.WaitAll(Members.Select(static member => member.Member.StopAsync()));
 
     /// <summary>Blocks until a write succeeds on any member.</summary>
     public void WaitUntilAnyWritable()
@@ -73,15 +85,7 @@ internal sealed class ServerCluster : IDisposable
 
     public void Dispose()
     {
-        foreach (var member in Members)
-        {
-            member.Dispose();
-        }
-    }
-
-    public static bool IsLeader(BenchServer member)
-    {
-        using var client = new BlockingHttpClient(member.Endpoint);
-        return client.GetText("/v2/stats/self").Contains("\"StateLeader\"", StringComparison.Ordinal);
+        Processes.Dispose();
+        Directory.Delete(_folder, recursive: true);
     }
 }

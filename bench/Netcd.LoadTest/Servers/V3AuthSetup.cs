@@ -1,15 +1,15 @@
 using System.Text;
-using System.Text.Json;
 using Netcd.LoadTest.Grpc;
+using Netcd.LoadTest.Workloads.V3.Store;
 
 namespace Netcd.LoadTest.Servers;
 
 /// <summary>Sets up v3 authentication on a server, with a user who has 1,000 permissions.</summary>
 internal static class V3AuthSetup
 {
-    public const string User = "user";
+    /// <summary>The name and password that <see cref="V3Gateway.EnableAuthAsync"/> gives.</summary>
+    public const string User = "app";
 
-    private const string Password = "password";
     private const int PermissionCount = 1000;
 
     /// <summary>Starts a warmed-up server and enables authentication.</summary>
@@ -17,36 +17,29 @@ internal static class V3AuthSetup
     public static (BenchServer Server, string Token) Start(BenchTarget target)
     {
         var server = target.V3.StartPrepared();
-        using var http = new HttpClient { BaseAddress = new Uri($"http://{server.Endpoint}/v3/auth/") };
-        foreach (var name in (string[])["root", User])
-        {
-            Post("role/add", $$"""{"name":"{{name}}"}""");
-            Post("user/add", $$"""{"name":"{{name}}","password":"{{Password}}"}""");
-            Post("user/grant", $$"""{"user":"{{name}}","role":"{{name}}"}""");
-        }
+        server.Member.EnableAuthAsync().GetAwaiter().GetResult();
+        using var root = new StoreClient(server.Endpoint);
+        root.UseToken(TokenOf("root"));
 
         // Disjoint prefixes on both sides of the one that the workloads use.
-        var others = Enumerable.Range(start: 1, PermissionCount - 1).Select(static i => $"{(char)('a' + (i % 3))}{i}");
+        var others = Enumerable.Range(start: 2, PermissionCount - 2).Select(static i => $"{(char)('a' + (i % 3))}{i}");
         foreach (var prefix in others.Append(BenchTarget.Prefix))
         {
-            var range = $$"""{"permType":"READWRITE","key":"{{Base64($"{prefix}/")}}","range_end":"{{Base64($"{prefix}0")}}"}""";
-            Post("role/grant", $$"""{"name":"{{User}}","perm":{{range}}}""");
+            root.Call("Auth/RoleGrantPermission", Permission(User, $"{prefix}/", $"{prefix}0"));
         }
 
-        Post("enable", "{}");
-        using var login = JsonDocument.Parse(Post("authenticate", $$"""{"name":"{{User}}","password":"{{Password}}"}"""));
-        return (server, login.RootElement.GetProperty("token").ToString());
+        return (server, TokenOf(User));
 
-        string Post(string path, string json)
-        {
-            using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(json) };
-            using var response = http.Send(request).EnsureSuccessStatusCode();
-            using var body = new StreamReader(response.Content.ReadAsStream());
-            return body.ReadToEnd();
-        }
+        string TokenOf(string user) => Encoding.ASCII.GetString(
+            ProtoField.Find(server.Call("Auth/Authenticate", [.. ProtoField.Text(1, user), .. ProtoField.Text(2, user)]), field: 2).Bytes);
     }
 
-    public static GrpcCallTemplate Login() => V3CallTemplates.Authenticate(User, Encoding.ASCII.GetBytes(Password));
+    public static GrpcCallTemplate Login() => V3CallTemplates.Authenticate(User, Encoding.ASCII.GetBytes(User));
 
-    private static string Base64(string text) => Convert.ToBase64String(Encoding.ASCII.GetBytes(text));
+    /// <summary>Returns the request that lets a role read and write a range.</summary>
+    public static byte[] Permission(string role, string key, string end) =>
+    [
+        .. ProtoField.Text(field: 1, role),
+        .. ProtoField.Bytes(field: 2, [.. ProtoField.Number(field: 1, 2), .. ProtoField.Text(2, key), .. ProtoField.Text(3, end)]),
+    ];
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Sockets;
 
@@ -20,7 +21,8 @@ internal abstract class ReceivingSocket : IDisposable
     /// <param name="server">The server's address.</param>
     /// <param name="bufferBytes">The size of the receive buffer.</param>
     /// <param name="localAddress">The local address to bind, or null for any.</param>
-    protected ReceivingSocket(IPEndPoint server, int bufferBytes, IPAddress? localAddress = null)
+    /// <param name="isGrpc">Whether it speaks HTTP/2.</param>
+    protected ReceivingSocket(IPEndPoint server, int bufferBytes, IPAddress? localAddress = null, bool isGrpc = false)
     {
         if (localAddress is not null)
         {
@@ -29,6 +31,7 @@ internal abstract class ReceivingSocket : IDisposable
 
         _socket.NoDelay = true;
         _socket.Connect(server);
+        _tls = BenchEndPoint.Secure(_socket, server, isGrpc, isRoot: false);
         _receive.SetBuffer(new byte[bufferBytes]);
         _receive.Completed += (_, _) =>
         {
@@ -38,10 +41,6 @@ internal abstract class ReceivingSocket : IDisposable
             }
         };
     }
-
-    /// <summary>Connects to a gRPC port.</summary>
-    protected ReceivingSocket((IPEndPoint Address, bool IsTls) server, int bufferBytes)
-        : this(server.Address, bufferBytes) => _tls = server.IsTls ? BenchTls.Authenticate(_socket) : null;
 
     /// <summary>Whether the measurement has finished. Data that arrives later is ignored.</summary>
     protected bool IsDisposed => _isDisposed;

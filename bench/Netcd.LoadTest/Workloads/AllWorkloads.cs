@@ -2,6 +2,8 @@ using Netcd.LoadTest.Clients;
 using Netcd.LoadTest.Http;
 using Netcd.LoadTest.Servers;
 using Netcd.LoadTest.Workloads.Crowd;
+using Netcd.LoadTest.Workloads.Faults;
+using Netcd.LoadTest.Workloads.Restore;
 using Netcd.LoadTest.Workloads.V3;
 using Netcd.LoadTest.Workloads.V3.Store;
 
@@ -64,11 +66,20 @@ internal static class AllWorkloads
         yield return new FailoverWorkload();
         yield return new RestartWorkload();
         yield return new CatchUpWorkload("catchup", v2, options.KeyCount);
-        foreach (var workload in V3Workloads.Create(options).Concat(StoreWorkloads.Create(options)))
+        foreach (var workload in V3Workloads.Create(options).Concat(StoreWorkloads.Create(options)).Concat(FloodWorkload.Create()))
         {
             yield return workload;
         }
 
+        var slowSync = TimeSpan.FromMilliseconds(200);
+        yield return new CloudWorkload("cloud", duration);
+        yield return new CloudWorkload("cloudslow", duration, slowSync);
+        yield return new SlowDiskWorkload("diskfollower", atLeader: false, slowSync, duration);
+        yield return new SlowDiskWorkload("diskleader", atLeader: true, slowSync, duration);
+        yield return new SlowDiskWorkload("diskstall", atLeader: true, TimeSpan.FromMinutes(1), duration);
+        yield return new RepairWorkload(options);
+        yield return new RestoreWorkload(options, isDay: true);
+        yield return new RestoreWorkload(options, isDay: false);
         yield return new CrowdWorkload(options);
 
         KeyValueWorkload Requests(string name, int clientCount, Func<V2RequestTemplate> template) => new(

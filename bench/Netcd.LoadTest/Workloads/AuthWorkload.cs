@@ -5,14 +5,10 @@ using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads;
 
-/// <summary>
-/// Compares reads and writes by 64 clients with and without password authentication. The two servers are measured alternately, so that
-/// drift in machine speed affects both.
-/// </summary>
+/// <summary>Compares reads and writes by 64 clients with and without password authentication.</summary>
 internal sealed class AuthWorkload(TimeSpan duration) : BenchWorkload("auth64")
 {
     private const int Clients = 64;
-    private const int Pairs = 3;
 
     public override Measurement Measure(BenchTarget target)
     {
@@ -35,29 +31,11 @@ internal sealed class AuthWorkload(TimeSpan duration) : BenchWorkload("auth64")
 
         (double Rate, double Share, double MoreCpu) Compare(Func<V2RequestTemplate> template)
         {
-            List<double> rates = [];
-            List<double> shares = [];
-            List<double> extraCpu = [];
-            for (var i = 0; i < Pairs; i++)
-            {
-                (double Rate, double Cpu) without = default;
-                if (i % 2 == 0)
-                {
-                    without = Rate(noAuth, template);
-                }
-
-                var with = Rate(withAuth, () => template().WithBasicAuth(V2AuthSetup.User));
-                if (i % 2 != 0)
-                {
-                    without = Rate(noAuth, template);
-                }
-
-                rates.Add(with.Rate);
-                shares.Add(with.Rate / without.Rate);
-                extraCpu.Add(with.Cpu - without.Cpu);
-            }
-
-            return (WorkloadComparison.Median(rates), WorkloadComparison.Median(shares), WorkloadComparison.Median(extraCpu));
+            var pairs = Alternation.Run(
+                () => Rate(noAuth, template), () => Rate(withAuth, () => template().WithBasicAuth(V2AuthSetup.User)));
+            return (
+                pairs.Median(static pair => pair.With.Rate), pairs.Median(static pair => pair.With.Rate / pair.Without.Rate),
+                pairs.Median(static pair => pair.With.Cpu - pair.Without.Cpu));
         }
 
         // Returns the request rate and the CPU time per request in microseconds.

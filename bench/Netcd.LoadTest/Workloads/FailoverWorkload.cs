@@ -88,7 +88,7 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
                         }
                     }
                 }
-                catch (SocketException)
+                catch (Exception failure) when (failure is SocketException or IOException)
                 {
                     key++; // The outcome is unknown, so skip this key.
                 }

@@ -29,7 +29,8 @@ internal sealed class FillWorkload(string name, IKeyApi api, int keyCount) : Ben
         var rssMB = server.RssMB;
         var diskMB = server.DiskMB;
         var killed = Stopwatch.GetTimestamp();
-        server.KillAndRestart();
+        server.Kill();
+        server.Restart();
         api.WaitForKey(server, Prefix, keyCount - 1, localRead: false);
         var recovery = Stopwatch.GetElapsedTime(killed);
         return new Measurement(

@@ -19,7 +19,7 @@ internal sealed class RestartWorkload() : BenchWorkload("restart")
             var signaled = Stopwatch.GetTimestamp();
             cluster.Stop();
             var started = Stopwatch.GetTimestamp();
-            cluster.Restart();
+            cluster.Launch();
             cluster.WaitUntilAnyWritable();
             stops.Add(started - signaled);
             writes.Add(Stopwatch.GetTimestamp() - started);

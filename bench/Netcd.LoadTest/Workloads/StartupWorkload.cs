@@ -18,10 +18,9 @@ internal sealed class StartupWorkload(TimeSpan duration) : BenchWorkload("startu
         var rssMB = 0.0;
         for (var i = 0; i < _starts; i++)
         {
-            var start = Stopwatch.GetTimestamp();
             using var server = target.Start();
             server.WaitUntilWritable();
-            times.Add(Stopwatch.GetTimestamp() - start);
+            times.Add(Stopwatch.GetTimestamp() - server.Cluster.LaunchedAt);
             Thread.Sleep(Idle);
             rssMB = Math.Max(rssMB, server.RssMB);
         }

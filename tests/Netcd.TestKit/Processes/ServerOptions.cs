@@ -6,6 +6,9 @@ namespace Netcd.TestKit.Processes;
 /// <summary>The options for starting a server, alone or as a member of a cluster.</summary>
 public sealed record ServerOptions
 {
+    /// <summary>As <see cref="HeartbeatMs"/> or <see cref="ElectionMs"/>, it leaves the flag out.</summary>
+    public const int DefaultMs = 0;
+
     public string Name { get; init; } = "n1";
 
     public required string DataDir { get; init; }
@@ -84,8 +87,8 @@ public sealed record ServerOptions
             "--initial-advertise-peer-urls", peerUrl,
             "--initial-cluster", InitialCluster ?? $"{Name}={peerUrl}",
             "--initial-cluster-state", JoinsExisting ? "existing" : "new",
-            "--heartbeat-interval", $"{HeartbeatMs}",
-            "--election-timeout", $"{ElectionMs}",
+            .. HeartbeatMs == DefaultMs ? [] : (string[])["--heartbeat-interval", $"{HeartbeatMs}"],
+            .. ElectionMs == DefaultMs ? [] : (string[])["--election-timeout", $"{ElectionMs}"],
         ];
         string[] snapshots = SnapshotCount is { } count ? ["--snapshot-count", $"{count}"] : [];
         return [.. common, .. snapshots, .. Extra];

@@ -50,7 +50,7 @@ public sealed record ServerProgram(string Name, string Path, IReadOnlyList<strin
         return File.Exists(path) ? path : throw new FileNotFoundException($"There is no {path}: run eng/etcd35.sh.", path);
     }
 
-    internal static string InRepository(string path) => System.IO.Path.Combine(PathIn(typeof(ServerProgram).Assembly, "Repository"), path);
+    public static string InRepository(string path) => System.IO.Path.Combine(PathIn(typeof(ServerProgram).Assembly, "Repository"), path);
 
     private static string PathIn(Assembly assembly, string key) => System.IO.Path.GetFullPath(
         assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == key).Value

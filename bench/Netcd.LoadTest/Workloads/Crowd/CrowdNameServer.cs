@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads.Crowd;
 
@@ -20,13 +19,13 @@ internal sealed class CrowdNameServer
             throw new InvalidOperationException("The crowd needs a mount and a network namespace of its own.");
         }
 
-        BenchBinaries.Run("ip", "link", "set", "lo", "up");
+        ChildProcess.Succeed("ip", "link", "set", "lo", "up");
         (string, string)[] files =
             [("hosts", "127.0.0.1 localhost\n"), ("resolv.conf", "nameserver 127.0.0.53\n"), ("nsswitch.conf", "hosts: files dns\n")];
         foreach (var (name, text) in files)
         {
             File.WriteAllText($"{folder}/{name}", text);
-            BenchBinaries.Run("mount", "--bind", $"{folder}/{name}", $"/etc/{name}");
+            ChildProcess.Succeed("mount", "--bind", $"{folder}/{name}", $"/etc/{name}");
         }
 
         var port = new UdpClient(new IPEndPoint(IPAddress.Parse("127.0.0.53"), port: 53));

@@ -11,7 +11,6 @@ internal sealed class CrowdRun
     private const double SettleSecondsMax = 60;
 
     private const int Groups = 100, Shards = 1000, KeysPerShard = 100, WatchersOfAllShards = 5;
-    private const int Stop = 19, Continue = 18;
 
     private readonly EventLoop _loop = new();
     private readonly List<CrowdClient> _clients = [];
@@ -186,17 +185,16 @@ internal sealed class CrowdRun
 
     private void PauseLeader(TimeSpan time)
     {
-        var leader = Servers.Leader.ProcessId;
-        _ = Native.Signal(leader, Stop);
+        var leader = Servers.Leader.Member;
+        leader.Pause();
         Thread.Sleep(time);
-        _ = Native.Signal(leader, Continue);
+        leader.Resume();
     }
 
     private bool RestartAndTellIfItLed(BenchServer member)
     {
-        var hasLed = ServerCluster.IsLeader(member);
-        member.Terminate();
-        member.WaitForExit();
+        var hasLed = member.IsLeader;
+        member.Stop();
         member.Restart();
         member.WaitUntilWritable();
         return hasLed;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.Json;
 using Netcd.LoadTest.Measures;
 using Netcd.LoadTest.Servers;
 
@@ -16,18 +17,20 @@ internal sealed class CrowdWorkload(LoadTestOptions options) : BenchWorkload("cr
     /// <summary>The main method of the child. It prints a line for each metric.</summary>
     public static int RunChild(string[] arguments)
     {
-        if (arguments is not [_, var namespaces, var command, var folder, var clients, var events, var mode])
+        if (arguments is not [_, var namespaces, var folder, var json, var mode])
         {
             return 2;
         }
 
         Directory.CreateDirectory(folder);
         var names = new CrowdNameServer(folder, namespaces);
-        using var cluster = new CrowdCluster(command, folder);
-        var run = new CrowdRun(cluster, names, int.Parse(clients, CultureInfo.InvariantCulture), Report);
+        var options = JsonSerializer.Deserialize<LoadTestOptions>(json)! with { Given = ["--mtls"] };
+        using var target = new BenchTarget("crowd", options.Netcd!, options, folder, isV3: true);
+        using var cluster = new CrowdCluster(target);
+        var run = new CrowdRun(cluster, names, options.Clients, Report);
         var isSearch = mode == "search";
         var hasPassed = run.TryConnect(measuresWatches: !isSearch);
-        foreach (var name in hasPassed ? events.Split(',') : [])
+        foreach (var name in hasPassed ? options.Events : [])
         {
             hasPassed = (hasPassed || !isSearch) && run.Pass(name) && hasPassed;
         }
@@ -58,7 +61,7 @@ internal sealed class CrowdWorkload(LoadTestOptions options) : BenchWorkload("cr
     /// <summary>Doubles or halves the crowd until the result changes, and then bisects. The limit of open files bounds it.</summary>
     private int FindLargest(BenchTarget target)
     {
-        var files = BenchBinaries.Run("/bin/sh", "-c", "ulimit -Hn");
+        var files = BenchBinaries.Shell("ulimit -Hn");
         var max = Math.Min(int.Parse(files, CultureInfo.InvariantCulture) - 1000, 50_000);
         var (passed, failed, bisections) = (0, 0, 0);
         for (var clients = Math.Min(options.Clients, max); clients >= 100 && passed < max && bisections <= Bisections;)
@@ -75,6 +78,7 @@ internal sealed class CrowdWorkload(LoadTestOptions options) : BenchWorkload("cr
     private Dictionary<string, double> Run(BenchTarget target, int clients, string mode)
     {
         var folder = target.V3.NewFolder();
+        var side = target.Options with { Netcd = target.V3.Command, Netcdctl = BenchBinaries.Netcdctl(options), Clients = clients };
         string[] self = Path.GetFileName(Environment.ProcessPath) == "dotnet"
             ? [Environment.ProcessPath!, Environment.GetCommandLineArgs()[0]]
             : [Environment.ProcessPath!];
@@ -83,7 +87,7 @@ internal sealed class CrowdWorkload(LoadTestOptions options) : BenchWorkload("cr
             [
                 "--mount", "--net", .. Environment.IsPrivilegedProcess ? [] : (string[])["--map-root-user"],
                 "setpriv", "--pdeathsig", "KILL", "--", .. self,
-                ChildCommand, CrowdNameServer.Namespaces, target.V3.Command, folder, $"{clients}", string.Join(',', options.Events), mode,
+                ChildCommand, CrowdNameServer.Namespaces, folder, JsonSerializer.Serialize(side), mode,
             ])
         {
             RedirectStandardOutput = true,

@@ -31,9 +31,6 @@ internal static partial class Native
     [LibraryImport(C, EntryPoint = "close")]
     public static partial int Close(int socket);
 
-    [LibraryImport(C, EntryPoint = "kill")]
-    public static partial int Signal(int processId, int signal);
-
     [LibraryImport(Crypto, EntryPoint = "ERR_clear_error")]
     public static partial void ClearErrors();
 

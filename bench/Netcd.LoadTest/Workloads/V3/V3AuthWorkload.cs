@@ -5,14 +5,10 @@ using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads.V3;
 
-/// <summary>
-/// Compares puts, transactions and ranges by 64 clients with and without a token. The two servers are measured alternately, so that
-/// drift in machine speed affects both.
-/// </summary>
+/// <summary>Compares puts, transactions and ranges by 64 clients with and without a token.</summary>
 internal sealed class V3AuthWorkload(TimeSpan duration) : BenchWorkload("v3auth64")
 {
     private const int Clients = 64;
-    private const int Pairs = 3;
 
     public override Measurement Measure(BenchTarget target)
     {
@@ -30,19 +26,11 @@ internal sealed class V3AuthWorkload(TimeSpan duration) : BenchWorkload("v3auth6
 
         Metric[] Compare(string name, Func<GrpcCallTemplate> template)
         {
-            List<double> rates = [];
-            List<double> shares = [];
-            for (var i = 0; i < Pairs; i++)
-            {
-                var before = i % 2 == 0 ? Rate(open, template) : 0;
-                rates.Add(Rate(guarded, () => template().WithToken(token)));
-                shares.Add(rates[^1] / (i % 2 == 0 ? before : Rate(open, template)));
-            }
-
+            var pairs = Alternation.Run(() => Rate(open, template), () => Rate(guarded, () => template().WithToken(token)));
             return
             [
-                new($"{name}s/s with a token", WorkloadComparison.Median(rates), Better.Higher),
-                new($"share of {name}s/s without", WorkloadComparison.Median(shares), Better.Higher),
+                new($"{name}s/s with a token", pairs.Median(static pair => pair.With), Better.Higher),
+                new($"share of {name}s/s without", pairs.Median(static pair => pair.With / pair.Without), Better.Higher),
             ];
         }
 

@@ -10,7 +10,7 @@ namespace Netcd.LoadTest.Workloads.V3;
 internal sealed class V3TakeOverWorkload(string? etcdCommand, int keyCount) : BenchWorkload("v3takeover")
 {
     private const string Prefix = "big";
-    private const string QuotaFlag = "--quota-backend-bytes 8000000000";
+    private const string QuotaFlag = "--quota-backend-bytes=8000000000";
 
     private readonly int _valueBytes = 2_000_000_000 / keyCount;
     private string? _original;
@@ -20,14 +20,11 @@ internal sealed class V3TakeOverWorkload(string? etcdCommand, int keyCount) : Be
         using var server = target.Start();
         server.WaitUntilWritable();
         server.Kill();
-        _original ??= Fill(Path.Combine(Path.GetDirectoryName(server.Folder)!, "take-over"));
-        Directory.Delete($"{server.Folder}/data", recursive: true);
-        Run("cp", "-a", _original, $"{server.Folder}/data");
-        Run("sync");
-
-        server.ExtraFlags = QuotaFlag;
+        _original ??= Fill(target.NewFolder());
+        server.Member.Wipe();
+        BenchBinaries.Shell($"cp -a '{_original}' '{server.Folder}/data' && sync");
         var start = Stopwatch.GetTimestamp();
-        server.Restart();
+        server.Restart(QuotaFlag);
         server.WaitFor(V3CallTemplates.Get(Prefix, isSerializable: false), keyCount - 1, _valueBytes);
         var ready = Stopwatch.GetElapsedTime(start);
         var rssMB = server.RssMB;
@@ -41,23 +38,18 @@ internal sealed class V3TakeOverWorkload(string? etcdCommand, int keyCount) : Be
             ErrorCount: 0);
     }
 
-    private static void Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(program, arguments);
-        process.WaitForExit();
-    }
-
     /// <summary>Returns the data directory of a stopped etcd.</summary>
     private string Fill(string folder)
     {
-        using var etcd = new BenchServer($"{etcdCommand ?? BenchBinaries.InstallEtcd()} {QuotaFlag}", folder, MemberSpec.Standalone());
+        var command = BenchBinaries.ReleaseOf(etcdCommand)?.Server.Path ?? etcdCommand ?? BenchBinaries.InstallEtcd();
+        using var target = new BenchTarget("original", command, new LoadTestOptions(), folder, isV3: true);
+        using var etcd = target.Start(QuotaFlag);
         etcd.WaitUntilWritable();
         var fill = ClosedLoop.RunGrpc(
             etcd.Endpoint, IKeyApi.Clients, concurrency: 1, () => V3CallTemplates.Put(Prefix, _valueBytes), KeySource.EachOnce(keyCount),
             TimeSpan.MaxValue);
-        etcd.Terminate();
-        etcd.WaitForExit();
-        Directory.Move($"{folder}/data", $"{folder}-data");
+        etcd.Stop();
+        Directory.Move($"{etcd.Folder}/data", $"{folder}-data");
         return fill.ErrorCount == 0 ? $"{folder}-data" : throw new InvalidOperationException($"etcd failed {fill.ErrorCount} puts.");
     }
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 using Netcd.LoadTest.Grpc;
 using Netcd.LoadTest.Servers;
 
@@ -16,31 +15,30 @@ internal static class JoiningStep
     public static void Run(LargeStore store)
     {
         var term = store.Client.ReadStatus().Term;
-        var (secondSpec, secondId) = Add(store, "n1", store.Server.Spec, isLearner: true);
-        using var second = Start(store, secondSpec);
+        var (second, secondId) = Add(store, isLearner: true);
         WaitUntilJoined(store, "learner joins", second);
         Change(store, "MemberPromote", ProtoField.Number(field: 1, secondId));
-
-        var (thirdSpec, thirdId) = Add(store, "n2", secondSpec, isLearner: false);
-        using var third = Start(store, thirdSpec);
+        var (third, thirdId) = Add(store, isLearner: false);
         WaitUntilJoined(store, "third member joins", third);
         store.Add("both join, elections", store.Client.ReadStatus().Term - term);
 
-        Change(store, "MemberRemove", ProtoField.Number(field: 1, thirdId));
-        Change(store, "MemberRemove", ProtoField.Number(field: 1, secondId));
+        foreach (var (server, id) in new[] { (third, thirdId), (second, secondId) })
+        {
+            Change(store, "MemberRemove", ProtoField.Number(field: 1, id));
+            server.Member.Dispose();
+            server.Member.Wipe();
+        }
     }
 
-    private static (MemberSpec Spec, long Id) Add(LargeStore store, string name, MemberSpec last, bool isLearner)
+    private static (BenchServer Server, long Id) Add(LargeStore store, bool isLearner)
     {
-        var url = $"http://127.0.0.1:{FreePort.Find()}";
-        byte[] request = [.. ProtoField.Bytes(field: 1, Encoding.ASCII.GetBytes(url)), .. ProtoField.Number(field: 2, isLearner ? 1 : 0)];
+        var cluster = store.Server.Cluster;
+        var member = cluster.Processes.CreateMember(store.Server.Member.Program);
+        byte[] request = [.. ProtoField.Text(field: 1, member.Options.PeerUrl), .. ProtoField.Number(field: 2, isLearner ? 1 : 0)];
         var response = Change(store, "MemberAdd", request);
-        var id = ProtoField.Find(ProtoField.Find(response, field: 2).Bytes, field: 1).Number;
-        return (new MemberSpec(name, url, $"{last.InitialCluster},{name}={url}"), id);
+        cluster.Processes.Join(member);
+        return (new BenchServer(cluster, member), ProtoField.Find(ProtoField.Find(response, field: 2).Bytes, field: 1).Number);
     }
-
-    private static BenchServer Start(LargeStore store, MemberSpec spec) =>
-        store.Target.Start($"{store.Flags} --initial-cluster-state existing", spec);
 
     private static void WaitUntilJoined(LargeStore store, string name, BenchServer member)
     {

@@ -18,17 +18,13 @@ internal sealed class LargeStore : IDisposable
 
     public LargeStore(BenchTarget target, LoadTestOptions options)
     {
-        (Target, KeyCount, ValueBytes) = (target, (int)options.ScaleKeyCount, options.ValueBytes);
+        (KeyCount, ValueBytes) = ((int)options.ScaleKeyCount, options.ValueBytes);
 
         // By default etcd would keep 100,000 entries in memory, which is the whole load.
-        Flags = $"--quota-backend-bytes {Math.Max(options.Megabytes * 4_000_000L, 8_000_000_000)} --snapshot-count 2000";
-        Server = target.Start(Flags);
+        var quota = Math.Max(options.Megabytes * 4_000_000L, 8_000_000_000);
+        Server = target.Start($"--quota-backend-bytes={quota}", "--snapshot-count=2000");
         Client = new StoreClient(Server.Endpoint);
     }
-
-    public BenchTarget Target { get; }
-
-    public string Flags { get; }
 
     public BenchServer Server { get; }
 
@@ -90,12 +86,6 @@ internal sealed class LargeStore : IDisposable
             WaitForKeys(Server);
         }));
         Add($"{name}, own memory MB", Server.OwnMB);
-    }
-
-    public void Stop()
-    {
-        Server.Terminate();
-        Server.WaitForExit();
     }
 
     public void Dispose()

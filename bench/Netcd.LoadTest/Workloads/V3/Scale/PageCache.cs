@@ -15,8 +15,9 @@ internal static class PageCache
     private const long ProcessMAdvise = 440;
     private const long AdvisedBytesMax = 1 << 30;
 
-    /// <summary>Opens a file for reading. .NET's own call would ask for a lock, which etcd holds.</summary>
-    public static SafeFileHandle Open(string path) => new((nint)Check(OpenFile(Encoding.UTF8.GetBytes(path + '\0'), 0)), ownsHandle: true);
+    /// <summary>Opens a file. .NET's own call would ask for a lock, which etcd holds.</summary>
+    public static SafeFileHandle Open(string path, FileAccess access = FileAccess.Read) =>
+        new((nint)Check(OpenFile(Encoding.UTF8.GetBytes(path + '\0'), flags: (int)access - 1)), ownsHandle: true);
 
     public static void Fill(BenchServer server)
     {

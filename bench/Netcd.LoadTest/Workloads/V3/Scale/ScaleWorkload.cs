@@ -65,15 +65,19 @@ internal sealed class ScaleWorkload(LoadTestOptions options) : BenchWorkload("v3
         store.Server.Kill();
         store.Start("start after kill -9");
         new V3KeyApi().WaitUntilWritable(store.Server); // The stop has a write to save.
-        store.Add("clean stop, s", LargeStore.Seconds(store.Stop));
+        store.Add("clean stop, s", LargeStore.Seconds(store.Server.Stop));
         store.Start("start after a clean stop");
     }
 
     private static void Save(LargeStore store, string snapshot)
     {
         store.Observe("HashKV", store.Server, () => store.Client.Call("Maintenance/HashKV", []));
-        store.Observe("snapshot save", store.Server, () => RunTool(
-            $"{EtcdTool("etcdctl")} --endpoints {store.Server.Endpoint} snapshot save '{snapshot}'"));
+        var (certificates, folder) = (store.Server.Cluster.Processes.Certificates, Path.GetDirectoryName(store.Server.Folder));
+        var tls = certificates?.FilesOf("root") is var (cert, key)
+            ? $"--cacert '{certificates.ClientAuthorityFile}' --cert '{cert}' --key '{key}'"
+            : store.Server.Member.Options.ClientTls is null ? "" : $"--cacert '{folder}/ca.pem'";
+        var command = $"{EtcdTool("etcdctl")} --endpoints {store.Server.Member.Options.ClientUrl} {tls} snapshot save '{snapshot}'";
+        store.Observe("snapshot save", store.Server, () => BenchBinaries.Shell(command));
     }
 
     private static void MeasureShrink(LargeStore store)
@@ -87,10 +91,10 @@ internal sealed class ScaleWorkload(LoadTestOptions options) : BenchWorkload("v3
 
     private void MeasureRestored(LargeStore store, string snapshot)
     {
-        var (data, spec) = ($"{store.Server.Folder}/data", store.Server.Spec);
+        var (data, spec) = ($"{store.Server.Folder}/data", store.Server.Member.Options);
         store.Server.Kill();
-        Directory.Delete(data, recursive: true);
-        RunTool($"{options.Ctl ?? EtcdTool("etcdutl")} snapshot restore '{snapshot}' --data-dir '{data}' --name {spec.Name} "
+        store.Server.Member.Wipe();
+        BenchBinaries.Shell($"{options.Ctl ?? EtcdTool("etcdutl")} snapshot restore '{snapshot}' --data-dir '{data}' --name {spec.Name} "
             + $"--initial-cluster {spec.InitialCluster} --initial-advertise-peer-urls {spec.PeerUrl}");
         File.Delete(snapshot);
         PageCache.Fill(store.Server);
@@ -125,7 +129,5 @@ internal sealed class ScaleWorkload(LoadTestOptions options) : BenchWorkload("v3
         bool IsMoving(TimeSpan quietTime) => double.IsNaN(reachedAfter) && quietTime < QuietTimePerGB * (store.FileBytes / 1e9);
     }
 
-    private static string EtcdTool(string name) => $"'{Path.Combine(Path.GetDirectoryName(BenchBinaries.InstallEtcd35())!, name)}'";
-
-    private static void RunTool(string command) => BenchBinaries.Run("/bin/sh", "-c", $"{command} 2>&1");
+    private static string EtcdTool(string name) => $"'{BenchBinaries.InstallEtcd35(name)}'";
 }

@@ -45,11 +45,7 @@ internal sealed class ScrubStep(LargeStore store)
         Compare("puts", idle.Puts, scrubbing.Puts);
     }
 
-    private string Status()
-    {
-        using var client = new BlockingHttpClient(store.Server.Endpoint);
-        return client.GetText(Route);
-    }
+    private string Status() => store.Server.GetText(Route);
 
     /// <summary>Gets random keys as fast as a few clients can, beside paced puts.</summary>
     private void SendWhile(Sample sample, Func<TimeSpan, bool> goesOn)

@@ -47,7 +47,7 @@ internal sealed class TrickleWorkload(int valueBytes) : BenchWorkload("v3trickle
     private static double ReadDeviceBytes(string folder)
     {
         const int SectorBytes = 512, WrittenSectorsField = 6;
-        var path = $"/sys/dev/block/{BenchBinaries.Run("stat", "--format=%Hd:%Ld", folder).Trim()}/stat";
+        var path = $"/sys/dev/block/{ChildProcess.Succeed("stat", "--format=%Hd:%Ld", folder).Trim()}/stat";
         var fields = File.Exists(path) ? File.ReadAllText(path).Split(' ', StringSplitOptions.RemoveEmptyEntries) : null;
         return fields is null ? double.NaN : double.Parse(fields[WrittenSectorsField], CultureInfo.InvariantCulture) * SectorBytes;
     }

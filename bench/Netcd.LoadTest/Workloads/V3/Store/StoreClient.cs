@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Text;
 using Netcd.LoadTest.Grpc;
+using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads.V3.Store;
 
@@ -14,7 +15,20 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
     private const int TxnsInFlight = 4;
     private const int DeletedKeysMax = 20_000; // etcd times out on a million.
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(15) };
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, SslOptions = BenchEndPoint.TlsOf(server) })
+    {
+        Timeout = TimeSpan.FromMinutes(15),
+    };
+
+    public void UseToken(string token) => _http.DefaultRequestHeaders.Add("token", token);
+
+    /// <summary>Puts gRPC's header before a message.</summary>
+    public static byte[] Frame(byte[] message)
+    {
+        byte[] body = [.. new byte[MessageHeaderBytes], .. message];
+        BinaryPrimitives.WriteInt32BigEndian(body.AsSpan(1), message.Length);
+        return body;
+    }
 
     /// <summary>Returns the key with a number, as the call templates write it.</summary>
     public static byte[] Key(string prefix, int number, string suffix = "") => Encoding.ASCII.GetBytes($"{prefix}/{number:D7}{suffix}");
@@ -75,15 +89,12 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
     /// <exception cref="InvalidOperationException">The call failed.</exception>
     public byte[] Send(string method, byte[] message)
     {
-        var body = new byte[MessageHeaderBytes + message.Length];
-        BinaryPrimitives.WriteInt32BigEndian(body.AsSpan(1), message.Length);
-        message.CopyTo(body, MessageHeaderBytes);
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"http://{server}/etcdserverpb.{method}")
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"{BenchEndPoint.UrlOf(server)}/etcdserverpb.{method}")
         {
             Version = HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             Headers = { { "te", "trailers" } },
-            Content = new ByteArrayContent(body) { Headers = { { "content-type", "application/grpc" } } },
+            Content = new ByteArrayContent(Frame(message)) { Headers = { { "content-type", "application/grpc" } } },
         };
 
         // Wait for the tasks instead of continuing on them, since continuations run on the one socket thread.

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Netcd.Client.V3.Keys;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Client.V3.Tests;
@@ -10,32 +11,18 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
     private const int Writers = 3;
     private const int WritesPerPhase = 20;
 
-    private readonly TemporaryDirectory _directory = new();
     private readonly CancellationTokenSource _deadline = new(8 * Poll.Deadline);
-    private ServerProcess[] _members = [];
+    private readonly ProcessCluster _cluster =
+        ProcessCluster.Create(ProcessClusterOptions.Of(program, members: 3) with { UsesV2 = false, ExtraFlags = ["--bcrypt-cost=4"] });
 
-    public async Task InitializeAsync()
-    {
-        ServerOptions[] options = [.. Enumerable.Range(0, 3).Select(index => new ServerOptions
-        {
-            Name = $"n{index}",
-            DataDir = _directory.Child($"n{index}"),
-            HeartbeatMs = 100,
-            ElectionMs = 1000,
-            Extra = ["--bcrypt-cost", "4"],
-        })];
-        var cluster = string.Join(',', options.Select(member => $"{member.Name}={member.PeerUrl}"));
-        _members = await Task.WhenAll(
-            options.Select(member => ServerProcess.StartAsync(program, member with { InitialCluster = cluster })));
-    }
+    public Task InitializeAsync() => _cluster.LaunchAsync();
 
     public Task DisposeAsync() => Task.CompletedTask;
 
     public void Dispose()
     {
         _deadline.Cancel();
-        Array.ForEach(_members, member => member.Dispose());
-        _directory.Dispose();
+        _cluster.Dispose();
         _deadline.Dispose();
         GC.SuppressFinalize(this);
     }
@@ -43,9 +30,9 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
     [Fact]
     public async Task Leader_kills_repeat_no_write_and_break_no_watch_or_lock()
     {
-        await EnableAuthAsync();
-        var leader = await FindLeaderAsync();
-        using var client = Open([leader, .. _members.Except([leader])]); // The first kill also takes the client's connection.
+        await _cluster.Members[0].Running.EnableRootAsync("secret");
+        var leader = await _cluster.LeaderAsync();
+        using var client = Open([leader, .. _cluster.Members.Except([leader])]); // The first kill takes its connection too.
         var (all, acknowledged) = (V3KeyRange.Prefix("/w/"), new ConcurrentQueue<string>());
         await using var held = await client.LockAsync("/lock", new() { Ttl = TimeSpan.FromMinutes(5) });
         var waiter = client.LockAsync("/lock", new() { Ttl = TimeSpan.FromMinutes(5) }, _deadline.Token);
@@ -58,11 +45,10 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
         for (var kills = 0; kills < 3; kills++)
         {
             await UntilMoreAsync();
-            leader = await FindLeaderAsync();
+            leader = await _cluster.LeaderAsync();
             await leader.KillAsync();
             await UntilMoreAsync();
-            _members[Array.IndexOf(_members, leader)] = await ServerProcess.StartAsync(program, leader.Options);
-            leader.Dispose();
+            await leader.RestartAsync();
         }
 
         await stop.CancelAsync();
@@ -91,8 +77,8 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
     [Fact]
     public async Task A_write_that_a_member_without_a_leader_refuses_is_retried()
     {
-        var (lone, refusals) = (_members[0], 0);
-        await Task.WhenAll(_members[1..].Select(member => member.KillAsync()));
+        var (lone, refusals) = (_cluster.Members[0], 0);
+        await Task.WhenAll(_cluster.Members.Skip(1).Select(member => member.KillAsync()));
         using var client = new NetcdV3Client(new NetcdV3ClientOptions
         {
             Endpoints = [new Uri(lone.Options.ClientUrl)],
@@ -105,8 +91,7 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
         var put = client.PutAsync("/key", "1");
         await Poll.UntilAsync("the write is refused twice", () => put.IsCompleted || Volatile.Read(ref refusals) >= 2);
         Assert.Empty((await client.ListAsync("/key", new() { Serializable = true })).Entries);
-        using var killed = _members[1];
-        _members[1] = ServerProcess.Launch(program, killed.Options);
+        _cluster.Members[1].Launch();
 
         await put;
         Assert.Equal(1, (await client.GetAsync("/key"))!.Version);
@@ -115,18 +100,16 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
     [Fact]
     public async Task A_client_that_follows_the_member_list_outlives_its_only_endpoint()
     {
-        var leader = await FindLeaderAsync();
-        var followers = _members.Except([leader]).ToArray();
+        var leader = await _cluster.LeaderAsync();
+        var followers = _cluster.Members.Except([leader]).ToArray();
         var (first, removed) = (followers[0], followers[1]);
         using var client = new NetcdV3Client($"{first.Options.ClientUrl};AutoSyncInterval=1s;RequestTimeout=30s");
         await Poll.UntilAsync("the client knows all members", () => client.Endpoints.Count == 3);
 
         var members = ((INetcdV3Admin)client).Members;
-        var id = (await members.ListAsync(new())).Members.Single(member => member.Name == removed.Options.Name).ID;
         await first.KillAsync();
         await UntilDoneAsync(() => client.PutAsync("/key", "1"));
-        _members[Array.IndexOf(_members, first)] = await ServerProcess.StartAsync(program, first.Options);
-        first.Dispose();
+        await first.RestartAsync();
         await removed.KillAsync();
         await Poll.UntilAsync("the member is removed", TryRemoveAsync, () => leader.Log);
 
@@ -138,7 +121,7 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
         {
             try
             {
-                await members.RemoveAsync(new() { ID = id });
+                await members.RemoveAsync(new() { ID = removed.V3Id() });
                 return "removed";
             }
             catch (NetcdV3Exception failure)
@@ -148,7 +131,7 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
         }
     }
 
-    private static NetcdV3Client Open(params ServerProcess[] members) =>
+    private static NetcdV3Client Open(ProcessMember[] members) =>
         new($"{string.Join(',', members.Select(member => member.Options.ClientUrl))};User=root;Password=secret;RequestTimeout=30s");
 
     private static async Task<List<V3Entry>> WatchUntilEndAsync(IAsyncEnumerator<Watching.V3WatchBatch> watch)
@@ -199,26 +182,4 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
             }
         }
     }
-
-    private async Task EnableAuthAsync()
-    {
-        using var client = Open(_members);
-        await client.Auth.UserAddAsync(new() { Name = "root", Password = "secret" });
-        await client.Auth.UserGrantRoleAsync(new() { User = "root", Role = "root" });
-        await client.Auth.EnableAsync();
-    }
-
-    private Task<ServerProcess> FindLeaderAsync() => Poll.UntilAsync("there is a leader", async () =>
-    {
-        foreach (var member in _members)
-        {
-            using var client = Open(member);
-            if (await client.Maintenance.StatusAsync() is var status && status.Leader == status.Header.MemberId)
-            {
-                return member;
-            }
-        }
-
-        return null;
-    }, () => "");
 }

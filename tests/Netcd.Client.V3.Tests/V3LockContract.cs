@@ -216,8 +216,8 @@ public abstract class V3LockContract(SharedV3Server server) : V3ClientOnServer(s
         Assert.True(first.FencingToken < leader.FencingToken && leader.FencingToken < held.FencingToken);
     }
 
-    private ChildProcess StartEtcdctl(params string[] arguments) => ChildProcess.Start(
-        ServerProgram.Etcd35Tool("etcdctl"), ["--endpoints", Server.Url, .. arguments], new Dictionary<string, string>());
+    private ChildProcess StartEtcdctl(params string[] arguments) =>
+        EtcdctlV3.Start(Server.Url, arguments, ServerProgram.Etcd35Tool("etcdctl"));
 
     private async Task<int> CountContendersAsync() => (await Client.ListAsync(V3KeyRange.Prefix(Name))).Entries.Count;
 

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
+using Netcd.TestKit.Files;
 using static Microsoft.Playwright.Assertions;
 
 namespace Netcd.Console.Tests;
@@ -12,7 +13,7 @@ namespace Netcd.Console.Tests;
 [Collection(BrowserCollection.Name)]
 public sealed class ScreenshotTests(BrowserFixture browser)
 {
-    private static readonly string Folder = Path.Combine(FindRoot(), "docs", "console");
+    private static readonly string Folder = Path.Combine(SourceTree.Root, "docs", "console");
 
     [Fact]
     public Task Every_view_has_a_screenshot() =>
@@ -160,16 +161,5 @@ public sealed class ScreenshotTests(BrowserFixture browser)
         }
 
         Assert.True(File.Exists(path), $"{path} is missing: run this test with NETCD_REWRITE=1 and look at it.");
-    }
-
-    private static string FindRoot()
-    {
-        var folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder, "netcd.slnx")))
-        {
-            folder = Path.GetDirectoryName(folder) ?? throw new InvalidOperationException("The tests do not run inside the repository.");
-        }
-
-        return folder;
     }
 }

@@ -10,8 +10,9 @@ internal static class NetcdctlProcess
     /// <summary>Not the copy beside the tests, which lacks what ASP.NET Core gives them.</summary>
     public static string Program { get; } = ServerProgram.Netcdctl(typeof(NetcdctlProcess).Assembly);
 
+    /// <summary>Starts a command, with timeouts that are long enough for a busy machine.</summary>
     public static ChildProcess Start(params IEnumerable<string> arguments) =>
-        ChildProcess.Start(Program, arguments, new Dictionary<string, string>());
+        ChildProcess.Start(Program, [.. Netcdctl.TimeoutFlags, .. arguments], new Dictionary<string, string>());
 
     /// <summary>Runs a shell command in which <c>netcdctl</c> is defined and <c>$1</c> and so on are the arguments.</summary>
     public static Task<ChildProcess.ExitResult> ShellAsync(string command, params string[] arguments) => ChildProcess.RunAsync(

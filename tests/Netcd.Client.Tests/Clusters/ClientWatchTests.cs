@@ -17,7 +17,7 @@ public sealed class ClientWatchTests
         using var writer = cluster.Connect();
         using var client = new NetcdClient(new NetcdClientOptions
         {
-            Endpoints = cluster.Endpoints,
+            Endpoints = cluster.ClientUris,
             Wrap = inner => connections = new DisconnectingHandler(inner),
         });
         await writer.Keys.SetAsync("/w/a", "0");

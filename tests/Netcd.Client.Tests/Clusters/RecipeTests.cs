@@ -3,6 +3,7 @@ using Netcd.Client.Elections;
 using Netcd.Client.Locks;
 using Netcd.Client.Queues;
 using Netcd.Client.Services;
+using Netcd.TestKit.Clusters;
 
 namespace Netcd.Client.Tests.Clusters;
 
@@ -42,7 +43,7 @@ public sealed class RecipeTests
         Assert.True(second.FencingToken > first.FencingToken);
     }
 
-    private static async Task ExpireAsync(RealCluster cluster, NetcdClient other)
+    private static async Task ExpireAsync(ProcessCluster cluster, NetcdClient other)
     {
         var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(1) };
         var crashing = cluster.Connect();
@@ -105,7 +106,7 @@ public sealed class RecipeTests
         Assert.Null(await queue.TryTakeAsync());
     }
 
-    private static async Task RegisterAsync(RealCluster cluster, NetcdClient one, NetcdClient other)
+    private static async Task RegisterAsync(ProcessCluster cluster, NetcdClient one, NetcdClient other)
     {
         await using var seen = DirectoryContent.WatchAsync(other, "/services/a").GetAsyncEnumerator();
         Assert.True(await seen.MoveNextAsync());

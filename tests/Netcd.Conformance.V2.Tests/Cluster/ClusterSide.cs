@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Netcd.Conformance.V2.Tests.Comparison;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
@@ -10,11 +11,9 @@ namespace Netcd.Conformance.V2.Tests.Cluster;
 /// One side of the comparison: a three-member cluster of etcd or netcd. Members are identified by role: <c>L</c> was the leader when
 /// the test began, <c>F</c> and <c>G</c> its followers.
 /// </summary>
-internal sealed partial class ClusterSide : IDisposable
+internal sealed partial class ClusterSide(ProcessCluster cluster) : IDisposable
 {
-    private readonly TemporaryDirectory _directory;
-    private readonly ServerProcess[] _servers;
-    private readonly Dictionary<string, ServerProcess> _byRole = [];
+    private readonly Dictionary<string, ProcessMember> _byRole = [];
 
     /// <summary>Cluster-specific values and the placeholders that replace them.</summary>
     private readonly List<(string Text, string Name)> _placeholders = [];
@@ -22,39 +21,22 @@ internal sealed partial class ClusterSide : IDisposable
     /// <summary>The store index after startup. It varies, because a slow machine causes retries.</summary>
     private long _firstIndex;
 
-    private ClusterSide(TemporaryDirectory directory, ServerProcess[] servers)
-    {
-        _directory = directory;
-        _servers = servers;
-    }
-
-    public string Logs => string.Join('\n', _servers.Select(server => server.Log));
+    public string Logs => cluster.LogTails();
 
     public static async Task<ClusterSide> StartAsync(ServerProgram program)
     {
-        var directory = new TemporaryDirectory();
-        var options = Enumerable.Range(1, 3)
-            .Select(number => new ServerOptions { Name = $"member{number}", DataDir = directory.Child($"{number}") })
-            .ToArray();
-        var cluster = string.Join(',', options.Select(member => $"{member.Name}={member.PeerUrl}"));
-        var starts = options.Select(member => ServerProcess.StartAsync(
-            program,
-            member with { Extra = ["--initial-cluster", cluster, "--heartbeat-interval", "100", "--election-timeout", "1000"] }))
-            .ToArray();
+        var side = new ClusterSide(ProcessCluster.Create(ProcessClusterOptions.Of(program, members: 3) with
+        {
+            Configure = static options => options with { Name = $"member{options.Name[1..]}" }, // No other text contains it.
+        }));
         try
         {
-            var side = new ClusterSide(directory, await Task.WhenAll(starts));
             await side.AssignRolesAsync();
             return side;
         }
         catch
         {
-            foreach (var started in starts.Where(start => start.IsCompletedSuccessfully))
-            {
-                (await started).Dispose();
-            }
-
-            directory.Dispose();
+            side.Dispose();
             throw;
         }
     }
@@ -63,7 +45,7 @@ internal sealed partial class ClusterSide : IDisposable
     public async Task<ObservedResponse> RunStepAsync(ClusterStep step)
     {
         var server = _byRole[step.Role];
-        if (step.ChangesMembers && !_byRole["L"].HasExited)
+        if (step.ChangesMembers && _byRole["L"].IsReachable)
         {
             // An etcd leader never responds to a membership change that arrives before it has applied the previous one. This read goes
             // through the log, so it waits for that.
@@ -89,15 +71,7 @@ internal sealed partial class ClusterSide : IDisposable
 
     public Task KillAsync(string role) => _byRole[role].KillAsync();
 
-    public void Dispose()
-    {
-        foreach (var server in _servers)
-        {
-            server.Dispose();
-        }
-
-        _directory.Dispose();
-    }
+    public void Dispose() => cluster.Dispose();
 
     private static bool Satisfies(RawResponse response, string? until) =>
         until is null || response.Head.StatusLine.Contains(until, StringComparison.Ordinal)
@@ -111,34 +85,19 @@ internal sealed partial class ClusterSide : IDisposable
 
     private async Task AssignRolesAsync()
     {
-        var leader = await Poll.UntilAsync<string>(
-            "all members are known and lead by one",
-            async () =>
-            {
-                var lists = await Task.WhenAll(_servers.Select(server => server.GetAsync("/v2/members")));
-                var leaders = await Task.WhenAll(_servers.Select(server => server.GetAsync("/v2/members/leader")));
-                return lists.All(list => !list.Body.Contains("\"clientURLs\":[]", StringComparison.Ordinal))
-                    && leaders.Select(response => response.Body).Distinct().Count() == 1 && leaders[0].Status == 200
-                    ? leaders[0].Body
-                    : null;
-            },
-            explain: () => Logs);
-        var list = await _servers[0].GetAsync("/v2/members");
-        _firstIndex = (long)(await _servers[0].GetAsync("/v2/keys/none?quorum=true")).EtcdIndex;
-        _placeholders.Add((list.Header("X-Etcd-Cluster-Id") ?? "", "cluster"));
-        var followers = new Queue<string>(["F", "G"]);
-        foreach (var server in _servers)
+        await cluster.LaunchAsync();
+        await cluster.WaitUntilPublishedAsync();
+        var leader = await cluster.LeaderAsync();
+        _firstIndex = (long)(await leader.GetAsync("/v2/keys/none?quorum=true")).EtcdIndex;
+        _placeholders.Add((leader.ClusterId, "cluster"));
+        foreach (var (member, role) in cluster.Members.OrderBy(member => member != leader).Zip(["L", "F", "G"]))
         {
-            var isLeader = leader.Contains($"\"{server.Options.Name}\"", StringComparison.Ordinal);
-            var role = isLeader ? "L" : followers.Dequeue();
-            var id = Regex.Match(list.Body, $"\"id\":\"([0-9a-f]+)\",\"name\":\"{server.Options.Name}\"").Groups[1].Value;
-            var number = ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
-            _byRole.Add(role, server);
-            _placeholders.Add((server.Options.ClientUrl, $"client-{role}"));
-            _placeholders.Add((server.Options.PeerUrl, $"peer-{role}"));
-            _placeholders.Add((number.ToString(CultureInfo.InvariantCulture), $"number-{role}"));
-            _placeholders.Add((id, $"id-{role}"));
-            _placeholders.Add((server.Options.Name, $"name-{role}"));
+            _byRole.Add(role, member);
+            _placeholders.Add((member.Options.ClientUrl, $"client-{role}"));
+            _placeholders.Add((member.Options.PeerUrl, $"peer-{role}"));
+            _placeholders.Add(($"{member.V3Id()}", $"number-{role}"));
+            _placeholders.Add((member.Id, $"id-{role}"));
+            _placeholders.Add((member.Name, $"name-{role}"));
         }
     }
 

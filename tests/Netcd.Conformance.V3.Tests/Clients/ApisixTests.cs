@@ -1,7 +1,7 @@
-using System.Text;
 using Netcd.Conformance.V3.Tests.SideBySide;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
+using static Netcd.TestKit.Clusters.V3Gateway;
 
 namespace Netcd.Conformance.V3.Tests.Clients;
 
@@ -100,6 +100,4 @@ public sealed class ApisixTests
     }
 
     private static RawRequest Post(string path, string json) => RawRequest.Create("POST", path, headers: [], json);
-
-    private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 }

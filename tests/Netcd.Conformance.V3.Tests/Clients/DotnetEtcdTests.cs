@@ -22,7 +22,7 @@ public sealed class DotnetEtcdTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        _server = await V3Server.StartNetcdAsync(_directory.Child("data"), snapshotCount: 100);
+        _server = await V3Server.StartNetcdAsync(_directory.Child("data"), snapshotCount: 100, "--bcrypt-cost=4");
         _client = new EtcdClient(_server.ClientUrl);
     }
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Runtime.Versioning;
 using Netcd.Conformance.V3.Tests.SideBySide;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
-using Netcd.TestKit.RawHttp;
 using static Netcd.Conformance.V3.Tests.Users.AuthRequests;
 
 namespace Netcd.Conformance.V3.Tests.Clients;
@@ -17,12 +17,12 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
 
     private readonly TemporaryDirectory _directory = new();
     private readonly List<Patroni> _patronis = [];
-    private V3Server[] _members = [];
+    private readonly V3Cluster _cluster = new(electionMs: 1000);
 
     public async Task InitializeAsync()
     {
         File.SetUnixFileMode(_directory.Path, (UnixFileMode)0b111_001_001); // The postgres user must traverse it to reach its data.
-        _members = await V3Server.StartClusterAsync(electionMs: 1000, _directory.Child("1"), _directory.Child("2"), _directory.Child("3"));
+        await _cluster.StartAsync();
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
@@ -30,7 +30,7 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
     public void Dispose()
     {
         _patronis.ForEach(static patroni => patroni.Dispose());
-        Array.ForEach(_members, static member => member.Dispose());
+        _cluster.Dispose();
         _directory.Dispose();
     }
 
@@ -39,8 +39,9 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
     [InlineData(true)]
     public async Task PostgreSQL_keeps_its_leader_through_a_netcd_failover_and_switches_over_on_request(bool hasAuth)
     {
-        await _members[0].RequireAllAsync(hasAuth ? [.. UserWith("patroni", ReadWrite, "/service/", "/service0"), .. EnableAuth()] : []);
-        var clientUrls = _members.Select(static member => member.ClientUrl).ToList();
+        await _cluster.Members[0].RequireAllAsync(
+            hasAuth ? [.. UserWith("patroni", ReadWrite, "/service/", "/service0"), .. EnableAuth()] : []);
+        var clientUrls = _cluster.Members.Select(static member => member.ClientUrl).ToList();
         foreach (var name in new[] { "a", "b" })
         {
             _patronis.Add(Patroni.Start(name, _directory.Child(name), clientUrls, discoversMembers: !hasAuth));
@@ -48,22 +49,18 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
 
         var (leader, replica) = await WaitForRolesAsync();
 
-        var (header, root) = BasicAuth.Header("root:p");
-        var isLeader = await Task.WhenAll(_members.Select(member => member.IsLeaderAsync(new() { { header, root } })));
-        var killedIndex = Array.IndexOf(isLeader, value: true);
-        await _members[killedIndex].KillAsync();
+        var killed = await _cluster.Processes.LeaderAsync();
+        await killed.KillAsync();
         await ChangeSettingAsync(leader);
-        var killed = _members[killedIndex];
-        _members[killedIndex] = await killed.RestartAsync();
-        killed.Dispose();
+        await killed.RestartAsync();
 
-        Assert.Contains($"\"{Setting}\":{SettingValue}", await ReadAsync(_members[killedIndex], "config"), StringComparison.Ordinal);
+        Assert.Contains($"\"{Setting}\":{SettingValue}", await ReadAsync(killed, "config"), StringComparison.Ordinal);
         Assert.Equal(1, await leader.TimelineAsync());
 
         var response = await leader.SendAsync(
             HttpMethod.Post, "switchover", $$"""{"leader":"{{leader.Name}}","candidate":"{{replica.Name}}"}""");
         Assert.True(response.Status == HttpStatusCode.OK, $"{response}\n{Logs()}");
-        Assert.Equal($"{replica.Name}\n", await ReadAsync(_members[killedIndex], "leader"));
+        Assert.Equal($"{replica.Name}\n", await ReadAsync(killed, "leader"));
     }
 
     private async Task<(Patroni Leader, Patroni Replica)> WaitForRolesAsync()
@@ -97,18 +94,8 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
         },
         explain: Logs);
 
-    private static async Task<string> ReadAsync(V3Server server, string name)
-    {
-        var read = await ChildProcess.RunAsync(
-            Installed.Find("etcdctl"),
-            [
-                "--endpoints", server.ClientUrl, "--dial-timeout=30s", "--command-timeout=30s", "--user", "patroni:p",
-                "get", "--print-value-only", $"/service/{Patroni.Cluster}/{name}",
-            ],
-            new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
-        Assert.True(read.Status == 0, read.Errors);
-        return read.Output;
-    }
+    private static Task<string> ReadAsync(ProcessMember member, string name) =>
+        EtcdctlV3.RunAsync(member.Options, "--user", "patroni:p", "get", "--print-value-only", $"/service/{Patroni.Cluster}/{name}");
 
     private string Logs() => string.Join('\n', _patronis.Select(static patroni => patroni.Log));
 }

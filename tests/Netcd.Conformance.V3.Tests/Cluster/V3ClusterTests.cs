@@ -12,31 +12,24 @@ public sealed class V3ClusterTests : IAsyncLifetime, IDisposable
     private const long Lease = 7;
     private const long LeaseSeconds = 600;
 
-    private readonly TemporaryDirectory _directory = new();
-    private V3Server[] _members = [];
+    private readonly V3Cluster _cluster = new(electionMs: 3000); // Long enough to keep the leader on a busy machine.
 
-    public async Task InitializeAsync() => _members = await V3Server.StartClusterAsync(
-        electionMs: 3000, // Long enough to keep the leader on a busy machine.
-        _directory.Child("1"),
-        _directory.Child("2"),
-        _directory.Child("3"));
+    private V3Server[] Members => _cluster.Members;
+
+    public Task InitializeAsync() => _cluster.StartAsync();
 
     public Task DisposeAsync() => Task.CompletedTask;
 
-    public void Dispose()
-    {
-        Array.ForEach(_members, static member => member.Dispose());
-        _directory.Dispose();
-    }
+    public void Dispose() => _cluster.Dispose();
 
     [Fact]
     public async Task A_write_on_one_member_is_readable_on_the_others()
     {
-        for (var i = 0; i < _members.Length; i++)
+        for (var i = 0; i < Members.Length; i++)
         {
             var put = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFromUtf8($"v{i}") };
-            Assert.Contains($"\"revision\": \"{i + 2}\"", await _members[i].CallAsync(put), StringComparison.Ordinal);
-            var read = await _members[(i + 1) % _members.Length].CallAsync(new RangeRequest { Key = put.Key });
+            Assert.Contains($"\"revision\": \"{i + 2}\"", await Members[i].CallAsync(put), StringComparison.Ordinal);
+            var read = await Members[(i + 1) % Members.Length].CallAsync(new RangeRequest { Key = put.Key });
             Assert.Contains(put.Value.ToBase64(), read, StringComparison.Ordinal);
         }
     }
@@ -47,17 +40,21 @@ public sealed class V3ClusterTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Promoting_an_automatically_promoted_learner_succeeds()
     {
-        using var added = await _members[0].AddLearnerAsync(_directory.Child("4"));
+        var added = _cluster.Processes.CreateMember(_cluster.Processes.Members[0].Program);
+        await Members[0].RequireAllAsync(new MemberAddRequest { PeerURLs = { added.Options.PeerUrl }, IsLearner = true });
+        _cluster.Processes.Join(added);
         var members = await Poll.UntilAsync(
             "the learner has its vote",
-            async () => await _members[1].MembersAsync() is var all && all.Any(static member => member.IsLearner) ? null : all,
-            explain: static () => "");
+            async () => await Members[1].MembersAsync() is var all && all.Any(member => member.Name == added.Name && !member.IsLearner)
+                ? all
+                : null,
+            _cluster.Processes.LogTails);
 
         foreach (var member in members)
         {
-            var response = await _members[1].CallAsync(new MemberPromoteRequest { ID = member.ID });
+            var response = await Members[1].CallAsync(new MemberPromoteRequest { ID = member.ID });
             Assert.Equal(
-                member.Name == "added" ? members.Count : 0,
+                member.Name == added.Name ? members.Count : 0,
                 response.Split("peerURLs").Length - 1);
         }
     }
@@ -65,12 +62,12 @@ public sealed class V3ClusterTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Each_member_reports_and_renews_leases()
     {
-        await _members[0].CallAsync(new LeaseGrantRequest { ID = Lease, TTL = LeaseSeconds });
+        await Members[0].CallAsync(new LeaseGrantRequest { ID = Lease, TTL = LeaseSeconds });
         // Ensures that all members have applied the grant.
-        await Task.WhenAll(_members.Select(static member => member.CallAsync(new AlarmRequest())));
-        Assert.Contains("\"v3LeasesGranted\":true", await _members[0].GetAsync("/netcd/members"), StringComparison.Ordinal);
-        await _members[1].CallAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k"), Lease = Lease });
-        foreach (var member in _members)
+        await Task.WhenAll(Members.Select(static member => member.CallAsync(new AlarmRequest())));
+        Assert.Contains("\"v3LeasesGranted\":true", await Members[0].GetAsync("/netcd/members"), StringComparison.Ordinal);
+        await Members[1].CallAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k"), Lease = Lease });
+        foreach (var member in Members)
         {
             Assert.Contains(
                 $"\"ID\":\"{Lease}\",\"TTL\":\"{LeaseSeconds}\"",
@@ -85,16 +82,16 @@ public sealed class V3ClusterTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Each_member_lists_megabytes_of_keys_attached_to_a_lease()
     {
-        await _members[0].CallAsync(new LeaseGrantRequest { ID = Lease, TTL = LeaseSeconds });
+        await Members[0].CallAsync(new LeaseGrantRequest { ID = Lease, TTL = LeaseSeconds });
         ByteString[] keys = [.. "abc".Select(static letter => ByteString.CopyFromUtf8(new string(letter, 800_000)))];
         foreach (var key in keys)
         {
-            await _members[0].CallAsync(new PutRequest { Key = key, Lease = Lease });
+            await Members[0].CallAsync(new PutRequest { Key = key, Lease = Lease });
         }
 
         // Ensures that all members have applied the puts.
-        await Task.WhenAll(_members.Select(static member => member.CallAsync(new AlarmRequest())));
-        foreach (var member in _members)
+        await Task.WhenAll(Members.Select(static member => member.CallAsync(new AlarmRequest())));
+        foreach (var member in Members)
         {
             var time = await member.CallAsync(new LeaseTimeToLiveRequest { ID = Lease, Keys = true });
             Assert.All(keys, key => Assert.Contains($"\"{key.ToBase64()}\"", time, StringComparison.Ordinal));

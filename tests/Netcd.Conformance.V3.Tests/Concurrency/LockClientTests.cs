@@ -126,9 +126,7 @@ public sealed class LockClientTests : IAsyncLifetime, IDisposable
         await Assert.ThrowsAsync<RpcException>(() => waiting);
     }
 
-    private ChildProcess StartEtcdctl(params string[] arguments) => ChildProcess.Start(
-        Installed.Find("etcdctl"), ["--endpoints", _server.ClientUrl, .. arguments],
-        new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+    private ChildProcess StartEtcdctl(params string[] arguments) => EtcdctlV3.Start(_server.ClientUrl, arguments);
 
     private async Task WaitForKeysAsync(int count)
     {

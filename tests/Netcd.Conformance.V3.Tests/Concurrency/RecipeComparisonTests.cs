@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.Conformance.V3.Tests.SideBySide;
 using Netcd.TestKit.Processes;
+using static Netcd.TestKit.Clusters.V3Gateway;
 
 namespace Netcd.Conformance.V3.Tests.Concurrency;
 
@@ -22,8 +23,6 @@ public sealed class RecipeComparisonTests
         await netcd.PostAsync("/v3/election/resign", """{"leader":{"key":"eA=="}}""");
         Assert.DoesNotContain("\"ID\":*", await netcd.PostAsync("/v3/lease/leases", "{}"), StringComparison.Ordinal);
     }
-
-    private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
     /// <summary>Removes what depends on the gateway that an etcd was built with: spaces, and the form of an error.</summary>
     private static string Normalize(string response) =>

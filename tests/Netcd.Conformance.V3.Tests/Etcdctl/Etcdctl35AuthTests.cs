@@ -35,8 +35,7 @@ public sealed partial class Etcdctl35AuthTests
 
     private static async Task<(int Status, string Text)> RunAsync(V3Caller server, string command)
     {
-        string[] arguments = ["--endpoints", server.ClientUrl, .. command.Split(' ')];
-        var run = await ChildProcess.RunAsync(ServerProgram.Etcd35Tool("etcdctl"), arguments, new Dictionary<string, string>());
+        var run = await EtcdctlV3.TryRunAsync(server.ClientUrl, command.Split(' '), ServerProgram.Etcd35Tool("etcdctl"));
         var text = LogLinesAndTimes().Replace(run.Output + run.Errors, "");
         return (run.Status, text.Replace(server.ClientUrl, "URL", StringComparison.Ordinal));
     }

@@ -8,8 +8,6 @@ namespace Netcd.Conformance.V3.Tests.Etcdctl;
 [Trait("Takes", "Long")]
 public sealed partial class V3EtcdctlTests : EtcdComparisonTestBase
 {
-    private static readonly Dictionary<string, string> V3Environment = new() { ["ETCDCTL_API"] = "3" };
-
     [Fact]
     public async Task Etcdctl_prints_the_same_for_both_servers()
     {
@@ -39,8 +37,7 @@ public sealed partial class V3EtcdctlTests : EtcdComparisonTestBase
     /// <summary>Runs etcdctl and returns its output, without error log lines and with times, IDs and sizes masked.</summary>
     private static async Task<string> RunAsync(V3Server server, string command)
     {
-        var run = await ChildProcess.RunAsync(
-            Installed.Find("etcdctl"), ["--endpoints", server.ClientUrl, .. command.Split(' ')], V3Environment);
+        var run = await EtcdctlV3.TryRunAsync(server.ClientUrl, command.Split(' '));
         var lines = $"{run.Output}{run.Errors}".Split('\n').Where(static line => !line.StartsWith("{\"level\"", StringComparison.Ordinal));
         var output = string.Join('\n', lines).Replace(server.ClientUrl, "URL", StringComparison.Ordinal)
             .Replace("3.4.23", "3.5.33", StringComparison.Ordinal); // netcd tells clients that it is a late 3.5.

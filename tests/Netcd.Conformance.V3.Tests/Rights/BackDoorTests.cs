@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using static Netcd.Conformance.V3.Tests.Rights.V3Accounts;
 
@@ -12,7 +13,8 @@ public sealed class BackDoorTests : IDisposable
     private const string V2Root = "root:v2-secret";
     private const string Level = """{"level":"INFO"}""";
 
-    private static readonly ServerProgram Program = ServerProgram.Netcd(typeof(BackDoorTests).Assembly);
+    private static readonly ServerProgram Program =
+        ServerProgram.Netcd(typeof(BackDoorTests).Assembly) with { Arguments = ["--bcrypt-cost=4"] };
 
     private static readonly (string Method, string Target, string? Body)[] V2Writes =
     [
@@ -142,30 +144,23 @@ public sealed class BackDoorTests : IDisposable
     [Fact]
     public async Task All_members_refuse_at_once_and_agree_when_v2_comes_into_use()
     {
-        ServerOptions[] options = [.. "abc".Select(name => new ServerOptions
+        using var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions
         {
-            Name = $"{name}", DataDir = _folder.Child($"{name}"), ElectionMs = 2000, Extra = name == 'a' ? ["--enable-v2"] : [],
-        })];
-        var cluster = string.Join(',', options.Select(static member => $"{member.Name}={member.PeerUrl}"));
-        var members = await Task.WhenAll(options.Select(one => ServerProcess.StartAsync(Program, one with { InitialCluster = cluster })));
-        try
+            Programs = [Program with { Arguments = [.. Program.Arguments, "--enable-v2"] }, Program, Program],
+            Configure = static options => options with { ElectionMs = 2000 },
+        });
+        var members = cluster.Members.Select(static member => member.Running).ToArray();
+        await members[0].EnableV3AuthAsync();
+        foreach (var member in members[1..])
         {
-            await members[0].EnableV3AuthAsync();
-            foreach (var member in members[1..])
-            {
-                Assert.Equal(401, (await member.RequestAsync("DELETE", "/v2/members/1", credentials: "")).Status);
-                await AssertClosedAsync(member);
-            }
+            Assert.Equal(401, (await member.RequestAsync("DELETE", "/v2/members/1", credentials: "")).Status);
+            await AssertClosedAsync(member);
+        }
 
-            Assert.Equal(201, await PutAsync(members[1], Root));
-            await AssertClosedAsync(members[2]);
-            Assert.Equal(200, await PutAsync(members[0], credentials: ""));
-            Assert.Equal(200, await PutAsync(members[2], credentials: ""));
-        }
-        finally
-        {
-            Array.ForEach(members, static member => member.Dispose());
-        }
+        Assert.Equal(201, await PutAsync(members[1], Root));
+        await AssertClosedAsync(members[2]);
+        Assert.Equal(200, await PutAsync(members[0], credentials: ""));
+        Assert.Equal(200, await PutAsync(members[2], credentials: ""));
     }
 
     [Fact]

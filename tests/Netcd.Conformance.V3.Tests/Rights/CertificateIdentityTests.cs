@@ -4,6 +4,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Netcd.Api.V3.Messages;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Conformance.V3.Tests.Rights;
@@ -28,7 +29,11 @@ public sealed class CertificateIdentityTests : IDisposable
         {
             DataDir = _tls.Child("data"),
             SecureClientPort = FreePorts.Take(),
-            Extra = ["--cert-file", own.CertFile, "--key-file", own.KeyFile, "--trusted-ca-file", authority.File, "--client-cert-auth"],
+            Extra =
+            [
+                "--cert-file", own.CertFile, "--key-file", own.KeyFile, "--trusted-ca-file", authority.File, "--client-cert-auth",
+                "--bcrypt-cost=4",
+            ],
         });
         await server.EnableV3AuthAsync();
         var token = await server.LogInAsync(V3Accounts.Alice);

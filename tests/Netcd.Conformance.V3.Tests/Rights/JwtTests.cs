@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.Api.V3.Messages;
 using Netcd.Conformance.V3.Tests.SideBySide;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using static Netcd.Conformance.V3.Tests.Rights.V3Accounts;
 

@@ -13,8 +13,6 @@ public sealed class RootLoginTests : IDisposable
 {
     private const string AuthFailed = "authentication failed, invalid user ID or password";
 
-    private static readonly Dictionary<string, string> V3Environment = new() { ["ETCDCTL_API"] = "3" };
-
     private readonly TemporaryDirectory _directory = new();
 
     public void Dispose() => _directory.Dispose();
@@ -92,28 +90,22 @@ public sealed class RootLoginTests : IDisposable
     [Fact]
     public async Task A_token_from_one_member_is_accepted_by_the_others()
     {
-        var members = await V3Server.StartClusterAsync(
-            electionMs: 3000, _directory.Child("1"), _directory.Child("2"), _directory.Child("3"));
-        try
+        using var cluster = new V3Cluster(electionMs: 3000);
+        await cluster.StartAsync();
+        var members = cluster.Members;
+        await EnableAuthAsync(members[0]);
+        var all = string.Join(',', members.Select(static member => member.ClientUrl));
+        for (var revision = 2; revision < 8; revision++)
         {
-            await EnableAuthAsync(members[0]);
-            var all = string.Join(',', members.Select(static member => member.ClientUrl));
-            for (var revision = 2; revision < 8; revision++)
-            {
-                await members[0].CallAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k") });
-                Assert.Equal($"0 compacted revision {revision}\n", await RunAsync(all, $"--user root:p compaction {revision}"));
-            }
-
-            var token = await ReadTokenAsync(members[0], "p");
-            foreach (var member in members)
-            {
-                Assert.StartsWith(
-                    "200 ", await member.PostAsync("/v3/maintenance/defragment", "{}", ("Authorization", token)), StringComparison.Ordinal);
-            }
+            await members[0].CallAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k") });
+            Assert.Equal($"0 compacted revision {revision}\n", await RunAsync(all, $"--user root:p compaction {revision}"));
         }
-        finally
+
+        var token = await ReadTokenAsync(members[0], "p");
+        foreach (var member in members)
         {
-            Array.ForEach(members, static member => member.Dispose());
+            Assert.StartsWith(
+                "200 ", await member.PostAsync("/v3/maintenance/defragment", "{}", ("Authorization", token)), StringComparison.Ordinal);
         }
     }
 
@@ -137,7 +129,7 @@ public sealed class RootLoginTests : IDisposable
     /// <summary>Runs etcdctl and returns its exit code and output, without log lines.</summary>
     private static async Task<string> RunAsync(string endpoints, string command)
     {
-        var run = await ChildProcess.RunAsync(Installed.Find("etcdctl"), ["--endpoints", endpoints, .. command.Split(' ')], V3Environment);
+        var run = await EtcdctlV3.TryRunAsync(endpoints, command.Split(' '));
         var lines = $"{run.Output}{run.Errors}".Split('\n').Where(static line => !line.StartsWith("{\"level\"", StringComparison.Ordinal));
         return $"{run.Status} {string.Join('\n', lines)}";
     }

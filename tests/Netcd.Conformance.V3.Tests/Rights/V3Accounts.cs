@@ -1,3 +1,4 @@
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
@@ -13,27 +14,9 @@ internal static class V3Accounts
 
     public static async Task EnableV3AuthAsync(this ServerProcess server)
     {
-        foreach (var (path, json) in ((string, string)[])
-        [
-            ("user/add", """{"name":"root","password":"v3-secret"}"""), ("role/add", """{"name":"root"}"""),
-            ("user/grant", """{"user":"root","role":"root"}"""),
-            ("user/add", """{"name":"alice","password":"wonder"}"""), ("role/add", """{"name":"app"}"""),
-            ("role/grant", """{"name":"app","perm":{"permType":"READWRITE","key":"YQ=="}}"""),
-            ("user/grant", """{"user":"alice","role":"app"}"""), ("enable", "{}"),
-        ])
-        {
-            var response = await server.RequestAsync("POST", $"/v3/auth/{path}", credentials: "", json);
-            Assert.True(response.Status == 200, $"{path}: {response.Body}");
-        }
-    }
-
-    public static async Task<string> LogInAsync(this ServerProcess server, string login)
-    {
-        var parts = login.Split(':');
-        var response = await server.RequestAsync(
-            "POST", "/v3/auth/authenticate", credentials: "", $$"""{"name":"{{parts[0]}}","password":"{{parts[1]}}"}""");
-        Assert.True(response.Status == 200, response.Body);
-        return (string)System.Text.Json.Nodes.JsonNode.Parse(response.Body)!["token"]!;
+        await server.AddUserAsync("alice", "wonder", role: "app");
+        await server.CallAsync("auth/role/grant", """{"name":"app","perm":{"permType":"READWRITE","key":"YQ=="}}""");
+        await server.EnableRootAsync("v3-secret");
     }
 
     public static Task<RawResponse> RequestAsync(

@@ -17,13 +17,14 @@ namespace Netcd.Conformance.V3.Tests.SideBySide;
 internal sealed partial class V3Server : IDisposable
 {
     private readonly ServerProcess _process;
+    private readonly bool _ownsProcess;
     private readonly GrpcChannel _channel;
     private readonly Maintenance.MaintenanceClient _maintenance;
     private readonly HttpClient _http = new();
 
-    public V3Server(ServerProcess process)
+    public V3Server(ServerProcess process, bool ownsProcess = true)
     {
-        _process = process;
+        (_process, _ownsProcess) = (process, ownsProcess);
         _channel = GrpcChannel.ForAddress(process.Options.ClientUrl, new GrpcChannelOptions { MaxReceiveMessageSize = null });
         _maintenance = new Maintenance.MaintenanceClient(_channel);
     }
@@ -40,38 +41,6 @@ internal sealed partial class V3Server : IDisposable
     public static Task<V3Server> StartNetcdAsync(string dataDir, int snapshotCount, params string[] flags) => StartAsync(
         ServerProgram.Netcd(typeof(V3Server).Assembly),
         new() { DataDir = dataDir, SnapshotCount = snapshotCount, Extra = [.. flags] });
-
-    /// <summary>Bootstraps a netcd cluster.</summary>
-    /// <param name="electionMs">The election timeout.</param>
-    /// <param name="dataDirs">The data directory of each member.</param>
-    public static async Task<V3Server[]> StartClusterAsync(int electionMs, params string[] dataDirs)
-    {
-        ServerOptions[] members = [.. dataDirs.Select((dataDir, i) => new ServerOptions
-        {
-            Name = $"n{i + 1}",
-            DataDir = dataDir,
-            ElectionMs = electionMs,
-            HeartbeatMs = 100,
-        })];
-        var initialCluster = string.Join(',', members.Select(static member => $"{member.Name}={member.PeerUrl}"));
-        return await Task.WhenAll(members.Select(
-            member => StartAsync(ServerProgram.Netcd(typeof(V3Server).Assembly), member with { InitialCluster = initialCluster })));
-    }
-
-    /// <summary>Adds a learner to the cluster, and starts it.</summary>
-    public async Task<V3Server> AddLearnerAsync(string dataDir)
-    {
-        var added = _process.Options with
-        {
-            Name = "added",
-            DataDir = dataDir,
-            ClientPort = FreePorts.Take(),
-            PeerPort = FreePorts.Take(),
-            JoinsExisting = true,
-        };
-        await CallAsync(new MemberAddRequest { PeerURLs = { added.PeerUrl }, IsLearner = true });
-        return await StartAsync(_process.Program, added with { InitialCluster = $"{added.InitialCluster},{added.Name}={added.PeerUrl}" });
-    }
 
     /// <summary>Makes a gRPC call. Returns the response, or the status code and message of the error.</summary>
     public async Task<string> CallAsync(IMessage request, params (string Name, string Value)[] headers)
@@ -244,13 +213,6 @@ internal sealed partial class V3Server : IDisposable
     /// <summary>Opens a watch stream that requires a leader.</summary>
     public WatchCall WatchRequiringLeader() => new(new Watch.WatchClient(_channel).Watch(new Metadata { { "hasleader", "true" } }));
 
-    /// <summary>Returns whether this member is the leader.</summary>
-    public async Task<bool> IsLeaderAsync(Metadata? credentials = null)
-    {
-        var status = await _maintenance.StatusAsync(new StatusRequest(), credentials);
-        return status.Leader == status.Header.MemberId;
-    }
-
     public Task<int> StopAsync() => _process.StopAsync();
 
     public Task KillAsync() => _process.KillAsync();
@@ -262,7 +224,7 @@ internal sealed partial class V3Server : IDisposable
     {
         _http.Dispose();
         _channel.Dispose();
-        _process.Dispose();
+        (_ownsProcess ? _process : null)?.Dispose();
     }
 
     public static async Task<V3Server> StartAsync(ServerProgram program, ServerOptions options) =>

@@ -26,7 +26,7 @@ internal sealed class ConsoleSession(ConsoleCluster cluster, IPage page)
     /// <summary>Opens the console of the first member at a view, such as <c>keys/app</c>.</summary>
     public async Task OpenAsync(string view)
     {
-        await Page.GotoAsync($"{Cluster.ConsoleUrl(Cluster.Running.First())}#/{view}");
+        await Page.GotoAsync($"{ConsoleCluster.ConsoleUrl(Cluster.Running[0])}#/{view}");
         await Expect(Page.GetByRole(AriaRole.Main)).Not.ToBeEmptyAsync();
     }
 

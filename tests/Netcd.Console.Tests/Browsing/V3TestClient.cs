@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
-using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Console.Tests.Browsing;
 
@@ -19,13 +19,7 @@ internal sealed class V3TestClient(ServerProcess server, string? token = null)
     /// <summary>Encodes a protobuf field with an integer that is not negative.</summary>
     public static string Number(int number, long value) => Varint(number << 3) + Varint(value);
 
-    public async Task<JsonNode> CallAsync(string path, object request)
-    {
-        (string, string)[] headers = token is null ? [] : [("Authorization", token)];
-        var response = await server.SendAsync(RawRequest.Create("POST", $"/v3/{path}", headers, JsonSerializer.Serialize(request)));
-        Assert.True(response.Status == 200, $"{path}: {response.Status} {response.Body}");
-        return JsonNode.Parse(response.Body)!;
-    }
+    public Task<JsonNode> CallAsync(string path, object request) => server.CallAsync(path, JsonSerializer.Serialize(request), token);
 
     /// <returns>The revision of the put.</returns>
     public async Task<long> PutAsync(string key, string value, long lease = 0) =>

@@ -116,7 +116,7 @@ public sealed class LiveChangesTests(BrowserFixture browser)
         await watched.KillAsync();
         await session.ExpectTextAsync("This member is unreachable.");
         await session.Cluster.FillAsync([.. Enumerable.Repeat("/app/missed", 1100)]); // More than the event history holds.
-        await session.Cluster.RestartAsync(watched);
+        await watched.RestartAsync();
 
         await session.ExpectTextAsync("Changes were missed between index");
         await session.ExpectTextAsync("/app/missed"); // The events that are still in the history.

@@ -14,7 +14,7 @@ public sealed class QuorumTests(BrowserFixture browser)
     {
         var leader = await session.Cluster.LeaderAsync();
         var watched = session.Cluster.Members.First(member => member != leader);
-        await session.Page.GotoAsync($"{session.Cluster.ConsoleUrl(watched)}#/members/");
+        await session.Page.GotoAsync($"{ConsoleCluster.ConsoleUrl(watched)}#/members/");
         await Expect(session.Page.Locator(".large")).ToHaveTextAsync("1");
         await session.ExpectTextAsync("3 of 3 voting members are reachable");
         var version = typeof(QuorumTests).Assembly.GetName().Version!.ToString(fieldCount: 3);

@@ -27,7 +27,7 @@ public sealed class FailedLoadTests(BrowserFixture browser)
     {
         await session.Page.RouteAsync(Module, route => route.AbortAsync());
 
-        await session.Page.GotoAsync(session.Cluster.ConsoleUrl(session.Cluster.Running.First()));
+        await session.Page.GotoAsync(ConsoleCluster.ConsoleUrl(session.Cluster.Running[0]));
 
         await session.ExpectTextAsync("scripts did not load");
     });

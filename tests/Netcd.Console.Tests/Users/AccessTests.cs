@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 using static Microsoft.Playwright.Assertions;
@@ -68,9 +69,7 @@ public sealed class AccessTests(BrowserFixture browser)
     public Task The_root_of_v3_logs_in_to_add_a_member() =>
         browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 1, async session =>
     {
-        await session.SendAsync("POST", "/v3/auth/user/add", """{"name":"root","password":"r00t"}""");
-        await session.SendAsync("POST", "/v3/auth/user/grant", """{"user":"root","role":"root"}""");
-        await session.SendAsync("POST", "/v3/auth/enable", "{}");
+        await session.Cluster.Members[0].Running.EnableRootAsync("r00t");
         var peerUrl = $"http://127.0.0.1:{FreePorts.Take()}";
         await session.OpenAsync("members/");
         await AddMemberAsync();

@@ -169,5 +169,5 @@ public sealed class V3OperationTests(BrowserFixture browser)
             await session.Dialog.Locator("[name=key]").FillAsync(key);
             await session.ConfirmAsync("Grant");
         }
-    }, "--bcrypt-cost=4");
+    });
 }

@@ -44,7 +44,7 @@ public sealed class V3SnapshotTests(BrowserFixture browser)
         await (await session.V3.LogInAsync("root", "x")).CallAsync("auth/user/changepw", new { name = "root", password = "x" });
         Assert.Equal(revision, await DownloadRevisionAsync(session.Page));
         Assert.Equal(1, downloads);
-    }, "--bcrypt-cost=4");
+    });
 
     /// <summary>Confirms the open dialog, checks the file's hash, and returns the revision that etcdutl finds in it.</summary>
     internal static async Task<long> DownloadRevisionAsync(IPage page)

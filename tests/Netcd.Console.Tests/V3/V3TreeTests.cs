@@ -16,11 +16,11 @@ public sealed class V3TreeTests(BrowserFixture browser)
         await session.ExpectTextAsync("There are no v2 keys yet.");
 
         await session.Cluster.PutAsync("/old", "2");
-        await session.Page.GotoAsync(session.Cluster.ConsoleUrl(session.Cluster.Members[0]));
+        await session.Page.GotoAsync(ConsoleCluster.ConsoleUrl(session.Cluster.Members[0]));
         await session.ExpectRowsAsync("old");
 
         await session.V3.PutAsync("/registry/new", "3");
-        await session.Page.GotoAsync(session.Cluster.ConsoleUrl(session.Cluster.Members[0]));
+        await session.Page.GotoAsync(ConsoleCluster.ConsoleUrl(session.Cluster.Members[0]));
         await session.ExpectRowsAsync("/", "registry/", "new");
         await session.ClickLinkAsync("v2");
         await session.ExpectRowsAsync("old");

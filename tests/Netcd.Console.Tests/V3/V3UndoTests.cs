@@ -104,7 +104,7 @@ public sealed class V3UndoTests(BrowserFixture browser) : IDisposable
         await session.ExpectTextAsync("2 keys put back");
         var root = await v3.LogInAsync("root", "x");
         Assert.Equal(("precious", 300_000), (await root.ValueAsync("/app/a"), (await root.ValueAsync("/app/large"))?.Length));
-    }, "--bcrypt-cost=4", $"--backup-url={_backup.Path}");
+    }, $"--backup-url={_backup.Path}");
 
     private static string Local(DateTimeOffset time) =>
         time.ToOffset(Tokyo).ToString(time.Second == 0 ? "yyyy-MM-dd'T'HH:mm" : "s", CultureInfo.InvariantCulture);
@@ -121,7 +121,7 @@ public sealed class V3UndoTests(BrowserFixture browser) : IDisposable
     private static async Task<DateTimeOffset> WaitForSecondAsync(ConsoleSession session, long revision)
     {
         var second = 0L;
-        var url = session.Cluster.ConsoleUrl(session.Cluster.Members[0]);
+        var url = ConsoleCluster.ConsoleUrl(session.Cluster.Members[0]);
         await Poll.UntilAsync(
             $"a second has revision {revision}",
             async () =>

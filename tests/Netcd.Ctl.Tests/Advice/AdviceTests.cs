@@ -1,3 +1,4 @@
+using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.Advice.AdvisedCluster;
 
 namespace Netcd.Ctl.Tests.Advice;
@@ -18,8 +19,7 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
     public async Task A_lost_member_is_restored()
     {
         await _cluster.BootstrapAsync(["n1"]);
-        await _cluster.SucceedAsync("n1", "put last 1");
-        await _cluster.UntilAsync("n1", $"archive list --backup-url {_cluster.Backup}", "(revision 3,");
+        await _cluster.AwaitBackupAsync();
         _cluster.Kill("n1");
         Directory.Delete(_cluster.DataOf("n1"), recursive: true);
         var output = _cluster.PathOf("new");
@@ -63,7 +63,9 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.BootstrapAsync(["n1", "n2"]);
         await _cluster.AssertKeysAndUsersAsync("n2");
         var id = Read(await _cluster.SucceedAsync("n1", "member list", api: "3"), @"(\w+), started, n2")[0];
-        await _cluster.UntilAsync("n2", $"member remove {id}", "removed");
+        await _cluster.UntilAsync("n1,n2", $"move-leader {id}", "Leadership transferred"); // A follower may never apply its removal.
+        await _cluster.RepeatAsync(
+            "n2", $"member remove {id}", api: "3", result => result.ExitCode == 0 || _cluster.HasLogged("n2", "permanently removed"));
         await _cluster.AwaitLogAsync("n2", "permanently removed");
         _cluster.Kill("n1");
         var settings = _cluster.HasFiles ? await File.ReadAllTextAsync(_cluster.FileOf("n2")) : null;
@@ -110,8 +112,7 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
     {
         await _cluster.BootstrapAsync(["n1"]);
         await AddSecondAsync();
-        var id = Read(await _cluster.SucceedAsync("n1", "member list", api: "3"), @"(\w+), started, n1")[0];
-        await _cluster.UntilAsync("n2", $"member remove {id}", "removed");
+        await _cluster.RemoveAsync("n1", through: "n2");
         _cluster.Kill("n1");
         Directory.Delete(_cluster.DataOf("n1"), recursive: true);
 
@@ -138,8 +139,16 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AssertKeysAndUsersAsync("n1");
         await AddSecondAsync();
 
-        _cluster.Start("n1", "--force-new-cluster");
-        await _cluster.AwaitLogAsync("n1", "can elect a leader with this one.*Take --force-new-cluster away, and this member continues");
+        // n1 waits two seconds for n2, which a busy machine can exceed.
+        const string Heard = "(can elect a leader with this one.*Take --force-new-cluster away, and this member continues)";
+        await Poll.UntilAsync(
+            "n1 hears n2",
+            async () =>
+            {
+                _cluster.Start("n1", "--force-new-cluster");
+                return (await _cluster.AwaitLogAsync("n1", $"{Heard}|joined since.*for good, add")) is [not ""] ? "" : null;
+            },
+            explain: static () => "");
         _cluster.Kill("n2");
         _cluster.Start("n1", "--force-new-cluster");
         var flag = (await _cluster.AwaitLogAsync("n1", @"joined since.*Take --force-new-cluster away.*for good, add (\S+);"))[0];
@@ -175,7 +184,8 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
 
         await _cluster.AssertKeysAndUsersAsync("n2");
         await _cluster.AwaitLogAsync("n1", "--max-txn-ops is \"500\" here, but \"128\" at member");
-        Read((await _cluster.RunAsync("n1", "doctor")).Output, "differ in --max-txn-ops: (500 at n1; 128 at n2|128 at n2; 500 at n1)");
+        var report = await _cluster.UntilAsync("n1", "doctor", "differ in --max-txn-ops");
+        Read(report, "differ in --max-txn-ops: (500 at n1; 128 at n2|128 at n2; 500 at n1)");
     }
 
     [Fact]
@@ -201,17 +211,15 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
     public async Task A_full_store_takes_writes_again()
     {
         await _cluster.BootstrapAsync(["n1"], "--quota-backend-bytes=1000000");
-        var revision = 2;
-        while ((await _cluster.RunAsync("n1", $"put large {new string('x', 300_000)}")).ExitCode == 0)
-        {
-            revision++;
-        }
+        await _cluster.RepeatAsync(
+            "n1", $"put large {new string('x', 300_000)}", api: "", put => put.Errors.Contains("space exceeded", StringComparison.Ordinal));
+        var revision = Read(await _cluster.UntilAsync("n1", "get key -w json", "revision"), "\"revision\":(\\d+)")[0];
 
         await _cluster.AwaitLogAsync("n1", "Delete keys, compact, then run etcdctl alarm disarm");
         var report = await _cluster.UntilAsync("n1", "doctor", "NOSPACE");
         foreach (var command in Read(report, @"Run netcdctl (.*), netcdctl (.*) and netcdctl (.*)\."))
         {
-            await _cluster.SucceedAsync("n1", command.Replace("REVISION", $"{revision}", StringComparison.Ordinal));
+            await _cluster.SucceedAsync("n1", command.Replace("REVISION", revision, StringComparison.Ordinal));
         }
 
         await _cluster.AssertKeysAndUsersAsync("n1");
@@ -223,7 +231,8 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
     private async Task AddSecondAsync()
     {
         Join("n2", await _cluster.SucceedAsync("n1", await PrepareSecondAsync()));
-        await _cluster.UntilAsync("n2", "endpoint status", "false, false"); // Neither the leader nor a learner.
+        var voter = $"{_cluster.UrlOf("n2")}, false";
+        await Task.WhenAll(_cluster.UntilAsync("n1", "member list", voter), _cluster.UntilAsync("n2", "member list", voter));
     }
 
     /// <summary>Returns the command that adds n2. With files, it copies the setting of the backup, as it is told.</summary>

@@ -60,6 +60,7 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
     {
         await PrepareAsync(names, flags);
         Array.ForEach(names, name => Start(name));
+        await Task.WhenAll(names.Select(name => UntilAsync("n1", "member list", UrlOf(name)))); // Advice depends on who has started.
         await FillAsync();
     }
 
@@ -91,7 +92,7 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
         ];
         foreach (var line in users)
         {
-            await SucceedAsync("n1", line, api: "3");
+            await UntilDoneAsync("n1", line, "already exists");
         }
 
         if (setup != AdviceSetup.CertificateRoot)
@@ -114,7 +115,7 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
             _flags.Remove((name, parts[0]));
             if (HasFiles)
             {
-                SetInFile(FileOf(name), parts[0][2..], parts.ElementAtOrDefault(1));
+                SettingsFile.Set(FileOf(name), parts[0][2..], parts.ElementAtOrDefault(1));
             }
             else if (parts is [var flag, var value])
             {
@@ -171,11 +172,7 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
     public async Task RemoveAsync(string name, string through)
     {
         var id = Read(await UntilAsync(through, "member list", $"started, {name},"), $@"(\w+), started, {name},")[0];
-        await Poll.UntilAsync(
-            $"{name} is removed",
-            async () => await RunAsync(through, $"member remove {id}", api: "3") is var result
-                && (result.ExitCode == 0 || result.Errors.Contains("not found", StringComparison.Ordinal)) ? "" : null,
-            Logs);
+        await UntilDoneAsync(through, $"member remove {id}", "not found");
     }
 
     /// <summary>Removes a member, and adds it again with an empty directory.</summary>
@@ -236,8 +233,9 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
         await UntilAsync("n1", "put next <next>", "OK");
         await UntilInDbAsync("<next>"); // The commit before it has ended.
 
-        Task UntilInDbAsync(string value) =>
-            Poll.UntilAsync($"db has {value}", () => _processes.Keys.All(name => FileText.Has(DbOf(name), value)));
+        Task UntilInDbAsync(string value) => Poll.UntilAsync(
+            $"db has {value}", () => Task.FromResult(_processes.Keys.All(name => FileText.Has(DbOf(name), value)) ? "" : null), Logs,
+            Deadline);
     }
 
     public async Task AwaitBackupAsync()
@@ -263,8 +261,10 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
             () => _processes[name].Errors, Deadline),
         pattern);
 
+    public bool HasLogged(string name, string text) => _processes[name].Errors.Contains(text, StringComparison.Ordinal);
+
     public Task AwaitAnyLogAsync(string pattern) =>
-        Poll.UntilAsync($"a member logs {pattern}", () => Task.FromResult(Regex.IsMatch(Logs(), pattern) ? "" : null), Logs);
+        Poll.UntilAsync($"a member logs {pattern}", () => Task.FromResult(Regex.IsMatch(Logs(), pattern) ? "" : null), Logs, Deadline);
 
     /// <summary>Runs a command as root. By default it has no <c>ETCDCTL_API</c>, like one that was copied from a message.</summary>
     public Task<CtlResult> RunAsync(string name, string line, string api = "") => Netcdctl.RunAsync(
@@ -279,13 +279,15 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
     }
 
     /// <summary>Repeats a command until it prints a text.</summary>
-    public async Task<string> UntilAsync(string name, string line, string text, string api = "3")
+    public async Task<string> UntilAsync(string name, string line, string text, string api = "3") =>
+        (await RepeatAsync(name, line, api, result => result.Output.Contains(text, StringComparison.Ordinal))).Output;
+
+    /// <summary>Repeats a command until a result is accepted.</summary>
+    public Task<CtlResult> RepeatAsync(string name, string line, string api, Func<CtlResult, bool> accepts)
     {
         CtlResult? last = null;
-        return await Poll.UntilAsync(
-            $"{line} prints {text}",
-            async () => (last = await RunAsync(name, line, api)).Output.Contains(text, StringComparison.Ordinal) ? last.Output : null,
-            () => $"{last}\n{Logs()}",
+        return Poll.UntilAsync(
+            $"{line} has its result", async () => accepts(last = await RunAsync(name, line, api)) ? last : null, () => $"{last}\n{Logs()}",
             Deadline);
     }
 
@@ -313,20 +315,9 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
         _certs.Dispose();
     }
 
-    private static void SetInFile(string file, string key, string? value)
-    {
-        var lines = File.ReadLines(file).Where(line => !line.TrimStart().StartsWith($"{key}:", StringComparison.Ordinal)).ToList();
-        if (value is not null && key.StartsWith("client-", StringComparison.Ordinal))
-        {
-            lines.Insert(lines.IndexOf("client-transport-security:") + 1, $"  {key}: {value}");
-        }
-        else if (value is not null)
-        {
-            lines.Add($"{key}: {(value is "" ? "''" : value)}");
-        }
-
-        File.WriteAllLines(file, lines);
-    }
+    /// <summary>An election can take the response to a change. The next attempt then has the given error.</summary>
+    private Task<CtlResult> UntilDoneAsync(string name, string line, string error) =>
+        RepeatAsync(name, line, api: "3", result => result.ExitCode == 0 || result.Errors.Contains(error, StringComparison.Ordinal));
 
     private string Logs() => string.Concat(_processes.Select(static process => $"--- {process.Key}\n{process.Value.Errors}"));
 }

@@ -29,7 +29,6 @@ public abstract class ReplacementAdviceTests(AdviceSetup setup) : IDisposable
     {
         await _cluster.BootstrapAsync(Three);
         await _cluster.StoreAsync();
-        await _cluster.UntilAsync("n1", "member list", _cluster.UrlOf("n3"));
         _cluster.Kill("n3");
         var former = _cluster.MoveAway(Data);
         await _cluster.UntilAsync("n1", "doctor", "Start the missing ones, or replace them.");

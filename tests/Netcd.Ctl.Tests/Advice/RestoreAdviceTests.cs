@@ -153,9 +153,7 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
         Read(warned.Errors, "To keep them, run \"netcdctl restore --data-dir\"");
         await ResetAsync(older);
         _cluster.MoveAway(Data);
-        await ChildProcess.RunAsync(
-            Installed.Find("etcdctl"), [.. restore.Split(' '), copy, "--data-dir", Data],
-            new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+        await EtcdctlV3.TryRunAsync(_cluster.UrlOf("n1"), [.. restore.Split(' '), copy, "--data-dir", Data]);
         await _cluster.ProvokeAsync("n1", "stop this member and run \"netcdctl restore --data-dir OLD --output-dir NEW\"");
         var printed = await _cluster.SucceedAsync("n1", $"restore --data-dir {newer} --output-dir {_cluster.NewPath()}");
         _cluster.StartOn(Read(printed, @"--data-dir (\S+)")[0]);

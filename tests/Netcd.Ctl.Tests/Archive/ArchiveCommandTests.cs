@@ -4,9 +4,9 @@ using Netcd.Client.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tests.Differential;
-using Netcd.Ctl.Tests.Recovery;
 using Netcd.Disk.Objects;
 using Netcd.S3;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Processes;
 
@@ -131,13 +131,13 @@ public sealed class ArchiveCommandTests : IDisposable
     {
         _backup = ["--backup-url", _directory.Child("backup")];
 
-        // The etcd leads, and stays the leader while both members hash a password on a busy machine.
-        var (first, second) = (Options("etcd") with { ElectionMs = 4000 }, Options("netcd") with { ElectionMs = 40_000 });
-        var members = $"etcd={first.PeerUrl},netcd={second.PeerUrl}";
-        var starting = StartAsync(
-            NetcdProgram, second with { InitialCluster = members, Extra = ["--initial-election-tick-advance=false"] });
-        using var etcd = new TestMember(await ServerProcess.StartAsync(ServerProgram.Etcd, first with { InitialCluster = members }));
-        using var netcd = await starting;
+        // The etcd leads, and stays the leader on a busy machine.
+        using var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions
+        {
+            Programs = [ServerProgram.Etcd, NetcdProgram with { Arguments = [.. _backup, "--initial-election-tick-advance=false"] }],
+            Configure = static options => options with { ElectionMs = options.Name == "n1" ? 4000 : 40_000, Extra = ["--bcrypt-cost=4"] },
+        });
+        var first = cluster.Members[0].Options;
         await WaitForAsync("1 base");
         string[] root = ["--user", "root:secret"];
         await EtcdctlV3.RunAsync(first, "user", "add", "root:secret");
@@ -147,7 +147,7 @@ public sealed class ArchiveCommandTests : IDisposable
         Assert.EndsWith("PUT key  by root\n", await SucceedAsync("archive", "changes", "key", "--since", "1h"), StringComparison.Ordinal);
         await SucceedAsync("archive", "verify");
 
-        var (file, next) = (_directory.Child("saved.db"), Options("next"));
+        var (file, next) = (_directory.Child("saved.db"), new ServerOptions { Name = "next", DataDir = _directory.Child("next") });
         await SucceedAsync("restore", "--output-file", file);
         await EtcdctlV3.RunAsync(
             next, "snapshot", "restore", file, "--data-dir", next.DataDir, "--name", "next", "--initial-cluster", $"next={next.PeerUrl}",
@@ -156,8 +156,6 @@ public sealed class ArchiveCommandTests : IDisposable
         Assert.Matches(
             new Regex("\"Revision\" : 1000000002.*\"Value\" : \"value\"", RegexOptions.Singleline),
             await EtcdctlV3.RunAsync(next, [.. root, "get", "key", "-w", "fields"]));
-
-        ServerOptions Options(string name) => new() { Name = name, DataDir = _directory.Child(name), ElectionMs = 500 };
     }
 
     [Fact]

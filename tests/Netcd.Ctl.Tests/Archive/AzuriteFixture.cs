@@ -1,4 +1,5 @@
 using Azure.Storage.Blobs;
+using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Archive;
@@ -22,14 +23,8 @@ public sealed class AzuriteFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        var root = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(root.FullName, "netcd.slnx")))
-        {
-            root = root.Parent ?? throw new DirectoryNotFoundException("The tests do not run in the repository.");
-        }
-
         Installed.ThrowIfOnlySdk("Azurite");
-        var program = Path.Combine(root.FullName, "eng/azurite/node_modules/.bin/azurite-blob");
+        var program = Path.Combine(SourceTree.Root, "eng/azurite/node_modules/.bin/azurite-blob");
         _azurite = ChildProcess.Start(
             File.Exists(program) ? program : throw new FileNotFoundException($"There is no {program}: run eng/azurite.sh."),
             [

@@ -8,7 +8,7 @@ namespace Netcd.Ctl.Tests.Certificates;
 /// <summary>Real servers and clients accept what the <c>cert</c> commands write.</summary>
 public sealed class CertClusterTests : IDisposable
 {
-    private static readonly Dictionary<string, string> Variables = new() { ["ETCDCTL_API"] = "3" };
+    private static readonly Dictionary<string, string> Variables = [];
 
     private readonly CertWorkspace _certs = new();
     private readonly List<ChildProcess> _members = [];
@@ -61,10 +61,7 @@ public sealed class CertClusterTests : IDisposable
 
         foreach (var member in members)
         {
-            var get = await ChildProcess.RunAsync(
-                Installed.Find("etcdctl"),
-                [.. Alice, "--endpoints", $"https://localhost:{member.Port}", "--dial-timeout=30s", "--command-timeout=30s", "get", "a"],
-                Variables);
+            var get = await EtcdctlV3.TryRunAsync($"https://localhost:{member.Port}", [.. Alice, "get", "a"]);
             Assert.True(get.Output == "a\nb\n", get.Errors);
             Assert.Equal(_certs.Certificate($"members/{member.Folder}/server.pem").Thumbprint, await ServedThumbprintAsync(member.Port));
             Assert.NotEqual(0, (await CurlAsync(member.Port, "version", Alice[..2])).Status);

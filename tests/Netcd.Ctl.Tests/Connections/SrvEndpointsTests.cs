@@ -1,19 +1,24 @@
+using DnsClient;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.TestKit.Network;
 
 namespace Netcd.Ctl.Tests.Connections;
 
 /// <summary>Tests that <c>--discovery-srv</c> finds client URLs as etcdctl does.</summary>
 public sealed class SrvEndpointsTests : IDisposable
 {
-    private readonly NameServer _dns = new(new()
+    private readonly FakeDnsServer _dns = new(new()
     {
-        ["_etcd-client-ssl._tcp.both.test"] = [(20, 2379, "second.both.test"), (10, 4001, "first.both.test")],
-        ["_etcd-client._tcp.both.test"] = [(0, 2379, "open.both.test")],
-        ["_etcd-client._tcp.open.test"] = [(0, 2379, "one.open.test")],
-        ["_etcd-client-blue._tcp.open.test"] = [(0, 2379, "blue.open.test")],
-    });
+        ["_etcd-client-ssl._tcp.both.test"] = [("second.both.test", 2379), ("first.both.test", 4001)],
+        ["_etcd-client._tcp.both.test"] = [("open.both.test", 2379)],
+        ["_etcd-client._tcp.open.test"] = [("one.open.test", 2379)],
+        ["_etcd-client-blue._tcp.open.test"] = [("blue.open.test", 2379)],
+    })
+    {
+        Priorities = { ["second.both.test"] = 20, ["first.both.test"] = 10 },
+    };
 
     private readonly StringWriter _errors = new() { NewLine = "\n" };
 
@@ -56,6 +61,7 @@ public sealed class SrvEndpointsTests : IDisposable
         Assert.Null(FlagParser.Parse(["--discovery-srv", domain, .. flag.Length > 0 ? [flag] : Array.Empty<string>()], flags));
         using var console = new Terminal(new MemoryStream(), TextWriter.Null, _errors);
         var call = new Invocation(new ParsedFlags([]), flags, console, variables);
-        return string.Join(' ', SrvEndpoints.Find(call, _dns.Resolver).Select(url => url.OriginalString));
+        var dns = new LookupClient(new LookupClientOptions(_dns.EndPoint) { Timeout = TimeSpan.FromSeconds(30), UseCache = false });
+        return string.Join(' ', SrvEndpoints.Find(call, () => dns).Select(url => url.OriginalString));
     }
 }

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Netcd.Ctl.Tests.Recovery;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Diagnosis;
@@ -45,7 +45,7 @@ public sealed class SelfReportTests : IDisposable
     [Fact]
     public async Task Nothing_warns_of_an_open_v3_api_while_v3_authentication_is_on()
     {
-        var options = new ServerOptions { DataDir = _directory.Path, Extra = ["--enable-v2"] };
+        var options = new ServerOptions { DataDir = _directory.Path, Extra = ["--enable-v2", "--bcrypt-cost=4"] };
         using (var first = await ServerProcess.StartAsync(Server, options))
         {
             await Netcdctl.RunAtAsync(options.ClientUrl, "user", "add", "root:secret");
@@ -70,20 +70,11 @@ public sealed class SelfReportTests : IDisposable
     [Fact]
     public async Task Leader_and_follower_each_report_their_own_build()
     {
-        ServerOptions[] members = [.. ((string[])["a", "b"]).Select(name => new ServerOptions
-        {
-            Name = name,
-            DataDir = _directory.Child(name),
-            HeartbeatMs = 100,
-            ElectionMs = 1000,
-        })];
-        var cluster = string.Join(',', members.Select(member => $"{member.Name}={member.PeerUrl}"));
-        var starting = members.Select(member => ServerProcess.StartAsync(Server, member with { InitialCluster = cluster })).ToArray();
-        using var one = await starting[0];
-        using var other = await starting[1];
-        var doctor = await Netcdctl.RunAtAsync(members[0].ClientUrl, "doctor");
+        using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(Server, members: 2));
+        await cluster.WaitUntilPublishedAsync();
+        var doctor = await Netcdctl.RunAtAsync(cluster.Members[0].Options.ClientUrl, "doctor");
 
-        foreach (var member in (ServerProcess[])[one, other])
+        foreach (var member in cluster.Members)
         {
             var self = JsonNode.Parse((await member.GetAsync("/netcd/members")).Body)!["self"]!;
             var (version, commit) = (self["netcdVersion"], self["commit"]);

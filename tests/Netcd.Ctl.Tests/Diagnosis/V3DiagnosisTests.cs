@@ -2,9 +2,9 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tests.Recovery;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Recovery;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.BothApisFixture;
 
@@ -91,15 +91,14 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
     public async Task Doctor_reports_open_keys_the_quota_alarms_and_a_missing_login(string server)
     {
         using var member = await TestMember.StartAsync(
-            MemberOf(server).Server.Program, _directory.Path, "--quota-backend-bytes=1000000", "--backend-batch-limit=1");
+            MemberOf(server).Server.Program, _directory.Path,
+            "--quota-backend-bytes=1000000", "--backend-batch-limit=1", "--bcrypt-cost=4");
         var healthy = await member.RunAsync("doctor");
         Assert.Contains("v3 has 0 keys at revision 1, open to every client", healthy.Output, StringComparison.Ordinal);
         Assert.Equal(0, healthy.ExitCode);
 
         await member.PutAsync("large", new string('x', 850_000));
-        await member.V3.Auth.UserAddAsync(new() { Name = "root", Password = "p" });
-        await member.V3.Auth.UserGrantRoleAsync(new() { User = "root", Role = "root" });
-        await member.V3.Auth.EnableAsync();
+        await member.Server.EnableRootAsync("p");
         using var root = new Client.V3.NetcdV3Client(member.V3.Options with { UserName = "root", Password = "p" });
         await root.Maintenance.AlarmAsync(
             new() { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt, MemberID = 7 });
@@ -141,33 +140,24 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
     [InlineData(true, "The members have different v3 keys")]
     public async Task Doctor_compares_hashes(bool differs, string expected)
     {
-        ServerOptions[] options = [.. ((string[])["a", "b"]).Select(name => new ServerOptions
-        {
-            Name = name,
-            DataDir = _directory.Child(name),
-            HeartbeatMs = 100,
-            ElectionMs = 1000,
-        })];
+        using var cluster = ProcessCluster.Create(ProcessClusterOptions.Of(members.Netcd.Server.Program, members: 2));
+        var all = cluster.Members[0].Options.InitialCluster!;
         using var console = new Terminal(Stream.Null, TextWriter.Null, TextWriter.Null);
-        foreach (var member in options)
+        foreach (var member in cluster.Members.Select(static member => member.Options))
         {
             var file = _directory.Child($"{member.Name}.db");
             using var origin = await TestMember.StartNetcdAsync(_directory.Child($"origin-{member.Name}"));
             await origin.PutAsync("k", differs ? member.Name : "same");
             await EtcdctlV3.RunAsync(origin.Server.Options, "snapshot", "save", file);
-            var cluster = string.Join(',', options.Select(other => $"{other.Name}={other.PeerUrl}"));
             await SnapshotRestore.RunAsync(
-                new(file) { Name = member.Name, DataDir = member.DataDir, PeerUrls = member.PeerUrl, InitialCluster = cluster }, console);
+                new(file) { Name = member.Name, DataDir = member.DataDir, PeerUrls = member.PeerUrl, InitialCluster = all }, console);
         }
 
-        using var first = ServerProcess.Launch(members.Netcd.Server.Program, options[0]);
-        using var second = await ServerProcess.StartAsync(members.Netcd.Server.Program, options[1]);
-        await Poll.UntilAsync(
-            "both have published their URLs",
-            async () => (await second.GetAsync("/v2/members")).Body.Contains(options[0].ClientUrl, StringComparison.Ordinal) ? "" : null,
-            () => first.Log);
+        await cluster.LaunchAsync();
+        await cluster.WaitUntilPublishedAsync();
 
-        Assert.Contains(expected, (await Netcdctl.RunAtAsync(options[1].ClientUrl, "doctor")).Output, StringComparison.Ordinal);
+        var doctor = await Netcdctl.RunAtAsync(cluster.Members[1].Options.ClientUrl, "doctor");
+        Assert.Contains(expected, doctor.Output, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
@@ -17,23 +17,27 @@ internal sealed class RunningServers : IDisposable
     private const string Root = "root:secret";
 
     private readonly ServerSetup _plan;
-    private readonly TemporaryDirectory _directory = new();
-    private readonly Dictionary<string, ServerProcess> _servers = [];
+    private readonly ProcessCluster _cluster;
     private readonly Dictionary<string, string> _placeholders;
 
-    private RunningServers(ServerSetup plan)
+    private RunningServers(ServerProgram program, ServerSetup plan)
     {
+        var options = new Queue<ServerOptions>(plan.Servers.Values);
         _plan = plan;
         _placeholders = new Dictionary<string, string>(plan.Placeholders);
+        _cluster = ProcessCluster.Create(new ProcessClusterOptions
+        {
+            Programs = [.. plan.Servers.Keys.Select(placeholder => plan.EtcdOnly.Contains(placeholder) ? ServerProgram.Etcd : program)],
+            Configure = fresh => options.Dequeue() with { DataDir = fresh.DataDir },
+        });
     }
 
     /// <summary>Starts the servers and waits until they are ready for the first call.</summary>
     public static async Task<RunningServers> LaunchAsync(ServerProgram program, ServerSetup plan)
     {
-        var servers = new RunningServers(plan);
+        var servers = new RunningServers(program, plan);
         try
         {
-            await Task.WhenAll(plan.Servers.Select(server => servers.StartAsync(program, server.Key, server.Value)));
             await servers.PrepareAsync();
             return servers;
         }
@@ -56,76 +60,43 @@ internal sealed class RunningServers : IDisposable
     {
         if (_plan.Down is not null)
         {
-            await Poll.UntilAsync("all members have the same", CheckIndexesMatchAsync, explain: Logs);
+            await Poll.UntilAsync("all members have the same", CheckIndexesMatchAsync, _cluster.LogTails);
         }
     }
 
-    /// <summary>Stops the servers and frees their ports.</summary>
-    public Task StopAsync() => Task.WhenAll(_servers.Values.Select(server => server.StopAsync()));
-
-    public void Dispose()
-    {
-        foreach (var server in _servers.Values)
-        {
-            server.Dispose();
-        }
-
-        _directory.Dispose();
-    }
-
-    private async Task StartAsync(ServerProgram program, string placeholder, ServerOptions options)
-    {
-        var server = await ServerProcess.StartAsync(
-            _plan.EtcdOnly.Contains(placeholder) ? ServerProgram.Etcd : program, options with { DataDir = _directory.Child(placeholder) });
-        lock (_servers)
-        {
-            _servers.Add(placeholder, server);
-            _placeholders.Add(placeholder, options.SecureClientPort is null ? options.ClientUrl : options.SecureClientUrl);
-        }
-    }
+    public void Dispose() => _cluster.Dispose();
 
     private async Task PrepareAsync()
     {
-        var first = _servers["url"];
-        var members = await Poll.UntilAsync("all members are announced", () => TryGetMembersAsync(first), explain: Logs);
-        foreach (var member in members)
+        await _cluster.LaunchAsync();
+        await _cluster.WaitUntilPublishedAsync();
+        var servers = _plan.Servers.Keys.Zip(_cluster.Members).ToDictionary();
+        foreach (var (placeholder, member) in servers)
         {
-            _placeholders.Add($"id{$"{member!["name"]}"[1..]}", $"{member["id"]}"); // {id1} is the ID of n1.
+            _placeholders.Add(placeholder, member.Options.AdvertisedClientUrl ?? member.Options.ClientUrl);
+            _placeholders.TryAdd($"id{member.Name[1..]}", member.Id); // {id1} is the ID of n1.
         }
 
+        var first = servers["url"];
         if (_plan.Down is { } down)
         {
             // Wait for the final cluster version. After that, the cluster writes nothing on its own.
-            await Poll.UntilAsync("the version is final", () => TryGetFinalVersionAsync(first), explain: Logs);
-            _servers.Remove(down, out var victim);
-            await victim!.KillAsync();
-            victim.Dispose();
+            await Poll.UntilAsync("the version is final", () => TryGetFinalVersionAsync(first), _cluster.LogTails);
+            await servers[down].KillAsync();
         }
 
-        await Task.WhenAll(_servers.Values.Select(async server =>
-        {
-            if (_plan.Down is null || server == first)
-            {
-                await Poll.UntilAsync("the first index is reached", () => PadIndexAsync(server), explain: Logs);
-            }
-        }));
+        await Task.WhenAll((_plan.Down is null ? _cluster.Members : [first])
+            .Select(server => Poll.UntilAsync("the first index is reached", () => PadIndexAsync(server), _cluster.LogTails)));
         await WaitForReplicationAsync();
     }
 
-    /// <summary>Returns the members, or null until each has published its name.</summary>
-    private static async Task<JsonArray?> TryGetMembersAsync(ServerProcess server)
-    {
-        var members = JsonNode.Parse((await server.GetAsync("/v2/members")).Body)?["members"]?.AsArray();
-        return members?.All(member => $"{member?["name"]}".Length > 0) == true ? members : null;
-    }
-
-    private static async Task<string?> TryGetFinalVersionAsync(ServerProcess server) =>
+    private static async Task<string?> TryGetFinalVersionAsync(ProcessMember server) =>
         (await server.GetAsync("/version")).Body is var version && version.Contains("\"etcdcluster\":\"3.4.0\"", StringComparison.Ordinal)
             ? version
             : null;
 
     /// <summary>Writes a padding key. Returns null until the store reaches <see cref="FirstIndex"/>.</summary>
-    private static async Task<string?> PadIndexAsync(ServerProcess server)
+    private static async Task<string?> PadIndexAsync(ProcessMember server)
     {
         var written = await server.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/_first", "value=x"));
         Assert.InRange(written.EtcdIndex, 0UL, FirstIndex);
@@ -135,19 +106,17 @@ internal sealed class RunningServers : IDisposable
     /// <summary>Returns null while the members' indexes differ or there is no leader.</summary>
     private async Task<string?> CheckIndexesMatchAsync()
     {
-        var responses = await Task.WhenAll(_servers.Values.Select(ReadPaddingKeyAsync));
+        var responses = await Task.WhenAll(_cluster.Reachable.Select(ReadPaddingKeyAsync));
         var isSame = responses.All(response => response.Status == 200 && response.EtcdIndex == responses[0].EtcdIndex);
         return isSame ? "yes" : null;
     }
 
     /// <summary>Reads as a guest while that is allowed, because etcd runs bcrypt for each request with a password.</summary>
-    private static async Task<RawResponse> ReadPaddingKeyAsync(ServerProcess server) =>
+    private static async Task<RawResponse> ReadPaddingKeyAsync(ProcessMember server) =>
         await server.GetAsync("/v2/keys/_first") is { Status: not 401 } response
             ? response
             : await server.SendAsync(BasicAuth.Request("GET", "/v2/keys/_first", Root));
 
     private string ExpandPlaceholders(string argument) =>
         _placeholders.Aggregate(argument, (text, word) => text.Replace($"{{{word.Key}}}", word.Value, StringComparison.Ordinal));
-
-    private string Logs() => string.Join('\n', _servers.Values.Select(server => server.Log));
 }

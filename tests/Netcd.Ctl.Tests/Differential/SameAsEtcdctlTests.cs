@@ -55,7 +55,6 @@ public sealed class SameAsEtcdctlTests
             await servers.WaitForReplicationAsync();
         }
 
-        await servers.StopAsync();
         return results;
     }
 }

@@ -22,25 +22,26 @@ internal sealed record ServerSetup(IReadOnlyDictionary<string, ServerOptions> Se
     /// <summary>Returns the setup with the name that a call file gives.</summary>
     public static ServerSetup FromName(string name, CertificateFolder certificates) => name switch
     {
-        "" => new ServerSetup(new Dictionary<string, ServerOptions> { ["url"] = Member("n1") }),
+        "" => new ServerSetup(new Dictionary<string, ServerOptions> { ["url"] = Alone() }),
         "TLS" => Tls(certificates),
         "one of three members is down" => OneOfThreeIsDown(),
         _ => throw new ArgumentException($"There is no stage {name}.", nameof(name)),
     };
 
-    private static ServerOptions Member(string name) => new() { Name = name, DataDir = "" };
+    private static ServerOptions Member(string name) => new() { Name = name, DataDir = "", HeartbeatMs = 100, ElectionMs = 1000 };
 
-    private static ServerSetup OneOfThreeIsDown()
+    private static ServerOptions Alone()
     {
-        ServerOptions[] members = [Member("n1"), Member("n2"), Member("n3")];
-        var cluster = string.Join(',', members.Select(member => $"{member.Name}={member.PeerUrl}"));
-        members = [.. members.Select(member => member with { InitialCluster = cluster, HeartbeatMs = 100, ElectionMs = 1000 })];
-        return new ServerSetup(new Dictionary<string, ServerOptions> { ["url"] = members[0], ["url2"] = members[1], ["down"] = members[2] })
+        var options = new ServerOptions { DataDir = "" };
+        return options with { InitialCluster = $"{options.Name}={options.PeerUrl}" };
+    }
+
+    private static ServerSetup OneOfThreeIsDown() =>
+        new(new Dictionary<string, ServerOptions> { ["url"] = Member("n1"), ["url2"] = Member("n2"), ["down"] = Member("n3") })
         {
             Down = "down",
             Flags = ["--endpoints", "{down},{url}"],
         };
-    }
 
     /// <summary>One server with a valid certificate, one that requires client certificates, and two with invalid certificates.</summary>
     private static ServerSetup Tls(CertificateFolder certificates)
@@ -85,7 +86,7 @@ internal sealed record ServerSetup(IReadOnlyDictionary<string, ServerOptions> Se
     /// <summary>The server also listens without TLS, for the readiness check.</summary>
     private static ServerOptions Secure(IssuedCertificate certificate, params string[] flags)
     {
-        var options = Member("n1") with
+        var options = Alone() with
         {
             SecureClientPort = FreePorts.Take(),
             Extra = ["--cert-file", certificate.CertFile, "--key-file", certificate.KeyFile, .. flags],

@@ -1,5 +1,5 @@
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
-using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Ctl.Tests.Members;
 
@@ -14,13 +14,9 @@ public sealed class V3RootTests : IDisposable
     [Fact]
     public async Task A_refusal_asks_for_the_root_of_v3_whose_password_then_works()
     {
-        var options = new ServerOptions { DataDir = _directory.Path };
+        var options = new ServerOptions { DataDir = _directory.Path, Extra = ["--bcrypt-cost=4"] };
         using var server = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(V3RootTests).Assembly), options);
-        foreach (var (path, json) in ((string, string)[])
-            [("user/add", """{"name":"root","password":"p"}"""), ("user/grant", """{"user":"root","role":"root"}"""), ("enable", "{}")])
-        {
-            Assert.Equal(200, (await server.SendAsync(BasicAuth.Request("POST", $"/v3/auth/{path}", login: "", json))).Status);
-        }
+        await server.EnableRootAsync("p");
 
         foreach (var command in (string[][])[["set", "k", "v"], ["member", "add", "b", $"http://127.0.0.1:{FreePorts.Take()}"]])
         {

@@ -52,7 +52,7 @@ public sealed class PatroniMigrationTests : IDisposable
         var switchover = await _nodes[0].SendAsync(HttpMethod.Post, "switchover", """{"leader":"a","candidate":"b"}""");
         Assert.True(switchover.Status == HttpStatusCode.OK, $"{switchover}\n{Logs()}");
         Assert.Equal(
-            "b\n", await Recovery.EtcdctlV3.RunAsync(server.Options, "get", "--print-value-only", $"/service/{Patroni.Cluster}/leader"));
+            "b\n", await EtcdctlV3.RunAsync(server.Options, "get", "--print-value-only", $"/service/{Patroni.Cluster}/leader"));
 
         var again = await Netcdctl.RunAtAsync(url, "migrate", $"/service/{Patroni.Cluster}", "--once");
         Assert.StartsWith("Other clients have written to the v3 prefix", again.Errors, StringComparison.Ordinal);

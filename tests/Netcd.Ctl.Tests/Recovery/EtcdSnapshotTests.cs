@@ -3,6 +3,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tests.Differential;
 using Netcd.Ctl.Tools.Recovery;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Processes;
 
@@ -69,18 +70,15 @@ public sealed class EtcdSnapshotTests : IDisposable
     public async Task Members_restored_by_etcdutl_and_by_netcdctl_form_one_cluster_at_the_bumped_revision()
     {
         var file = Unpack("3.5.30");
-        ServerOptions[] members = [.. ((string[])["a", "b", "c"]).Select(name => new ServerOptions
+        using var processes = ProcessCluster.Create(ProcessClusterOptions.Of(ServerProgram.Etcd35, members: 3) with
         {
-            Name = name,
-            DataDir = _directory.Child(name),
-            HeartbeatMs = 100,
-            ElectionMs = 1000,
-        })];
-        var cluster = string.Join(',', members.Select(member => $"{member.Name}={member.PeerUrl}"));
+            Configure = options => options with { Extra = options.Name == "n2" ? ["--wal-dir", _directory.Child("wal")] : [] },
+        });
+        var members = processes.Members.Select(static member => member.Options).ToArray();
+        var cluster = members[0].InitialCluster!;
         await EtcdutlAsync(
-            "snapshot", "restore", file, "--name=a", $"--data-dir={members[0].DataDir}", $"--initial-cluster={cluster}",
+            "snapshot", "restore", file, "--name=n1", $"--data-dir={members[0].DataDir}", $"--initial-cluster={cluster}",
             $"--initial-advertise-peer-urls={members[0].PeerUrl}", "--initial-cluster-token=t", "--bump-revision=1000", "--mark-compacted");
-        members[1] = members[1] with { Extra = ["--wal-dir", _directory.Child("wal")] };
         foreach (var member in members[1..])
         {
             await SnapshotRestore.RunAsync(
@@ -95,21 +93,14 @@ public sealed class EtcdSnapshotTests : IDisposable
                 _console);
         }
 
-        var servers = await Task.WhenAll(members.Select(member => ServerProcess.StartAsync(ServerProgram.Etcd35, member)));
-        try
-        {
-            Assert.Contains("\"Revision\" : 1083", await AsRootAsync(members[2], "put", "k", "v", "-w=fields"), StringComparison.Ordinal);
-            var states = await Task.WhenAll(members.Select(async member =>
-                await AsRootAsync(member, "get", "k") + await HashAsync(member, "--rev=1083")));
-            Assert.Single(states.Distinct());
-            var v2Indexes = await Task.WhenAll(servers.Select(async server =>
-                (await server.GetAsync("/v2/keys/none?quorum=true")).Body));
-            Assert.Single(v2Indexes.Distinct());
-        }
-        finally
-        {
-            Array.ForEach(servers, server => server.Dispose());
-        }
+        await processes.LaunchAsync();
+        Assert.Contains("\"Revision\" : 1083", await AsRootAsync(members[2], "put", "k", "v", "-w=fields"), StringComparison.Ordinal);
+        var states = await Task.WhenAll(members.Select(async member =>
+            await AsRootAsync(member, "get", "k") + await HashAsync(member, "--rev=1083")));
+        Assert.Single(states.Distinct());
+        var v2Indexes = await Task.WhenAll(processes.Members.Select(async server =>
+            (await server.GetAsync("/v2/keys/none?quorum=true")).Body));
+        Assert.Single(v2Indexes.Distinct());
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
@@ -26,10 +27,10 @@ public sealed class RestoreCommandTests
             await young.StopAsync();
         }
 
-        var members = Enumerable.Range(1, 3).Select(number =>
-            new ServerOptions { Name = $"n{number}", DataDir = directory.Child($"new/n{number}") }).ToArray();
-        var cluster = string.Join(',', members.Select(member => $"{member.Name}={member.PeerUrl}"));
-        string[] call = ["restore", "--data-dir", source, "--initial-cluster", cluster, "--output-dir", directory.Child("new")];
+        var server = program == "etcd" ? ServerProgram.Etcd : ServerProgram.Netcd(typeof(RestoreCommandTests).Assembly);
+        using var cluster = ProcessCluster.Create(ProcessClusterOptions.Of(server, members: 3));
+        var members = cluster.Members.Select(static member => member.Options).ToArray();
+        string[] call = ["restore", "--data-dir", source, "--initial-cluster", members[0].InitialCluster!, "--output-dir", cluster.Folder];
 
         var restored = await Netcdctl.RunAsync(call, "");
         var again = await Netcdctl.RunAsync(call, "");
@@ -37,28 +38,16 @@ public sealed class RestoreCommandTests
         Assert.True(restored.ExitCode == 0, restored.ToString());
         Assert.Equal(1, again.ExitCode);
         Assert.Contains("must not be mixed", again.Errors, StringComparison.Ordinal);
-        var server = program == "etcd" ? ServerProgram.Etcd : ServerProgram.Netcd(typeof(RestoreCommandTests).Assembly);
-        var running = await Task.WhenAll(members.Select(member =>
-            ServerProcess.StartAsync(server, member with { InitialCluster = cluster, ElectionMs = 1000, HeartbeatMs = 100 })));
-        try
+        await cluster.LaunchAsync();
+        var lastKey = fixtureName is null ? "/colour" : "/tail/after-last-snapshot-6";
+        foreach (var url in members.Select(member => member.ClientUrl))
         {
-            var lastKey = fixtureName is null ? "/colour" : "/tail/after-last-snapshot-6";
-            foreach (var url in members.Select(member => member.ClientUrl))
-            {
-                Assert.Equal(0, (await Netcdctl.RunAsync(["--endpoints", url, "--no-sync", "get", "--quorum", lastKey], "")).ExitCode);
-                Assert.Equal(0, (await Netcdctl.RunAsync(["--endpoints", url, "--no-sync", "set", "/through/any", url], "")).ExitCode);
-            }
+            Assert.Equal(0, (await Netcdctl.RunAsync(["--endpoints", url, "--no-sync", "get", "--quorum", lastKey], "")).ExitCode);
+            Assert.Equal(0, (await Netcdctl.RunAsync(["--endpoints", url, "--no-sync", "set", "/through/any", url], "")).ExitCode);
+        }
 
-            var list = await Netcdctl.RunAsync(["--endpoints", members[0].ClientUrl, "member", "list"], "");
-            Assert.Equal(3, list.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
-        }
-        finally
-        {
-            foreach (var member in running)
-            {
-                member.Dispose();
-            }
-        }
+        var list = await Netcdctl.RunAsync(["--endpoints", members[0].ClientUrl, "member", "list"], "");
+        Assert.Equal(3, list.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
     }
 
     [Theory]

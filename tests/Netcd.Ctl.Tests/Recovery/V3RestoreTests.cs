@@ -116,28 +116,8 @@ public sealed class V3RestoreTests(V3BackupFixture member) : IClassFixture<V3Bac
         Assert.Matches($@"^Saved to {backup}: 1 v2 key; \d v3 keys? at revision \d, 1 lease, 0 users and 0 roles", saved.Output);
     }
 
-    private async Task RestoreAsync(string method, ServerOptions options)
-    {
-        string[] cluster = ["--initial-cluster", $"n1={options.PeerUrl}"];
-        switch (method)
-        {
-            case "netcdctl backup":
-                Directory.Move(member.Backup, options.DataDir);
-                break;
-            case "etcdctl snapshot restore":
-                await EtcdctlV3.RunAsync(
-                    options, ["snapshot", "restore", member.Snapshot, "--name", "n1", "--data-dir", options.DataDir,
-                        "--initial-advertise-peer-urls", options.PeerUrl, .. cluster]);
-                break;
-            default:
-                string[] source = method.EndsWith("snapshot", StringComparison.Ordinal)
-                    ? ["--snapshot", member.Snapshot]
-                    : ["--data-dir", member.Data];
-                var restored = await RunAsync(["restore", .. source, .. cluster, "--output-dir", _directory.Path]);
-                Assert.True(restored.ExitCode == 0, restored.ToString());
-                break;
-        }
-    }
+    private Task RestoreAsync(string method, ServerOptions options) =>
+        RestoreMethods.RestoreAsync(method, options, member.Data, member.Backup, member.Snapshot);
 
     private static void FlipBit(string file, int offset)
     {

@@ -1,4 +1,4 @@
-using System.Text.Json;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Recovery;
@@ -26,7 +26,7 @@ public sealed class V3UsersFixture : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        var options = new ServerOptions { DataDir = Data };
+        var options = new ServerOptions { DataDir = Data, Extra = ["--bcrypt-cost=4"] };
         using (var first = await V3BackupFixture.StartAsync(options))
         {
             await EtcdctlV3.RunAsync(options, "user", "add", $"root:{RootPassword}");
@@ -34,15 +34,15 @@ public sealed class V3UsersFixture : IAsyncLifetime, IDisposable
             await EtcdctlV3.RunAsync(options, "role", "add", "app");
             await EtcdctlV3.RunAsync(options, "role", "grant-permission", "app", "readwrite", "a", "b");
             await EtcdctlV3.RunAsync(options, "auth", "enable");
-            Tokens.Add(await LogInAsync(first, "root", RootPassword));
+            Tokens.Add(await first.LogInAsync($"root:{RootPassword}"));
             await first.StopAsync();
         }
 
         using var server = await V3BackupFixture.StartAsync(options);
         await EtcdctlV3.RunAsync(options, AsRoot, "user", "add", $"ann:{UserPassword}");
         await EtcdctlV3.RunAsync(options, AsRoot, "user", "grant-role", "ann", "app");
-        Tokens.Add(await LogInAsync(server, "root", RootPassword));
-        await PostAsync(server, "/v3/auth/authenticate", """{"name":"ann","password":"guess"}""");
+        Tokens.Add(await server.LogInAsync($"root:{RootPassword}"));
+        await server.PostV3Async("auth/authenticate", """{"name":"ann","password":"guess"}""");
         Metrics = (await server.GetAsync("/metrics")).Body;
         var backup = await Netcdctl.RunAsync(["backup", "--data-dir", Data, "--backup-dir", Backup], "");
         Assert.True(backup.ExitCode == 0, backup.ToString());
@@ -53,24 +53,4 @@ public sealed class V3UsersFixture : IAsyncLifetime, IDisposable
     public Task DisposeAsync() => Task.CompletedTask;
 
     public void Dispose() => _directory.Dispose();
-
-    public static async Task<string> LogInAsync(ServerProcess server, string user, string password)
-    {
-        var response = await PostAsync(server, "/v3/auth/authenticate", $$"""{"name":"{{user}}","password":"{{password}}"}""");
-        using var json = JsonDocument.Parse(response);
-        return json.RootElement.TryGetProperty("token", out var token) ? token.GetString()! : throw new InvalidOperationException(response);
-    }
-
-    public static async Task<string> PostAsync(ServerProcess server, string path, string body, string? token = null)
-    {
-        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        using var request = new HttpRequestMessage(HttpMethod.Post, server.Options.ClientUrl + path) { Content = new StringContent(body) };
-        if (token is not null)
-        {
-            request.Headers.TryAddWithoutValidation("Authorization", token);
-        }
-
-        using var response = await client.SendAsync(request);
-        return await response.Content.ReadAsStringAsync();
-    }
 }

@@ -1,5 +1,6 @@
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.Recovery.V3UsersFixture;
 
@@ -32,7 +33,7 @@ public sealed class V3UsersRestoreTests(V3UsersFixture member) : IClassFixture<V
             await AssertEnforcedAsync(netcd);
             foreach (var token in member.Tokens)
             {
-                var users = await PostAsync(netcd, "/v3/auth/user/list", "{}", token);
+                var users = (await netcd.PostV3Async("auth/user/list", "{}", token)).Body;
                 var isSameCluster = method is "kill -9" or "--force-new-cluster";
                 Assert.Contains(isSameCluster ? "ann" : "invalid auth token", users, StringComparison.Ordinal);
             }
@@ -125,32 +126,14 @@ public sealed class V3UsersRestoreTests(V3UsersFixture member) : IClassFixture<V
 
     private static async Task AssertEnforcedAsync(ServerProcess server)
     {
-        var token = await LogInAsync(server, "ann", UserPassword);
-        Assert.Contains("\"header\"", await PostAsync(server, "/v3/kv/range", """{"key":"YQ=="}""", token), StringComparison.Ordinal);
-        Assert.Contains("permission denied", await PostAsync(server, "/v3/kv/put", """{"key":"Yg=="}""", token), StringComparison.Ordinal);
-        Assert.Contains("user name is empty", await PostAsync(server, "/v3/kv/put", """{"key":"YQ=="}"""), StringComparison.Ordinal);
+        var token = await server.LogInAsync($"ann:{UserPassword}");
+        Assert.Contains("\"header\"", (await server.PostV3Async("kv/range", """{"key":"YQ=="}""", token)).Body, StringComparison.Ordinal);
+        var denied = await server.PostV3Async("kv/put", """{"key":"Yg=="}""", token);
+        Assert.Contains("permission denied", denied.Body, StringComparison.Ordinal);
+        Assert.Contains("user name is empty", (await server.PostV3Async("kv/put", """{"key":"YQ=="}""")).Body, StringComparison.Ordinal);
         Assert.Contains($"etcd_debugging_auth_revision {AuthRevision}", (await server.GetAsync("/metrics")).Body.Split('\n'));
     }
 
-    private async Task RestoreAsync(string method, ServerOptions options)
-    {
-        string[] cluster = ["--initial-cluster", $"n1={options.PeerUrl}"];
-        switch (method)
-        {
-            case "kill -9" or "--force-new-cluster" or "netcdctl backup":
-                var copied = method == "netcdctl backup" ? member.Backup : member.Data;
-                await ChildProcess.RunAsync(Installed.Find("cp"), ["-a", copied, options.DataDir], new Dictionary<string, string>());
-                break;
-            case "etcdctl snapshot restore":
-                await EtcdctlV3.RunAsync(
-                    options, ["snapshot", "restore", member.Snapshot, "--name", "n1", "--data-dir", options.DataDir,
-                        "--initial-advertise-peer-urls", options.PeerUrl, .. cluster]);
-                break;
-            default:
-                string[] source = method == "netcdctl restore" ? ["--data-dir", member.Data] : ["--snapshot", member.Snapshot];
-                var restored = await Netcdctl.RunAsync(["restore", .. source, .. cluster, "--output-dir", _directory.Path], "");
-                Assert.True(restored.ExitCode == 0, restored.ToString());
-                break;
-        }
-    }
+    private Task RestoreAsync(string method, ServerOptions options) =>
+        RestoreMethods.RestoreAsync(method, options, member.Data, member.Backup, member.Snapshot);
 }

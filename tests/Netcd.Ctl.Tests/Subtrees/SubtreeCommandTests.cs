@@ -61,8 +61,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
     {
         using var other = await StartAsync("other");
         using var destination = new NetcdClient(new Uri(other.Options.ClientUrl));
-        using var copy = NetcdctlProcess.Start(
-            [.. Netcdctl.TimeoutFlags, "--endpoints", Url, "copy", "/app", "--to", other.Options.ClientUrl, "--to-key", "/twin"]);
+        using var copy = NetcdctlProcess.Start(["--endpoints", Url, "copy", "/app", "--to", other.Options.ClientUrl, "--to-key", "/twin"]);
         await WaitForValueAsync(destination, "/twin/deep/er", "1");
 
         await SetAsync("/app/name", "new");
@@ -150,7 +149,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
         var data = new ServerOptions { DataDir = _directory.Child("other") };
         using var destination = new NetcdClient(new Uri(data.ClientUrl));
         using var first = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(SubtreeCommandTests).Assembly), data);
-        using var copy = NetcdctlProcess.Start([.. Netcdctl.TimeoutFlags, "--endpoints", Url, "copy", "/app", "--to", data.ClientUrl]);
+        using var copy = NetcdctlProcess.Start(["--endpoints", Url, "copy", "/app", "--to", data.ClientUrl]);
         await Poll.UntilAsync("all is copied", () => copy.Errors.Contains("made to the copy", StringComparison.Ordinal));
 
         await first.KillAsync();
@@ -219,7 +218,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Bench_removes_its_keys_when_it_is_interrupted()
     {
-        using var bench = NetcdctlProcess.Start([.. Netcdctl.TimeoutFlags, "--endpoints", Url, "bench", "--seconds", "600"]);
+        using var bench = NetcdctlProcess.Start(["--endpoints", Url, "bench", "--seconds", "600"]);
         using var client = new NetcdClient(new Uri(Url));
         await Poll.UntilAsync(
             "it writes",
@@ -235,7 +234,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Top_shows_that_all_members_are_down()
     {
-        using var top = NetcdctlProcess.Start([.. Netcdctl.TimeoutFlags, "--endpoints", Url, "top", "--interval", "1"]);
+        using var top = NetcdctlProcess.Start(["--endpoints", Url, "top", "--interval", "1"]);
         await Poll.UntilAsync("there is a picture", () => top.Output.Contains("leader", StringComparison.Ordinal));
 
         await _server!.KillAsync();

@@ -197,7 +197,8 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
     {
         var key = $"edit-{isChangedMeanwhile}/k";
         await Source.PutAsync(key, "old", (await Source.V3.Leases.GrantAsync(new() { TTL = 3600 })).ID);
-        var meanwhile = isChangedMeanwhile ? $"ETCDCTL_API=3 /usr/bin/etcdctl --endpoints {Source.Url} put {key} theirs >/dev/null; " : "";
+        var etcdctl = $"ETCDCTL_API=3 /usr/bin/etcdctl --endpoints {Source.Url} --dial-timeout=60s --command-timeout=60s";
+        var meanwhile = isChangedMeanwhile ? $"{etcdctl} put {key} theirs >/dev/null; " : "";
 
         var result = await Netcdctl.RunAsync(
             "netcdctl", ["--endpoints", Source.Url, .. Netcdctl.TimeoutFlags, "edit", "--api", "3", key], input: "",

@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.TestKit.Files;
 
 namespace Netcd.Ctl.Tests.Terminals;
 
@@ -7,13 +8,7 @@ public sealed class CtlManPageTests
     [Fact]
     public async Task The_man_page_lists_every_command()
     {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "netcd.slnx")))
-        {
-            folder = folder.Parent!;
-        }
-
-        var page = (await File.ReadAllTextAsync(Path.Combine(folder.FullName, "packaging", "netcdctl.1"))).Replace("\\-", "-");
+        var page = (await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "packaging", "netcdctl.1"))).Replace("\\-", "-");
 
         var commands = CommandMap.Groups.SelectMany(group => group.Rows).Select(row => row.Name).ToArray();
         Assert.Contains("make-mirror", commands);

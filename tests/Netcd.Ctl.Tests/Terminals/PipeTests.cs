@@ -172,7 +172,7 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
         foreach (var flags in new[] { "--username root:secret", "-u root:secret", "--username=root:secret" })
         {
             using var watch = NetcdctlProcess.Start(
-                [.. Netcdctl.TimeoutFlags, "--endpoints", Url, .. flags.Split(' '), "watch", "--forever", "--after-index", "1", "/key"]);
+                ["--endpoints", Url, .. flags.Split(' '), "watch", "--forever", "--after-index", "1", "/key"]);
             await Poll.UntilAsync("it runs", () => watch.Output.Length > 0);
 
             var line = await File.ReadAllTextAsync($"/proc/{watch.Id}/cmdline");

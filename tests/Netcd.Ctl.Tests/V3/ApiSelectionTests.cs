@@ -223,8 +223,8 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
         await server.RunAsync("netcdctl set /watched2 x");
         await server.RunAsync("netcdctl put /watched3 x");
 
-        using var v2 = NetcdctlProcess.Start(["--endpoints", server.Url, .. Netcdctl.TimeoutFlags, "watch", "/watched3"]);
-        using var v3 = server.Start("--dial-timeout 30s watch /watched2");
+        using var v2 = NetcdctlProcess.Start(["--endpoints", server.Url, "watch", "/watched3"]);
+        using var v3 = server.Start("watch /watched2");
 
         await Poll.UntilAsync("v2's watch says so", () => v2.Errors.Contains("v3 has the key", StringComparison.Ordinal));
         await Poll.UntilAsync("v3's watch says so", () => v3.Errors.Contains("only v2 has the key", StringComparison.Ordinal));

@@ -43,6 +43,5 @@ public sealed class V3CtlServer : IAsyncLifetime, IDisposable
     /// <summary>Starts netcdctl as a process, for the v3 API.</summary>
     internal ChildProcess Start(string line) => Start(NetcdctlProcess.Program, line);
 
-    internal ChildProcess Start(string program, string line) => ChildProcess.Start(
-        program, ["--endpoints", Url, .. CallFile.SplitWords(line)], new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+    internal ChildProcess Start(string program, string line) => EtcdctlV3.Start(Url, [.. CallFile.SplitWords(line)], program);
 }

@@ -107,7 +107,7 @@ public sealed class Version37ClusterTests : IDisposable
         Assert.EndsWith("is healthy\n", await RunAsync(server, "endpoint health"), StringComparison.Ordinal);
         foreach (var write in (string[][])[["set", "/a", "b"], ["role", "add", "r"]])
         {
-            var refused = await Netcdctl.RunAsync("netcdctl", ["--endpoints", server.Options.ClientUrl, .. write], input: "");
+            var refused = await Netcdctl.RunAtAsync(server.Options.ClientUrl, write);
             Assert.Contains(Refusal, refused.Errors, StringComparison.Ordinal);
         }
 
@@ -125,7 +125,8 @@ public sealed class Version37ClusterTests : IDisposable
         Assert.DoesNotContain(Closed, await RunAsync(server, "doctor") + await CheckAsync(), StringComparison.Ordinal);
 
         await RunAsync(server, "put k v3");
-        Assert.Equal(new(0, "k\nv3\n", ""), await Netcdctl.RunAsync("etcdctl", ["--endpoints", server.Options.ClientUrl, "get", "k"], ""));
+        string[] get = ["--endpoints", server.Options.ClientUrl, .. Netcdctl.TimeoutFlags, "get", "k"];
+        Assert.Equal(new(0, "k\nv3\n", ""), await Netcdctl.RunAsync("etcdctl", get, input: ""));
 
         await RunAsync(server, $"member add n2 --learner --peer-urls=http://127.0.0.1:{FreePorts.Take()}"); // It never starts.
         await RunAsync(server, "set /a b");
@@ -140,8 +141,7 @@ public sealed class Version37ClusterTests : IDisposable
 
     private static async Task<string> RunAsync(ServerProcess server, string line)
     {
-        var result = await Netcdctl.RunAsync(
-            "netcdctl", ["--endpoints", server.Options.ClientUrl, .. CallFile.SplitWords(line)], input: "");
+        var result = await Netcdctl.RunAtAsync(server.Options.ClientUrl, [.. CallFile.SplitWords(line)]);
         Assert.True(result.ExitCode == 0, $"{line}: {result}");
         return result.Output;
     }

@@ -107,7 +107,7 @@ public sealed class ExecWatchTests : IDisposable
         var server = await ServerProcess.StartAsync(Server, new ServerOptions { DataDir = _directory.Child("data") });
         var command = NetcdctlProcess.Start(
         [
-            .. Netcdctl.TimeoutFlags, "--endpoints", server.Options.ClientUrl,
+            "--endpoints", server.Options.ClientUrl,
             "exec-watch", flag, "--after-index", "1", "/watched", "--", "/bin/sh", "-c", $"cd '{_directory.Path}'; {script}",
         ]);
         return new Run(server, command, new NetcdClient(new Uri(server.Options.ClientUrl)));

@@ -1,5 +1,6 @@
 using Netcd.Client;
 using Netcd.Client.Keys;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Watching;
@@ -42,39 +43,18 @@ public sealed class WatchFaultTests
     [Fact]
     public async Task The_watch_resumes_after_a_leader_failover()
     {
-        using var directory = new TemporaryDirectory();
-        var peers = Enumerable.Range(1, 3).Select(_ => FreePorts.Take()).ToArray();
-        var cluster = string.Join(',', peers.Select((port, i) => $"n{i + 1}=http://127.0.0.1:{port}"));
-        var starting = peers.Select((port, i) => ServerProcess.StartAsync(Server, new ServerOptions
-        {
-            Name = $"n{i + 1}",
-            DataDir = directory.Child($"n{i + 1}"),
-            PeerPort = port,
-            InitialCluster = cluster,
-            HeartbeatMs = 100,
-            ElectionMs = 1000,
-        })).ToArray();
-        var servers = await Task.WhenAll(starting);
-        try
-        {
-            using var client = CreateClient([.. servers.Select(server => server.Options.ClientUrl)]);
-            var name = (await client.Members.GetLeaderAsync()).Name;
-            var leader = servers.Single(server => server.Options.Name == name);
-            using var watch = await StartWatchAsync(client,
-                $"{leader.Options.ClientUrl},{string.Join(',', servers.Except([leader]).Select(server => server.Options.ClientUrl))}");
-            await WriteAsync(client, 1, 2);
+        using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(Server, members: 3));
+        var leader = await cluster.LeaderAsync();
+        var others = cluster.Members.Except([leader]).Select(static member => member.Options.ClientUrl).ToArray();
+        using var client = CreateClient(others);
+        using var watch = await StartWatchAsync(client, string.Join(',', [leader.Options.ClientUrl, .. others]));
+        await WriteAsync(client, 1, 2);
 
-            await leader.KillAsync();
-            client.Endpoints = [.. servers.Except([leader]).Select(server => new Uri(server.Options.ClientUrl))];
-            await Poll.UntilAsync("there is a new leader", () => NewLeaderAsync(client, name), explain: () => "");
-            await WriteAsync(client, 3, 4);
+        await leader.KillAsync();
+        await cluster.LeaderAsync();
+        await WriteAsync(client, 3, 4);
 
-            await ExpectAsync(watch, 1, 2, 3, 4);
-        }
-        finally
-        {
-            Array.ForEach(servers, server => server.Dispose());
-        }
+        await ExpectAsync(watch, 1, 2, 3, 4);
     }
 
     [Fact]
@@ -106,18 +86,6 @@ public sealed class WatchFaultTests
         await afterwards(client, watch);
     }
 
-    private static async Task<string?> NewLeaderAsync(NetcdClient client, string old)
-    {
-        try
-        {
-            return (await client.Members.GetLeaderAsync()).Name is var name && name != old ? name : null;
-        }
-        catch (NetcdException)
-        {
-            return null; // The election is still in progress.
-        }
-    }
-
     private static NetcdClient CreateClient(params string[] urls) => new(new NetcdClientOptions
     {
         Endpoints = [.. urls.Select(url => new Uri(url))],
@@ -128,8 +96,7 @@ public sealed class WatchFaultTests
     /// <summary>Starts the command and waits until its watch is established. The first events have the value 0.</summary>
     private static async Task<ChildProcess> StartWatchAsync(NetcdClient client, string endpoints)
     {
-        var watch = NetcdctlProcess.Start(
-            [.. Netcdctl.TimeoutFlags, "--no-sync", "--endpoints", endpoints, "watch", "--forever", "/watched"]);
+        var watch = NetcdctlProcess.Start(["--no-sync", "--endpoints", endpoints, "watch", "--forever", "/watched"]);
         await Poll.UntilAsync(
             "the watch shows an event",
             async () =>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Chaos.Load.V3;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
@@ -17,8 +18,7 @@ internal sealed record V3GatewayClient(ServerOptions Server, string? Token = nul
         ? RawConnection.OpenAsync(Server.Address, Server.ClientPort, tls)
         : RawConnection.OpenAsync(Server.Address, Server.ClientPort);
 
-    public RawRequest Request(string method, string json) =>
-        RawRequest.Create("POST", $"/v3/{method}", Token is null ? [] : [("Authorization", Token)], json);
+    public RawRequest Request(string method, string json) => V3Gateway.Request(method, json, Token);
 
     public async Task<RawResponse> SendAsync(string method, string json)
     {

@@ -1,5 +1,4 @@
 using Netcd.EndToEnd.Tests.Cluster.Recording;
-using Netcd.EndToEnd.Tests.Faults;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
 using Netcd.TestKit.Processes;

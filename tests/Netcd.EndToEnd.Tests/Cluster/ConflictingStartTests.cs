@@ -67,8 +67,6 @@ public sealed class ConflictingStartTests
     private static async Task AssertRefusedAsync(ServerOptions options, string reason)
     {
         using var member = new ProcessMember(TestServers.Netcd, options);
-        member.Launch();
-        Assert.Equal(1, await member.WaitForExitAsync());
-        Assert.Contains(reason, member.Log, StringComparison.Ordinal);
+        await member.AssertExitsAsync(1, reason);
     }
 }

@@ -24,8 +24,7 @@ public sealed class CrashedMemberTests(ITestOutputHelper output)
         {
             await victim.KillAsync();
             await load.WaitForWritesAsync(WritesBetweenFaults);
-            victim.Launch();
-            await victim.WaitUntilHealthyAsync();
+            await victim.RestartAsync();
         });
 
     [Theory]
@@ -74,8 +73,7 @@ public sealed class CrashedMemberTests(ITestOutputHelper output)
             await member.StopAsync();
             await load.WaitForWritesAsync(WritesBetweenFaults);
             Report(wasLeader ? "leader stopped" : "follower stopped", load);
-            member.Launch();
-            await member.WaitUntilHealthyAsync();
+            await member.RestartAsync();
         }
 
         output.WriteLine(await load.AssertNothingLostAsync());

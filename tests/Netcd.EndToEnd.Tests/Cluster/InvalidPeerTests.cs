@@ -139,8 +139,7 @@ public sealed class InvalidPeerTests(ITestOutputHelper output) : IAsyncLifetime
         var follower = (await Cluster.FollowersAsync())[0];
         await follower.StopAsync();
         follower.Options = follower.Options with { Environment = Faketime.Ahead(TimeSpan.FromHours(1)) };
-        follower.Launch();
-        await follower.WaitUntilHealthyAsync();
+        await follower.RestartAsync();
 
         var witness = Cluster.Members.First(member => member != follower);
         await Poll.UntilAsync(

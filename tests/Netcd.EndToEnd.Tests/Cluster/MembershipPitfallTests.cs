@@ -31,12 +31,7 @@ public sealed class MembershipPitfallTests
         var second = cluster.CreateMember(TestServers.Netcd);
         Assert.Equal(204, (await SendAsync(
             first, "PUT", $"/v2/members/{IdIn(wrong)}", UrlsJson(second.Options.PeerUrl))).Status);
-        second.Options = second.Options with
-        {
-            InitialCluster = $"{first.Name}={first.Options.PeerUrl},{second.Name}={second.Options.PeerUrl}",
-            JoinsExisting = true,
-        };
-        second.Launch();
+        cluster.Join(second);
 
         await second.WaitUntilHealthyAsync();
         await second.WaitForAsync("/goes", "on");
@@ -54,9 +49,7 @@ public sealed class MembershipPitfallTests
         Assert.Equal(0, await member.WaitForExitAsync());
         Assert.Equal(201, (await PostUntilAcceptedAsync(other, member.Options.PeerUrl)).Status);
 
-        member.Launch();
-        Assert.Equal(0, await member.WaitForExitAsync());
-        Assert.Contains("the member has been permanently removed from the cluster", member.Log, StringComparison.Ordinal);
+        await member.AssertExitsAsync(0, "the member has been permanently removed from the cluster");
 
         await RejoinAsync(member, other);
         Assert.NotEqual(oldId, member.Id);
@@ -75,9 +68,7 @@ public sealed class MembershipPitfallTests
         await member.KillAsync();
         member.Wipe();
 
-        member.Launch();
-        Assert.Equal(1, await member.WaitForExitAsync());
-        Assert.Contains($"{oldId} has already been bootstrapped", member.Log, StringComparison.Ordinal);
+        await member.AssertExitsAsync(1, $"{oldId} has already been bootstrapped");
 
         await RejoinAsync(member, other);
         Assert.NotEqual(oldId, member.Id);
@@ -100,10 +91,7 @@ public sealed class MembershipPitfallTests
 
         // The same command with another directory and other ports.
         twin.Options = twin.Options with { Name = second.Name, InitialCluster = second.Options.InitialCluster };
-        twin.Launch();
-        Assert.Equal(1, await twin.WaitForExitAsync());
-        Assert.Contains(
-            $"must include {second.Name}={twin.Options.PeerUrl} given --initial-advertise-peer-urls", twin.Log, StringComparison.Ordinal);
+        await twin.AssertExitsAsync(1, $"must include {second.Name}={twin.Options.PeerUrl} given --initial-advertise-peer-urls");
 
         // Joining with a name that is taken.
         Assert.Equal(201, (await PostUntilAcceptedAsync(first, twin.Options.PeerUrl)).Status);
@@ -112,9 +100,7 @@ public sealed class MembershipPitfallTests
             InitialCluster = $"{second.Options.InitialCluster},{second.Name}={twin.Options.PeerUrl}",
             JoinsExisting = true,
         };
-        twin.Launch();
-        Assert.Equal(1, await twin.WaitForExitAsync());
-        Assert.Contains("member count is unequal", twin.Log, StringComparison.Ordinal);
+        await twin.AssertExitsAsync(1, "member count is unequal");
 
         // Joining with a unique name.
         twin.Options = twin.Options with
@@ -122,8 +108,7 @@ public sealed class MembershipPitfallTests
             Name = "other",
             InitialCluster = $"{second.Options.InitialCluster},other={twin.Options.PeerUrl}",
         };
-        twin.Launch();
-        await twin.WaitUntilHealthyAsync();
+        await twin.RestartAsync();
         Assert.Equal(("4", "3"), await VotersAndQuorumAsync(first));
     }
 
@@ -151,12 +136,10 @@ public sealed class MembershipPitfallTests
         await others[0].StopAsync();
         await survivor.StopAsync();
         survivor.Options = survivor.Options with { Extra = ["--force-new-cluster"] };
-        survivor.Launch();
-        await survivor.WaitUntilHealthyAsync();
+        await survivor.RestartAsync();
         await survivor.StopAsync();
         survivor.Options = survivor.Options with { Extra = [] };
-        survivor.Launch();
-        await survivor.WaitUntilHealthyAsync();
+        await survivor.RestartAsync();
         await survivor.WaitForAsync("/k", "x");
         await survivor.PutAsync("/after", "y");
 
@@ -188,8 +171,7 @@ public sealed class MembershipPitfallTests
         Assert.Equal(1, await stranger.WaitForExitAsync());
         Assert.Contains($"belongs to cluster {stranger.ClusterId}", stranger.Log, StringComparison.Ordinal);
         stranger.Options = stranger.Options with { Extra = [] };
-        stranger.Launch();
-        await stranger.WaitUntilHealthyAsync();
+        await stranger.RestartAsync();
         await stranger.WaitForAsync("/k", "x");
     }
 
@@ -252,8 +234,7 @@ public sealed class MembershipPitfallTests
     private static async Task RejoinAsync(ProcessMember member, ProcessMember running)
     {
         member.Options = member.Options with { Extra = ["--rejoin", running.Options.ClientUrl] };
-        member.Launch();
-        await member.WaitUntilHealthyAsync();
+        await member.RestartAsync();
         await ClusterProgress.WaitForVoterAsync(running, member.Id);
     }
 

@@ -109,9 +109,7 @@ public sealed class MembershipUnderLoadTests(ITestOutputHelper output)
         await member.KillAsync();
         member.Wipe();
 
-        member.Launch();
-        Assert.Equal(1, await member.WaitForExitAsync());
-        Assert.Contains($"{member.Id} has already been bootstrapped", member.Log, StringComparison.Ordinal);
+        await member.AssertExitsAsync(1, $"{member.Id} has already been bootstrapped");
 
         await cluster.RemoveAsync(member);
         var replacement = await cluster.AddAsync(TestServers.Netcd);

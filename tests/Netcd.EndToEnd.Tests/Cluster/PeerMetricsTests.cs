@@ -43,8 +43,7 @@ public sealed partial class PeerMetricsTests
         await follower.KillAsync();
         await BulkLoad.WriteAsync(cluster, "/bulk", SnapshotCatchUp.Entries);
 
-        follower.Launch();
-        await follower.WaitUntilHealthyAsync();
+        await follower.RestartAsync();
 
         await UntilCountedAsync(
             [.. cluster.Members.Where(member => member != follower)],

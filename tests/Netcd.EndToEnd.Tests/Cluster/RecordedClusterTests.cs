@@ -35,9 +35,7 @@ public sealed class RecordedClusterTests
 
         using var removed = new ProcessMember(
             TestServers.Netcd, new ServerOptions { Name = "c3", DataDir = Path.Combine(fixture.Root, "c3-removed") });
-        removed.Launch();
-        Assert.Equal(0, await removed.WaitForExitAsync());
-        Assert.Contains("the member has been permanently removed from the cluster", removed.Log, StringComparison.Ordinal);
+        await removed.AssertExitsAsync(0, "the member has been permanently removed from the cluster");
         await cluster.WaitUntilHealthyAsync();
     }
 

@@ -22,15 +22,13 @@ internal static class SnapshotCatchUp
         await member.KillAsync();
         var written = await BulkLoad.WriteAsync(cluster, $"/bulk-{member.Name}", Entries);
 
-        member.Launch();
-        await member.WaitUntilHealthyAsync();
+        await member.RestartAsync();
         await BulkLoad.AssertKeptAsync(written, member);
         AssertGotSnapshot(member);
         await ReplicationCheck.AssertAsync(cluster);
 
         await member.KillAsync();
-        member.Launch();
-        await member.WaitUntilHealthyAsync();
+        await member.RestartAsync();
         await BulkLoad.AssertKeptAsync(written, member);
         await ReplicationCheck.AssertAsync(cluster);
     }

@@ -16,16 +16,16 @@ public sealed class V3DiscoveryTests : IDisposable
     public async Task Members_find_each_other_through_an_etcd_and_a_surplus_one_is_refused()
     {
         using var registry = await ServerProcess.StartAsync(TestServers.Etcd, Options("registry"));
-        await EtcdctlAsync(registry, "put", $"{Prefix}/_config/size", "2");
+        await EtcdctlV3.RunAsync(registry.Options, "put", $"{Prefix}/_config/size", "2");
         string[] flags = ["--discovery-token=blue", $"--discovery-endpoints=127.0.0.1:{FreePorts.Take()},{registry.Options.ClientUrl}"];
 
         using var first = ServerProcess.Launch(TestServers.Netcd, Member("a", flags));
         using var second = await ServerProcess.StartAsync(TestServers.Netcd, Member("b", flags));
 
         // The keys are the IDs that the members then have, as etcd 3.6 expects.
-        var members = (await EtcdctlAsync(second, "member", "list")).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        var members = (await EtcdctlV3.RunAsync(second.Options, "member", "list")).Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split(", ")).ToArray();
-        var registered = await EtcdctlAsync(registry, "get", "--prefix", $"{Prefix}/members");
+        var registered = await EtcdctlV3.RunAsync(registry.Options, "get", "--prefix", $"{Prefix}/members");
         Assert.Equal(2, members.Length);
         Assert.All(members, member => Assert.Matches($"{Prefix}/members/{member[0]}\n[ab]={member[3]}\n", registered));
         await AssertFailsAsync(Member("c", flags), "discovery: cluster is full");
@@ -39,9 +39,9 @@ public sealed class V3DiscoveryTests : IDisposable
         var (good, ca) = (certificates.Good, certificates.Authority.File);
         var service = Options("registry", "--cert-file", good.CertFile, "--key-file", good.KeyFile, "--trusted-ca-file", ca);
         using var registry = await ServerProcess.StartAsync(TestServers.Netcd, service with { SecureClientPort = FreePorts.Take() });
-        await EtcdctlAsync(registry, "put", $"{Prefix}/_config/size", "1");
-        await EtcdctlAsync(registry, "user", "add", "root:secret");
-        await EtcdctlAsync(registry, "auth", "enable");
+        await EtcdctlV3.RunAsync(registry.Options, "put", $"{Prefix}/_config/size", "1");
+        await EtcdctlV3.RunAsync(registry.Options, "user", "add", "root:secret");
+        await EtcdctlV3.RunAsync(registry.Options, "auth", "enable");
         string[] flags =
         [
             "--discovery-token=blue", $"--discovery-endpoints=127.0.0.1:{registry.Options.SecureClientPort}", "--discovery-cacert", ca,
@@ -61,17 +61,8 @@ public sealed class V3DiscoveryTests : IDisposable
         Assert.Contains(reason, server.Log, StringComparison.Ordinal);
     }
 
-    private static async Task<string> EtcdctlAsync(ServerProcess server, params string[] arguments)
-    {
-        var run = await ChildProcess.RunAsync(
-            Installed.Find("etcdctl"), ["--endpoints", server.Options.ClientUrl, .. arguments],
-            new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
-        Assert.True(run.Status == 0, run.Errors);
-        return run.Output;
-    }
-
     private ServerOptions Member(string name, string[] flags) => Options(name, flags) with { InitialCluster = "", ElectionMs = 500 };
 
     private ServerOptions Options(string name, params string[] extra) =>
-        new() { Name = name, DataDir = _folder.Child(name), Extra = extra };
+        new() { Name = name, DataDir = _folder.Child(name), Extra = ["--bcrypt-cost=4", .. extra] };
 }

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
+using static Netcd.TestKit.Clusters.V3Gateway;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 
@@ -34,7 +35,7 @@ internal sealed class V3CounterWriter(int number, int valueBytes)
             {
                 await Poll.UntilAsync("a writer may go on", () => mayWrite() || cancellationToken.IsCancellationRequested);
                 var value = Base64($"{++_attempts}x{new string('v', valueBytes)}");
-                var response = await connection.ExchangeAsync(Post("/v3/kv/put", $$"""{"key":"{{_key}}","value":"{{value}}"}"""));
+                var response = await connection.ExchangeAsync(Request("kv/put", $$"""{"key":"{{_key}}","value":"{{value}}"}"""));
                 if (response.Status == 200)
                 {
                     _last = new Write(_attempts, LongOf(JsonNode.Parse(response.Body)?["header"]?["revision"]));
@@ -61,7 +62,7 @@ internal sealed class V3CounterWriter(int number, int valueBytes)
             return;
         }
 
-        var response = await connection.ExchangeAsync(Post("/v3/kv/range", $$"""{"key":"{{_key}}"}"""));
+        var response = await connection.ExchangeAsync(Request("kv/range", $$"""{"key":"{{_key}}"}"""));
         var kept = JsonNode.Parse(response.Body)?["kvs"]?[0];
         Assert.True(kept is not null, $"{acknowledged} was acknowledged: {response.Body}");
         var value = Encoding.UTF8.GetString(Convert.FromBase64String($"{kept["value"]}"));
@@ -70,11 +71,6 @@ internal sealed class V3CounterWriter(int number, int valueBytes)
         Assert.True(stored.Number == acknowledged.Number ? stored == acknowledged : stored.Revision > acknowledged.Revision,
             $"{acknowledged} was acknowledged, {stored} is stored");
     }
-
-    private static RawRequest Post(string path, string json) =>
-        RawRequest.Create("POST", path, [("Content-Type", "application/json")], json);
-
-    private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
     private static long LongOf(JsonNode? number) => long.Parse($"{number}", CultureInfo.InvariantCulture);
 

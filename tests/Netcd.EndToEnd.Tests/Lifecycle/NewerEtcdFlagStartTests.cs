@@ -1,4 +1,5 @@
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
@@ -16,7 +17,8 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
     {
         var http = Options("a");
         var grpc = http with { ClientPort = FreePorts.Take(), Extra = ["--listen-client-http-urls", http.ClientUrl] };
-        using var server = await LaunchAsync(grpc, "ready to serve client requests");
+        using var server = ServerProcess.Launch(TestServers.Netcd, grpc);
+        await Poll.UntilLoggedAsync("ready to serve client requests", () => server.Log);
         using var client = new HttpClient();
 
         Assert.Contains("etcdserver", await client.GetStringAsync(new Uri($"{http.ClientUrl}/version")), StringComparison.Ordinal);
@@ -38,13 +40,12 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
             "--peer-cert-file", serving.CertFile, "--peer-key-file", serving.KeyFile, "--peer-trusted-ca-file", certificates.Authority.File,
             "--peer-client-cert-file", dialing.CertFile, "--peer-client-key-file", dialing.KeyFile,
         ];
-        var (a, b) = Pair(Options("a", tls) with { HasPeerTls = true }, Options("b", tls) with { HasPeerTls = true });
 
-        using var first = ServerProcess.Launch(TestServers.Netcd, a);
-        using var second = await ServerProcess.StartAsync(TestServers.Netcd, b);
+        using var cluster = await ProcessCluster.StartAsync(
+            ProcessClusterOptions.Of(TestServers.Netcd, members: 2) with { HasPeerTls = true, ExtraFlags = tls });
 
         // Bitnami's image waits for this line, without any log flag.
-        await WaitForLineAsync(second, "established TCP streaming connection with remote peer");
+        await cluster.Members[1].WaitForLogAsync("established TCP streaming connection with remote peer");
     }
 
     [Theory]
@@ -52,10 +53,15 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
     [InlineData("zap")]
     public async Task A_member_of_another_cluster_logs_the_error_that_scripts_wait_for(string logger)
     {
-        var (a, b) = Pair(Options("a", "--initial-cluster-token=other"), Options("b", "--logger", logger));
+        using var cluster = ProcessCluster.Create(ProcessClusterOptions.Of(TestServers.Netcd, members: 2) with
+        {
+            Configure = options => options with { Extra = options.Name == "n1" ? ["--initial-cluster-token=other"] : ["--logger", logger] },
+        });
 
-        using var stranger = ServerProcess.Launch(TestServers.Netcd, a);
-        using var server = await LaunchAsync(b, "\"error\":\"cluster ID mismatch\"");
+        cluster.Members[0].Launch();
+        cluster.Members[1].Launch();
+
+        await cluster.Members[1].WaitForLogAsync("\"error\":\"cluster ID mismatch\"");
     }
 
     [Fact]
@@ -129,7 +135,7 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
         Task<RawResponse> put;
         using (await client.SendAsync(watch, HttpCompletionOption.ResponseHeadersRead))
         {
-            put = server.SendAsync(RawRequest.Create("POST", "/v3/kv/put", [], """{"key":"YQ=="}"""));
+            put = server.PostV3Async("kv/put", """{"key":"YQ=="}""");
 
             Assert.Equal(new ChildProcess.ExitResult(0, "", ""), await EtcdctlAsync(server.Options.ClientUrl, "get", "a"));
             Assert.False(put.IsCompleted);
@@ -146,7 +152,7 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
         await EtcdctlAsync(server.Options.ClientUrl, "put", "a", "b");
         await EtcdctlAsync(server.Options.ClientUrl, "compact", "2");
 
-        await WaitForLineAsync(server, "\"msg\":\"finished scheduled compaction\",\"compact-revision\":2");
+        await Poll.UntilLoggedAsync("\"msg\":\"finished scheduled compaction\",\"compact-revision\":2", () => server.Log);
     }
 
     [Fact]
@@ -172,8 +178,7 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
             ],
             new Dictionary<string, string>());
         await Poll.UntilAsync("the proxy serves", () => proxy.Errors.Contains("started gRPC proxy", StringComparison.Ordinal));
-        using var watch = ChildProcess.Start(
-            ServerProgram.Etcd35Tool("etcdctl"), ["--endpoints", address, "watch", "a", "--rev=1"], new Dictionary<string, string>());
+        using var watch = EtcdctlV3.Start(address, ["watch", "a", "--rev=1"], ServerProgram.Etcd35Tool("etcdctl"));
 
         var lease = (await EtcdctlAsync(address, "lease", "grant", "600")).Output.Split(' ')[1];
         Assert.Equal("OK\n", (await EtcdctlAsync(address, "put", "a", "b", "--lease", lease)).Output);
@@ -184,32 +189,8 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
         await Poll.UntilAsync("the watch has the event", () => watch.Output == "PUT\na\nb\n");
     }
 
-    private static Task<ChildProcess.ExitResult> EtcdctlAsync(string endpoint, params string[] arguments) => ChildProcess.RunAsync(
-        Installed.Find("etcdctl"), ["--endpoints", endpoint, .. arguments], new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
-
-    private static (ServerOptions, ServerOptions) Pair(ServerOptions a, ServerOptions b)
-    {
-        var cluster = $"a={a.PeerUrl},b={b.PeerUrl}";
-        return (a with { InitialCluster = cluster, ElectionMs = 500 }, b with { InitialCluster = cluster, ElectionMs = 500 });
-    }
-
-    private static Task<string> WaitForLineAsync(ServerProcess server, string line) => Poll.UntilAsync(
-        line, () => Task.FromResult(server.Log.Contains(line, StringComparison.Ordinal) ? line : null), () => server.Log);
-
-    private static async Task<ServerProcess> LaunchAsync(ServerOptions options, string line)
-    {
-        var server = ServerProcess.Launch(TestServers.Netcd, options);
-        try
-        {
-            await WaitForLineAsync(server, line);
-            return server;
-        }
-        catch
-        {
-            server.Dispose();
-            throw;
-        }
-    }
+    private static Task<ChildProcess.ExitResult> EtcdctlAsync(string endpoint, params string[] arguments) =>
+        EtcdctlV3.TryRunAsync(endpoint, arguments);
 
     private ServerOptions Options(string name, params string[] extra) =>
         new() { Name = name, DataDir = _folder.Child(name), Extra = extra };

@@ -1,4 +1,6 @@
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Lifecycle;
 
@@ -15,7 +17,7 @@ public sealed class ProbeAndSwitchTests : IDisposable
     {
         using var server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions { DataDir = _folder.Child("data") });
 
-        Assert.Equal(200, await PostAsync(server, "/v3/maintenance/alarm", $$"""{"action":"ACTIVATE","memberID":1,"alarm":"{{alarm}}"}"""));
+        await server.CallAsync("maintenance/alarm", $$"""{"action":"ACTIVATE","memberID":1,"alarm":"{{alarm}}"}""");
 
         var ready = await server.GetAsync("/readyz?verbose");
         Assert.Equal(alarm == "CORRUPT" ? 503 : 200, ready.Status);
@@ -31,7 +33,7 @@ public sealed class ProbeAndSwitchTests : IDisposable
         var options = new ServerOptions { DataDir = _folder.Child("data") };
         using (var before = await ServerProcess.StartAsync(TestServers.Netcd, options))
         {
-            Assert.Equal(201, await PostAsync(before, "/v2/keys/queue?value=1", ""));
+            Assert.Equal(201, (await before.SendAsync(RawRequest.WithForm("POST", "/v2/keys/queue", "value=1"))).Status);
             await before.StopAsync();
         }
 
@@ -42,19 +44,11 @@ public sealed class ProbeAndSwitchTests : IDisposable
                 Assert.Equal(404, (await off.GetAsync(path)).Status);
             }
 
-            Assert.Equal(200, await PostAsync(off, "/v3/kv/put", """{"key":"YQ=="}"""));
+            await off.CallAsync("kv/put", """{"key":"YQ=="}""");
             await off.StopAsync();
         }
 
         using var after = await ServerProcess.StartAsync(TestServers.Netcd, options);
         Assert.Equal(200, (await after.GetAsync("/v2/keys/queue")).Status);
-    }
-
-    private static async Task<int> PostAsync(ServerProcess server, string target, string body)
-    {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        using var content = new StringContent(body);
-        using var response = await http.PostAsync(new Uri(server.Options.ClientUrl + target), content);
-        return (int)response.StatusCode;
     }
 }

@@ -130,8 +130,7 @@ public sealed class ProxyTests : IDisposable
 
             Assert.Contains("\"value\":\"1\"", (await proxy.GetAsync("/v2/keys/a")).Body, StringComparison.Ordinal);
 
-            member.Launch();
-            await member.WaitUntilHealthyAsync();
+            await member.RestartAsync();
         }
     }
 

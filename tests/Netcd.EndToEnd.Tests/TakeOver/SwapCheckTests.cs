@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
@@ -58,7 +59,7 @@ public sealed class SwapCheckTests : IDisposable
         ChildProcess.RunAsync(TestServers.Netcd.Path, ["check", .. options.Arguments(), .. extra], new Dictionary<string, string>());
 
     private static Task<RawResponse> PutAsync(ServerProcess server) =>
-        server.SendAsync(RawRequest.Create("POST", "/v3/kv/put", [], """{"key":"YQ==","value":"Yg=="}"""));
+        server.PostV3Async("kv/put", """{"key":"YQ==","value":"Yg=="}""");
 
     private async Task CheckClusterAsync(ServerProgram etcd, string version)
     {
@@ -68,23 +69,13 @@ public sealed class SwapCheckTests : IDisposable
             "--peer-cert-file", certificates.Good.CertFile, "--peer-key-file", certificates.Good.KeyFile,
             "--peer-trusted-ca-file", certificates.Authority.File, "--peer-client-cert-auth",
         ];
-        var members = "abc".Select(name => new ServerOptions
-        {
-            Name = $"{name}",
-            DataDir = _folder.Child($"{name}"),
-            HasPeerTls = true,
-            ElectionMs = 500,
-            Extra = tls,
-        }).ToArray();
-        var cluster = string.Join(',', members.Select(member => $"{member.Name}={member.PeerUrl}"));
-        using var c = ServerProcess.Launch(etcd, members[2] with { InitialCluster = cluster });
-        using var b = ServerProcess.Launch(etcd, members[1] with { InitialCluster = cluster });
-        using var a = await ServerProcess.StartAsync(etcd, members[0] with { InitialCluster = cluster });
+        using var cluster = await ProcessCluster.StartAsync(
+            ProcessClusterOptions.Of(etcd, members: 3) with { HasPeerTls = true, UsesV2 = false, ExtraFlags = tls });
+        var (a, c) = (cluster.Members[0].Running, cluster.Members[2]);
         await Poll.UntilAsync(
-            "all members serve, at the final version",
-            async () => new[] { b, c }.All(other => other.Log.Contains("ready to serve client requests", StringComparison.Ordinal))
-                && (await a.GetAsync("/version")).Body.Contains($"\"{version}.0\"", StringComparison.Ordinal) ? "yes" : null,
-            () => a.Log);
+            "the version is final",
+            async () => (await a.GetAsync("/version")).Body.Contains($"\"{version}.0\"", StringComparison.Ordinal) ? "yes" : null,
+            cluster.LogTails);
 
         var checking = CheckAsync(a.Options);
         while (!checking.IsCompleted)
@@ -92,9 +83,9 @@ public sealed class SwapCheckTests : IDisposable
             await PutAsync(a); // The db changes during the check.
         }
 
-        AssertReport(await checking, 0, "this member a (", "member c (", $"reports version {version}.", "can be swapped", "start etcd");
+        AssertReport(await checking, 0, "this member n1 (", "member n3 (", $"reports version {version}.", "can be swapped", "start etcd");
         await c.KillAsync();
-        AssertReport(await CheckAsync(a.Options), 1, "UNKNOWN  member c (", "connection refused", "STOP     only 2 of 3 voters respond");
+        AssertReport(await CheckAsync(a.Options), 1, "UNKNOWN  member n3 (", "connection refused", "STOP     only 2 of 3 voters respond");
         await a.KillAsync();
         AssertReport(await CheckAsync(a.Options), 3, "The check is incomplete");
     }

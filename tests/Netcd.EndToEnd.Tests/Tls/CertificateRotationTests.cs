@@ -119,8 +119,7 @@ public sealed class CertificateRotationTests : IDisposable
     private static async Task RestartAsync(ProcessMember member)
     {
         await member.StopAsync();
-        member.Launch();
-        await member.WaitUntilHealthyAsync();
+        await member.RestartAsync();
     }
 
     private static Task<string> WaitUntilPresentedAsync(ProcessMember member, int port, IssuedCertificate issued) => Poll.UntilAsync(

@@ -28,10 +28,7 @@ public sealed class ConsolePortTests : IDisposable
                 $"--console-without-client-cert={isAsked}",
             ],
         });
-        await Poll.UntilAsync(
-            "the member is ready",
-            () => Task.FromResult(server.Log.Contains("ready to serve", StringComparison.Ordinal) ? "yes" : null),
-            () => server.Log);
+        await Poll.UntilLoggedAsync("ready to serve", () => server.Log);
 
         string[] put = ["-d", """{"key":"aw=="}"""];
         foreach (var request in (string[][])[[$"{plain}/v3/kv/put", .. put], [$"{plain}/v2/keys/"], [$"{plain}/console/"]])

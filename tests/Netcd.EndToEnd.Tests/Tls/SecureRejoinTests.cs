@@ -34,17 +34,14 @@ public sealed class SecureRejoinTests : IDisposable
         var (oldId, flags) = (member.Id, member.Options.Extra);
 
         member.Options = member.Options with { Extra = [.. flags, "--rejoin", other.Options.SecureClientUrl] };
-        member.Launch();
-        Assert.Equal(1, await member.WaitForExitAsync());
-        Assert.Contains(
-            "returned 401, because authentication is enabled (give --rejoin-login-file with name:password of a user with the role root,",
-            member.Log, StringComparison.Ordinal);
+        await member.AssertExitsAsync(
+            1,
+            "returned 401, because authentication is enabled (give --rejoin-login-file with name:password of a user with the role root,");
 
         var login = _directory.Child("login");
         await File.WriteAllTextAsync(login, $"root:{Password}\n");
         member.Options = member.Options with { Extra = [.. member.Options.Extra, "--rejoin-login-file", login] };
-        member.Launch();
-        await member.WaitUntilHealthyAsync();
+        await member.RestartAsync();
         await ClusterProgress.WaitForVoterAsync(other, member.Id);
 
         Assert.NotEqual(oldId, member.Id);

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.EndToEnd.Tests.Clients;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 
@@ -8,8 +9,6 @@ namespace Netcd.EndToEnd.Tests.Tls;
 /// <summary>Common clients over HTTPS, on a server that also serves HTTP.</summary>
 public sealed class TlsClientTests : IAsyncLifetime, IDisposable
 {
-    private static readonly Dictionary<string, string> VersionTwo = new() { ["ETCDCTL_API"] = "2" };
-
     private readonly CertificateFolder _tls = new();
     private readonly int _port = FreePorts.Take();
     private ServerProcess? _server;
@@ -71,13 +70,10 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Etcdctl_writes_reads_and_lists()
     {
-        string[] flags =
-        [
-            "--endpoints", Url, "--ca-file", _tls.Authority.File, "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile,
-        ];
+        string[] flags = ["--ca-file", _tls.Authority.File, "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile];
 
-        var set = await ChildProcess.RunAsync(Installed.Find("etcdctl"), [.. flags, "set", "/x", "y"], VersionTwo);
-        var list = await ChildProcess.RunAsync(Installed.Find("etcdctl"), [.. flags, "ls", "/"], VersionTwo);
+        var set = await new EtcdctlRunner(Url).RunAsync([.. flags, "set", "/x", "y"]);
+        var list = await new EtcdctlRunner(Url).RunAsync([.. flags, "ls", "/"]);
 
         Assert.Equal((0, "y\n"), (set.Status, set.Output));
         Assert.Equal((0, "/x\n"), (list.Status, list.Output));

@@ -46,15 +46,8 @@ public sealed class TlsClusterTests : IDisposable
 
         outsider.Launch();
 
-        await Poll.UntilAsync(
-            "the others refuse it",
-            () => others[0].Log.Contains(
-                "tls: failed to verify client certificate: x509: certificate signed by unknown authority", StringComparison.Ordinal));
-        await Poll.UntilAsync(
-            "the others do not dial it",
-            () => others[0].Log.Contains(
-                "(x509: certificate signed by unknown authority; correct the certificate of the member at ",
-                StringComparison.Ordinal));
+        await others[0].WaitForLogAsync("tls: failed to verify client certificate: x509: certificate signed by unknown authority");
+        await others[0].WaitForLogAsync("(x509: certificate signed by unknown authority; correct the certificate of the member at ");
         await others[1].PutAsync("/two", "are enough");
     }
 

@@ -58,6 +58,8 @@ public sealed class ProcessCluster : IDisposable, IAsyncDisposable
 
     public IReadOnlyList<ProcessMember> Reachable => [.. Members.Where(member => member.IsReachable)];
 
+    public IReadOnlyList<Uri> ClientUris => [.. Members.Select(static member => new Uri(member.Options.ClientUrl))];
+
     /// <summary>Sets up a new cluster, and launches no member.</summary>
     public static ProcessCluster Create(ProcessClusterOptions options)
     {
@@ -80,9 +82,7 @@ public sealed class ProcessCluster : IDisposable, IAsyncDisposable
         var cluster = Create(options);
         try
         {
-            cluster._members.ForEach(static member => member.Launch());
-            await cluster.WaitUntilHealthyAsync(options.StartDeadline);
-            await (options.HasUsers ? cluster._members[0].EnableAuthAsync() : Task.CompletedTask);
+            await cluster.LaunchAsync();
             return cluster;
         }
         catch
@@ -114,6 +114,21 @@ public sealed class ProcessCluster : IDisposable, IAsyncDisposable
             (member.Disk ?? throw new InvalidOperationException($"{member.Name} has no disk of its own.")).CutPower();
         }
     }
+
+    /// <summary>Starts the members of a cluster from <see cref="Create"/>, and waits until every one is healthy.</summary>
+    public async Task LaunchAsync()
+    {
+        _members.ForEach(static member => member.Launch());
+        await WaitUntilHealthyAsync(_options.StartDeadline);
+        await (_options.HasUsers ? _members[0].EnableAuthAsync() : Task.CompletedTask);
+    }
+
+    /// <summary>Waits until every member knows the client URLs of all.</summary>
+    public Task WaitUntilPublishedAsync() => Task.WhenAll(Members.Select(member => Poll.UntilAsync(
+        $"{member.Name} knows all client URLs",
+        async () => (await member.TryReadAsync("/v2/members"))?["members"]?.AsArray() is { } all
+            && all.All(static other => other?["clientURLs"] is JsonArray { Count: > 0 }) ? all : null,
+        LogTails)));
 
     /// <summary>Waits until every member serves quorum reads and knows the cluster version.</summary>
     public Task WaitUntilHealthyAsync() => WaitUntilHealthyAsync(Poll.Deadline);

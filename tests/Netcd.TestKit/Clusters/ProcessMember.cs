@@ -67,6 +67,21 @@ public sealed partial class ProcessMember(ServerProgram program, ServerOptions o
         _process = ServerProcess.Launch(Program, Options);
     }
 
+    /// <summary>Starts the member again on its data, and waits until it is healthy.</summary>
+    public Task RestartAsync()
+    {
+        Launch();
+        return WaitUntilHealthyAsync();
+    }
+
+    /// <summary>Starts the member, which must exit with a status and log the reason.</summary>
+    public async Task AssertExitsAsync(int status, string reason)
+    {
+        Launch();
+        Assert.Equal(status, await WaitForExitAsync());
+        Assert.Contains(reason, Log, StringComparison.Ordinal);
+    }
+
     /// <summary>Starts another program with this member's options and data.</summary>
     public void LaunchAs(ServerProgram program)
     {

@@ -1,41 +1,69 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
 namespace Netcd.TestKit.Clusters;
 
-/// <summary>Calls a member's v3 API as JSON.</summary>
+/// <summary>Calls a server's v3 API as JSON.</summary>
 public static class V3Gateway
 {
     public static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Returns the response, or null if the call fails.</summary>
-    public static async Task<JsonNode?> TryCallAsync(this ProcessMember member, string method, string json, string? token = null) =>
-        await SendAsync(member, method, json, token) is { Status: 200 } response ? JsonNode.Parse(response.Body) : null;
+    public static RawRequest Request(string method, string json, string? token = null) =>
+        RawRequest.Create("POST", $"/v3/{method}", token is null ? [] : [("Authorization", token)], json);
 
-    public static async Task<JsonNode> CallAsync(this ProcessMember member, string method, string json, string? token = null)
+    /// <summary>Makes a call that may fail.</summary>
+    public static Task<RawResponse> PostV3Async(this ServerProcess server, string method, string json, string? token = null) =>
+        server.SendAsync(Request(method, json, token));
+
+    /// <summary>Makes a call that must succeed.</summary>
+    public static async Task<JsonNode> CallAsync(this ServerProcess server, string method, string json, string? token = null)
     {
-        var response = await SendAsync(member, method, json, token);
-        Assert.True(response.Status == 200, $"{method} at {member.Name}: {response.Body}\n{member.LogTail()}");
+        var response = await server.PostV3Async(method, json, token);
+        Assert.True(response.Status == 200, response.Status == 200 ? null : $"{method}: {response.Status} {response.Body}\n{server.Log}");
         return JsonNode.Parse(response.Body)!;
     }
+
+    public static Task<JsonNode> CallAsync(this ProcessMember member, string method, string json, string? token = null) =>
+        member.Running.CallAsync(method, json, token);
+
+    /// <summary>Returns the response, or null if the call fails.</summary>
+    public static async Task<JsonNode?> TryCallAsync(this ProcessMember member, string method, string json, string? token = null) =>
+        await member.Running.PostV3Async(method, json, token) is { Status: 200 } response ? JsonNode.Parse(response.Body) : null;
 
     public static Task<JsonNode> PutV3Async(this ProcessMember member, string key, string value) =>
         member.CallAsync("kv/put", $$"""{"key":"{{Base64(key)}}","value":"{{Base64(value)}}"}""");
 
+    /// <summary>Adds a user with a new role.</summary>
+    public static async Task AddUserAsync(this ServerProcess server, string name, string password, string role)
+    {
+        await server.CallAsync("auth/user/add", $$"""{"name":"{{name}}","password":"{{password}}"}""");
+        await server.CallAsync("auth/role/add", $$"""{"name":"{{role}}"}""");
+        await server.CallAsync("auth/user/grant", $$"""{"user":"{{name}}","role":"{{role}}"}""");
+    }
+
+    /// <summary>Adds the user <c>root</c>, and enables authentication.</summary>
+    public static async Task EnableRootAsync(this ServerProcess server, string password)
+    {
+        await server.AddUserAsync("root", password, role: "root");
+        await server.CallAsync("auth/enable", "{}");
+    }
+
     /// <summary>Adds the users <c>root</c> and <c>app</c>, whose passwords are their names. <c>app</c> owns <c>app/</c>.</summary>
     public static async Task EnableAuthAsync(this ProcessMember member)
     {
-        foreach (var name in (string[])["root", "app"])
-        {
-            await member.CallAsync("auth/user/add", $$"""{"name":"{{name}}","password":"{{name}}"}""");
-            await member.CallAsync("auth/role/add", $$"""{"name":"{{name}}"}""");
-            await member.CallAsync("auth/user/grant", $$"""{"user":"{{name}}","role":"{{name}}"}""");
-        }
-
+        await member.Running.AddUserAsync("app", password: "app", role: "app");
         await member.CallAsync("auth/role/grant", Permission("app", "app/", "app0"));
-        await member.CallAsync("auth/enable", "{}");
+        await member.Running.EnableRootAsync(password: "root");
+    }
+
+    /// <summary>Returns a token for <c>name:password</c>.</summary>
+    public static async Task<string> LogInAsync(this ServerProcess server, string login)
+    {
+        var parts = login.Split(':');
+        return $"{(await server.CallAsync("auth/authenticate", $$"""{"name":"{{parts[0]}}","password":"{{parts[1]}}"}"""))["token"]}";
     }
 
     /// <summary>Returns the request that lets a role read and write a range.</summary>
@@ -56,7 +84,4 @@ public static class V3Gateway
     }
 
     public static ulong V3Id(this ProcessMember member) => ulong.Parse(member.Id, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
-
-    private static Task<RawResponse> SendAsync(ProcessMember member, string method, string json, string? token) =>
-        member.SendAsync(RawRequest.Create("POST", $"/v3/{method}", token is null ? [] : [("Authorization", token)], json));
 }

@@ -1,5 +1,6 @@
 using Netcd.Configuration;
 using Netcd.Flags;
+using Netcd.TestKit.Files;
 
 namespace Netcd.Tests.Configuration;
 

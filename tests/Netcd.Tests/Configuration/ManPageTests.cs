@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Configuration;
 using Netcd.Flags;
 using Netcd.Gateway;
+using Netcd.TestKit.Files;
 
 namespace Netcd.Tests.Configuration;
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Discovery;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using Netcd.TestKit.Network;
 
 namespace Netcd.Tests.Discovery;
 

@@ -3,8 +3,8 @@ using Netcd.Host.Ports;
 using Netcd.Raft;
 using Netcd.Rejoining;
 using Netcd.Server.Lifecycle;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
-using Netcd.TestKit.RawHttp;
 using Netcd.Tests.Tls;
 using Netcd.Tls;
 
@@ -28,11 +28,7 @@ public sealed class V3RejoinTests : IDisposable
             Extra = ["--enable-v2=false", "--bcrypt-cost=4", $"--listen-metrics-urls=http://127.0.0.1:{metricsPort}"],
         };
         using var etcd = await ServerProcess.StartAsync(ServerProgram.Etcd, options);
-        foreach (var (path, body) in ((string, string)[])
-            [("user/add", """{"name":"root","password":"a:b"}"""), ("user/grant", """{"user":"root","role":"root"}"""), ("enable", "{}")])
-        {
-            Assert.Equal(200, (await etcd.SendAsync(RawRequest.Create("POST", $"/v3/auth/{path}", [], body))).Status);
-        }
+        await etcd.EnableRootAsync("a:b");
 
         using var guest = ClientOf(options.ClientPort, login: null);
         using var wrong = ClientOf(options.ClientPort, "root:c");

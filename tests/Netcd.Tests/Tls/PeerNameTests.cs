@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using DnsClient;
 using Netcd.Host.Tls;
 using Netcd.Srv;
-using Netcd.Tests.Discovery;
+using Netcd.TestKit.Network;
 
 namespace Netcd.Tests.Tls;
 

@@ -42,8 +42,7 @@ public sealed class MixedClusterTests(ITestOutputHelper output)
             output.WriteLine(
                 $"without {member.Program.Name} as {role}: at most {load.Record.TakeLongestPause().TotalMilliseconds:F0} ms without an "
                     + $"acknowledged write");
-            member.Launch();
-            await member.WaitUntilHealthyAsync();
+            await member.RestartAsync();
         }
 
         await load.WaitForWritesAsync(WritesBetweenFaults);
@@ -81,12 +80,8 @@ public sealed class MixedClusterTests(ITestOutputHelper output)
         var (leader, target) = (cluster.Members[0], cluster.Members[2]);
         await cluster.MakeLeaderAsync(leader);
 
-        var moved = await ChildProcess.RunAsync(
-            Installed.Find("etcdctl"),
-            ["--endpoints", leader.Options.ClientUrl, "move-leader", target.Id],
-            new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+        await EtcdctlV3.RunAsync(leader.Options, "move-leader", target.Id);
 
-        Assert.True(moved.Status == 0, $"{moved.Output}{moved.Errors}\n{cluster.LogTails()}");
         Assert.Same(target, await cluster.LeaderAsync());
         await ReplicationCheck.AssertAsync(cluster);
     }

@@ -54,12 +54,7 @@ public sealed class MixedLearnerTests(ITestOutputHelper output)
 
         var corrected = await etcd.SendAsync(Request("PUT", $"/v2/members/{added.Id}", added.Options.PeerUrl));
         Assert.True(corrected.Status == 204, corrected.Body);
-        added.Options = added.Options with
-        {
-            InitialCluster = string.Join(',', cluster.Members.Select(member => $"{member.Name}={member.Options.PeerUrl}")),
-            JoinsExisting = true,
-        };
-        added.Launch();
+        cluster.Join(added);
 
         await ClusterProgress.WaitForVoterAsync(netcd, added.Id);
         await added.WaitUntilHealthyAsync();

@@ -27,10 +27,7 @@ public sealed class MixedStandbyTests
         var (etcd, netcd) = (cluster.Members[0], cluster.Members[1]);
         await etcd.PutV3Async("k", "v");
         await etcd.CallAsync("lease/grant", """{"ID":7,"TTL":3600}""");
-        await etcd.CallAsync("auth/user/add", Root);
-        await etcd.CallAsync("auth/role/add", """{"name":"root"}""");
-        await etcd.CallAsync("auth/user/grant", """{"user":"root","role":"root"}""");
-        await etcd.CallAsync("auth/enable", "{}");
+        await etcd.Running.EnableRootAsync("secret");
 
         var first = await AddLearnerAsync(cluster, through: etcd, program);
         var second = await AddLearnerAsync(cluster, through: netcd, TestServers.Netcd);
@@ -56,18 +53,13 @@ public sealed class MixedStandbyTests
         var added = await CallAsRootAsync(
             through, "cluster/member/add", $$"""{"peerURLs":["{{learner.Options.PeerUrl}}"],"isLearner":true}""");
         learner.Id = Hex(added["member"]!);
-        learner.Options = learner.Options with
-        {
-            InitialCluster = string.Join(',', cluster.Members.Select(member => $"{member.Name}={member.Options.PeerUrl}")),
-            JoinsExisting = true,
-        };
         await Poll.UntilAsync(
             "all members know it",
             async () => (await LearnersAsync(cluster.Members[0])).Intersect(await LearnersAsync(cluster.Members[1])).Contains(learner.Id)
                 ? learner
                 : null,
             cluster.LogTails);
-        learner.Launch();
+        cluster.Join(learner);
         await learner.WaitForLogAsync("published ");
         return learner;
     }

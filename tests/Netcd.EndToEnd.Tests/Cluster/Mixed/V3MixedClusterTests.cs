@@ -49,8 +49,7 @@ public sealed class V3MixedClusterTests
     {
         var etcd = SecuredCluster.Etcd(version);
         await using var cluster = await ProcessCluster.StartAsync(
-            SnapshotCatchUp.Options([etcd, etcd, TestServers.Netcd]) with { ExtraFlags = SecuredCluster.Flags });
-        await cluster.Members[0].EnableAuthAsync();
+            SnapshotCatchUp.Options([etcd, etcd, TestServers.Netcd]) with { ExtraFlags = SecuredCluster.Flags, HasUsers = true });
         await (await cluster.Members[0].AsAsync("app")).PutAsync("app/k", "v");
 
         await SnapshotCatchUp.AssertCatchesUpAsync(cluster, cluster.Members[2]);
@@ -102,11 +101,6 @@ public sealed class V3MixedClusterTests
         await cluster.AssertIdenticalAsync("3.4");
     }
 
-    private static async Task<ProcessCluster> StartEtcdsAsync(string version)
-    {
-        var cluster = await ProcessCluster.StartAsync(
-            ProcessClusterOptions.Of(SecuredCluster.Etcd(version), members: 2) with { ExtraFlags = SecuredCluster.Flags });
-        await cluster.Members[0].EnableAuthAsync();
-        return cluster;
-    }
+    private static Task<ProcessCluster> StartEtcdsAsync(string version) => ProcessCluster.StartAsync(
+        ProcessClusterOptions.Of(SecuredCluster.Etcd(version), members: 2) with { ExtraFlags = SecuredCluster.Flags, HasUsers = true });
 }

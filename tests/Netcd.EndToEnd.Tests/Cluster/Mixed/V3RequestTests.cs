@@ -23,8 +23,7 @@ public sealed class V3RequestTests
 
         await restarted.PutAsync("/k", "before");
         await restarted.KillAsync();
-        restarted.Launch();
-        await restarted.WaitUntilHealthyAsync();
+        await restarted.RestartAsync();
         await restarted.PutAsync("/k", "after");
         foreach (var member in cluster.Members)
         {
@@ -45,8 +44,6 @@ public sealed class V3RequestTests
     /// <summary>
     /// Runs etcdctl and does not check the result: compacting a compacted revision fails, but still goes through the log.
     /// </summary>
-    private static Task<ChildProcess.ExitResult> EtcdctlAsync(ProcessMember member, params string[] arguments) => ChildProcess.RunAsync(
-        Installed.Find("etcdctl"),
-        ["--endpoints", member.Options.ClientUrl, .. arguments],
-        new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+    private static Task<ChildProcess.ExitResult> EtcdctlAsync(ProcessMember member, params string[] arguments) =>
+        EtcdctlV3.TryRunAsync(member.Options.ClientUrl, arguments);
 }

@@ -53,6 +53,7 @@ internal sealed class BusyCluster : IAsyncDisposable
             Programs = programs,
             SnapshotCount = snapshotCount,
             UsesV2 = false,
+            HasUsers = true,
             HasPeerTls = true,
             ClientTls = ca.ClientOptions(client: null),
             ExtraFlags =
@@ -65,7 +66,6 @@ internal sealed class BusyCluster : IAsyncDisposable
         var busy = new BusyCluster(tls, cluster);
         try
         {
-            await cluster.Members[0].EnableAuthAsync();
             await busy.WaitForVersionAsync(minor);
             await busy.VerifyStepAsync();
             return busy;

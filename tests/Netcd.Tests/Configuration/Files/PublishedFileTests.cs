@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Files;
 
 namespace Netcd.Tests.Configuration.Files;
 

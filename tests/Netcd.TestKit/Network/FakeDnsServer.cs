@@ -3,10 +3,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Netcd.Tests.Discovery;
+namespace Netcd.TestKit.Network;
 
 /// <summary>Serves SRV and PTR queries on a loopback UDP port (RFC 1035, RFC 2782).</summary>
-internal sealed class FakeDnsServer : IDisposable
+public sealed class FakeDnsServer : IDisposable
 {
     private const int HeaderBytes = 12;
     private const ushort PtrType = 12;
@@ -20,6 +20,9 @@ internal sealed class FakeDnsServer : IDisposable
         _records = records;
         _ = ServeAsync();
     }
+
+    /// <summary>The SRV priority of each host that has another than 0.</summary>
+    public Dictionary<string, ushort> Priorities { get; } = [];
 
     public IPEndPoint EndPoint => (IPEndPoint)_socket.Client.LocalEndPoint!;
 
@@ -60,7 +63,7 @@ internal sealed class FakeDnsServer : IDisposable
             }
             else
             {
-                Write(response, 0xC00C, SrvType, 1, 0, 60, (ushort)(6 + target.Length), 0, 0, port);
+                Write(response, 0xC00C, SrvType, 1, 0, 60, (ushort)(6 + target.Length), Priorities.GetValueOrDefault(host), 0, port);
             }
 
             response.Write(target);

@@ -1,7 +1,7 @@
-namespace Netcd.Tests;
+namespace Netcd.TestKit.Files;
 
 /// <summary>Locates the repository files that tests compare with or regenerate.</summary>
-internal static class SourceTree
+public static class SourceTree
 {
     public static string Root { get; } = FindRoot();
 

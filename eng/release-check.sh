@@ -35,7 +35,10 @@ run_check() {
         eng/install-test-tools.sh nghttp2-client podman qemu-user runc && eng/etcd35.sh && eng/debian-root.sh &&
             dotnet build netcd.slnx --configuration Release && eng/run.sh --version && eng/package.sh image "$target"
         ;;
-    packages) run_tests packages ForRelease 'Runs=Release&FullyQualifiedName!~SoakTests&FullyQualifiedName!~Cluster.Releases.' ;;
+    packages)
+        others=(SoakTests Cluster.Releases. EndToEnd.Tests.Alerts. EndToEnd.Tests.Backup.) # They have their own checks.
+        run_tests packages ForRelease "Runs=Release$(printf '&FullyQualifiedName!~%s' "${others[@]}")"
+        ;;
     random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'FullyQualifiedName~Netcd' ;;
     soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
     chaos) eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
@@ -44,9 +47,9 @@ run_check() {
     backup)
         [ -x artifacts/seaweedfs/bin/weed ] ||
             micromamba create --yes --quiet --prefix "$PWD/artifacts/seaweedfs" --override-channels --channel conda-forge seaweedfs
-        unshare --net sh -c 'ip link set lo up && eng/backup-check.py' && KUBERNETES_SCRIPT=backup.py eng/kubernetes.sh
+        run_tests backup ForRelease 'FullyQualifiedName~EndToEnd.Tests.Backup.' && KUBERNETES_SCRIPT=backup.py eng/kubernetes.sh
         ;;
-    alerts) eng/alerts/check.py ;;
+    alerts) run_tests alerts ForRelease 'FullyQualifiedName~EndToEnd.Tests.Alerts.' ;;
     kubernetes-soak) eng/kubernetes.sh soak ;;
     chart | compose) eng/kubernetes.sh "$1" ;;
     *) "eng/$1.sh" ;;

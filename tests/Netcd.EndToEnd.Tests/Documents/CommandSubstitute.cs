@@ -19,7 +19,6 @@ internal sealed partial record CommandSubstitute(string Command, string Replacem
         new("eng/debian-root.sh", "check_script eng/debian-root.sh", "It fetches a Debian."),
         new("eng/chaos.sh", "check_script eng/chaos.sh", "It takes a quarter of an hour; ChaosTests do the same briefly."),
         new("eng/kubernetes.sh", "check_script eng/kubernetes.sh", "It downloads Kubernetes and runs for minutes."),
-        new("eng/backup-check.py", "check_script eng/backup-check.py", "It archives 8 GB."),
         new("eng/wine.sh", "check_script eng/wine.sh", "It downloads Wine, and builds and runs for minutes."),
         new("eng/release-check.sh", "check_script eng/release-check.sh", "It takes an hour."),
         new("dotnet test", "check_tests", "These tests are run without the page, and some of its commands take an hour."),

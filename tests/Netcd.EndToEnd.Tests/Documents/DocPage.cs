@@ -6,7 +6,7 @@ namespace Netcd.EndToEnd.Tests.Documents;
 /// <summary>A page of the manual and the commands it tells readers to paste: its <c>sh</c> blocks and its command tables.</summary>
 /// <remarks>
 /// <c>sh server</c> blocks modify the machine, so the tests in <c>Installing/</c> run them. <c>eng/kubernetes.sh</c> runs the
-/// <c>sh kubernetes</c> blocks, <c>eng/alerts/check.py</c> the <c>sh alert</c> blocks, and the package tests the <c>sh project</c> blocks.
+/// <c>sh kubernetes</c> blocks, <c>Alerts/</c> the <c>sh alert</c> blocks, and the package tests the <c>sh project</c> blocks.
 /// </remarks>
 internal sealed partial class DocPage(string name)
 {
@@ -51,6 +51,13 @@ internal sealed partial class DocPage(string name)
         .. ShellBlock().Matches(Text).Select(
             block => block.Groups["url"].Success ? $"curl {block.Groups["url"]} >/dev/null\n" : block.Groups[1].Value),
     ];
+
+    /// <summary>Returns the <c>sh alert</c> blocks of a section, or those between the title and the first section.</summary>
+    public IReadOnlyList<string> AlertBlocksOf(string heading)
+    {
+        var section = Text.TrimStart('#', ' ').Split("\n## ").Single(text => text.StartsWith($"{heading}\n", StringComparison.Ordinal));
+        return [.. AlertBlock().Matches(section).Select(block => block.Groups[1].Value)];
+    }
 
     /// <summary>Joins all blocks into one script, which prints a marker before each.</summary>
     public string ToScript()
@@ -97,6 +104,9 @@ internal sealed partial class DocPage(string name)
 
     [GeneratedRegex("^#+ ([^\n]+)\n(?:(?!^##).*\n)*?```sh kubernetes$", RegexOptions.Multiline)]
     private static partial Regex KubernetesBlock();
+
+    [GeneratedRegex("^```sh alert\n(.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]
+    private static partial Regex AlertBlock();
 
     [GeneratedRegex(@"^\| To do \| Command \|\n(\|.*\n)+", RegexOptions.Multiline)]
     private static partial Regex TableOfCommands();

@@ -15,7 +15,7 @@ public static class OwnNetwork
     /// <summary>Runs the calling test there, and returns its output. The namespaces and processes that it leaves end with it.</summary>
     public static async Task<string> RunAsync(Type tests, [CallerMemberName] string test = "")
     {
-        var result = await ChildProcess.RunAsync(
+        using var host = ChildProcess.Start(
             Installed.Find("unshare"),
             [
                 "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
@@ -24,9 +24,10 @@ public static class OwnNetwork
                 "--logger:console;verbosity=detailed",
             ],
             new Dictionary<string, string> { [Variable] = "1", ["DOTNET_CLI_UI_LANGUAGE"] = "en" });
+        await Poll.UntilAsync($"{test} ends", () => Task.FromResult(host.HasExited ? host : null), () => host.Output, 60 * Poll.Deadline);
 
-        Assert.True(result.Status == 0, result.Output + result.Errors);
-        Assert.Contains($"Passed {tests.FullName}.{test}", result.Output, StringComparison.Ordinal); // No match would succeed too.
-        return result.Output;
+        Assert.True(await host.WaitForExitAsync() == 0, host.Output + host.Errors);
+        Assert.Contains($"Passed {tests.FullName}.{test}", host.Output, StringComparison.Ordinal); // No match would succeed too.
+        return host.Output;
     }
 }

@@ -1,0 +1,91 @@
+using System.Runtime.CompilerServices;
+using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Disks;
+using Xunit.Abstractions;
+
+namespace Netcd.EndToEnd.Tests.Alerts;
+
+[Trait("Runs", "Release")]
+public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(output), IDisposable
+{
+    private readonly MountedDisk _store = new(megabytes: 64);
+
+    private string SharedBackup => $"--backup-url={Cluster.Folder}/backup";
+
+    [Fact]
+    public async Task NetcdBackupBehind()
+    {
+        await StartAndFillStoreAsync();
+        Repeat(1, () => Member.TryPutAsync());
+        await ConfirmWithDoctorAsync(@"lag_seconds \d\d", "(?i)no space left");
+        await FixAsync(_store.Free, RunFixesAsync);
+    }
+
+    [Fact]
+    public async Task NetcdBackupGap()
+    {
+        Create(SmallHeaps);
+        await StartAndFillStoreAsync();
+        for (var puts = 0; puts < 150; puts++)
+        {
+            await Member.TryPutAsync(LargeValue);
+        }
+
+        _store.Free();
+        await ConfirmAsync("lacks the moments between");
+        await FixAsync(RunFixesAsync);
+    }
+
+    /// <summary>The only member that has the key is down.</summary>
+    [Fact]
+    public async Task NetcdBackupWithoutWriter()
+    {
+        await File.WriteAllTextAsync($"{Cluster.Folder}/key", new string('a', 64));
+        var key = $"--backup-key-file={Cluster.Folder}/key";
+        var writer = Members[2].AddFlags(key);
+        await StartAsync([SharedBackup]);
+        await Cluster.MoveLeaderAsync(Member);
+        await writer.WaitForMetricAsync("netcd_backup_is_writer");
+        await writer.StopAsync();
+        await ConfirmWithDoctorAsync("netcd_backup_is_writer 0", "has_leader 1");
+        await FixAsync(() => Members.Reverse().RestartWithAsync(SharedBackup, key));
+    }
+
+    /// <summary>Its endpoint is a member, and no S3 server.</summary>
+    [Fact]
+    public async Task NetcdBackupUnreachable()
+    {
+        Member.Options = Member.Options with { Environment = Backup.SeaweedFs.VariablesFor(Members[1].Options.ClientUrl) };
+        await StartWithOwnBackupAsync("s3://backup");
+        await ConfirmWithDoctorAsync("cannot use its --backup-url");
+        await FixAsync(() => Member.RestartWithAsync(SharedBackup, "--avoid-leadership"));
+    }
+
+    [Fact]
+    public async Task NetcdBackupApart()
+    {
+        await StartWithOwnBackupAsync($"{Cluster.Folder}/own");
+        await ConfirmWithDoctorAsync("is_apart 1");
+        await FixAsync(() => Member.RestartWithAsync(SharedBackup, "--avoid-leadership"));
+    }
+
+    public void Dispose() => _store.Dispose();
+
+    private async Task StartAndFillStoreAsync([CallerMemberName] string alert = "")
+    {
+        Variables["BACKUP"] = _store.Child("backup");
+        await StartAsync([$"--backup-url={_store.Child("backup")}"], alert);
+        await Cluster.MoveLeaderAsync(Member);
+        await Member.WaitForMetricAsync("netcd_backup_last_write_age_seconds");
+        _store.Fill();
+    }
+
+    /// <summary>The first member follows, and has another URL than the others.</summary>
+    private Task StartWithOwnBackupAsync(string url, [CallerMemberName] string alert = "")
+    {
+        Member.AddFlags($"--backup-url={url}", "--avoid-leadership");
+        Members[1].AddFlags(SharedBackup);
+        Members[2].AddFlags(SharedBackup);
+        return StartAsync(alert: alert);
+    }
+}

@@ -13,6 +13,7 @@ public static class Faketime
         ["LD_PRELOAD"] = Library(),
         ["FAKETIME"] = string.Create(CultureInfo.InvariantCulture, $"{difference.TotalSeconds:+0;-0}"),
         ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
+        ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0", // With it, every timed wait of .NET ends at once.
     };
 
     private static string Library() =>

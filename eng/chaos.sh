@@ -2,10 +2,10 @@
 # Plays faults of all kinds against a cluster of real processes under load and checks what its clients were told:
 #   eng/chaos.sh [--seed N] [--members 3|5] [--etcds 0..N] [--etcd FOLDER] [--seconds N]
 # Default: a new seed, three members, all netcd, 900 seconds. The seed decides the faults; a failure prints the command again.
-# With an odd seed, v3 authentication is on and the etcds are 3.5. With an even one they are 3.4.
+# With an odd seed the etcds are 3.5, and with an even one 3.4. Beside etcds, the seeds 2, 6, 10 and so on have no users.
 # --etcd names the folder of any other release. From 3.6 on there are no v2 clients, and the members' files are checked.
 # NETCD_PROGRAM names another netcd than the one that is built here, such as the file that is installed.
-# As root it also fills, slows and stalls disks. What the members log is kept in the directory that NETCD_E2E_LOGS names, if it is set.
+# As root it also fills disks and cuts the power. What the members log is kept in the directory that NETCD_E2E_LOGS names, if it is set.
 set -eu
 
 usage() {

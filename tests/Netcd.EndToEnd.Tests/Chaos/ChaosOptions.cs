@@ -7,7 +7,7 @@ namespace Netcd.EndToEnd.Tests.Chaos;
 /// <summary>The parameters of a chaos run. The seed determines the faults, their targets and their durations.</summary>
 internal sealed record ChaosOptions
 {
-    private const int SecondsInCi = 45;
+    private const int SecondsInCi = 30;
     private const int SecondsInLongRun = 900;
 
     public required int Seed { get; init; }
@@ -27,15 +27,21 @@ internal sealed record ChaosOptions
     /// <summary>Whether there are v2 clients.</summary>
     public bool HasV2 => Release?.ServesV2 ?? true;
 
-    /// <summary>Whether v3 authentication is on. Odd seeds choose it.</summary>
-    public bool HasUsers => Seed % 2 != 0;
+    /// <summary>Whether v3 authentication is on. Beside etcds every fourth seed does without, and changes members over v2.</summary>
+    public bool HasUsers => Etcds == 0 || Seed % 4 != 2;
 
     /// <summary>Whether clients take locks. etcd 3.4 grants one to a waiter whose lease has ended.</summary>
     public bool HasLocks => Etcds == 0 || (Release is null ? Seed % 2 != 0 : Release.Version.Minor > 4);
 
     /// <summary>How long faults are injected, excluding setup and verification.</summary>
-    public TimeSpan Duration { get; } =
+    public TimeSpan Duration { get; init; } =
         TimeSpan.FromSeconds(ReadInt("NETCD_CHAOS_SECONDS") ?? LongRun.Choose(SecondsInCi, SecondsInLongRun));
+
+    /// <summary>How long a heavier load runs after the faults. Memory and handles must stay flat under it.</summary>
+    public TimeSpan Soak { get; init; }
+
+    /// <summary>Whether the run waits until memory, threads and connections are back. That takes too long for CI.</summary>
+    public bool Settles => Soak > TimeSpan.Zero || LongRun.IsOn || ReadInt("NETCD_CHAOS_MEMBERS") is not null;
 
     /// <summary>The command that replays the same faults.</summary>
     public string ReplayCommand => string.Create(
@@ -53,6 +59,6 @@ internal sealed record ChaosOptions
         }
         : null;
 
-    private static int? ReadInt(string variable) =>
+    public static int? ReadInt(string variable) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -3,9 +3,7 @@ using Netcd.Disk.Files;
 using Netcd.EndToEnd.Tests.Chaos.Faults;
 using Netcd.EndToEnd.Tests.Chaos.Load;
 using Netcd.EndToEnd.Tests.Chaos.Restores;
-using Netcd.EndToEnd.Tests.Cluster.Mixed;
 using Netcd.TestKit.Clusters;
-using Netcd.TestKit.Disks;
 using Netcd.TestKit.HandOver;
 using Netcd.TestKit.Histories;
 using Netcd.TestKit.Processes;
@@ -17,7 +15,6 @@ namespace Netcd.EndToEnd.Tests.Chaos;
 internal sealed class ChaosRun : IAsyncDisposable
 {
     private const int MaxReportedFaults = 25;
-    private const int SnapshotCount = 500;
 
     /// <summary>How long the cluster may take to recover after faults end. Generous, because the machine is shared.</summary>
     private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(2);
@@ -30,12 +27,14 @@ internal sealed class ChaosRun : IAsyncDisposable
     private readonly ChaosOptions _options;
     private readonly Action<string> _report;
     private readonly ProcessCluster _cluster;
+    private readonly ResourceLevels _levels;
     private readonly ChaosLoad _load;
     private readonly RestoredCopies _copies;
     private readonly HandOverChecker? _handOver;
     private readonly Random _random;
     private readonly SortedDictionary<string, int> _faultCounts = new(StringComparer.Ordinal);
     private readonly List<string> _faultLog = [];
+    private readonly Stopwatch _sinceLoad = new();
     private int _etcdExits;
     private int _faultsUnderNetcd;
 
@@ -43,37 +42,45 @@ internal sealed class ChaosRun : IAsyncDisposable
     {
         (_options, _report, _cluster) = (options, report, cluster);
         _random = new Random(options.Seed);
+        _levels = new ResourceLevels(cluster, report);
         _load = new ChaosLoad(cluster, options);
         var etcd = options.Etcds > 0 ? options.Etcd : TestServers.Etcd; // netcds alone stay at cluster version 3.4.
         _copies = new RestoredCopies(etcd, _load.ObservedIndexes.HighestOf);
         _handOver = options.Release is { ServesV2: false } release ? new HandOverChecker(release.Version.Minor) : null;
     }
 
-    /// <summary>Starts a cluster and its load. The first members are the etcds.</summary>
-    public static async Task<ChaosRun> StartAsync(ChaosOptions options, Action<string> report)
+    public static async Task RunAsync(ChaosOptions options, Action<string> report)
     {
-        var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions
+        report(options.ReplayCommand);
+        await using var run = new ChaosRun(options, report, await ProductionShape.StartAsync(options));
+        try
         {
-            Programs =
-                [.. Enumerable.Range(start: 0, options.Members).Select(index => index < options.Etcds ? options.Etcd : TestServers.Netcd)],
-            HasCuttableLinks = true,
-            SnapshotCount = SnapshotCount,
-            FaultyCalls = DiskCalls.Syncs,
-            MountDisk = static program => Environment.IsPrivilegedProcess && !program.IsEtcd ? new MountedDisk(megabytes: 96) : null,
-            UsesV2 = options.HasV2,
-            HasUsers = options.HasUsers,
-            ExtraFlags = !options.HasUsers ? [] : options.HasV2 ? ["--enable-v2", "--bcrypt-cost=4"] : ["--bcrypt-cost=4"],
-        });
-        if (options.HasUsers)
-        {
-            await (await cluster.Members[0].AsAsync("root")).CallAsync("auth/role/grant", V3Gateway.Permission("app", "/", "0"));
-        }
+            await run.InjectFaultsAsync();
+            if (options.Soak > TimeSpan.Zero)
+            {
+                var flat = run._levels.AssertFlatAsync(options.Soak);
+                report($"soak: {await SoakLoad.RunAsync(run._cluster, until: flat)} requests in {options.Soak.TotalSeconds} s");
+                await flat;
+            }
 
-        return new ChaosRun(options, report, cluster);
+            await run.VerifyHistoryAsync();
+            await run.VerifyMembersAsync();
+        }
+        catch (Exception failure) when (failure is not ChaosException)
+        {
+            throw run.Failure(failure.Message, failure);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _load.DisposeAsync();
+        await _cluster.DisposeAsync();
+        _copies.Dispose();
     }
 
     /// <summary>Injects faults in sequence, one or two at a time. After each, the cluster must make progress.</summary>
-    public async Task InjectFaultsAsync()
+    private async Task InjectFaultsAsync()
     {
         var source = new ChaosFaultGenerator(_cluster, _copies, _random, RecoveryTimeout)
         {
@@ -81,52 +88,30 @@ internal sealed class ChaosRun : IAsyncDisposable
             HandOver = _handOver,
         };
         var clock = Stopwatch.StartNew();
-        try
+        while (clock.Elapsed < _options.Duration)
         {
-            while (clock.Elapsed < _options.Duration)
-            {
-                await AlternateLeadershipAsync();
-                await InjectNextAsync(source);
-                ThrowIfLoadFaulted();
-            }
+            await AlternateLeadershipAsync();
+            await InjectNextAsync(source);
+            ThrowIfLoadFaulted();
+        }
 
-            await WaitUntilAllHealthyAsync();
-        }
-        catch (Exception failure) when (failure is not ChaosException)
-        {
-            throw Failure(failure.Message, failure);
-        }
+        await WaitUntilAllHealthyAsync();
     }
 
     /// <summary>Stops the load and verifies everything that clients and watches observed.</summary>
-    public async Task VerifyAsync()
+    private async Task VerifyHistoryAsync()
     {
-        ObservedHistory v2History;
-        ObservedHistory v3History;
-        try
+        var index = await _load.StopAsync(RecoveryTimeout);
+        _sinceLoad.Start();
+        var v2History = new ObservedHistory
         {
-            var index = await _load.StopAsync(RecoveryTimeout);
-            var stored = _options.HasV2 ? await ReadEverywhereAsync(index) : new Dictionary<string, KeyState>();
-            v2History = new ObservedHistory
-            {
-                Operations = _load.History,
-                Watches = [.. _load.Watchers.SelectMany(watcher => watcher.ToWatches())],
-                Stored = stored,
-                Expiries = [.. _load.Expiries],
-                RestartCount = _load.Watchers.Sum(watcher => watcher.RestartCount),
-            };
-            v3History = await _load.V3.FinishAsync(RecoveryTimeout);
-            if (_handOver is not null)
-            {
-                await Task.WhenAll(_cluster.Members.Select(member => member.KillAsync()));
-                Assert.All(_cluster.Members, member => _handOver.Verify(new PhysicalFileSystem(), member.Options.DataDir));
-            }
-        }
-        catch (Exception failure) when (failure is not ChaosException)
-        {
-            throw Failure(failure.Message, failure);
-        }
-
+            Operations = _load.History,
+            Watches = [.. _load.Watchers.SelectMany(watcher => watcher.ToWatches())],
+            Stored = _options.HasV2 ? await ReadEverywhereAsync(index) : new Dictionary<string, KeyState>(),
+            Expiries = [.. _load.Expiries],
+            RestartCount = _load.Watchers.Sum(watcher => watcher.RestartCount),
+        };
+        var v3History = await _load.V3.FinishAsync(RecoveryTimeout);
         Report(v2History, v3History);
         WatchedEvent[] events = [.. v2History.Watches.SelectMany(watch => watch.Events), .. v2History.Written];
         Verdict[] verdicts =
@@ -147,11 +132,21 @@ internal sealed class ChaosRun : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Verifies what the run has left behind: the backup, the members' resources and their files.</summary>
+    private async Task VerifyMembersAsync()
     {
-        await _load.DisposeAsync();
-        await _cluster.DisposeAsync();
-        _copies.Dispose();
+        if (_options.Etcds < _options.Members)
+        {
+            await RestoredBackup.CompareAsync(_cluster, _options, _sinceLoad, RecoveryTimeout);
+            _report($"{_sinceLoad.Elapsed.TotalSeconds:F0} s after the load, the backup is verified and equals the cluster");
+            await (_options.Settles ? _levels.WaitUntilBackAsync(RecoveryTimeout) : Task.CompletedTask);
+        }
+
+        if (_handOver is not null)
+        {
+            await Task.WhenAll(_cluster.Members.Select(member => member.KillAsync()));
+            Assert.All(_cluster.Members, member => _handOver.Verify(new PhysicalFileSystem(), member.Options.DataDir));
+        }
     }
 
     /// <summary>Beside etcds, has a netcd lead before every other fault, and an etcd before the rest.</summary>
@@ -178,9 +173,9 @@ internal sealed class ChaosRun : IAsyncDisposable
         var duration = TimeSpan.FromMilliseconds(_random.Next(500, (int)MaxFaultDuration.TotalMilliseconds));
         var isNetworkFault = _random.Next(3) == 0;
         List<ChaosFault> faults = [isNetworkFault ? await source.NextNetworkFaultAsync() : await source.NextMemberFaultAsync()];
-        if (faults[0].Kind == ChaosFaultGenerator.Replacement)
+        if (faults[0].NeedsAllHealthy)
         {
-            await WaitUntilAllHealthyAsync(); // An operator would not change the membership while a member is down.
+            await WaitUntilAllHealthyAsync();
         }
 
         if (isDouble && !isNetworkFault)
@@ -279,7 +274,7 @@ internal sealed class ChaosRun : IAsyncDisposable
         var longestMs = acknowledged.Zip(acknowledged.Skip(1), (one, next) => next.ReturnedAt - one.ReturnedAt)
             .DefaultIfEmpty().Max() / 1000;
         _report($"faults: {_faultCounts.Values.Sum()} ({string.Join(", ", _faultCounts.Select(kind => $"{kind.Value} {kind.Key}"))})"
-            + (Environment.IsPrivilegedProcess ? "" : "; no disk was filled, for that takes root"));
+            + (Environment.IsPrivilegedProcess ? "" : "; no disk was filled and no power cut, for that takes root"));
         _report(_options.HasV2 ? $"{v2History}; at most {longestMs} ms without an acknowledged write" : "v2: no clients");
         _report($"v3: {v3History}; {_load.V3.Locks}; {_load.V3.OddCount} oddly encoded requests; users: {_options.HasUsers}");
         if (_options.Etcds > 0)
@@ -287,7 +282,8 @@ internal sealed class ChaosRun : IAsyncDisposable
             _report($"beside {_options.Etcd.Name}, a netcd led at {_faultsUnderNetcd} of {_faultLog.Count} steps");
         }
 
-        _report($"copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
+        var repairs = _cluster.Members.Sum(member => member.Log.AsSpan().Count(" whole again"));
+        _report($"repairs: {repairs}; copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
     }
 
     private void ThrowIfLoadFaulted()

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace Netcd.EndToEnd.Tests.Chaos;
 
 /// <summary>
-/// Verifies what clients observe while members are killed, paused, partitioned and replaced, disks fill up and clocks are skewed.
+/// Verifies what clients observe while members are killed, paused, partitioned and replaced, and disks and clocks fail.
 /// <c>eng/chaos.sh</c> runs this test with other parameters.
 /// </summary>
 public sealed class ChaosTests(ITestOutputHelper output)
@@ -35,12 +35,6 @@ public sealed class ChaosTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Runs), DisableDiscoveryEnumeration = true)]
-    public async Task The_client_history_is_consistent_under_faults(int seed, int members, int etcds)
-    {
-        var options = new ChaosOptions { Seed = seed, Members = members, Etcds = etcds };
-        output.WriteLine(options.ReplayCommand);
-        await using var run = await ChaosRun.StartAsync(options, output.WriteLine);
-        await run.InjectFaultsAsync();
-        await run.VerifyAsync();
-    }
+    public Task The_client_history_is_consistent_under_faults(int seed, int members, int etcds) =>
+        ChaosRun.RunAsync(new ChaosOptions { Seed = seed, Members = members, Etcds = etcds }, output.WriteLine);
 }

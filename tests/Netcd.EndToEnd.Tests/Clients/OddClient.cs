@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Text;
 using static Netcd.TestKit.Fuzzing.ProtoMutation;
 
@@ -9,14 +10,14 @@ namespace Netcd.EndToEnd.Tests.Clients;
 /// Sends valid gRPC writes in encodings that no generated client produces: fields that are empty, default, repeated, unknown, padded or
 /// out of order. Its keys are under <see cref="Prefix"/>.
 /// </summary>
-internal sealed class OddClient(Random random) : IDisposable
+internal sealed class OddClient(Random random, SslClientAuthenticationOptions? tls = null) : IDisposable
 {
     public const string Prefix = "/odd/";
 
     private const int KeyCount = 8;
     private const ulong FirstLease = 900;
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, SslOptions = tls ?? new() });
 
     /// <summary>Sends one random request for keys or leases, and returns its gRPC status.</summary>
     public Task<int> WriteAsync(string clientUrl, string? token, CancellationToken cancellationToken)

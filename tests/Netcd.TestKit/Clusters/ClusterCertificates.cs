@@ -31,7 +31,7 @@ public sealed class ClusterCertificates(string netcdctl, string folder)
     /// <summary>Runs <c>netcdctl cert</c> on the folder.</summary>
     public string Run(params string[] arguments) => ChildProcess.Succeed(netcdctl, ["cert", .. arguments, "--dir", folder]);
 
-    /// <summary>Gives members their files, with <c>init</c> or <c>add-member</c>, and lets the test call them as root.</summary>
+    /// <summary>Gives members their files, with <c>init</c> or <c>add-member</c>, and lets the test call netcds as root.</summary>
     internal void Issue(IReadOnlyList<ProcessMember> members, string initialCluster)
     {
         if (!File.Exists(SettingsOf(members[0].Name)))
@@ -43,7 +43,11 @@ public sealed class ClusterCertificates(string netcdctl, string folder)
 
         foreach (var member in members)
         {
-            member.Options = member.Options with { SettingsFile = SettingsOf(member.Name), ClientTls = TlsOf("root") };
+            // With users, etcd's JSON gateway refuses a certificate that has a common name. A server's has none.
+            var own = $"{folder}/members/{member.Name}/server";
+            var files = member.Program.IsEtcd ? ($"{own}.pem", $"{own}-key.pem") : FilesOf("root");
+            var tls = TestAuthority.ClientOptions(File.ReadAllText(ClientAuthorityFile), files);
+            member.Options = member.Options with { SettingsFile = SettingsOf(member.Name), ClientTls = tls };
         }
     }
 }

@@ -72,7 +72,10 @@ public sealed class MountedDisk : IDisposable
             }
         }
 
-        ChildProcess.Succeed(Installed.Find("umount"), MountPoint);
+        // A mount namespace of another test may keep the dead file system, and a mount of the same image would get that.
+        ChildProcess.Succeed(Installed.Find("umount"), "--lazy", MountPoint);
+        ChildProcess.Succeed(Installed.Find("cp"), "--sparse=always", Image, $"{Image}.new");
+        File.Move($"{Image}.new", Image, overwrite: true);
         Mount();
     }
 

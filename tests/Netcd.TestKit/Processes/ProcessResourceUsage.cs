@@ -8,11 +8,24 @@ namespace Netcd.TestKit.Processes;
 /// <param name="Handles">Open file descriptors.</param>
 public sealed record ProcessResourceUsage(long ResidentKiB, long PeakKiB, int Handles)
 {
+    /// <summary>Resident memory without mapped files, such as the program's code: RssAnon.</summary>
+    public long OwnKiB { get; init; }
+
+    public long Threads { get; init; }
+
+    /// <summary>Connections and listeners.</summary>
+    public int Sockets { get; init; }
+
     public static ProcessResourceUsage Of(int processId)
     {
         var lines = File.ReadAllLines($"/proc/{processId}/status");
-        return new ProcessResourceUsage(
-            Number(lines, "VmRSS:"), Number(lines, "VmHWM:"), Directory.EnumerateFileSystemEntries($"/proc/{processId}/fd").Count());
+        var handles = Directory.GetFileSystemEntries($"/proc/{processId}/fd");
+        return new ProcessResourceUsage(Number(lines, "VmRSS:"), Number(lines, "VmHWM:"), handles.Length)
+        {
+            OwnKiB = Number(lines, "RssAnon:"),
+            Threads = Number(lines, "Threads:"),
+            Sockets = handles.Count(static handle => $"{new FileInfo(handle).LinkTarget}".StartsWith("socket:", StringComparison.Ordinal)),
+        };
     }
 
     private static long Number(string[] lines, string name) =>

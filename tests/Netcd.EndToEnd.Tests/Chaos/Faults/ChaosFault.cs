@@ -5,4 +5,6 @@ namespace Netcd.EndToEnd.Tests.Chaos.Faults;
 /// <param name="Description">What happens, and to which members.</param>
 /// <param name="InjectAsync">Injects the fault.</param>
 /// <param name="HealAsync">Heals the fault, so that the cluster can recover on its own.</param>
-internal sealed record ChaosFault(string Kind, string Description, Func<Task> InjectAsync, Func<Task> HealAsync);
+/// <param name="NeedsAllHealthy">Whether the cluster survives it only if no other member is down.</param>
+internal sealed record ChaosFault(
+    string Kind, string Description, Func<Task> InjectAsync, Func<Task> HealAsync, bool NeedsAllHealthy = false);

@@ -13,13 +13,9 @@ namespace Netcd.EndToEnd.Tests.Chaos.Faults;
 internal sealed class ChaosFaultGenerator(
     ProcessCluster cluster, RestoredCopies copies, Random random, TimeSpan timeout)
 {
-    public const string Replacement = "member replaced";
-
     public const int MaxDelayMs = 400;
 
     private const int MaxClockOffsetSeconds = 3600;
-
-    private static readonly ServerProgram Netcd = TestServers.Netcd;
 
     /// <summary>Changes the members of a cluster over v3; null for v2.</summary>
     public SecuredMembership? Secured { get; init; }
@@ -30,15 +26,16 @@ internal sealed class ChaosFaultGenerator(
     /// <summary>Returns a process, disk or clock fault.</summary>
     public async Task<ChaosFault> NextMemberFaultAsync()
     {
-        var kind = random.Next(18);
+        var kind = random.Next(27);
         var victims = await ChooseVictimsAsync(random.Next(4));
         var offset = TimeSpan.FromSeconds(random.Next(-MaxClockOffsetSeconds, MaxClockOffsetSeconds));
+        var netcd = victims.FirstOrDefault(static victim => !victim.Program.IsEtcd);
         return kind switch
         {
             0 or 1 or 2 => Kill(victims),
             3 or 4 => Pause(victims),
-            5 or 6 when victims.FirstOrDefault(static member => member.Disk is not null) is { } victim => FillDisk(victim),
-            7 or 8 when victims.FirstOrDefault(victim => victim.Program == Netcd) is { } victim => SetClock(victim, offset),
+            5 or 6 when netcd?.Disk is not null => FillDisk(netcd),
+            7 or 8 when netcd is not null => SetClock(netcd, offset),
             9 => Replace(victims[0]),
             10 => Stop(victims),
             11 or 12 when HandOver is { } checker => KillAndCheck(victims, checker),
@@ -46,6 +43,8 @@ internal sealed class ChaosFaultGenerator(
             12 => RestoreKilled(victims),
             14 or 15 => SlowDown(victims, TimeSpan.FromMilliseconds(random.Next(2, MaxDelayMs)), kills: false),
             16 or 17 => SlowDown(victims, TimeSpan.FromMinutes(1), kills: kind == 17),
+            >= 18 and < 21 when victims[0].Disk is not null => CutPower(victims[0], kind - 18),
+            >= 21 when cluster.Netcds() is [var first, ..] => DamageFile(netcd ?? first, kind % 3, isStopped: kind >= 24),
             _ => Kill(victims[..1]),
         };
     }
@@ -77,7 +76,7 @@ internal sealed class ChaosFaultGenerator(
         random.Shuffle(members);
         if (breadth == 3)
         {
-            return [.. members.Take((members.Length / 2) + random.Next(1 + (members.Length / 2)))];
+            return [.. members.Take((members.Length / 2) + random.Next(2 + (members.Length / 2)))];
         }
 
         return targetsLeader && await TryFindLeaderAsync() is { } leader ? [leader] : [members[0]];
@@ -101,6 +100,42 @@ internal sealed class ChaosFaultGenerator(
         $"kill -9 of {Names(victims)}",
         () => Task.WhenAll(victims.Select(victim => victim.KillAsync())),
         () => RunSynchronously(() => victims.ForEach(victim => victim.Launch())));
+
+    /// <summary>Hits one member, a majority or all, for a breadth of 0, 1 or 2.</summary>
+    private ChaosFault CutPower(ProcessMember first, int breadth)
+    {
+        List<ProcessMember> victims =
+            [.. cluster.Members.OrderBy(member => member != first).Take(1 + (breadth * (cluster.Members.Count / 2)))];
+        return Kill(victims) with
+        {
+            Kind = $"power cut of {victims.Count}",
+            Description = $"power cut of {Names(victims)}",
+            InjectAsync = () => ProcessCluster.CutPowerAsync(victims),
+        };
+    }
+
+    private ChaosFault DamageFile(ProcessMember victim, int file, bool isStopped)
+    {
+        var pattern = file == 0 && cluster.Netcds().Count > 1 ? "db" : file == 1 ? "*.snap" : "*.wal"; // Only a netcd can mend a db.
+        var (kill, places) = (Kill(isStopped ? [victim] : []), new Random(random.Next()));
+        return new ChaosFault(
+            $"damage to {pattern}",
+            $"damage to {pattern} of {(isStopped ? "stopped" : "running")} {victim.Name}",
+            async () =>
+            {
+                await kill.InjectAsync();
+                for (var flips = pattern == "db" ? 6 : 1; flips > 0; flips--) // Most pages of a small db are free.
+                {
+                    Damage.Flip(victim, pattern, places);
+                }
+            },
+            async () =>
+            {
+                await kill.HealAsync();
+                await Damage.WaitUntilRepairedAsync(victim, timeout);
+            },
+            NeedsAllHealthy: true);
+    }
 
     private static ChaosFault KillAndCheck(List<ProcessMember> victims, HandOverChecker checker)
     {
@@ -182,7 +217,7 @@ internal sealed class ChaosFaultGenerator(
 
     // Removes the member, wipes its data, and adds it again with the same name and address.
     private ChaosFault Replace(ProcessMember victim) => new(
-        Replacement,
+        "member replaced",
         $"{victim.Name} removed, wiped and added again",
         async () =>
         {
@@ -193,7 +228,8 @@ internal sealed class ChaosFaultGenerator(
         {
             await (Secured?.AddAgainAsync(victim) ?? cluster.AddAgainAsync(victim, timeout));
             await WaitUntilJoinedAsync(victim);
-        });
+        },
+        NeedsAllHealthy: true);
 
     // Until it has its own data, a joining member needs its peers at each start and exits if it cannot reach them, so restart it as
     // needed.

@@ -85,6 +85,11 @@ internal sealed class ChaosLoad : IAsyncDisposable
     /// <summary>Stops the clients and makes one final write, which every watch must see. Returns its v2 index, if any.</summary>
     public async Task<ulong> StopAsync(TimeSpan deadline)
     {
+        await Poll.UntilAsync(
+            "an odd request and a lock have succeeded",
+            () => Task.FromResult(V3.HasEachSucceeded || IsFaulted ? "yes" : null),
+            _cluster.LogTails,
+            deadline);
         await _stopWorking.CancelAsync();
         await _working;
         var last = _clients.Length == 0
@@ -102,6 +107,8 @@ internal sealed class ChaosLoad : IAsyncDisposable
         await V3.WriteFinalAsync(() => IsFaulted, deadline);
         await _stopWatching.CancelAsync();
         await _watching;
+        Array.ForEach(_clients, client => client.Dispose());
+        V3.Dispose();
         return last;
     }
 

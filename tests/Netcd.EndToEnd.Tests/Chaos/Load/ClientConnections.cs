@@ -9,7 +9,7 @@ internal sealed class ClientConnections(ProcessCluster cluster, Random random) :
     /// <summary>How long to wait for a response before moving on to another member.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly Dictionary<ProcessMember, RawConnection> _connections = [];
+    private readonly Dictionary<ProcessMember, Task<RawConnection>> _connections = [];
 
     /// <summary>Picks a random member: usually a reachable one, sometimes any.</summary>
     public ProcessMember Choose()
@@ -25,33 +25,36 @@ internal sealed class ClientConnections(ProcessCluster cluster, Random random) :
         var isSent = false;
         try
         {
-            if (!_connections.TryGetValue(member, out var connection))
+            if (!_connections.TryGetValue(member, out var opening))
             {
-                _connections[member] = connection = await RawConnection.OpenAsync(member.Options.Address, member.Options.ClientPort);
+                _connections[member] = opening = member.Running.ConnectAsync();
             }
 
+            var connection = await opening.WaitAsync(RequestTimeout); // A paused member does not finish the handshake.
             isSent = true;
             using var timeout = new CancellationTokenSource(RequestTimeout);
             await using var abandon = timeout.Token.Register(connection.Dispose);
             return (isSent, await connection.ExchangeAsync(request));
         }
-        catch (Exception failure) when (failure is IOException or ObjectDisposedException)
+        catch (Exception failure) when (failure is IOException or ObjectDisposedException || (isSent && failure is TimeoutException))
         {
             // The member is down or stopping, or the request timed out.
             if (_connections.Remove(member, out var broken))
             {
-                broken.Dispose();
+                Close(broken);
             }
 
             return (isSent, null);
         }
-    }
-
-    public void Dispose()
-    {
-        foreach (var connection in _connections.Values)
+        catch (TimeoutException)
         {
-            connection.Dispose();
+            return (isSent, null); // The next request waits for the same handshake. New ones would swamp a busy member.
         }
     }
+
+    public void Dispose() => _connections.Values.ToList().ForEach(Close);
+
+    private static void Close(Task<RawConnection> opening) => _ = opening.ContinueWith(
+        static opened => opened.Result.Dispose(), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion,
+        TaskScheduler.Default);
 }

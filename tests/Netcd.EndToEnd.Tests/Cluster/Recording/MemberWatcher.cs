@@ -63,7 +63,7 @@ internal sealed class MemberWatcher(ProcessMember member, string directory)
     {
         try
         {
-            return await RawConnection.OpenAsync(member.Options.Address, member.Options.ClientPort);
+            return await member.Running.ConnectAsync();
         }
         catch (IOException)
         {

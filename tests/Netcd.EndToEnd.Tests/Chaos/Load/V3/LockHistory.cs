@@ -8,6 +8,8 @@ internal sealed class LockHistory
 {
     private readonly ConcurrentQueue<Hold> _holds = [];
 
+    public bool IsEmpty => _holds.IsEmpty;
+
     public void Add(Hold hold) => _holds.Enqueue(hold);
 
     public Verdict Check()

@@ -11,12 +11,12 @@ internal sealed class OddChaosClient(ProcessCluster cluster, ChaosLogin root, in
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>How many requests succeeded. Complete only after <see cref="RunAsync"/> has returned.</summary>
+    /// <summary>How many requests succeeded.</summary>
     public int AcceptedCount { get; private set; }
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var client = new OddClient(new Random(seed));
+        using var client = new OddClient(new Random(seed), cluster.Members[0].Options.ClientTls);
         using var connections = new ClientConnections(cluster, new Random(seed));
         using var pace = new PeriodicTimer(Interval);
         for (var count = 1; !stop.IsCancellationRequested; count++)

@@ -28,6 +28,8 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, ChaosOptions options, 
     /// <summary>How many oddly encoded requests were accepted.</summary>
     public int OddCount => _odd?.AcceptedCount ?? 0;
 
+    public bool HasEachSucceeded => OddCount > 0 && !(options.HasLocks && Locks.IsEmpty);
+
     public Task RunAsync(TimeSpan interval, CancellationToken stop)
     {
         var seed = options.Seed;
@@ -82,8 +84,8 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, ChaosOptions options, 
         var responses = await Poll.UntilAsync("all members are at one revision", TryReadEverywhereAsync, cluster.LogTails, deadline);
         var revision = V3Json.RevisionOf(responses[0]);
         Assert.All(responses, response => Assert.Equal($"{responses[0]["kvs"]?.ToJsonString()}", $"{response["kvs"]?.ToJsonString()}"));
-        await AssertHashesAsync(revision);
-        Assert.NotEqual(0, OddCount);
+        var hashes = await Poll.UntilAsync("all have compacted alike", () => TryHashAsync(revision), cluster.LogTails, deadline);
+        Assert.Single(hashes.Distinct());
         return new ObservedHistory
         {
             Operations = [.. _history.ToHistory().Select(_leases.WithLeaseTtl)],
@@ -130,17 +132,20 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, ChaosOptions options, 
         return found.Length == responses.Length && found.Select(V3Json.RevisionOf).Distinct().Count() == 1 ? found : null;
     }
 
-    private async Task AssertHashesAsync(ulong revision)
+    private async Task<string[]?> TryHashAsync(ulong revision)
     {
+        var (certificate, key) = cluster.Certificates!.FilesOf("root");
         var result = await ChildProcess.RunAsync(
             Installed.Find("etcdctl"),
-            ["--endpoints", string.Join(',', cluster.Members.Select(member => member.Options.ClientUrl)), "endpoint",
-                "hashkv", "--rev", $"{revision}", "-w", "json", .. options.HasUsers ? ["--user", "root:root"] : (string[])[]],
+            ["--endpoints", string.Join(',', cluster.Members.Select(member => member.Options.ClientUrl)), "endpoint", "hashkv",
+                "--rev", $"{revision}", "-w", "json", "--cacert", cluster.Certificates.ClientAuthorityFile, "--cert", certificate,
+                "--key", key, "--dial-timeout=2m", "--command-timeout=2m"],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
         Assert.True(result.Status == 0, result.Output + result.Errors);
-        var hashes = JsonNode.Parse(result.Output)!.AsArray(); // Not null, because the command succeeded.
-        Assert.Equal(cluster.Members.Count, hashes.Count);
-        Assert.Single(hashes.Select(hash => $"{hash?["HashKV"]?["hash"]} compacted at {hash?["HashKV"]?["compact_revision"]}").Distinct());
+        JsonNode?[] hashes = [.. JsonNode.Parse(result.Output)!.AsArray().Select(hash => hash?["HashKV"])];
+        Assert.Equal(cluster.Members.Count, hashes.Length);
+        var isAlike = hashes.DistinctBy(hash => $"{hash?["compact_revision"]}").Count() == 1;
+        return isAlike ? [.. hashes.Select(hash => $"{hash?["hash"]}")] : null;
     }
 
     private async Task<JsonNode?> TryCallAsync(ProcessMember member, RawRequest request)

@@ -12,7 +12,7 @@ namespace Netcd.EndToEnd.Tests.Chaos.Load.V3;
 /// </summary>
 internal sealed class V3ChaosWatcher(ProcessMember member, ChaosLogin login)
 {
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly List<(ulong From, List<WatchedEvent> Events)> _segments = [(From: 1, [])];
     private readonly List<(string Key, string? Value, long Timestamp)> _expiries = [];
@@ -38,7 +38,7 @@ internal sealed class V3ChaosWatcher(ProcessMember member, ChaosLogin login)
         {
             try
             {
-                using var connection = await RawConnection.OpenAsync(member.Options.Address, member.Options.ClientPort);
+                using var connection = await member.Running.ConnectAsync();
                 await using var registration = stop.Register(connection.Dispose);
                 await FollowAsync(connection);
             }

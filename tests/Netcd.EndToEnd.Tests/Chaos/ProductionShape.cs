@@ -1,0 +1,59 @@
+using System.Globalization;
+using Netcd.EndToEnd.Tests.Cluster.Mixed;
+using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Disks;
+
+namespace Netcd.EndToEnd.Tests.Chaos;
+
+/// <summary>A cluster with all that production has, at once. An etcd takes the certificates, the users and the memory limit.</summary>
+internal static class ProductionShape
+{
+    private static readonly string[] Flags = ["--bcrypt-cost=4", "--auto-compaction-mode=periodic", "--auto-compaction-retention=1m"];
+    private static readonly string LimitsFile = Path.Combine(AppContext.BaseDirectory, "Chaos", "client-limits.txt");
+
+    /// <summary>Starts it. The first members are the etcds.</summary>
+    public static async Task<ProcessCluster> StartAsync(ChaosOptions options)
+    {
+        var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions
+        {
+            Programs = [.. Enumerable.Range(0, options.Members).Select(index => index < options.Etcds ? options.Etcd : TestServers.Netcd)],
+            CertificatesBy = TestServers.Netcdctl,
+            HasUsers = options.HasUsers,
+            BackupUrl = "backup",
+            Configure = member => member with
+            {
+                HeapMiB = 128,
+                NetcdFlags = [.. member.NetcdFlags, "--scrub-interval=1s", "--client-limits-file", LimitsFile],
+            },
+            ExtraFlags = options.HasV2 ? [.. Flags, "--enable-v2"] : Flags,
+            UsesV2 = options.HasV2,
+            SnapshotCount = 500,
+            HasCuttableLinks = true,
+            FaultyCalls = DiskCalls.Syncs,
+            MountDisk = static _ => Environment.IsPrivilegedProcess ? new MountedDisk(megabytes: 512, "ext4") : null,
+        });
+        if (options.HasUsers)
+        {
+            await (await cluster.Members[0].AsAsync("root")).CallAsync("auth/role/grant", V3Gateway.Permission("app", "/", "0"));
+        }
+
+        return cluster;
+    }
+
+    public static List<ProcessMember> Netcds(this ProcessCluster cluster) => [.. cluster.Members.Where(member => !member.Program.IsEtcd)];
+
+    /// <summary>Returns the metrics that have no labels; none if the member does not respond.</summary>
+    public static async Task<Dictionary<string, double>> ReadMetricsAsync(this ProcessMember member)
+    {
+        try
+        {
+            return (await member.GetAsync("/metrics")).Body.Split('\n').Select(line => line.Split(' '))
+                .Where(parts => parts.Length == 2 && parts[0].StartsWith("netcd_", StringComparison.Ordinal) && !parts[0].EndsWith('}'))
+                .ToDictionary(parts => parts[0], parts => double.Parse(parts[1], CultureInfo.InvariantCulture));
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException)
+        {
+            return [];
+        }
+    }
+}

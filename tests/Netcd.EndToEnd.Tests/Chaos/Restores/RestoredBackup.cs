@@ -1,0 +1,71 @@
+using System.Diagnostics;
+using Netcd.EndToEnd.Tests.Chaos.Load.V3;
+using Netcd.EndToEnd.Tests.Clients;
+using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
+
+namespace Netcd.EndToEnd.Tests.Chaos.Restores;
+
+/// <summary>Verifies and restores the continuous backup of a cluster without clients, and compares the two.</summary>
+internal static class RestoredBackup
+{
+    public static async Task CompareAsync(ProcessCluster cluster, ChaosOptions options, Stopwatch sinceLoad, TimeSpan timeout)
+    {
+        var (netcds, flags) = (cluster.Netcds(), cluster.Backup!.Flags);
+        await Poll.UntilAsync(
+            "the backup has the clients' last write",
+            async () =>
+            {
+                await Task.Delay(250); // Each response costs a handshake and all metrics.
+                var since = sinceLoad.Elapsed.TotalSeconds;
+                return (await Task.WhenAll(netcds.Select(ProductionShape.ReadMetricsAsync))).FirstOrDefault(
+                    metrics => metrics.GetValueOrDefault("netcd_backup_is_writer") == 1 && metrics["netcd_backup_lag_seconds"] < since);
+            },
+            cluster.LogTails,
+            timeout);
+        ChildProcess.Succeed(TestServers.Netcdctl, ["archive", "verify", .. flags]);
+        var member = new ServerOptions { DataDir = $"{cluster.Folder}/restored/n1" };
+        ChildProcess.Succeed(
+            TestServers.Netcdctl,
+            ["restore", .. flags, "--output-dir", $"{cluster.Folder}/restored", "--initial-cluster", $"n1={member.PeerUrl}"]);
+        using var restored = await ServerProcess.StartAsync(TestServers.Netcd, member);
+        string[] differing = [];
+        await Poll.UntilAsync(
+            "the restored backup equals the cluster, once the last TTLs and leases have expired in both",
+            async () =>
+            {
+                var (expected, found) = (await ReadAsync(netcds[0].Running, options), await ReadAsync(restored, options));
+                differing = [.. expected.Except(found), .. found.Except(expected)];
+                return differing.Length == 0 && expected.All(text => text.StartsWith("200", StringComparison.Ordinal)) ? found : null;
+            },
+            () => string.Join('\n', differing),
+            timeout);
+    }
+
+    /// <summary>Returns the v2 and v3 keys with their indexes, and the users and roles. The login checks root's password.</summary>
+    private static async Task<List<string>> ReadAsync(ServerProcess server, ChaosOptions options)
+    {
+        var client = new V3GatewayClient(server.Options);
+        List<RawResponse> responses = options.HasV2 ? [await server.GetAsync("/v2/keys/?recursive=true&sorted=true")] : [];
+        if (options.HasUsers)
+        {
+            var login = await client.SendAsync("auth/authenticate", V3GatewayClient.Login("root", "root"));
+            client = client with { Token = V3Json.Parse(login.Body)["token"]?.GetValue<string>() };
+            responses.Add(await client.SendAsync("auth/user/get", """{"name":"app"}"""));
+            responses.Add(await client.SendAsync("auth/role/get", """{"role":"app"}"""));
+        }
+
+        foreach (var method in (string[])["kv/range", "auth/status", "auth/user/list", "auth/role/list"])
+        {
+            responses.Add(await client.SendAsync(method, method == "kv/range" ? $"{{{V3GatewayClient.AllKeys}}}" : "{}"));
+        }
+
+        return [.. responses.Select(static response =>
+        {
+            var json = V3Json.Parse(response.Body).AsObject();
+            json.Remove("header"); // A restore changes the IDs, and raises the revision.
+            return $"{response.Status} {json.ToJsonString()}";
+        })];
+    }
+}

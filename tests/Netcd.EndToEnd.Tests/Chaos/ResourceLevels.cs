@@ -7,7 +7,7 @@ namespace Netcd.EndToEnd.Tests.Chaos;
 internal sealed class ResourceLevels(ProcessCluster cluster, Action<string> report)
 {
     private const int Samples = 200;
-    private const int MarginKiB = 24 * 1024;
+    private const int MarginKiB = 40 * 1024; // netcd keeps 24 MiB of free heap. The rest is keys, history and young garbage.
     private const int MarginThreads = 4;
     private const int MarginSockets = 2;
 
@@ -39,11 +39,13 @@ internal sealed class ResourceLevels(ProcessCluster cluster, Action<string> repo
     /// <summary>After the load, waits until no member has more than any had at the start, but for the margins.</summary>
     public async Task WaitUntilBackAsync(TimeSpan timeout)
     {
-        await Poll.UntilAsync(
-            "memory, threads and connections are back",
-            () => Task.FromResult(Read(cluster).All(IsBack) ? "yes" : null),
-            Describe,
-            timeout);
+        for (var number = 0; number < _start.Length; number++) // One by one, since each member's garbage comes and goes.
+        {
+            await Poll.UntilAsync(
+                "memory, threads and connections are back", () => Task.FromResult(IsBack(Read(cluster)[number]) ? "yes" : null),
+                Describe, timeout);
+        }
+
         report(Describe());
     }
 

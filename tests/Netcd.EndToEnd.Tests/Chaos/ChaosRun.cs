@@ -282,8 +282,8 @@ internal sealed class ChaosRun : IAsyncDisposable
             _report($"beside {_options.Etcd.Name}, a netcd led at {_faultsUnderNetcd} of {_faultLog.Count} steps");
         }
 
-        var repairs = _cluster.Members.Sum(member => member.Log.AsSpan().Count(" whole again"));
-        _report($"repairs: {repairs}; copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
+        var damaged = _cluster.Members.Sum(member => member.Log.AsSpan().Count("found damage in"));
+        _report($"damage found: {damaged}; copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
     }
 
     private void ThrowIfLoadFaulted()

@@ -10,7 +10,7 @@ namespace Netcd.EndToEnd.Tests.Chaos;
 public sealed class ChaosTests(ITestOutputHelper output)
 {
     // Seed, member count, etcd count. CI always injects the same faults. The long run uses random seeds.
-    private static readonly (int Seed, int Members, int Etcds)[] InCi = [(1, 3, 0), (2, 3, 1)];
+    private static readonly (int Seed, int Members, int Etcds)[] InCi = [(399, 3, 0), (2, 3, 1)]; // 399: power cut, restore, damage.
 
     private static readonly (int Members, int Etcds)[] InLongRun = [(3, 0), (5, 0), (3, 1), (3, 2), (5, 2)];
 

@@ -73,9 +73,8 @@ public sealed class MountedDisk : IDisposable
         }
 
         // A mount namespace of another test may keep the dead file system, and a mount of the same image would get that.
-        ChildProcess.Succeed(Installed.Find("umount"), "--lazy", MountPoint);
-        ChildProcess.Succeed(Installed.Find("cp"), "--sparse=always", Image, $"{Image}.new");
-        File.Move($"{Image}.new", Image, overwrite: true);
+        const string Script = "umount --lazy \"$0\" && cp --sparse=always \"$1\" \"$1.new\" && mv \"$1.new\" \"$1\"";
+        ChildProcess.Succeed("/bin/sh", "-c", Script, MountPoint, Image);
         Mount();
     }
 

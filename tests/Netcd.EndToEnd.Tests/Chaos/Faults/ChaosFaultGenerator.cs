@@ -126,13 +126,13 @@ internal sealed class ChaosFaultGenerator(
                 await kill.InjectAsync();
                 for (var flips = pattern == "db" ? 6 : 1; flips > 0; flips--) // Most pages of a small db are free.
                 {
-                    Damage.Flip(victim, pattern, places);
+                    BitFlips.Flip(victim, pattern, places);
                 }
             },
             async () =>
             {
                 await kill.HealAsync();
-                await Damage.WaitUntilRepairedAsync(victim, timeout);
+                await BitFlips.WaitUntilRepairedAsync(victim, timeout);
             },
             NeedsAllHealthy: true);
     }

@@ -7,7 +7,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Chaos.Faults;
 
 /// <summary>Damages a netcd's files, and waits for it to repair them.</summary>
-internal static class Damage
+internal static class BitFlips
 {
     /// <summary>Flips a bit in a used byte of the newest file that fits the pattern, if there is one.</summary>
     public static void Flip(ProcessMember member, string pattern, Random random)

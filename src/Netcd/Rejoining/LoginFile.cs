@@ -23,9 +23,9 @@ internal sealed record LoginFile(string Credentials, string? Warning)
 
     /// <summary>What to do when a cluster refuses a login, or the lack of one.</summary>
     public static string AdviceFor(LoginFile? refused) => refused is null
-        ? "give --rejoin-login-file with name:password of a user with the role root, or its --client-cert-file and --client-key-file"
-        : "--rejoin-login-file has no valid name:password of a user with the role root"
-            + (refused.Warning is { } warning ? $"; {warning}" : "");
+        ? "(give --rejoin-login-file with name:password of a user with the role root), or its --client-cert-file and --client-key-file"
+        : "(--rejoin-login-file has no valid name:password of a user with the role root"
+            + (refused.Warning is { } warning ? $"; {warning})" : ")");
 
     /// <exception cref="TlsFileException">The file contains no credentials.</exception>
     public static LoginFile Read(string flag, string file)

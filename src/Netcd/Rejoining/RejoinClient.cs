@@ -52,7 +52,7 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
             if (!await ServesV2Async(failure, cancellationToken))
             {
                 throw new MemberStartException(V3RejoinClient.IsDenied(failure)
-                    ? $"--rejoin: {_url} refused the request: {failure.Message} ({LoginFile.AdviceFor(_login)})"
+                    ? $"--rejoin: {_url} refused the request: {failure.Message} {LoginFile.AdviceFor(_login)}"
                     : $"--rejoin: {_url} serves no v2 API, and v3 failed: {failure.Message}; is it a client URL? ({UrlAdvice})");
             }
 

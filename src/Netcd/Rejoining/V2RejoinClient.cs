@@ -149,7 +149,7 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
 
     private MemberStartException Unauthorized() =>
-        RejoinError("returned 401, because authentication is enabled", LoginFile.AdviceFor(_login));
+        new($"--rejoin: {_url} returned 401, because authentication is enabled {LoginFile.AdviceFor(_login)}");
 
     private async Task<string> DescribeErrorAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {

@@ -36,7 +36,7 @@ public sealed class SecureRejoinTests : IDisposable
         member.Options = member.Options with { Extra = [.. flags, "--rejoin", other.Options.SecureClientUrl] };
         await member.AssertExitsAsync(
             1,
-            "returned 401, because authentication is enabled (give --rejoin-login-file with name:password of a user with the role root,");
+            "returned 401, because authentication is enabled (give --rejoin-login-file with name:password of a user with the role root)");
 
         var login = _directory.Child("login");
         await File.WriteAllTextAsync(login, $"root:{Password}\n");

@@ -37,9 +37,8 @@ if [ "${1:-}" = --quick ]; then
     dotnet restore netcd.slnx --verbosity quiet
     compile dotnet build eng/tests.proj --configuration Release --no-restore --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
     step built
-    export NETCD_INPUTS_PERCENT=10 NETCD_ONLY_SDK=1
-    run_tests 0 -maxcpucount:3 -p:Quick=true \
-        --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&Takes!=Long&Runs!=Release&Needs!=etcd&Needs!=tools' "$@" || status=$?
+    export NETCD_INPUTS_PERCENT=10
+    run_tests 0 -maxcpucount:3 -p:Quick=true "$@" || status=$?
     step finished
     eng/sum-quick-results.sh "$results" || status=1
 else
@@ -60,7 +59,7 @@ else
     esac
     # Tests that only calculate take what processor time the others leave, from here to the end. A node of MSBuild that was there
     # before would not be nice.
-    MSBUILDDISABLENODEREUSE=1 NETCD_ONLY_SDK=1 run_tests 5 -maxcpucount:2 -p:Calculating=true --filter 'Runs!=Release' "$@" &
+    MSBUILDDISABLENODEREUSE=1 run_tests 5 -maxcpucount:2 -p:Calculating=true --filter 'Runs!=Release' "$@" &
     calculating=$!
     env --default-signal=INT eng/debian-root.sh &
     root=$!

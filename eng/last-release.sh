@@ -44,19 +44,13 @@ for values in replicas=3 fullnameOverride=store nameOverride=store "$everything"
     [ -z "$lost" ] || { printf 'last-release: with %s, the chart no longer renders:\n%s\n' "$values" "$lost"; status=1; }
 done
 
-filter="Runs!=Release${1:+&($1)}"
+programs=$(printf '|FullyQualifiedName~Netcd.%s.Tests.' "${projects[@]}")
+filter="Runs!=Release&(${programs:1})${1:+&($1)}"
 for name in "${corrected[@]}"; do
     filter+="&FullyQualifiedName!~$name"
 done
-{
-    echo '<Solution>'
-    for project in "${projects[@]}"; do
-        echo "  <Project Path=\"tests/Netcd.$project.Tests/Netcd.$project.Tests.csproj\" />"
-    done
-    echo '</Solution>'
-} >"$old/programs.slnx"
 dotnet build "$old/netcd.slnx" --configuration Release --verbosity quiet -p:RunAnalyzers=false
-env --default-signal=INT dotnet test "$old/programs.slnx" --configuration Release --no-build -maxcpucount:4 --filter "$filter" \
-    --logger trx --results-directory "$results" || status=1
+env --default-signal=INT dotnet test "$old/eng/tests.proj" --configuration Release --no-build -maxcpucount:4 -p:Calculating=false \
+    --filter "$filter" --logger trx --results-directory "$results" || status=1
 /usr/bin/python3 eng/sum-test-results.py "$results" || status=1
 exit "$status"

@@ -25,6 +25,7 @@ git archive "$release" | tar -xC "$old"
 mkdir "$old/artifacts"
 ln -s "$PWD"/artifacts/{etcd-3.5,debian-root} "$old/artifacts"
 cp -r artifacts/packages "$old/artifacts"
+"$old/eng/install-test-tools.sh"
 "$old/eng/azurite.sh"
 
 helm=$(command -v helm || echo artifacts/helm/bin/helm)

@@ -34,7 +34,6 @@ internal sealed class ChaosRun : IAsyncDisposable
     private readonly Random _random;
     private readonly SortedDictionary<string, int> _faultCounts = new(StringComparer.Ordinal);
     private readonly List<string> _faultLog = [];
-    private readonly Stopwatch _sinceLoad = new();
     private int _etcdExits;
     private int _faultsUnderNetcd;
 
@@ -52,7 +51,8 @@ internal sealed class ChaosRun : IAsyncDisposable
     public static async Task RunAsync(ChaosOptions options, Action<string> report)
     {
         report(options.ReplayCommand);
-        await using var run = new ChaosRun(options, report, await ProductionShape.StartAsync(options));
+        await using var cluster = await ProductionShape.StartAsync(options);
+        await using var run = new ChaosRun(options, report, cluster);
         try
         {
             await run.InjectFaultsAsync();
@@ -75,7 +75,6 @@ internal sealed class ChaosRun : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _load.DisposeAsync();
-        await _cluster.DisposeAsync();
         _copies.Dispose();
     }
 
@@ -102,7 +101,6 @@ internal sealed class ChaosRun : IAsyncDisposable
     private async Task VerifyHistoryAsync()
     {
         var index = await _load.StopAsync(RecoveryTimeout);
-        _sinceLoad.Start();
         var v2History = new ObservedHistory
         {
             Operations = _load.History,
@@ -137,8 +135,8 @@ internal sealed class ChaosRun : IAsyncDisposable
     {
         if (_options.Etcds < _options.Members)
         {
-            await RestoredBackup.CompareAsync(_cluster, _options, _sinceLoad, RecoveryTimeout);
-            _report($"{_sinceLoad.Elapsed.TotalSeconds:F0} s after the load, the backup is verified and equals the cluster");
+            var gaps = await RestoredBackup.CompareAsync(_cluster, _options, _load.V3.LastRevision, RecoveryTimeout);
+            _report($"the backup is verified and equals the cluster; gaps: {gaps}");
             await (_options.Settles ? _levels.WaitUntilBackAsync(RecoveryTimeout) : Task.CompletedTask);
         }
 
@@ -284,6 +282,7 @@ internal sealed class ChaosRun : IAsyncDisposable
 
         var damaged = _cluster.Members.Sum(member => member.Log.AsSpan().Count("found damage in"));
         _report($"damage found: {damaged}; copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
+        Assert.True(damaged > 0 || _faultCounts.GetValueOrDefault("damage to *.wal") < 3, "No member has noticed any damage.");
     }
 
     private void ThrowIfLoadFaulted()

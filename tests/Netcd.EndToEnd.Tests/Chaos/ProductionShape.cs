@@ -1,5 +1,4 @@
 using System.Globalization;
-using Netcd.EndToEnd.Tests.Cluster.Mixed;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
 
@@ -12,33 +11,25 @@ internal static class ProductionShape
     private static readonly string LimitsFile = Path.Combine(AppContext.BaseDirectory, "Chaos", "client-limits.txt");
 
     /// <summary>Starts it. The first members are the etcds.</summary>
-    public static async Task<ProcessCluster> StartAsync(ChaosOptions options)
+    public static Task<ProcessCluster> StartAsync(ChaosOptions options) => ProcessCluster.StartAsync(new ProcessClusterOptions
     {
-        var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions
+        Programs = [.. Enumerable.Range(0, options.Members).Select(index => index < options.Etcds ? options.Etcd : TestServers.Netcd)],
+        CertificatesBy = TestServers.Netcdctl,
+        HasUsers = options.HasUsers,
+        AppPrefixes = ["app/", "/"],
+        BackupUrl = "backup",
+        Configure = member => member with
         {
-            Programs = [.. Enumerable.Range(0, options.Members).Select(index => index < options.Etcds ? options.Etcd : TestServers.Netcd)],
-            CertificatesBy = TestServers.Netcdctl,
-            HasUsers = options.HasUsers,
-            BackupUrl = "backup",
-            Configure = member => member with
-            {
-                HeapMiB = 128,
-                NetcdFlags = [.. member.NetcdFlags, "--scrub-interval=1s", "--client-limits-file", LimitsFile],
-            },
-            ExtraFlags = options.HasV2 ? [.. Flags, "--enable-v2"] : Flags,
-            UsesV2 = options.HasV2,
-            SnapshotCount = 500,
-            HasCuttableLinks = true,
-            FaultyCalls = DiskCalls.Syncs,
-            MountDisk = static _ => Environment.IsPrivilegedProcess ? new MountedDisk(megabytes: 512, "ext4") : null,
-        });
-        if (options.HasUsers)
-        {
-            await (await cluster.Members[0].AsAsync("root")).CallAsync("auth/role/grant", V3Gateway.Permission("app", "/", "0"));
-        }
-
-        return cluster;
-    }
+            HeapMiB = 128,
+            NetcdFlags = ["--scrub-interval=1s", "--client-limits-file", LimitsFile],
+        },
+        ExtraFlags = options.HasV2 ? [.. Flags, "--enable-v2"] : Flags,
+        UsesV2 = options.HasV2,
+        SnapshotCount = 500,
+        HasCuttableLinks = true,
+        FaultyCalls = DiskCalls.Syncs,
+        MountDisk = static _ => Environment.IsPrivilegedProcess ? new MountedDisk(megabytes: 512, "ext4") : null,
+    });
 
     public static List<ProcessMember> Netcds(this ProcessCluster cluster) => [.. cluster.Members.Where(member => !member.Program.IsEtcd)];
 

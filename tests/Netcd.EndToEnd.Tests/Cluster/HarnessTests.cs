@@ -35,7 +35,9 @@ public sealed class HarnessTests
             CertificatesBy = TestServers.Netcdctl,
             HasCuttableLinks = true,
             FaultyCalls = DiskCalls.Syncs,
+            Configure = static member => member with { ElectionMs = 4000 },
         });
+        await cluster.MoveLeaderAsync(cluster.Members[0]);
         var delay = TimeSpan.FromMilliseconds(100);
         cluster.Network!.Latency = delay;
         cluster.Members.ToList().ForEach(member => member.DiskFaults!.Delay(delay));

@@ -20,9 +20,7 @@ public sealed class ClusterNetwork(ProcessCluster cluster) : IDisposable
     /// <summary>Starts a relay for a member and returns the URL that its peers should use.</summary>
     internal string Connect(ProcessMember member)
     {
-        var relay = new TcpRelay(
-            member.Options.PeerPort,
-            (near, far) => FindDialer(near, far) is { } from ? (new Link(this, from, member), new Link(this, member, from)) : null);
+        var relay = new TcpRelay(member.Options.PeerPort, (near, far) => LinksBetween(FindDialer(near, far), member));
         lock (_gate)
         {
             _relays.Add(relay);
@@ -88,6 +86,10 @@ public sealed class ClusterNetwork(ProcessCluster cluster) : IDisposable
         var dialer = SocketOwner.Find(members.Select(member => member.ProcessId).OfType<int>(), sourcePort, targetPort);
         return dialer is null ? null : members.FirstOrDefault(member => member.ProcessId == dialer);
     }
+
+    /// <summary>A dialer that is no member gets only the latency of all links.</summary>
+    private (TcpRelay.ILink, TcpRelay.ILink) LinksBetween(ProcessMember? dialer, ProcessMember target) =>
+        (new Link(this, dialer ?? target, target), new Link(this, target, dialer ?? target));
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 

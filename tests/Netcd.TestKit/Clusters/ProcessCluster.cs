@@ -26,6 +26,8 @@ public sealed class ProcessCluster : IDisposable, IAsyncDisposable
     {
         _options = options;
         Network = options.HasCuttableLinks || options.Latency > TimeSpan.Zero ? new(this) { Latency = options.Latency } : null;
+        Assert.True(Network is null || options.Namespaces is null, "Relays cannot reach members in network namespaces.");
+        Assert.True(options.MountDisk is null || options.DataDirectoryOf is null, "The data would not be on the members' disks.");
         Certificates = options.CertificatesBy is { } netcdctl ? new ClusterCertificates(netcdctl, _directory.Child("certs")) : null;
         Backup = options.BackupUrl is { } url
             ? ClusterBackup.Create(url.Contains("://", StringComparison.Ordinal) ? url : _directory.Child(url), _directory.Child("key"))
@@ -120,7 +122,7 @@ public sealed class ProcessCluster : IDisposable, IAsyncDisposable
     {
         _members.ForEach(static member => member.Launch());
         await WaitUntilHealthyAsync(_options.StartDeadline);
-        await (_options.HasUsers ? _members[0].EnableAuthAsync() : Task.CompletedTask);
+        await (_options.HasUsers ? _members[0].EnableAuthAsync(_options.AppPrefixes) : Task.CompletedTask);
     }
 
     /// <summary>Waits until every member knows the client URLs of all.</summary>
@@ -229,8 +231,7 @@ public sealed class ProcessCluster : IDisposable, IAsyncDisposable
     {
         var name = $"n{++_lastNumber}";
         var calls = _options.FaultyCalls | (_options.SyncDelay > TimeSpan.Zero ? DiskCalls.Syncs : DiskCalls.None);
-        var faults = calls == DiskCalls.None ? null : new DiskFaults(_directory.Child($"{name}.rule"), calls);
-        faults?.Delay(_options.SyncDelay, calls & DiskCalls.Syncs);
+        var faults = calls == DiskCalls.None ? null : new DiskFaults(_directory.Child($"{name}.rule"), calls, _options.SyncDelay);
         var disk = _options.MountDisk?.Invoke(program);
         var options = _options.Configure(new ServerOptions
         {
@@ -245,8 +246,8 @@ public sealed class ProcessCluster : IDisposable, IAsyncDisposable
             SecureClientPort = _options.HasClientTls ? FreePorts.Take() : null,
             ClientTls = _options.ClientTls,
             Extra = _options.ExtraFlags,
-            NetcdFlags = Backup?.Flags ?? [],
         });
+        options = options with { NetcdFlags = [.. Backup?.Flags ?? [], .. options.NetcdFlags] };
         var member = new ProcessMember(program, options) { UsesV2 = _options.UsesV2, Disk = disk, DiskFaults = faults };
         if (Network is not null)
         {
@@ -266,9 +267,10 @@ public sealed class ProcessCluster : IDisposable, IAsyncDisposable
 
     public void Dispose()
     {
-        foreach (var member in _members.Concat(_removed))
+        List<ProcessMember> all = [.. _members, .. _removed];
+        all.ForEach(static member => member.Dispose());
+        foreach (var member in all)
         {
-            member.Dispose();
             member.Disk?.Dispose();
             if (LogDirectory is not null)
             {

@@ -46,6 +46,9 @@ public sealed record ProcessClusterOptions
     /// <summary>Whether v3 authentication is on, with <see cref="V3Gateway.EnableAuthAsync"/>.</summary>
     public bool HasUsers { get; init; }
 
+    /// <summary>The prefixes that the user <c>app</c> then owns; null: <c>app/</c>.</summary>
+    public IReadOnlyList<string>? AppPrefixes { get; init; }
+
     /// <summary>Where netcds keep an encrypted backup: a bucket, or a path in <see cref="ProcessCluster.Folder"/>. Null: nowhere.</summary>
     public string? BackupUrl { get; init; }
 

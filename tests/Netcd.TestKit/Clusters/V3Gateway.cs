@@ -39,23 +39,27 @@ public static class V3Gateway
     /// <summary>Adds a user with a new role.</summary>
     public static async Task AddUserAsync(this ServerProcess server, string name, string password, string role)
     {
-        await server.CallAsync("auth/user/add", $$"""{"name":"{{name}}","password":"{{password}}"}""");
-        await server.CallAsync("auth/role/add", $$"""{"name":"{{role}}"}""");
-        await server.CallAsync("auth/user/grant", $$"""{"user":"{{name}}","role":"{{role}}"}""");
+        await server.SetUpAsync("auth/user/add", $$"""{"name":"{{name}}","password":"{{password}}"}""");
+        await server.SetUpAsync("auth/role/add", $$"""{"name":"{{role}}"}""");
+        await server.SetUpAsync("auth/user/grant", $$"""{"user":"{{name}}","role":"{{role}}"}""");
     }
 
     /// <summary>Adds the user <c>root</c>, and enables authentication.</summary>
     public static async Task EnableRootAsync(this ServerProcess server, string password)
     {
         await server.AddUserAsync("root", password, role: "root");
-        await server.CallAsync("auth/enable", "{}");
+        await server.SetUpAsync("auth/enable", "{}");
     }
 
-    /// <summary>Adds the users <c>root</c> and <c>app</c>, whose passwords are their names. <c>app</c> owns <c>app/</c>.</summary>
-    public static async Task EnableAuthAsync(this ProcessMember member)
+    /// <summary>Adds <c>root</c> and <c>app</c>, with their names as passwords. <c>app</c> owns these prefixes, or <c>app/</c>.</summary>
+    public static async Task EnableAuthAsync(this ProcessMember member, IReadOnlyList<string>? prefixes = null)
     {
         await member.Running.AddUserAsync("app", password: "app", role: "app");
-        await member.CallAsync("auth/role/grant", Permission("app", "app/", "app0"));
+        foreach (var prefix in prefixes ?? ["app/"])
+        {
+            await member.Running.SetUpAsync("auth/role/grant", Permission("app", prefix, $"{prefix[..^1]}{(char)(prefix[^1] + 1)}"));
+        }
+
         await member.Running.EnableRootAsync(password: "root");
     }
 
@@ -84,4 +88,14 @@ public static class V3Gateway
     }
 
     public static ulong V3Id(this ProcessMember member) => ulong.Parse(member.Id, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+
+    /// <summary>Repeats a call that an election has taken with it. It may then be refused, because the first has taken effect.</summary>
+    private static async Task SetUpAsync(this ServerProcess server, string method, string json)
+    {
+        var attempts = 0;
+        var response = await Poll.UntilAsync(
+            method, async () => (await server.PostV3Async(method, json), ++attempts) is ({ Status: < 500 } done, _) ? done : null,
+            () => server.Log);
+        Assert.True(response.Status == 200 || attempts > 1, $"{method}: {response.Status} {response.Body}");
+    }
 }

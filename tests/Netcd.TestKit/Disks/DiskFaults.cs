@@ -10,10 +10,11 @@ public sealed class DiskFaults
 
     private readonly string _ruleFile;
     private readonly DiskCalls _intercepted;
+    private readonly TimeSpan _usualSyncDelay;
 
-    internal DiskFaults(string ruleFile, DiskCalls intercepted)
+    internal DiskFaults(string ruleFile, DiskCalls intercepted, TimeSpan usualSyncDelay)
     {
-        (_ruleFile, _intercepted) = (ruleFile, intercepted);
+        (_ruleFile, _intercepted, _usualSyncDelay) = (ruleFile, intercepted, usualSyncDelay);
         Heal();
     }
 
@@ -29,8 +30,8 @@ public sealed class DiskFaults
     /// <summary>Gives each call an I/O error.</summary>
     public void Fail(DiskCalls calls, string file = "") => SetRule(calls, TimeSpan.Zero, InputOutputError, file);
 
-    /// <summary>Ends the fault, also for the calls that wait.</summary>
-    public void Heal() => SetRule(DiskCalls.None, TimeSpan.Zero, error: 0, file: "");
+    /// <summary>Ends the fault, also for the calls that wait. Syncs have their usual delay again.</summary>
+    public void Heal() => Delay(_usualSyncDelay, _intercepted & DiskCalls.Syncs);
 
     private void SetRule(DiskCalls calls, TimeSpan delay, int error, string file)
     {

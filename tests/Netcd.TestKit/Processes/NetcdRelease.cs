@@ -11,7 +11,8 @@ public sealed record NetcdRelease(ServerProgram Server, string Netcdctl)
             for project in Netcd Netcd.Ctl; do dotnet build "src/$project" -c Release -v quiet -p:RunAnalyzers=false; done
             touch built
             """;
-        var folder = ServerProgram.InRepository($"artifacts/releases/{commit}");
+        var hash = ChildProcess.Succeed(Installed.Find("git"), "-C", ServerProgram.InRepository(""), "rev-parse", "--short=8", commit);
+        var folder = ServerProgram.InRepository($"artifacts/releases/{hash.Trim()}");
         ChildProcess.Succeed(Installed.Find("bash"), "-c", Script, "bash", ServerProgram.InRepository(""), commit, folder);
         return new NetcdRelease(
             new ServerProgram($"netcd {commit}", $"{folder}/src/Netcd/bin/Release/net10.0/netcd", Arguments: []),

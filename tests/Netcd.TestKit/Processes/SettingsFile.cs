@@ -27,6 +27,7 @@ public static class SettingsFile
         for (var i = 0; i < flags.Length; i++)
         {
             var parts = flags[i].TrimStart('-').Split('=', count: 2);
+            Assert.DoesNotMatch("^(peer-)?(cert-file|key-file|trusted-ca-file|client-cert-auth)$", parts[0]); // The file nests those.
             var hasNext = parts.Length == 1 && i + 1 < flags.Length && !flags[i + 1].StartsWith('-');
             Set(copy, parts[0], hasNext ? flags[++i] : parts.ElementAtOrDefault(1) ?? "true");
         }

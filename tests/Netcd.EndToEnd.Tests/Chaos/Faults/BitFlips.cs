@@ -9,12 +9,14 @@ namespace Netcd.EndToEnd.Tests.Chaos.Faults;
 /// <summary>Damages a netcd's files, and waits for it to repair them.</summary>
 internal static class BitFlips
 {
-    /// <summary>Flips a bit in a used byte of the newest file that fits the pattern, if there is one.</summary>
+    /// <summary>Flips a bit in a used byte of the newest file that fits the pattern. A young member may lack a snapshot.</summary>
     public static void Flip(ProcessMember member, string pattern, Random random)
     {
         const int ReadWrite = 0x80002; // O_RDWR | O_CLOEXEC. .NET's own open would wait for the member's lock.
         var path = Directory.GetFiles(member.Options.DataDir, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal);
-        if (Open(Encoding.UTF8.GetBytes($"{path.LastOrDefault()}\0"), ReadWrite) is >= 0 and var descriptor)
+        var descriptor = Open(Encoding.UTF8.GetBytes($"{path.LastOrDefault()}\0"), ReadWrite);
+        Assert.True(descriptor >= 0 || pattern == "*.snap", $"{member.Name} has no {pattern}.");
+        if (descriptor >= 0)
         {
             using var file = new SafeFileHandle(descriptor, ownsHandle: true);
             var bytes = new byte[RandomAccess.GetLength(file)];

@@ -20,7 +20,7 @@ internal static class SoakLoad
 
     private static async Task<int> WorkAsync(IReadOnlyList<ProcessMember> members, int seed, Task until)
     {
-        var (random, isV3, requests, failures) = (new Random(seed), seed >= Clients / 2, 0, new List<string>());
+        var (random, isV3, requests) = (new Random(seed), seed >= Clients / 2, 0);
         while (!until.IsCompleted)
         {
             var client = await members[random.Next(members.Count)].AsAsync("app");
@@ -32,12 +32,10 @@ internal static class SoakLoad
             {
                 var response = await connection.ExchangeAsync(
                     isV3 ? NextV3(random, seed, requests).WithHeader("Authorization", client.Token!) : NextV2(random));
-                failures.AddRange(response.Status is 200 or 201 or 404 or 412 ? [] : [$"{response.Status} {response.Body}"]);
+                Assert.True(response.Status is 200 or 201 or 404 or 412, $"{response.Status} {response.Body}");
             }
         }
 
-        // On a busy machine, a leader may change and take a request with it.
-        Assert.True(failures.Count <= requests / 1000, $"{failures.Count} of {requests} failed: {string.Join('\n', failures.Distinct())}");
         return requests;
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Netcd.EndToEnd.Tests.Chaos.Load.V3;
 using Netcd.EndToEnd.Tests.Clients;
 using Netcd.TestKit.Clusters;
@@ -10,21 +9,17 @@ namespace Netcd.EndToEnd.Tests.Chaos.Restores;
 /// <summary>Verifies and restores the continuous backup of a cluster without clients, and compares the two.</summary>
 internal static class RestoredBackup
 {
-    public static async Task CompareAsync(ProcessCluster cluster, ChaosOptions options, Stopwatch sinceLoad, TimeSpan timeout)
+    /// <summary>Waits until the backup has the revision of the clients' last write. Returns the number of gaps in it.</summary>
+    public static async Task<int> CompareAsync(ProcessCluster cluster, ChaosOptions options, ulong revision, TimeSpan timeout)
     {
-        var (netcds, flags) = (cluster.Netcds(), cluster.Backup!.Flags);
+        var (netcds, flags, variables) = (cluster.Netcds(), cluster.Backup!.Flags, new Dictionary<string, string>());
         await Poll.UntilAsync(
-            "the backup has the clients' last write",
-            async () =>
-            {
-                await Task.Delay(250); // Each response costs a handshake and all metrics.
-                var since = sinceLoad.Elapsed.TotalSeconds;
-                return (await Task.WhenAll(netcds.Select(ProductionShape.ReadMetricsAsync))).FirstOrDefault(
-                    metrics => metrics.GetValueOrDefault("netcd_backup_is_writer") == 1 && metrics["netcd_backup_lag_seconds"] < since);
-            },
+            $"the backup has revision {revision}",
+            async () => (await ChildProcess.RunAsync(TestServers.Netcdctl, ["-o", "json", "archive", "list", .. flags], variables))
+                .Output.Split('\n')[..^1].FirstOrDefault(span => V3Json.Number(V3Json.Parse(span)["to"]?["revision"]) >= revision),
             cluster.LogTails,
             timeout);
-        ChildProcess.Succeed(TestServers.Netcdctl, ["archive", "verify", .. flags]);
+        var gaps = ChildProcess.Succeed(TestServers.Netcdctl, ["archive", "verify", .. flags]).AsSpan().Count('\n') - 1;
         var member = new ServerOptions { DataDir = $"{cluster.Folder}/restored/n1" };
         ChildProcess.Succeed(
             TestServers.Netcdctl,
@@ -41,6 +36,7 @@ internal static class RestoredBackup
             },
             () => string.Join('\n', differing),
             timeout);
+        return gaps;
     }
 
     /// <summary>Returns the v2 and v3 keys with their indexes, and the users and roles. The login checks root's password.</summary>

@@ -80,9 +80,9 @@ internal sealed class MemberWatcher(ProcessMember member, string directory)
             {
                 var response = await connection.ExchangeAsync(
                     RawRequest.Get($"/v2/keys{directory}?wait=true&recursive=true&waitIndex={_lastIndex + 1}"));
-                if (response.Body.Length == 0)
+                if (response.Body.Length == 0 || response.Status == 503)
                 {
-                    return; // The member is stopping, or closed a watch that fell behind.
+                    return; // The member is stopping or has not caught up, or it closed a watch that fell behind.
                 }
 
                 if (response.Status == 200)

@@ -23,6 +23,9 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, ChaosOptions options, 
     private V3ChaosClient[] _clients = [];
     private OddChaosClient? _odd;
 
+    /// <summary>The revision that <see cref="FinishAsync"/> has found.</summary>
+    public ulong LastRevision { get; private set; }
+
     public LockHistory Locks { get; } = new();
 
     /// <summary>How many oddly encoded requests were accepted.</summary>
@@ -82,9 +85,9 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, ChaosOptions options, 
     public async Task<ObservedHistory> FinishAsync(TimeSpan deadline)
     {
         var responses = await Poll.UntilAsync("all members are at one revision", TryReadEverywhereAsync, cluster.LogTails, deadline);
-        var revision = V3Json.RevisionOf(responses[0]);
+        LastRevision = V3Json.RevisionOf(responses[0]);
         Assert.All(responses, response => Assert.Equal($"{responses[0]["kvs"]?.ToJsonString()}", $"{response["kvs"]?.ToJsonString()}"));
-        var hashes = await Poll.UntilAsync("all have compacted alike", () => TryHashAsync(revision), cluster.LogTails, deadline);
+        var hashes = await Poll.UntilAsync("all have compacted alike", TryHashAsync, cluster.LogTails, deadline);
         Assert.Single(hashes.Distinct());
         return new ObservedHistory
         {
@@ -132,19 +135,19 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, ChaosOptions options, 
         return found.Length == responses.Length && found.Select(V3Json.RevisionOf).Distinct().Count() == 1 ? found : null;
     }
 
-    private async Task<string[]?> TryHashAsync(ulong revision)
+    private async Task<string[]?> TryHashAsync()
     {
         var (certificate, key) = cluster.Certificates!.FilesOf("root");
         var result = await ChildProcess.RunAsync(
             Installed.Find("etcdctl"),
             ["--endpoints", string.Join(',', cluster.Members.Select(member => member.Options.ClientUrl)), "endpoint", "hashkv",
-                "--rev", $"{revision}", "-w", "json", "--cacert", cluster.Certificates.ClientAuthorityFile, "--cert", certificate,
+                "-w", "json", "--cacert", cluster.Certificates.ClientAuthorityFile, "--cert", certificate,
                 "--key", key, "--dial-timeout=2m", "--command-timeout=2m"],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
         Assert.True(result.Status == 0, result.Output + result.Errors);
         JsonNode?[] hashes = [.. JsonNode.Parse(result.Output)!.AsArray().Select(hash => hash?["HashKV"])];
         Assert.Equal(cluster.Members.Count, hashes.Length);
-        var isAlike = hashes.DistinctBy(hash => $"{hash?["compact_revision"]}").Count() == 1;
+        var isAlike = hashes.DistinctBy(hash => $"{hash?["compact_revision"]} {V3Json.RevisionOf(hash)}").Count() == 1;
         return isAlike ? [.. hashes.Select(hash => $"{hash?["hash"]}")] : null;
     }
 

@@ -65,7 +65,7 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
         await Keys.SetAsync("/live/kept/a", "1");
         await Keys.SetAsync("/live/_h", "1");
         string[] command = ["migrate", "/live", "--hidden", "/live/_h", "--to", relay.Url];
-        using (var first = await FollowAsync(command))
+        using (var first = await FollowAsync(["--timeout", "5s", "--total-timeout", "5s", .. command])) // A timeout reveals the outage.
         {
             await Keys.DeleteAsync("/live/gone", new DeleteOptions { Recursive = true });
             await Keys.SetDirectoryAsync("/live/kept", ForAnHour with { PreviousExists = true });

@@ -47,7 +47,7 @@ internal static class V3Json
     public static ulong RevisionOf(JsonNode? response) => Number(response?["header"]?["revision"]);
 
     public static ulong Number(JsonNode? number) =>
-        number is null ? 0 : ulong.Parse(number.GetValue<string>(), CultureInfo.InvariantCulture);
+        number is null ? 0 : ulong.Parse(number.ToString(), CultureInfo.InvariantCulture);
 
     /// <summary>Converts a key-value from a response. Null means that the key is absent.</summary>
     public static KeyState StateOf(JsonNode? found) => found is null

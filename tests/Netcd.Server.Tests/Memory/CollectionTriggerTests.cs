@@ -11,29 +11,10 @@ public sealed class CollectionTriggerTests
     private long _freedPerCollection = 50 * MiB;
 
     public CollectionTriggerTests() => _collector = new CollectionTrigger(
-        () => _heap,
-        () => (int)_heap.Collections + 1,
-        () => _heap = _heap with
-        {
-            Collections = _heap.Collections + 1,
-            FreeBytes = _heap.FreeBytes - _freedPerCollection,
-            SurvivedBytes = _heap.LiveBytes,
-        });
+        () => _heap, () => _heap = _heap with { Collections = _heap.Collections + 1, FreeBytes = _heap.FreeBytes - _freedPerCollection });
 
     [Fact]
     public void A_small_store_starts_no_collection() => Assert.Equal(0, Pass(storeBytes: 20 * MiB));
-
-    [Theory]
-    [InlineData(10, 0, 0)] // A small share of the live objects.
-    [InlineData(100, 2, 0)] // A busy member leaves it to the runtime.
-    [InlineData(20, 0, 1)] // A steady load is about to reuse the memory.
-    [InlineData(100, 0, 4)]
-    public void A_quiet_member_collects_what_other_work_has_promoted(long promotedMiB, long allocatedMiBPerTick, int collections)
-    {
-        _heap = _heap with { LiveBytes = 80 * MiB, UsedBytes = (80 + promotedMiB) * MiB, SurvivedBytes = (80 + promotedMiB) * MiB };
-
-        Assert.Equal(collections, Pass(storeBytes: 0, allocatedMiBPerTick * MiB));
-    }
 
     [Theory]
     [InlineData(150, 0, false)]

@@ -1,20 +1,16 @@
 namespace Netcd.Server.Memory;
 
-/// <summary>Limits the garbage of v3 writes and compactions, and returns all once the member is quiet. Driver thread only.</summary>
+/// <summary>Limits the garbage of v3 writes and compactions, and returns it once the member is quiet. Driver thread only.</summary>
 /// <remarks>
 /// The runtime lets large objects, such as the index, grow to several times their live size, and never collects in an idle process. All
 /// collections here run in the background, so nothing waits for them.
 /// </remarks>
 /// <param name="readHeap">Reads the state of the heap.</param>
-/// <param name="countCollections">Counts the collections of all generations. Unlike reading the heap, it allocates nothing.</param>
 /// <param name="collect">Starts a background collection, unless one runs.</param>
-internal sealed class CollectionTrigger(Func<HeapState> readHeap, Func<int> countCollections, Action collect)
+internal sealed class CollectionTrigger(Func<HeapState> readHeap, Action collect)
 {
     /// <summary>Less is not worth a collection.</summary>
     private const long SlackBytesMin = 24 * MemoryBudget.MiB;
-
-    /// <summary>What a quiet member may promote besides a share of the live objects. One collection lets it reuse that.</summary>
-    private const long PromotedBytesMax = 8 * MemoryBudget.MiB;
 
     /// <summary>The garbage of a busy member, besides a share of the live objects. It includes the youngest generation.</summary>
     private const long BusyGarbageBytes = 64 * MemoryBudget.MiB;
@@ -30,36 +26,28 @@ internal sealed class CollectionTrigger(Func<HeapState> readHeap, Func<int> coun
     private long _storeBytes;
     private long _allocatedBytes;
     private int _quietTicks;
-    private int _collectionCount;
-    private bool _hasGrown;
     private long? _firstCollection;
 
-    public static CollectionTrigger ForThisProcess() => new(
-        HeapState.OfThisProcess, static () => GC.CollectionCount(generation: 0),
-        static () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false));
+    public static CollectionTrigger ForThisProcess() =>
+        new(HeapState.OfThisProcess, static () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false));
 
     /// <summary>Call it on each tick.</summary>
     /// <param name="storeBytes">The size of the v3 store with its index.</param>
     public void Tick(long storeBytes)
     {
         (_changedBytes, _storeBytes) = (_changedBytes + Math.Abs(storeBytes - _storeBytes), storeBytes);
-        var (hasChanged, count) = (_changedBytes >= SlackBytesMin || _firstCollection is not null, countCollections());
-        if (!hasChanged && !_hasGrown && count == _collectionCount)
+        if (_changedBytes < SlackBytesMin && _firstCollection is null)
         {
             return;
         }
 
-        // Requests, v2 keys and connections leave garbage too. A collection costs in proportion to the small objects, so with many of
-        // them it must free more.
         var heap = readHeap();
-        var shareBytes = (heap.LiveBytes / 8) + (heap.SmallObjectBytes / 2);
-        var grownBytes = heap.SurvivedBytes - heap.LiveBytes - shareBytes;
-        (_collectionCount, _hasGrown) = (count, grownBytes > PromotedBytesMax);
         _quietTicks = heap.AllocatedBytes - _allocatedBytes < QuietBytesPerTick ? _quietTicks + 1 : 0;
         _allocatedBytes = heap.AllocatedBytes;
         if (_quietTicks < QuietTicksMin)
         {
-            if (hasChanged && heap.UsedBytes - heap.LiveBytes > BusyGarbageBytes + shareBytes)
+            // A collection costs in proportion to the small objects, so with many of them it must free more.
+            if (heap.UsedBytes - heap.LiveBytes > BusyGarbageBytes + (heap.LiveBytes / 8) + (heap.SmallObjectBytes / 2))
             {
                 collect();
             }
@@ -67,13 +55,13 @@ internal sealed class CollectionTrigger(Func<HeapState> readHeap, Func<int> coun
             return;
         }
 
-        if (_changedBytes >= SlackBytesMin || (grownBytes > SlackBytesMin && _firstCollection is null))
+        if (_changedBytes >= SlackBytesMin)
         {
             (_changedBytes, _firstCollection) = (0, heap.Collections);
         }
 
         var done = heap.Collections - _firstCollection;
-        if (_hasGrown || done == 0 || (done < CollectionsMax && heap.FreeBytes > SlackBytesMin + (heap.SmallObjectBytes / 2)))
+        if (done == 0 || (done < CollectionsMax && heap.FreeBytes > SlackBytesMin + (heap.SmallObjectBytes / 2)))
         {
             collect();
         }

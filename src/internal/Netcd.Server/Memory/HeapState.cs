@@ -7,19 +7,16 @@ namespace Netcd.Server.Memory;
 /// <param name="LiveBytes">The objects that were left.</param>
 /// <param name="FreeBytes">The memory that the heap holds and does not use.</param>
 /// <param name="SmallObjectBytes">The live small objects, which determine how long a collection takes.</param>
-/// <param name="SurvivedBytes">The objects that the last collection of any generation has left.</param>
 internal readonly record struct HeapState(
-    long AllocatedBytes, long UsedBytes, long Collections, long LiveBytes, long FreeBytes, long SmallObjectBytes, long SurvivedBytes)
+    long AllocatedBytes, long UsedBytes, long Collections, long LiveBytes, long FreeBytes, long SmallObjectBytes)
 {
     public static HeapState OfThisProcess()
     {
         var (background, blocking) = (GC.GetGCMemoryInfo(GCKind.Background), GC.GetGCMemoryInfo(GCKind.FullBlocking));
         var last = background.Index > blocking.Index ? background : blocking;
         var (small, liveBytes) = (last.GenerationInfo[GC.MaxGeneration], last.HeapSizeBytes - last.FragmentedBytes);
-        var any = GC.GetGCMemoryInfo();
         return new HeapState(
             GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false), last.Index, liveBytes,
-            last.TotalCommittedBytes - liveBytes, small.SizeAfterBytes - small.FragmentationAfterBytes,
-            any.HeapSizeBytes - any.FragmentedBytes);
+            last.TotalCommittedBytes - liveBytes, small.SizeAfterBytes - small.FragmentationAfterBytes);
     }
 }

@@ -14,9 +14,15 @@ internal static class SoakLoad
     private const int Keys = 5000;
     private const long FirstLease = 1_000_000_000;
 
-    /// <summary>Runs until a task ends, and returns the number of requests.</summary>
-    public static async Task<int> RunAsync(ProcessCluster cluster, Task until) =>
-        (await Task.WhenAll(Enumerable.Range(0, Clients).Select(seed => WorkAsync(cluster.Members, seed, until)))).Sum();
+    /// <summary>Runs until a task ends, deletes its keys, and returns the number of requests.</summary>
+    public static async Task<int> RunAsync(ProcessCluster cluster, Task until)
+    {
+        var requests = await Task.WhenAll(Enumerable.Range(0, Clients).Select(seed => WorkAsync(cluster.Members, seed, until)));
+        await (await cluster.Members[0].AsAsync("app")).CallAsync("kv/deleterange", AllKeys().ToJsonString());
+        var deleted = await cluster.Members[0].SendAsync(RawRequest.Create("DELETE", "/v2/keys/soak?recursive=true", [], body: null));
+        Assert.Equal(200, deleted.Status);
+        return requests.Sum();
+    }
 
     private static async Task<int> WorkAsync(IReadOnlyList<ProcessMember> members, int seed, Task until)
     {

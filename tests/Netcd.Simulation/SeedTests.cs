@@ -41,10 +41,21 @@ public sealed class SeedTests(ITestOutputHelper output)
         Assert.NotEqual(0, sum.Repairs);
     }
 
-    [Theory]
-    [InlineData(229)] // A member with a damaged head of its log waited for a snapshot, although its log was whole.
-    public void A_seed_that_has_found_a_fault_in_the_repair_passes(ulong seed) =>
-        Assert.Equal(0, SeedRun.Run(new SimulationOptions { Seed = seed, Damages = true }).Stops);
+    /// <summary>It once waited for a snapshot, although its log was whole. The other two are damaged as well, and send none.</summary>
+    [Fact]
+    public void A_member_whose_log_has_a_damaged_head_keeps_its_state_and_its_vote()
+    {
+        var simulation = new Simulation(new SimulationOptions { Seed = 229, Damages = true });
+
+        simulation.Run();
+
+        Assert.Contains(
+            "in n1:/data/member/wal/0000000000000000-0000000000000000.wal at byte 0,",
+            string.Concat(simulation.Damage!.Notes),
+            StringComparison.Ordinal);
+        Assert.NotNull(simulation.Hosts[1].ServingMember);
+        Assert.True(simulation.Hosts[1].Process!.Driver!.Node is { IsRestoring: false, Abstains: false });
+    }
 
     [Fact]
     [Trait("Takes", "Long")]

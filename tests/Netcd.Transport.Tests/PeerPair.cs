@@ -21,11 +21,13 @@ internal sealed class PeerPair : IAsyncDisposable
 
     public RecordingReceiver RightReceiver { get; }
 
-    public static async Task<PeerPair> StartAsync(Dialect dialect)
+    public static Task<PeerPair> StartAsync(Dialect dialect) => StartAsync(dialect, TimeProvider.System);
+
+    public static async Task<PeerPair> StartAsync(Dialect dialect, TimeProvider leftClock)
     {
         var (leftReceiver, rightReceiver) = (new RecordingReceiver(), new RecordingReceiver());
         var left = await PeerHost.StartAsync(
-            PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()) with { Version = AnnouncedVersion.For(dialect) }, leftReceiver);
+            PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()) with { Version = AnnouncedVersion.For(dialect) }, leftReceiver, leftClock);
         var right = await PeerHost.StartAsync(
             PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()) with { Version = AnnouncedVersion.For(dialect) }, rightReceiver);
         left.Transport.AddPeer(right.Options.Id, right.Options.PeerUrls);

@@ -13,12 +13,16 @@ internal sealed class RecordingReceiver : IPeerReceiver
     private readonly ConcurrentQueue<MemberId> _refusals = new();
     private int _unreachableCount;
     private int _ownRemovals;
+    private long _snapshotBytes;
 
     public IReadOnlyCollection<Message> Messages => _messages;
 
     public IReadOnlyCollection<(MemberId Member, bool IsReceived)> SnapshotReports => _snapshotReports;
 
     public IReadOnlyCollection<(Message Message, byte[] Data)> Snapshots => _snapshots;
+
+    /// <summary>The bytes of snapshot data that have arrived so far.</summary>
+    public long SnapshotBytes => Volatile.Read(ref _snapshotBytes);
 
     public IReadOnlyCollection<MemberId> Refusals => _refusals;
 
@@ -57,7 +61,13 @@ internal sealed class RecordingReceiver : IPeerReceiver
         }
 
         using var copy = new MemoryStream();
-        await data.CopyToAsync(copy, cancellationToken);
+        var buffer = new byte[64 * 1024];
+        for (int count; (count = await data.ReadAsync(buffer, cancellationToken)) > 0;)
+        {
+            await copy.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+            Interlocked.Add(ref _snapshotBytes, count);
+        }
+
         _snapshots.Enqueue((readMessage(), copy.ToArray()));
     }
 

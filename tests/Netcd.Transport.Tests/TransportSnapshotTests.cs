@@ -4,6 +4,7 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
+using Netcd.TestKit.Time;
 
 namespace Netcd.Transport.Tests;
 
@@ -64,6 +65,35 @@ public sealed class TransportSnapshotTests
     }
 
     [Theory]
+    [InlineData(2000, 0)]
+    [InlineData(65_537, 64_512)] // The buffer was sent just before the pause.
+    public async Task The_connection_is_not_silent_while_the_backend_is_measured(int lengthBytes, int sentBytes)
+    {
+        var clock = new TestClock(DateTimeOffset.UnixEpoch);
+        await using var pair = await PeerPair.StartAsync(Dialect.Etcd34, clock);
+        using var hold = new ManualResetEventSlim();
+        var content = new Content(lengthBytes) { BackendHold = hold };
+        pair.Left.Transport.SendSnapshot(Snapshot(pair), content);
+        try
+        {
+            await Poll.UntilAsync("the snapshot is announced", () => pair.Right.Log.Has("receiving") && content.IsAtBackend);
+            await Poll.UntilAsync("bytes arrive during the pause", () =>
+            {
+                clock.Advance(TimeSpan.FromSeconds(1));
+                return pair.RightReceiver.SnapshotBytes >= sentBytes + 6;
+            });
+        }
+        finally
+        {
+            hold.Set();
+        }
+
+        await Poll.UntilAsync("it is reported", () => pair.LeftReceiver.SnapshotReports.Count > 0);
+        Assert.Equal([(pair.Right.Options.Id, true)], pair.LeftReceiver.SnapshotReports);
+        Assert.Equal(content.Bytes, Assert.Single(pair.RightReceiver.Snapshots).Data);
+    }
+
+    [Theory]
     [InlineData("/raft/snapshot", "\0\0\0\0\0\0\x03\xe8\x08\x07", 400, "failed to decode raft message (unexpected EOF)\n")]
     [InlineData("/raft/snapshot", "\0\0\x02\0\0\0\0\x19" + HugeSnapshot, 500, "failed to process raft message (unexpected EOF)\n")]
     [InlineData("/raft", HugeSnapshot, 400, "error reading raft message\n")] // Without the length that this path requires.
@@ -99,6 +129,15 @@ public sealed class TransportSnapshotTests
         /// <summary>If set, writing blocks until it is signaled.</summary>
         public ManualResetEventSlim? Hold { get; init; }
 
+        /// <summary>If set, the backend begins only when it is signaled.</summary>
+        public ManualResetEventSlim? BackendHold { get; init; }
+
+        public bool IsAtBackend
+        {
+            get => Volatile.Read(ref field);
+            private set => Volatile.Write(ref field, value);
+        }
+
         public long LengthBytes => lengthBytes;
 
         public void Write(IBufferWriter<byte> output)
@@ -107,6 +146,11 @@ public sealed class TransportSnapshotTests
             output.Write(Bytes);
         }
 
-        public void WriteBackend(IBufferWriter<byte> output) => output.Write(new byte[16 * 1024]);
+        public void WriteBackend(IBufferWriter<byte> output)
+        {
+            IsAtBackend = true;
+            BackendHold?.Wait();
+            output.Write(new byte[16 * 1024]);
+        }
     }
 }

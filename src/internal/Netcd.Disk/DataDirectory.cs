@@ -120,6 +120,9 @@ public sealed class DataDirectory : IDisposable
     /// <inheritdoc cref="DataDirectoryOptions.Timed"/>
     public Action<DiskOperation, TimeSpan>? Timed => _options.Timed;
 
+    /// <summary>Whether the disk has room for a <see cref="Backend"/> that grows for a peer's sake. Thread-safe.</summary>
+    public bool HasSpareRoom => SpareRoom.IsIn(_fileSystem, _layout.Snapshots);
+
     /// <summary>The write-ahead log. Available only after <see cref="Create"/> or <see cref="Recover"/>.</summary>
     public Wal Wal => _wal ?? throw new InvalidOperationException("The directory was neither created nor recovered.");
 

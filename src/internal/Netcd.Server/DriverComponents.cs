@@ -28,7 +28,7 @@ internal sealed class DriverComponents
         _membershipLog = new MembershipLogger(membership.ClusterId, start.LastLoggedIndex, logger);
         _roster = new PeerRoster(shared.Id, peers);
 
-        var transfers = new SnapshotTransfers(node, state, peers, options.ElectionTicks, shared.Clock, logger);
+        var transfers = new SnapshotTransfers(node, state, directory, peers, options.ElectionTicks, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
         var backend = directory.KeepsV3Data ? new BackendCommitter(directory, shared.Wal, state, options, shared.Time, logger) : null;
         Snapshots = new Snapshotter(directory, state, node, log, backend, shared.Wal, shared.Inbox, options, shared.Time, logger)
@@ -37,7 +37,9 @@ internal sealed class DriverComponents
         };
         Snapshots.StartFrom(start.State.Snapshot);
         Housekeeping = new Housekeeping(node, state, Snapshots, backend, log);
-        var installer = new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger);
+        var installer = new SnapshotInstaller(
+            directory, state, membership, _roster, _membershipLog, options.Threads.CompletionOptions, logger);
+        Installer = installer;
 
         var values = new ValueFetcher(node.Id, directory, membership, shared.Inquiry, options);
         var repairer = new Repairer(
@@ -106,6 +108,8 @@ internal sealed class DriverComponents
     public Snapshotter Snapshots { get; }
 
     public Housekeeping Housekeeping { get; }
+
+    public SnapshotInstaller Installer { get; }
 
     /// <summary>Gets every applied entry, if the member has an archive.</summary>
     public AppliedTail? Tail { get; }

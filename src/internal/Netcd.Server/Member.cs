@@ -36,6 +36,7 @@ public sealed class Member : IAsyncDisposable
     private readonly SharedComponents _parts;
     private readonly MemberDriver _driver;
     private readonly Snapshotter _snapshots;
+    private readonly SnapshotInstaller _installer;
     private readonly Housekeeping _housekeeping;
     private readonly ClusterStatusReader _status;
     private readonly DriverLoop _loop;
@@ -66,6 +67,7 @@ public sealed class Member : IAsyncDisposable
         var driver = new DriverComponents(parts, start, members, V3);
         _driver = driver.Driver;
         _snapshots = driver.Snapshots;
+        _installer = driver.Installer;
         _housekeeping = driver.Housekeeping;
         _loop = new DriverLoop(_driver, parts.Inbox, parts.Wal, _housekeeping, OnStopped, OnFailed);
         _archive = archive is null ? null : new ArchiveComponents(parts, archive, driver.Tail!, files); // The options made a tail.
@@ -485,7 +487,8 @@ public sealed class Member : IAsyncDisposable
         _parts.Ticker.Start(_parts.Options.HeartbeatInterval);
         _parts.Options.Threads.Start(_loop);
         var publisher = new AttributePublisher(
-            _parts.Membership, _parts.Played, proposer, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock, _parts.Logger);
+            _parts.Membership, _parts.Played, proposer, _installer, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock,
+            _parts.Logger);
         StartedWithoutQuorum = publisher.StartedWithoutQuorum;
         if (!Repair.Started.IsCompleted)
         {

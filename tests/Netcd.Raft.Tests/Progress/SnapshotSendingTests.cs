@@ -59,6 +59,20 @@ public sealed class SnapshotSendingTests
     }
 
     [Fact]
+    public void A_delivered_snapshot_is_not_repeated_when_the_log_is_compacted_up_to_it()
+    {
+        var member = WithCompactedLog(RaftClusterOptions.Etcd34);
+        Propose(member, acknowledger: FakePeers.Three, count: 3);
+        Assert.Equal(8UL, Assert.Single(Reject(member)).Snapshot?.Id.Index);
+        member.Member.TakeSnapshot(keptCount: 0);
+
+        member.Do(node => node.ReportSnapshot(FakePeers.Two, isReceived: true));
+
+        var probe = Assert.Single(member.Step(FakePeers.HeartbeatReply(FakePeers.Two, term: 2)));
+        Assert.Equal((MessageType.Append, 8UL), (probe.Type, probe.Previous.Index));
+    }
+
+    [Fact]
     public void A_failed_snapshot_is_resent_after_the_next_heartbeat_response()
     {
         var member = WithCompactedLog(RaftClusterOptions.Etcd34);

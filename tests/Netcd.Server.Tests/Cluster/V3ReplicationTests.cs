@@ -5,6 +5,8 @@ using Netcd.Mvcc.Requests;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Logging;
+using Netcd.Transport;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -60,6 +62,51 @@ public sealed class V3ReplicationTests
         await PutAsync(cluster, lagging, "after", "y");
         Assert.Equal(
             cluster.FindLeader()!.V3.Store.Hash(revision: 0, out _)?.Hash, lagging.V3.Store.Hash(revision: 0, out _)?.Hash);
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_compaction_overtakes_a_snapshot_only_if_that_stalls(bool progresses, bool isOvertaken)
+    {
+        using var log = new RecordingLog();
+        await using var cluster = await BootstrapAsync(CompactionRule.KeepAll, "a", "b", "c");
+        cluster.Loggers = log;
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await cluster.StopAsync(name);
+            await cluster.RestartAsync(name);
+            await cluster.PublishedAsync();
+        }
+
+        var leader = await cluster.LeaderAsync();
+        var lagging = cluster.Members.First(member => member != leader);
+        cluster.Network.Isolate(lagging.Id);
+        for (var i = 0; i < 60; i++)
+        {
+            await PutAsync(cluster, leader, "k", new string('x', 10_000));
+        }
+
+        await cluster.SnapshotsSavedAsync(leader);
+        var sent = new TaskCompletionSource<ISnapshotContent>();
+        cluster.Network.InterceptSnapshot = content => sent.TrySetResult(content);
+        cluster.Network.Reconnect(lagging.Id);
+        var snapshot = await cluster.TickUntilDoneAsync(sent.Task);
+        var revision = leader.V3.Store.CurrentRevision;
+        await ProposeAsync(cluster, leader, EntryKind.Compaction, Message(writer => writer.Varint(field: 1, (ulong)revision)));
+
+        for (var i = 0; i < 40; i++) // Ordinary readers get 15 minutes.
+        {
+            if (progresses)
+            {
+                snapshot.WriteBackend(new ArrayBufferWriter<byte>());
+            }
+
+            cluster.Clock.Jump(TimeSpan.FromSeconds(30));
+            await cluster.TickAsync(2);
+        }
+
+        await cluster.TickUntilAsync(() => log.Has("although a slow range") == isOvertaken, "the compaction to run only after a stall");
     }
 
     [Fact]

@@ -35,6 +35,9 @@ internal class PlantedBug
     /// <summary>Returns the snapshot data to deliver.</summary>
     public virtual byte[] OnSnapshot(byte[] data) => data;
 
+    /// <summary>Returns the result of a snapshot transfer that the sender acts on.</summary>
+    public virtual bool OnSnapshotReport(bool isReceived) => isReceived;
+
     /// <summary>Writes to a file.</summary>
     public virtual void OnWrite(IFile file, long offset, ReadOnlySpan<byte> data) => file.Write(offset, data);
 

@@ -22,6 +22,7 @@ internal static class PlantedBugs
         ["expire-early"] = _ => new EarlyExpiry(),
         ["expire-without-grace"] = _ => new LostGrace(),
         ["drop-snapshot-tail"] = _ => new LostSnapshotTail(),
+        ["forget-snapshot"] = _ => new ForgottenSnapshot(),
         ["lose-command"] = random => new LostCommand(random),
         ["lose-compaction"] = _ => new LostCompaction(),
         ["split-transaction"] = _ => new SplitTransaction(),

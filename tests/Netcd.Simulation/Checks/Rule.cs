@@ -90,6 +90,9 @@ internal enum Rule
     /// <summary>What a member has repaired in <c>db</c> is not found again, unless the disk has damaged it anew.</summary>
     RepairsMend,
 
+    /// <summary>A leader sends no second snapshot to a follower whose first one reaches the log in memory.</summary>
+    OneSnapshot,
+
     /// <summary>After all faults are healed, members accept writes and converge.</summary>
     Recovery,
 }

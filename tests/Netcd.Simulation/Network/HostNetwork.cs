@@ -207,6 +207,7 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
         {
             foreach (var delivered in bug.OnArrival(this, other, Arriving?.Invoke(other, message) ?? message))
             {
+                other.Snapshots.OnArrival(delivered);
                 if (!other.Receiver.TryReceive(delivered))
                 {
                     Drop(from, message);

@@ -2,6 +2,7 @@ using System.Buffers;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Simulation.Bugs;
+using Netcd.Simulation.Checks;
 using Netcd.Simulation.Running;
 using Netcd.Transport;
 using Netcd.Transport.Statistics;
@@ -37,6 +38,8 @@ internal sealed class SimulatedTransport(
     public bool IsOpen => !_isClosed && !process.IsDead;
 
     public PeerStatistics Statistics { get; } = new(time);
+
+    public SnapshotChecks Snapshots { get; } = new();
 
     /// <summary>Whether this is the member that <paramref name="from"/> addresses, and in the same cluster.</summary>
     public bool IsRecipient(SimulatedTransport from, MemberId recipient) =>
@@ -79,6 +82,16 @@ internal sealed class SimulatedTransport(
         }
 
         network.Counters.Snapshots++;
+        var sender = process.Driver!.Node; // Only the driver sends.
+        try
+        {
+            Snapshots.OnSent(message, sender);
+        }
+        catch (SimulationFailedException failure)
+        {
+            network.Timeline.After(TimeSpan.Zero, () => throw failure); // The driver would take it for a failure of its own.
+        }
+
         var written = new ArrayBufferWriter<byte>();
         content.Write(written);
         var data = bug.OnSnapshot(written.WrittenSpan.ToArray());
@@ -115,7 +128,7 @@ internal sealed class SimulatedTransport(
         var other = network.FindReachable(host, to);
         if (other is null || !other.IsRecipient(this, message.To))
         {
-            Report(message.To, isReceived: false);
+            Report(message, isReceived: false);
             return;
         }
 
@@ -123,7 +136,7 @@ internal sealed class SimulatedTransport(
         other.Process.Spawn(() => other.ReceiveSnapshotAsync(message, snapshot, isReceived =>
         {
             isReported = true;
-            Report(message.To, isReceived);
+            Report(message, isReceived);
         }));
         PollForDisconnect();
 
@@ -136,13 +149,18 @@ internal sealed class SimulatedTransport(
             }
             else if (!isReported)
             {
-                Report(message.To, isReceived: false);
+                Report(message, isReceived: false);
             }
         }
     }
 
-    private void Report(MemberId member, bool isReceived) => network.Timeline.After(
-        TimeSpan.FromMilliseconds(1), () => process.Execute(() => receiver.ReportSnapshot(member, isReceived)));
+    private void Report(Message snapshot, bool isReceived) => network.Timeline.After(
+        TimeSpan.FromMilliseconds(1),
+        () => process.Execute(() =>
+        {
+            Snapshots.OnReported(snapshot, isReceived);
+            receiver.ReportSnapshot(snapshot.To, bug.OnSnapshotReport(isReceived));
+        }));
 
     private async Task ReceiveSnapshotAsync(Message message, InFlightSnapshot snapshot, Action<bool> report)
     {

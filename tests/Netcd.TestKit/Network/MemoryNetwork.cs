@@ -40,6 +40,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         set => Volatile.Write(ref _snapshotBytesMax, value);
     }
 
+    /// <summary>Takes the content of each snapshot in place of its recipient. The transfer then never ends. Default: null.</summary>
+    public Action<ISnapshotContent>? InterceptSnapshot { get; set; }
+
     /// <summary>Selects the messages to drop silently. Default: none.</summary>
     public Func<Message, bool> ShouldDrop
     {

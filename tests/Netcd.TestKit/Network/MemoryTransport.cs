@@ -52,6 +52,12 @@ internal sealed class MemoryTransport(
 
     public void SendSnapshot(Message message, ISnapshotContent content)
     {
+        if (network.InterceptSnapshot is { } intercept)
+        {
+            intercept(content);
+            return;
+        }
+
         network.BeginSnapshot();
         _ = Task.Run(async () =>
         {

@@ -16,7 +16,7 @@ public readonly struct ValueHold : IDisposable
     /// <summary>Whether a compaction or a new file waits for this hold.</summary>
     public bool IsAwaited => _holders is { AreAwaited: true };
 
-    /// <summary>Returns a firm hold in place of this one. Once it is awaited, its owner must wait for nothing but the local disk.</summary>
+    /// <summary>Returns a firm hold in place of this one. Its owner must loosen it if a slow peer could fill the disk or stall.</summary>
     public ValueHold Tighten() => WithFirmness(isFirm: true);
 
     /// <summary>Returns an ordinary hold in place of this one.</summary>

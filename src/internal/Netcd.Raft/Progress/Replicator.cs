@@ -81,7 +81,7 @@ internal sealed class Replicator(RaftNodeState member)
 
         var snapshot = new SnapshotMetadata
         {
-            Id = _log.Compacted,
+            Id = _log.LastApplied, // The driver sends its applied state, and the follower goes on from there.
             Voters = [.. member.Configuration.Voters],
             Learners = [.. member.Configuration.Learners],
         };

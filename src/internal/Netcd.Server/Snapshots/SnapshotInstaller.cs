@@ -14,13 +14,18 @@ internal sealed class SnapshotInstaller(
     ClusterMembership membership,
     PeerRoster roster,
     MembershipLogger membershipLog,
+    TaskCreationOptions completionOptions,
     ILogger logger)
 {
     private ReceivedSnapshot? _offered;
     private bool _isAccepted;
+    private TaskCompletionSource _restored = new(completionOptions);
 
     /// <summary>Whether Raft has accepted a snapshot that is not restored yet.</summary>
     public bool IsPending => _isAccepted;
+
+    /// <summary>Completes when the next snapshot is restored. Any thread.</summary>
+    public Task NextRestore => Volatile.Read(ref _restored).Task;
 
     /// <summary>Stages a snapshot while Raft decides on it.</summary>
     public void Offer(ReceivedSnapshot received)
@@ -51,6 +56,7 @@ internal sealed class SnapshotInstaller(
         MemberLog.RestoredSnapshot(logger, restored.File.Metadata!.Id.Index); // Not null, as in Accept.
         membershipLog.LogCurrent(membership.Current);
         Clear();
+        Interlocked.Exchange(ref _restored, new TaskCompletionSource(completionOptions)).SetResult();
     }
 
     /// <summary>Discards a snapshot that Raft rejected as stale.</summary>

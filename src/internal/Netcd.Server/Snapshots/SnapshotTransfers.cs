@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Mvcc.Values;
 using Netcd.Raft;
@@ -12,10 +13,13 @@ namespace Netcd.Server.Snapshots;
 
 /// <summary>Sends snapshots of the applied state to followers that are far behind. Driver thread only.</summary>
 internal sealed class SnapshotTransfers(
-    RaftNode node, AppliedState state, IPeerTransport peers, int electionTicks, TimeProvider time, ILogger logger)
+    RaftNode node, AppliedState state, DataDirectory directory, IPeerTransport peers, int electionTicks, TimeProvider time, ILogger logger)
 {
     /// <summary>How long the log is kept for a follower to catch up after it has received its snapshot.</summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>A compaction waits for a transfer, unless that has stalled or the disk has lacked room for this long.</summary>
+    private static readonly TimeSpan StallTimeMax = TimeSpan.FromMinutes(1);
 
     private readonly List<Transfer> _transfers = [];
     private readonly List<Pause> _pauses = [];
@@ -45,18 +49,22 @@ internal sealed class SnapshotTransfers(
             node.ReportSnapshot(member, isReceived);
         }
 
-        for (var i = 0; i < _transfers.Count; i++)
+        foreach (var transfer in _transfers.Where(transfer => transfer.To == member && transfer.IsRunning))
         {
-            if (_transfers[i].To == member && _transfers[i].KeptUntil == DateTimeOffset.MaxValue)
-            {
-                _transfers[i].Values.Dispose();
-                _transfers[i] = _transfers[i] with { KeptUntil = time.GetUtcNow() + CatchUpTime };
-            }
+            transfer.Values.Dispose();
+            transfer.Values = default;
+            transfer.KeptUntil = time.GetUtcNow() + CatchUpTime;
         }
     }
 
     public void Tick()
     {
+        foreach (var transfer in _transfers)
+        {
+            var isStalled = time.GetElapsedTime(transfer.ProgressedAt) >= StallTimeMax;
+            transfer.Values = isStalled ? transfer.Values.Loosen() : transfer.Values.Tighten();
+        }
+
         for (_ticks++; _pauses is [var pause, ..] && pause.UntilTick <= _ticks; _pauses.RemoveAt(0))
         {
             if (pause.IsFailure && !IsSendingTo(pause.To))
@@ -89,20 +97,46 @@ internal sealed class SnapshotTransfers(
         };
         var cluster = state.Cluster.ToBackend(metadata.Id.Term);
         var frozen = state.Freeze();
-        _transfers.Add(new Transfer(message.To, index, DateTimeOffset.MaxValue, state.V3Store.HoldValues()));
+        var transfer = new Transfer(message.To, index) { Values = state.V3Store.HoldValues(), ProgressedAt = time.GetTimestamp() };
+        _transfers.Add(transfer);
         MemberLog.SendsSnapshot(logger, index, message.To);
         peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
-            frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output)));
+            frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output), () => OnProgress(transfer)));
     }
 
-    private bool IsSendingTo(MemberId member) =>
-        _transfers.Exists(transfer => transfer.To == member && transfer.KeptUntil == DateTimeOffset.MaxValue);
+    /// <summary>Runs on the sender's thread.</summary>
+    private void OnProgress(Transfer transfer)
+    {
+        if (directory.HasSpareRoom)
+        {
+            transfer.ProgressedAt = time.GetTimestamp();
+        }
+    }
+
+    private bool IsSendingTo(MemberId member) => _transfers.Exists(transfer => transfer.To == member && transfer.IsRunning);
 
     private sealed record Pause(MemberId To, long UntilTick, bool IsFailure);
 
-    /// <param name="To">The follower.</param>
-    /// <param name="Index">The snapshot's index.</param>
-    /// <param name="KeptUntil">The time until which the log after the snapshot is kept.</param>
-    /// <param name="Values">Keeps the snapshot's values readable until it is sent.</param>
-    private sealed record Transfer(MemberId To, ulong Index, DateTimeOffset KeptUntil, ValueHold Values);
+    private sealed class Transfer(MemberId to, ulong index)
+    {
+        public MemberId To => to;
+
+        /// <summary>The snapshot's index.</summary>
+        public ulong Index => index;
+
+        /// <summary>The time until which the log after the snapshot is kept.</summary>
+        public DateTimeOffset KeptUntil { get; set; } = DateTimeOffset.MaxValue;
+
+        public bool IsRunning => KeptUntil == DateTimeOffset.MaxValue;
+
+        /// <summary>Keeps the snapshot's values readable until it is sent.</summary>
+        public ValueHold Values { get; set; }
+
+        /// <summary>A timestamp. Any thread.</summary>
+        public long ProgressedAt
+        {
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
+        }
+    }
 }

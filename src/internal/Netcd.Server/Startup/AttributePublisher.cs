@@ -8,6 +8,7 @@ using Netcd.Server.Logging;
 using Netcd.Server.Membership;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Snapshots;
 using Netcd.Transport;
 
 namespace Netcd.Server.Startup;
@@ -17,6 +18,7 @@ internal sealed class AttributePublisher(
     ClusterMembership membership,
     PlayedVersion played,
     ClusterProposer proposals,
+    SnapshotInstaller snapshots,
     LeaderObserver leaders,
     MemberLifetime life,
     MemberOptions options,
@@ -77,8 +79,14 @@ internal sealed class AttributePublisher(
     {
         while (true)
         {
-            var result = await proposals.ProposeAsync(command); // Completes when the member stops.
-            if (result is not ProposalResult.Failed failed)
+            var restored = snapshots.NextRestore;
+            var proposal = proposals.ProposeAsync(command); // Completes when the member stops.
+            if (await Task.WhenAny(proposal, restored) != proposal)
+            {
+                continue; // The snapshot may cover the entry, which would then never be applied here.
+            }
+
+            if (await proposal is not ProposalResult.Failed failed)
             {
                 return;
             }

@@ -10,15 +10,20 @@ namespace Netcd.Transport.Outbound;
 /// <summary>The body of a snapshot request, streamed directly to the connection.</summary>
 internal sealed class SnapshotBody : HttpContent
 {
+    /// <summary>etcd and netcd drop a request that is silent for 5 s. The first pass over a large store takes longer.</summary>
+    private static readonly TimeSpan TrickleInterval = TimeSpan.FromSeconds(1);
+
     private readonly ISnapshotContent _content;
     private readonly Dialect _dialect;
+    private readonly TimeProvider _time;
     private readonly ReadOnlyMemory<byte> _head;
     private readonly ReadOnlyMemory<byte> _tail;
     private readonly long _messageBytes;
 
-    public SnapshotBody(Message message, ISnapshotContent content, Dialect dialect)
+    public SnapshotBody(Message message, ISnapshotContent content, Dialect dialect, TimeProvider time)
     {
         (_content, _dialect) = (content, dialect);
+        _time = time;
         (_head, _tail) = SnapshotMessageCodec.Frame(message, content.LengthBytes, dialect);
         _messageBytes = _head.Length + content.LengthBytes + _tail.Length;
         Headers.ContentType = new MediaTypeHeaderValue(
@@ -39,21 +44,34 @@ internal sealed class SnapshotBody : HttpContent
         SerializeToStreamAsync(stream, context, CancellationToken.None);
 
     /// <summary>Writes on a dedicated thread, because the store writes its JSON synchronously.</summary>
-    protected override Task SerializeToStreamAsync(
-        Stream stream, TransportContext? context, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(
-            () => Write(stream, cancellationToken),
-            cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-
-    private void Write(Stream stream, CancellationToken cancellationToken)
+    protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
     {
-        var output = new StreamBufferWriter(stream, cancellationToken);
+        using var output = new StreamBufferWriter(stream, cancellationToken);
+        var writing = Task.Factory.StartNew(() => Write(output), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            while (!writing.IsCompleted)
+            {
+                await writing.WaitAsync(TrickleInterval, _time, CancellationToken.None)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await output.TrickleAsync();
+            }
+        }
+        finally
+        {
+            await writing;
+        }
+    }
+
+    private void Write(StreamBufferWriter output)
+    {
         if (_dialect == Dialect.Etcd34)
         {
             BigEndian.Write(output, (ulong)_messageBytes);
         }
 
         output.WriteAll(_head.Span);
+        output.Flush(); // A member that has asked for a snapshot now waits for this one.
         _content.Write(output);
         output.WriteAll(_tail.Span);
         var start = output.TotalBytes;

@@ -93,7 +93,7 @@ internal sealed class SnapshotSender(PeerContext contact, CancellationToken stop
         var path = dialect == Dialect.Etcd23 ? "/raft" : "/raft/snapshot";
         using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, path);
         PeerHeaders.Add(request, Local);
-        var body = new SnapshotBody(message, content, dialect);
+        var body = new SnapshotBody(message, content, dialect, Local.Time);
         request.Content = body;
         using var response = await Local.Http.SendAsync(request, stopped);
         if (response.StatusCode != HttpStatusCode.NoContent)

@@ -1,0 +1,66 @@
+using Netcd.Raft;
+using Netcd.Server.Options;
+using Netcd.Simulation.Running;
+using Netcd.TestKit.Files;
+using Xunit.Abstractions;
+
+namespace Netcd.Simulation;
+
+/// <summary>A follower of a busy cluster is away for some seconds. No other fault is injected, and all invariants are checked.</summary>
+public sealed class FollowerCatchUpTests(ITestOutputHelper output)
+{
+    private const int Clusters = 3;
+
+    private static readonly TimeSpan LeavesAt = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan ReturnsAt = TimeSpan.FromSeconds(9);
+    private static readonly TimeSpan Until = TimeSpan.FromSeconds(14);
+
+    [Fact]
+    public void One_snapshot_is_enough_for_a_follower_with_a_slow_disk() => Run(
+        static options => options with { SnapshotCount = 2 }, // So the log is compacted during the transfer.
+        static (_, follower) => follower.DiskSettings.SlowDown(TimeSpan.FromMilliseconds(200)),
+        static (simulation, follower) =>
+        {
+            Assert.Equal(1, simulation.Network.Counters.Snapshots);
+            follower.DiskSettings.Recover();
+        });
+
+    [Fact]
+    public void A_member_serves_at_once_from_a_snapshot_that_has_its_own_publication() => Run(
+        static options => options,
+        static (simulation, _) =>
+        {
+            simulation.Network.BrokenSnapshotsPercent = 100;
+            simulation.Timeline.At(ReturnsAt + TimeSpan.FromSeconds(1.5), () => simulation.Network.BrokenSnapshotsPercent = 0);
+        },
+        static (simulation, follower) =>
+        {
+            Assert.NotEqual(0, simulation.Network.Counters.BrokenSnapshots);
+            Assert.True(follower.Member!.Published.IsCompletedSuccessfully);
+        });
+
+    private void Run(Func<MemberOptions, MemberOptions> adapt, Action<Simulation, Host> onLeft, Action<Simulation, Host> check)
+    {
+        var runs = Enumerable.Range(1, int.MaxValue)
+            .Select(static seed => new SimulationOptions { Seed = (ulong)seed, Only = [], MayAvoidLeadership = false, Until = Until })
+            .Select(static options => (options.Seed, Simulation: new Simulation(options)))
+            .Where(static run => run.Simulation is { Hosts: [{ Options.Dialect: Dialect.Etcd34 }, _, _] })
+            .Where(static run => run.Simulation.FaultsUntil == Until);
+        foreach (var (seed, simulation) in runs.Take(Clusters))
+        {
+            output.WriteLine($"seed {seed}");
+            simulation.Hosts.ForEach(host => host.Options = adapt(
+                host.Options with { SnapshotCount = 20, SnapshotCatchUpEntries = 10, LogBytesMax = 1_000_000 }));
+            simulation.Timeline.At(LeavesAt, () =>
+            {
+                var follower = simulation.Hosts.Find(host => host != simulation.FindLeader())!;
+                follower.CutPower(CrashKind.LoseUnsynced);
+                simulation.Network.Counters.Snapshots = 0;
+                onLeft(simulation, follower);
+                simulation.Timeline.At(ReturnsAt, follower.Start);
+                simulation.Timeline.At(Until - TimeSpan.FromMilliseconds(1), () => check(simulation, follower));
+            });
+            simulation.Run();
+        }
+    }
+}

@@ -47,6 +47,9 @@ internal sealed record ClusterParameters
     /// <summary>The number of the host whose member avoids the leadership. There may be no such host.</summary>
     public int AvoidingHost { get; private init; }
 
+    /// <summary>How much a follower may lack, and still get from the WAL. Null for the default, by which these stores get none.</summary>
+    public long? CatchUpBytesMax { get; private init; }
+
     /// <summary>When the faults end.</summary>
     public required TimeSpan FaultsUntil { get; init; }
 
@@ -61,6 +64,7 @@ internal sealed record ClusterParameters
                 : CompactionRule.KeepAll,
             HasV3Users = random.Percent(40),
             AvoidingHost = random.Below(16),
+            CatchUpBytesMax = random.Percent(50) ? 4_000 << random.Below(7) : null,
         };
     }
 

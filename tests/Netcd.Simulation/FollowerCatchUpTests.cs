@@ -1,3 +1,4 @@
+using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Server.Options;
 using Netcd.Simulation.Running;
@@ -9,7 +10,8 @@ namespace Netcd.Simulation;
 /// <summary>A follower of a busy cluster is away for some seconds. No other fault is injected, and all invariants are checked.</summary>
 public sealed class FollowerCatchUpTests(ITestOutputHelper output)
 {
-    private const int Clusters = 3;
+    private const int Clusters = 2;
+    private const string Wal = "/data/member/wal";
 
     private static readonly TimeSpan LeavesAt = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ReturnsAt = TimeSpan.FromSeconds(9);
@@ -37,6 +39,54 @@ public sealed class FollowerCatchUpTests(ITestOutputHelper output)
         {
             Assert.NotEqual(0, simulation.Network.Counters.BrokenSnapshots);
             Assert.True(follower.Member!.Published.IsCompletedSuccessfully);
+        });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_follower_catches_up_from_segments_that_were_kept_for_it(bool changesLeader) => Run(
+        static options => options with { CatchUpBytesMax = 10_000_000, WalsMax = 1, SegmentBytes = 2048 },
+        (simulation, follower) => simulation.Timeline.At(ReturnsAt - TimeSpan.FromSeconds(1), () =>
+        {
+            var leader = simulation.FindLeader()!;
+            var successor = changesLeader ? simulation.Hosts.Find(host => host != leader && host != follower)! : leader;
+            if (changesLeader)
+            {
+                leader.Process!.Spawn(() => leader.Member!.TransferLeadershipAsync(successor.Id));
+            }
+
+            simulation.Timeline.At(ReturnsAt, () => Assert.Same(successor, simulation.FindLeader()));
+        }),
+        static (simulation, follower) =>
+        {
+            Assert.Equal((0, true), (simulation.Network.Counters.Snapshots, simulation.Network.Counters.AppendsFromWal > 0));
+            Assert.True(follower.Member!.Published.IsCompletedSuccessfully);
+            Assert.All(simulation.Hosts, static host => Assert.InRange(host.Files.List(Wal).Count, 1, 10));
+        });
+
+    [Fact]
+    public void A_follower_that_lacks_more_than_the_limit_gets_a_snapshot_and_no_segment_is_kept_for_it() => Run(
+        static options => options with { CatchUpBytesMax = 4000, WalsMax = 1, SegmentBytes = 2048 },
+        static (simulation, _) => simulation.Timeline.At(
+            ReturnsAt, () => Assert.InRange(simulation.FindLeader()!.Files.List(Wal).Count, 1, 10)),
+        static (simulation, _) => Assert.Equal(1, simulation.Network.Counters.Snapshots));
+
+    [Fact]
+    public void Damage_in_the_missed_entries_leads_to_a_snapshot() => Run(
+        static options => options with { CatchUpBytesMax = 10_000_000, SegmentBytes = 1_000_000_000 },
+        static (simulation, _) => simulation.Timeline.At(LeavesAt + TimeSpan.FromSeconds(1), () =>
+        {
+            var files = simulation.FindLeader()!.Files;
+            var path = $"{Wal}/{files.List(Wal)[0]}";
+            var content = files.ReadAll(path);
+            var offset = content.AsSpan().LastIndexOfAnyExcept((byte)0);
+            using var file = files.Open(path, FileOpenMode.Edit);
+            file.Write(offset, [(byte)(content[offset] ^ 1)]);
+        }),
+        static (simulation, _) =>
+        {
+            Assert.Equal(1, simulation.Network.Counters.Snapshots);
+            Assert.EndsWith(".wal", Assert.Single(simulation.FindLeader()!.Member!.Damage.List()).File, StringComparison.Ordinal);
         });
 
     private void Run(Func<MemberOptions, MemberOptions> adapt, Action<Simulation, Host> onLeft, Action<Simulation, Host> check)

@@ -21,12 +21,16 @@ public sealed class SeedTests(ITestOutputHelper output)
     {
         var first = LongRun.IsOn ? (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000 : SeedList.FirstOfToday;
         output.WriteLine($"seeds from {first} on");
-        output.WriteLine(SeedSweep.Run(
+        var total = SeedSweep.Run(
             new SimulationOptions { Seed = first },
             LongRun.Inputs(SeedsInFull, SeedsInLongRun),
             TimeSpan.MaxValue,
             parallel: 1,
-            sum => output.WriteLine(sum.ToString())).ToString());
+            sum => output.WriteLine(sum.ToString()));
+
+        output.WriteLine(total.ToString());
+        Assert.NotEqual(0, total.Snapshots);
+        Assert.NotEqual(0, total.AppendsFromWal);
     }
 
     [Fact]

@@ -199,6 +199,7 @@ internal sealed class Simulation : ISimulatedCluster
             SnapshotCount = _parameters.SnapshotCount,
             SnapshotCatchUpEntries = _parameters.EntriesKept,
             LogBytesMax = _parameters.LogBytesMax,
+            CatchUpBytesMax = _parameters.CatchUpBytesMax,
             Memory = new MemoryBudget(1024 * MemoryBudget.MiB) { ValueCacheBytes = 0 }, // So that values are read from db.
             SegmentBytes = _parameters.SegmentBytes,
             Seed = _hostRandom.Next(),
@@ -344,6 +345,7 @@ internal sealed class Simulation : ISimulatedCluster
         Repairs = Hosts.Sum(static host => host.Repairs),
         Stops = HasStopped ? 1 : 0,
         Snapshots = Network.Counters.Snapshots,
+        AppendsFromWal = Network.Counters.AppendsFromWal,
         LostMessages = Network.Counters.Lost,
         DuplicatedMessages = Network.Counters.Duplicated,
         ReorderedMessages = Network.Counters.Reordered,

@@ -31,6 +31,7 @@ public sealed class DataDirectory : IDisposable
     private readonly ILogger _logger;
     private readonly IDisposable _directoryLock;
     private readonly Purger _purger;
+    private readonly WalEntryReader _entries;
     private readonly DirectoryInspector _inspection;
     private readonly BackendRecovery _recovery;
     private readonly Lock _installGate = new(); // Held while the file at the backend's path may not be that of the store.
@@ -57,6 +58,7 @@ public sealed class DataDirectory : IDisposable
         _segments = new SegmentSet(fileSystem, layout.Wal, layout.FlagOf(layout.Wal));
         _backend = new BackendFile(fileSystem, layout.Snapshots, logger);
         _purger = new Purger(fileSystem, layout, options, logger);
+        _entries = new WalEntryReader(fileSystem, layout.Wal);
         _inspection = new DirectoryInspector(fileSystem, options, layout, _segments, _backend);
         Markers = new MemberMarkers(fileSystem, layout.Member);
         _recovery = new BackendRecovery(_backend, Markers, logger);
@@ -99,7 +101,7 @@ public sealed class DataDirectory : IDisposable
 
     public SoundPieces Pieces { get; }
 
-    /// <summary>Called on the thread of a read or a commit that meets damage in <see cref="Backend"/>.</summary>
+    /// <summary>Called on the thread of a read or a commit that meets damage in <see cref="Backend"/> or the WAL.</summary>
     public Action<Damage>? OnDamage { get; set; }
 
     /// <summary>The etcd releases with which this member has shared its log.</summary>
@@ -122,6 +124,9 @@ public sealed class DataDirectory : IDisposable
 
     /// <summary>Whether the disk has room for a <see cref="Backend"/> that grows for a peer's sake. Thread-safe.</summary>
     public bool HasSpareRoom => SpareRoom.IsIn(_fileSystem, _layout.Snapshots);
+
+    /// <inheritdoc cref="Purger.HasSpareWal"/>
+    public bool HasSpareWal => _purger.HasSpareWal;
 
     /// <summary>The write-ahead log. Available only after <see cref="Create"/> or <see cref="Recover"/>.</summary>
     public Wal Wal => _wal ?? throw new InvalidOperationException("The directory was neither created nor recovered.");
@@ -428,6 +433,28 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Releases the WAL segments that a saved snapshot makes obsolete. Thread-safe.</summary>
     public void ReleaseWal(ulong snapshotIndex) => _segments.Release(snapshotIndex);
 
+    /// <inheritdoc cref="Purger.KeepWalAfter"/>
+    public void KeepWalAfter(ulong index) => _purger.KeepWalAfter(index);
+
+    /// <summary>Reads entries that are written to the WAL. Reports damage in a segment that a start needs. Thread-safe.</summary>
+    /// <exception cref="IOException">They are purged, damaged or unreadable.</exception>
+    public IReadOnlyList<Entry> ReadEntries(LogRead read)
+    {
+        try
+        {
+            return _entries.Read(read);
+        }
+        catch (IOException failure) when (Damage.Of(failure) is { } damage)
+        {
+            if (_segments.ListPaths().Contains(damage.File))
+            {
+                ReportDamage(damage);
+            }
+
+            throw new IOException(damage.Describe(), failure); // Without the advice for a start that fails.
+        }
+    }
+
     /// <summary>Reads all that a start would need from the device, a step at a time. Any one thread may take the steps.</summary>
     /// <param name="report">Gets each damage, perhaps more than once.</param>
     /// <returns>The size of each step.</returns>
@@ -436,6 +463,9 @@ public sealed class DataDirectory : IDisposable
 
     /// <summary>Deletes the oldest snapshots and released segments beyond the retention limits. Thread-safe.</summary>
     public void Purge() => _purger.Run();
+
+    /// <summary>Deletes only the segments among them. Thread-safe.</summary>
+    public void PurgeWal() => _purger.PurgeSegments();
 
     /// <summary>Syncs everything, truncates the zeros after the end of the WAL, and unlocks the directory.</summary>
     public void CloseCleanly()

@@ -17,6 +17,11 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
     private readonly Lock _gate = new();
     private string _keptSnapshot = "";
     private bool _isStopped;
+    private ulong _walKeptAfter = ulong.MaxValue;
+    private volatile bool _hasSpareWal;
+
+    /// <summary>Whether the last run has left segments beyond the limit for a follower.</summary>
+    public bool HasSpareWal => _hasSpareWal;
 
     /// <summary>The path of the snapshot from which the member would restart now; null if there is none.</summary>
     public string? KeptSnapshot
@@ -39,6 +44,9 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
         }
     }
 
+    /// <summary>Protects the segments with the entries after an index, while the disk has room. It does not wait for a run.</summary>
+    public void KeepWalAfter(ulong index) => Volatile.Write(ref _walKeptAfter, index);
+
     public void Run()
     {
         lock (_gate)
@@ -50,8 +58,21 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
 
             Purge(layout.Snapshots, options.SnapshotsMax, name => SnapshotName.Parse(name) is not null);
             Purge(layout.Snapshots, options.SnapshotsMax, name => name.EndsWith(BackendSuffix, StringComparison.Ordinal));
-            Purge(layout.Wal, options.WalsMax, name => SegmentName.Parse(name) is not null);
+            PurgeSegments();
             Purge(layout.Wal, options.WalsMax, name => name.EndsWith(SegmentSet.BrokenSuffix, StringComparison.Ordinal));
+        }
+    }
+
+    /// <summary>Unlike <see cref="Run"/>, this is safe while a snapshot is being saved or installed.</summary>
+    public void PurgeSegments()
+    {
+        lock (_gate)
+        {
+            _hasSpareWal = false;
+            if (!_isStopped)
+            {
+                Purge(layout.Wal, options.WalsMax, name => SegmentName.Parse(name) is not null);
+            }
         }
     }
 
@@ -77,8 +98,14 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
         try
         {
             var names = fileSystem.List(directory).Where(matches).ToList();
-            foreach (var name in names.Take(Math.Max(0, names.Count - max)))
+            foreach (var (name, next) in names.Zip(names.Skip(1)).Take(names.Count - max))
             {
+                if (IsKeptBefore(next))
+                {
+                    _hasSpareWal = true;
+                    return;
+                }
+
                 current = Path.Combine(directory, name);
                 using var retired = fileSystem.Retire(current);
                 if (name == _keptSnapshot || !TryDelete(current))
@@ -99,6 +126,11 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
             DiskLog.PurgeFailed(logger, current, failure.Message);
         }
     }
+
+    /// <summary>Whether the file before this one is a segment that a follower may need.</summary>
+    private bool IsKeptBefore(string next) =>
+        SegmentName.Parse(next) is { Index: > 0 } segment && segment.Index - 1 > Volatile.Read(ref _walKeptAfter)
+        && SpareRoom.IsIn(fileSystem, layout.Wal);
 
     private bool TryDelete(string path)
     {

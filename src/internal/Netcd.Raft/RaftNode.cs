@@ -93,6 +93,9 @@ public sealed class RaftNode
     /// <summary>The entry just before the first one in memory.</summary>
     public EntryId Compacted => _member.Log.Compacted;
 
+    /// <summary>A follower that lacks compacted entries up to this index gets a snapshot. Later ones are read from the disk.</summary>
+    public ulong CatchUpFloor => _member.Log.OnDisk.Floor;
+
     public HardState HardState => _member.HardState;
 
     /// <summary>Whether a Ready has work to do.</summary>
@@ -338,6 +341,7 @@ public sealed class RaftNode
         return new Ready
         {
             Messages = _member.Outbox.Take(unsyncedWrite, writes.IsTermSynced(HardState)),
+            LogReads = _roles.Leadership?.TakeLogReads() ?? [],
             Write = write,
             Snapshot = writes.TakeSnapshotToRestore(),
             Committed = _member.Log.Applicable(),
@@ -388,6 +392,27 @@ public sealed class RaftNode
 
     /// <summary>Discards the entries up to <paramref name="index"/>, which must be applied.</summary>
     public void CompactTo(ulong index) => _member.Log.CompactTo(index);
+
+    /// <summary>Like <see cref="CompactTo"/>, and none of those entries is read from the disk for a follower either.</summary>
+    public void DiscardThrough(ulong index)
+    {
+        _member.Log.CompactTo(index);
+        _member.Log.OnDisk.RaiseFloor(index);
+    }
+
+    /// <summary>Sets how many bytes of entries a follower may lack, and still get them from the disk. At first, none.</summary>
+    public void LimitCatchUp(long bytesMax) => _member.Log.LimitCatchUp(bytesMax);
+
+    /// <summary>Reports the entries of a read, or none if it has failed. A follower that lacks them then gets a snapshot.</summary>
+    public void OnLogRead(LogRead read, IReadOnlyList<Entry> entries)
+    {
+        if (entries.Count == 0)
+        {
+            DiscardThrough(read.First.Index);
+        }
+
+        _roles.Leadership?.OnLogRead(read.To, entries);
+    }
 
     private int CampaignDelayTicks => _member.CampaignDelayTicks() + _member.Config.AvoidanceTicks;
 

@@ -14,6 +14,9 @@ public sealed record Ready
     /// <summary>Messages to send now. Whatever a vote or an acknowledgement among them promises is synced.</summary>
     public required IReadOnlyList<Message> Messages { get; init; }
 
+    /// <summary>Entries to read from the disk for followers. Report each with <see cref="RaftNode.OnLogRead"/>, at any time.</summary>
+    public required IReadOnlyList<LogRead> LogReads { get; init; }
+
     /// <summary>What to add to the log on disk, after all earlier writes; null for nothing.</summary>
     public required LogWrite? Write { get; init; }
 

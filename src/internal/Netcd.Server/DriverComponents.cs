@@ -50,7 +50,8 @@ internal sealed class DriverComponents
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
         var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));
-        var sender = new MessageSender(peers, shared.ClockSync, transfers, filter);
+        var catchUp = new WalCatchUp(node, directory, transfers, peers, shared.Inbox, options, logger);
+        var sender = new MessageSender(peers, shared.ClockSync, transfers, catchUp, filter);
         var reads = new ReadIndexBatcher(
             node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.Features.HasReadIndex,
             mayUseLog: () => !membership.Current.Features.AdmitsEtcd36 && !shared.Mixed.V2Gate.IsActive, shared.Delays);
@@ -92,6 +93,7 @@ internal sealed class DriverComponents
                 node.Tick,
                 .. CreateBackgroundJobs(members, v3, backend),
                 transfers.Tick,
+                () => catchUp.Tick(storeBytes: Snapshots.LastBytes + state.V3Store.ReadSize().Bytes),
                 repairer.Tick,
                 reads.Tick,
                 inFlight.Tick,
@@ -118,7 +120,7 @@ internal sealed class DriverComponents
     public void Recover()
     {
         Driver.ApplyRecovered();
-        _shared.Node.CompactTo(_shared.Directory.RestoredIndex); // A peer that replayed those entries would lack the restored keys.
+        _shared.Node.DiscardThrough(_shared.Directory.RestoredIndex); // A peer that replayed those entries would lack the restored keys.
         if (_start.LastLoggedIndex > 0) // Otherwise the members were just logged during replay.
         {
             _membershipLog.LogCurrent(_shared.Membership.Current);

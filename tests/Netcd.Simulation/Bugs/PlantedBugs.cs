@@ -23,6 +23,8 @@ internal static class PlantedBugs
         ["expire-without-grace"] = _ => new LostGrace(),
         ["drop-snapshot-tail"] = _ => new LostSnapshotTail(),
         ["forget-snapshot"] = _ => new ForgottenSnapshot(),
+        ["send-wrong-record"] = _ => new WrongRecord(),
+        ["send-overwritten-term"] = _ => new OverwrittenTerm(),
         ["lose-command"] = random => new LostCommand(random),
         ["lose-compaction"] = _ => new LostCompaction(),
         ["split-transaction"] = _ => new SplitTransaction(),

@@ -12,4 +12,6 @@ internal sealed class NetworkCounters
     public long Snapshots { get; set; }
 
     public long BrokenSnapshots { get; set; }
+
+    public long AppendsFromWal { get; set; }
 }

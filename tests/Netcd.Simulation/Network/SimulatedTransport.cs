@@ -45,6 +45,10 @@ internal sealed class SimulatedTransport(
     public bool IsRecipient(SimulatedTransport from, MemberId recipient) =>
         recipient == options.Id && from.Options.ClusterId == options.ClusterId;
 
+    /// <summary>Whether a message that the member sends now has entries that have left its memory.</summary>
+    public bool IsFromWal(Message message) =>
+        message is { Type: MessageType.Append, Entries: [var first, ..] } && first.Index <= process.Driver?.Node.Compacted.Index;
+
     public bool HasRemoved(SimulatedTransport from) => receiver.IsRemoved(from.Options.Id);
 
     public void AddPeer(MemberId member, IReadOnlyList<string> peerUrls) =>
@@ -69,6 +73,11 @@ internal sealed class SimulatedTransport(
         {
             if (IsOpen && HostOf(message.To) is { } to)
             {
+                if (IsFromWal(message))
+                {
+                    network.Counters.AppendsFromWal++;
+                }
+
                 network.Send(this, to, message);
             }
         }

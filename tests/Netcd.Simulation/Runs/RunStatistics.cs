@@ -43,6 +43,8 @@ internal sealed record RunStatistics
 
     public long Snapshots { get; init; }
 
+    public long AppendsFromWal { get; init; }
+
     public long LostMessages { get; init; }
 
     public long DuplicatedMessages { get; init; }
@@ -83,6 +85,7 @@ internal sealed record RunStatistics
         UserRequestsDenied = one.UserRequestsDenied + other.UserRequestsDenied,
         Leaders = one.Leaders + other.Leaders,
         Snapshots = one.Snapshots + other.Snapshots,
+        AppendsFromWal = one.AppendsFromWal + other.AppendsFromWal,
         LostMessages = one.LostMessages + other.LostMessages,
         DuplicatedMessages = one.DuplicatedMessages + other.DuplicatedMessages,
         ReorderedMessages = one.ReorderedMessages + other.ReorderedMessages,
@@ -101,7 +104,7 @@ internal sealed record RunStatistics
         {Writes:N0} writes acknowledged, {Reads:N0} quorum reads, {TimedOut:N0} requests given up, {WatchedEvents:N0} events watched, {Expirations:N0} keys expired
         v3: {V3Writes:N0} writes acknowledged, {V3Reads:N0} ranges, {V3WatchedChanges:N0} changes watched, {LeasesExpired:N0} leases over
         v3 users: {AuthChanges:N0} changes, {UserRequestsAllowed:N0} requests allowed, {UserRequestsDenied:N0} denied
-        {Leaders:N0} leaders, {Snapshots:N0} snapshots sent, {BrokenSnapshots:N0} of them broken off; {LostMessages:N0} messages lost, {DuplicatedMessages:N0} repeated, {ReorderedMessages:N0} overtaken
+        {Leaders:N0} leaders, {Snapshots:N0} snapshots sent, {BrokenSnapshots:N0} of them broken off; {AppendsFromWal:N0} appends from the WAL; {LostMessages:N0} messages lost, {DuplicatedMessages:N0} repeated, {ReorderedMessages:N0} overtaken
         {Damages:N0} places damaged, {Repairs:N0} repairs from peers, {Stops:N0} clusters stopped without a sound copy
         faults: {string.Join(", ", Faults.Select(pair => string.Create(CultureInfo.InvariantCulture, $"{pair.Key} {pair.Value:N0}")))}
         """);

@@ -35,6 +35,9 @@ public sealed class MemoryFileSystem : IFileSystem
     /// <summary>Called before each file read, on the reading thread.</summary>
     public Action? Reading { get; set; }
 
+    /// <summary>The free space that it reports. No write is limited by it.</summary>
+    public long ReportedFreeBytes { get; set; } = long.MaxValue;
+
     /// <summary>Selects files that cannot grow, as on a disk that is almost full.</summary>
     public Func<string, bool>? HasNoRoomFor { get; set; }
 
@@ -178,6 +181,8 @@ public sealed class MemoryFileSystem : IFileSystem
     }
 
     public bool FileExists(string path) => Exists(path, isDirectory: false);
+
+    public long FreeBytes(string directory) => ReportedFreeBytes;
 
     public bool DirectoryExists(string path) => Exists(path, isDirectory: true);
 

@@ -43,6 +43,13 @@ internal sealed class SegmentReader(IFile file, uint? crc)
     /// <remarks>A length field of zero counts as the end. This class does not check that only zeros follow.</remarks>
     public string? Problem { get; private set; }
 
+    /// <summary>Goes on at a frame. <see cref="Crc"/> must be the one before it.</summary>
+    public void Seek(long offset)
+    {
+        Offset = offset;
+        (_bufferOffset, _bufferCount) = (offset, 0);
+    }
+
     /// <summary>Advances to the next record. Returns false at the end, or at the first invalid frame.</summary>
     public bool Next()
     {
@@ -92,8 +99,8 @@ internal sealed class SegmentReader(IFile file, uint? crc)
             return false;
         }
 
-        (Offset, Crc) = (frames.End, frames.Record.Crc);
-        (_bufferOffset, _bufferCount) = (Offset, 0);
+        Crc = frames.Record.Crc;
+        Seek(frames.End);
         Problem = null;
         return true;
     }

@@ -16,6 +16,7 @@ internal sealed class RaftLog
     public RaftLog(EntryId snapshot, IReadOnlyList<Entry> entries)
     {
         Compacted = snapshot;
+        OnDisk = new CompactedLog(snapshot);
         LastApplied = snapshot;
         Committed = _writtenCommit = snapshot.Index;
         foreach (var entry in entries)
@@ -28,6 +29,9 @@ internal sealed class RaftLog
 
     /// <summary>The entry just before the first one in memory.</summary>
     public EntryId Compacted { get; private set; }
+
+    /// <summary>The entries up to <see cref="Compacted"/> that a follower may still get.</summary>
+    public CompactedLog OnDisk { get; }
 
     /// <summary>The highest index known to be replicated on a majority (Raft §5.3).</summary>
     public ulong Committed { get; private set; }
@@ -198,8 +202,29 @@ internal sealed class RaftLog
 
         Invariant.Holds(index <= Applied);
         var term = TermAt(index);
-        Remove(position: 0, (int)(index - Compacted.Index));
+        var count = (int)(index - Compacted.Index);
         Compacted = new EntryId(term, index);
+        if (OnDisk.BytesMax == 0)
+        {
+            OnDisk.RestartAfter(Compacted);
+        }
+        else
+        {
+            for (var i = 0; i < count; i++)
+            {
+                OnDisk.Add(_entries[i]);
+            }
+        }
+
+        Remove(position: 0, count);
+        LimitCatchUp(OnDisk.BytesMax);
+    }
+
+    /// <inheritdoc cref="RaftNode.LimitCatchUp"/>
+    public void LimitCatchUp(long bytesMax)
+    {
+        OnDisk.BytesMax = bytesMax;
+        OnDisk.Trim(newerBytes: CompactedLog.BytesOf(Bytes, _entries.Count));
     }
 
     /// <summary>
@@ -211,6 +236,7 @@ internal sealed class RaftLog
         Invariant.Holds(snapshot.Index > Committed);
         Remove(position: 0, _entries.Count);
         Compacted = snapshot;
+        OnDisk.RestartAfter(snapshot);
         Committed = Stable = _queued = snapshot.Index;
     }
 
@@ -229,6 +255,7 @@ internal sealed class RaftLog
         CommitTo(snapshot.Index);
         Remove(position: 0, (int)(snapshot.Index - Compacted.Index));
         Compacted = snapshot;
+        OnDisk.RestartAfter(snapshot);
         _queued = Math.Max(_queued, snapshot.Index);
     }
 

@@ -8,6 +8,9 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
     /// <summary>A probe without a response is repeated after a tick for each so many of its bytes.</summary>
     private const int ProbeBytesPerTick = 128 * 1024;
 
+    /// <summary>Entries from the disk take memory until they are sent, so their window is small.</summary>
+    private const int InflightFromDiskMax = 8;
+
     private readonly Inflights _inflights = new(inflightMax);
     private bool _isProbeSent;
     private long _probeWaitTicks;
@@ -47,6 +50,11 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
 
     /// <summary>Whether the next append repeats a probe that got no response. The follower may be dropping them (backpressure).</summary>
     public bool IsProbeRepeated { get; private set; }
+
+    /// <summary>Whether the driver reads entries for it from the disk.</summary>
+    public bool AwaitsRead { get; set; }
+
+    public bool IsDiskWindowFull => _inflights.Count >= InflightFromDiskMax;
 
     public bool IsPaused => State switch
     {

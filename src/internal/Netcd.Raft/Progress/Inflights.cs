@@ -7,6 +7,8 @@ internal sealed class Inflights(int countMax)
 {
     private readonly Queue<ulong> _lastIndexes = [];
 
+    public int Count => _lastIndexes.Count;
+
     public bool IsFull => _lastIndexes.Count >= countMax;
 
     public void Add(ulong lastIndex) => _lastIndexes.Enqueue(lastIndex);

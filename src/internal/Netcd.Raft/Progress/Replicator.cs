@@ -11,6 +11,7 @@ internal sealed class Replicator(RaftNodeState member)
     private const int RepeatedProbeBytesMax = 4096;
 
     private readonly RaftLog _log = member.Log;
+    private List<LogRead>? _reads;
 
     /// <summary>Sends the due appends to a follower that is not paused, until it has all entries or its window is full.</summary>
     public void SendDue(FollowerProgress follower)
@@ -23,11 +24,11 @@ internal sealed class Replicator(RaftNodeState member)
 
         if (follower.Next < _log.FirstIndex)
         {
-            SendSnapshot(follower);
+            CatchUp(follower);
             return;
         }
 
-        var bytesMax = Math.Min(member.Config.AppendBytesMax, follower.IsProbeRepeated ? RepeatedProbeBytesMax : int.MaxValue);
+        var bytesMax = BytesMaxFor(follower);
         do
         {
             var entries = _log.EntriesFrom(follower.Next, bytesMax);
@@ -39,6 +40,36 @@ internal sealed class Replicator(RaftNodeState member)
             due = AppendDue.WithEntries;
         }
         while (!follower.IsPaused && follower.Next <= _log.LastIndex);
+    }
+
+    /// <summary>Returns and clears the reads that <see cref="SendDue"/> has asked for.</summary>
+    public IReadOnlyList<LogRead> TakeReads()
+    {
+        IReadOnlyList<LogRead>? reads = _reads;
+        _reads = null;
+        return reads ?? [];
+    }
+
+    /// <summary>Sends entries that were read from the disk, if they are still the next ones.</summary>
+    public void OnRead(FollowerProgress follower, IReadOnlyList<Entry> entries)
+    {
+        follower.AwaitsRead = false;
+        follower.MarkDue(AppendDue.WithEntries);
+        if (entries is [var first, ..] && first.Index == follower.Next && IsOnDisk(follower.Next) && !follower.IsPaused)
+        {
+            Invariant.Holds(first.Id == _log.OnDisk.IdAt(first.Index));
+            Invariant.Holds(entries[^1].Id == _log.OnDisk.IdAt(first.Index + (ulong)entries.Count - 1));
+            SendAppend(follower, entries);
+        }
+    }
+
+    /// <summary>Lets a follower reveal, by its rejection, that the appends in a full window of entries from the disk were lost.</summary>
+    public void ProbeDiskWindow(FollowerProgress follower)
+    {
+        if (follower.IsDiskWindowFull && IsOnDisk(follower.Next))
+        {
+            SendAppend(follower, []);
+        }
     }
 
     /// <summary>Sends a heartbeat, with the commit index capped at the follower's match index.</summary>
@@ -53,15 +84,47 @@ internal sealed class Replicator(RaftNodeState member)
             Context = context,
         });
 
+    private int BytesMaxFor(FollowerProgress follower) =>
+        Math.Min(member.Config.AppendBytesMax, follower.IsProbeRepeated ? RepeatedProbeBytesMax : int.MaxValue);
+
+    private bool IsOnDisk(ulong index) => index > _log.OnDisk.Floor && index < _log.FirstIndex;
+
+    /// <summary>Serves a follower that lacks compacted entries, but only an active one: that costs too much to do it in vain.</summary>
+    private void CatchUp(FollowerProgress follower)
+    {
+        if (!follower.IsRecentlyActive)
+        {
+            return;
+        }
+
+        if (!IsOnDisk(follower.Next))
+        {
+            SendSnapshot(follower);
+        }
+        else if (follower.State == ProgressState.Probe && follower.Next - 1 > follower.Match)
+        {
+            SendAppend(follower, []); // Finding the end of its log takes no read.
+            follower.OnEntriesSent(follower.Next - 1, bytes: 0);
+        }
+        else if (!follower.AwaitsRead && !follower.IsDiskWindowFull)
+        {
+            follower.AwaitsRead = true;
+            var first = _log.OnDisk.IdAt(follower.Next);
+            _reads ??= [];
+            _reads.Add(new LogRead(follower.Id, first, _log.OnDisk.LastIndexOf(first.Term), BytesMaxFor(follower)));
+        }
+    }
+
     private void SendAppend(FollowerProgress follower, IReadOnlyList<Entry> entries)
     {
+        var previous = follower.Next - 1;
         member.Outbox.Send(new Message
         {
             Type = MessageType.Append,
             To = follower.Id,
             From = member.Id,
             Term = member.Term,
-            Previous = new EntryId(_log.TermAt(follower.Next - 1), follower.Next - 1),
+            Previous = previous < _log.Compacted.Index ? _log.OnDisk.IdAt(previous) : new EntryId(_log.TermAt(previous), previous),
             Entries = entries,
             Commit = _log.Committed,
         });
@@ -71,14 +134,8 @@ internal sealed class Replicator(RaftNodeState member)
         }
     }
 
-    /// <summary>Sends a snapshot in place of compacted entries, but only to an active follower: it is too large to send in vain.</summary>
     private void SendSnapshot(FollowerProgress follower)
     {
-        if (!follower.IsRecentlyActive)
-        {
-            return;
-        }
-
         var snapshot = new SnapshotMetadata
         {
             Id = _log.LastApplied, // The driver sends its applied state, and the follower goes on from there.

@@ -142,6 +142,16 @@ internal sealed class LeaderState
 
     public void ReportSnapshot(MemberId member, bool isReceived) => _followers.Find(member)?.ReportSnapshot(isReceived);
 
+    public IReadOnlyList<LogRead> TakeLogReads() => _replicator.TakeReads();
+
+    public void OnLogRead(MemberId member, IReadOnlyList<Entry> entries)
+    {
+        if (_followers.Find(member) is { } follower)
+        {
+            _replicator.OnRead(follower, entries);
+        }
+    }
+
     public void ReadIndex(MemberId from, ReadOnlyMemory<byte> context) => _isHeartbeatDue |= _reads.Request(from, context);
 
     /// <summary>Whether leadership could be transferred to a member.</summary>
@@ -204,6 +214,7 @@ internal sealed class LeaderState
         if (follower.Match < _log.LastIndex)
         {
             follower.MarkDue(AppendDue.EvenIfEmpty); // If earlier appends were lost, the rejection of this one reveals it.
+            _replicator.ProbeDiskWindow(follower);
         }
     }
 

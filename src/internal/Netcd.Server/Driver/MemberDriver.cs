@@ -189,6 +189,7 @@ internal sealed class MemberDriver(
     {
         reads.OnReadStates(ready.ReadStates);
         sender.Send(ready.Messages); // Votes and acknowledgements among them promise what is synced.
+        sender.ReadEntries(ready.LogReads);
         log.Queue(ready.Write); // A leader replicates while it writes (thesis §10.2.1).
         applied.Restore(ready.Snapshot);
         var appliedCount = applied.Apply(ready.Committed); // Synced by a quorum, and written here.

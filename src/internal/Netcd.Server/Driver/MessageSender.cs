@@ -1,4 +1,5 @@
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Compatibility.Sending;
 using Netcd.Server.Snapshots;
@@ -7,7 +8,8 @@ using Netcd.Transport;
 namespace Netcd.Server.Driver;
 
 /// <summary>Sends Raft messages to other members. Driver thread only.</summary>
-internal sealed class MessageSender(IPeerTransport peers, LeaderClockSync time, SnapshotTransfers snapshots, SendFilter filter)
+internal sealed class MessageSender(
+    IPeerTransport peers, LeaderClockSync time, SnapshotTransfers snapshots, WalCatchUp catchUp, SendFilter filter)
 {
     public void Send(IReadOnlyList<Message> messages)
     {
@@ -29,6 +31,9 @@ internal sealed class MessageSender(IPeerTransport peers, LeaderClockSync time, 
             snapshots.Begin(message);
         }
     }
+
+    /// <summary>Starts reading entries from the WAL. They come as appends in a later Ready.</summary>
+    public void ReadEntries(IReadOnlyList<LogRead> reads) => catchUp.Read(reads);
 
     /// <summary>Handles the end of a snapshot transfer to a member, whether it arrived or was lost.</summary>
     public void FinishSnapshot(MemberId member, bool isReceived) => snapshots.Finish(member, isReceived);

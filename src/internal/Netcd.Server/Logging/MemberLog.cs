@@ -161,6 +161,13 @@ internal static partial class MemberLog
         Message = "start to send snapshot [index: {Index}, to {Member}]")]
     public static partial void SendsSnapshot(ILogger logger, ulong index, MemberId member);
 
+    [LoggerMessage(EventId = 6480, Level = LogLevel.Information, Message = "member {Member} catches up from the WAL, from index {Index}")]
+    public static partial void CatchesUpFromWal(ILogger logger, MemberId member, ulong index);
+
+    [LoggerMessage(EventId = 6481, Level = LogLevel.Warning,
+        Message = "member {Member} needs a snapshot, because its entries cannot be read from the WAL: {Reason}")]
+    public static partial void WalReadFailed(ILogger logger, MemberId member, string reason);
+
     [LoggerMessage(EventId = 3032, Level = LogLevel.Information,
         Message = "received and saved snapshot [index: {Index}, from {Member}]")]
     public static partial void ReceivesSnapshot(ILogger logger, ulong index, MemberId member);

@@ -180,6 +180,9 @@ public sealed record MemberOptions
     /// </summary>
     public ulong SnapshotCatchUpEntries { get; init; } = 5000;
 
+    /// <summary>The bytes of entries that a follower may lack, and still get from the WAL. Null: as the store's size suggests.</summary>
+    internal long? CatchUpBytesMax { get; init; }
+
     /// <summary>Schedules the member's work. Only a simulator replaces it.</summary>
     internal IMemberThreads Threads { get; init; } = DedicatedThreads.Instance;
 

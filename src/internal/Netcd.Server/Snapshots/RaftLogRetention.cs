@@ -6,8 +6,8 @@ using Netcd.Server.Options;
 namespace Netcd.Server.Snapshots;
 
 /// <summary>
-/// Limits how much of the log stays in memory for slightly lagging followers. Those further behind get a snapshot. Discarded entries
-/// are still on disk. Driver thread only.
+/// Limits how much of the log stays in memory for slightly lagging followers. Those further behind get entries from the WAL,
+/// or a snapshot. Driver thread only.
 /// </summary>
 internal sealed class RaftLogRetention(RaftNode node, SnapshotTransfers transfers, MemberOptions options, ILogger logger)
 {
@@ -61,9 +61,9 @@ internal sealed class RaftLogRetention(RaftNode node, SnapshotTransfers transfer
     /// <summary>Discards applied entries that must not be sent. A follower that lacks them gets a snapshot.</summary>
     public void DiscardThrough(ulong index)
     {
-        if (index > node.Compacted.Index && index <= node.AppliedIndex)
+        if (index <= node.AppliedIndex)
         {
-            node.CompactTo(index);
+            node.DiscardThrough(index);
         }
     }
 

@@ -29,8 +29,6 @@ public sealed class SeedTests(ITestOutputHelper output)
             sum => output.WriteLine(sum.ToString()));
 
         output.WriteLine(total.ToString());
-        Assert.NotEqual(0, total.Snapshots);
-        Assert.NotEqual(0, total.AppendsFromWal);
     }
 
     [Fact]

@@ -7,7 +7,9 @@ namespace Netcd.EndToEnd.Tests.Chaos;
 internal sealed class ResourceLevels(ProcessCluster cluster, Action<string> report)
 {
     private const int Samples = 200;
-    private const int MarginKiB = 40 * 1024; // netcd keeps 24 MiB of free heap. The rest is keys, history and young garbage.
+
+    // A member that has worked keeps about 30 MiB of free heap, 15 of recent entries, values and events, and 10 in malloc's arenas.
+    private const int MarginKiB = 56 * 1024;
     private const int MarginThreads = 4;
     private const int MarginSockets = 2;
 

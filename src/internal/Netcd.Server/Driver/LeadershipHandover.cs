@@ -75,7 +75,7 @@ internal sealed class LeadershipHandover(
         using var timers = new CancellationTokenSource();
         var deadline = Task.Delay(timeout, time, timers.Token);
         var isLeader = await RunOnDriverAsync(TryTransfer) && await WaitUntilLeaderAsync(successor, deadline, heartbeat);
-        await timers.CancelAsync();
+        timers.Cancel();
         return isLeader;
 
         bool TryTransfer()

@@ -52,7 +52,7 @@ internal sealed class ResourceLevels(ProcessCluster cluster, Action<string> repo
     }
 
     private static ProcessResourceUsage[] Read(ProcessCluster cluster) => [.. cluster.Netcds().Select(
-        member => ProcessResourceUsage.Of(member.ProcessId ?? throw new ServerExitedException(member.LogTail())))];
+        member => ProcessResourceUsage.Of(member.ProcessId ?? throw new ServerExitedException(member.LogTail()), countsSockets: true))];
 
     private bool IsBack(ProcessResourceUsage now) => now.OwnKiB <= _start.Max(usage => usage.OwnKiB) + MarginKiB
         && now.Threads <= _start.Max(usage => usage.Threads) + MarginThreads

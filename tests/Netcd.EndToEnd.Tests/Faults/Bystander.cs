@@ -35,6 +35,7 @@ internal sealed class Bystander(int port) : IAsyncDisposable
     private async Task WorkAsync()
     {
         using var connection = await RawConnection.OpenAsync(port);
+        connection.ResponseDeadline = TimeSpan.FromMinutes(2); // On a busy machine, the server may get a fiftieth of a core.
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10)); // Without a pause, it would take a whole processor.
         do
         {

@@ -13,10 +13,10 @@ public sealed record ProcessResourceUsage(long ResidentKiB, long PeakKiB, int Ha
 
     public long Threads { get; init; }
 
-    /// <summary>Connections and listeners.</summary>
+    /// <summary>Connections and listeners, if they were counted. That takes a system call for each.</summary>
     public int Sockets { get; init; }
 
-    public static ProcessResourceUsage Of(int processId)
+    public static ProcessResourceUsage Of(int processId, bool countsSockets = false)
     {
         var lines = File.ReadAllLines($"/proc/{processId}/status");
         var handles = Directory.GetFileSystemEntries($"/proc/{processId}/fd");
@@ -24,7 +24,8 @@ public sealed record ProcessResourceUsage(long ResidentKiB, long PeakKiB, int Ha
         {
             OwnKiB = Number(lines, "RssAnon:"),
             Threads = Number(lines, "Threads:"),
-            Sockets = handles.Count(static handle => $"{new FileInfo(handle).LinkTarget}".StartsWith("socket:", StringComparison.Ordinal)),
+            Sockets = handles.Count(
+                handle => countsSockets && $"{new FileInfo(handle).LinkTarget}".StartsWith("socket:", StringComparison.Ordinal)),
         };
     }
 

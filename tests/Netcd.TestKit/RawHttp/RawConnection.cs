@@ -12,8 +12,6 @@ public sealed class RawConnection : IDisposable
 {
     private const int PieceBytes = 64 * 1024;
 
-    private static readonly TimeSpan ResponseDeadline = TimeSpan.FromSeconds(20);
-
     private readonly Stream _stream;
     private byte[] _buffer = new byte[512]; // Grows at need, since some tests open ten thousand connections.
     private int _start;
@@ -23,6 +21,9 @@ public sealed class RawConnection : IDisposable
 
     /// <summary>False once the server closed the connection.</summary>
     public bool IsOpen { get; private set; } = true;
+
+    /// <summary>How long a read waits for the next bytes.</summary>
+    public TimeSpan ResponseDeadline { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Connects to a loopback port.</summary>
     /// <exception cref="IOException">Nothing listens on the port.</exception>

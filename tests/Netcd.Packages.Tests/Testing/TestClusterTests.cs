@@ -34,13 +34,14 @@ public sealed class TestClusterTests
         var leader = await cluster.FindLeaderAsync();
         using var cutOff = new NetcdClient(
             new NetcdClientOptions { Endpoints = [leader.Endpoint], RequestTimeout = TimeSpan.FromSeconds(1) });
+        var onlyNew = new WriteOptions { PreviousExists = false }; // A write without a response may still commit after the partition.
 
         cluster.Partition(leader);
-        var failure = await Assert.ThrowsAnyAsync<NetcdException>(() => cutOff.Keys.SetAsync("/a", "lost"));
+        var failure = await Assert.ThrowsAnyAsync<NetcdException>(() => cutOff.Keys.SetAsync("/a", "lost", onlyNew));
         var others = cluster.CreateClient(
             options => options with { Endpoints = [.. cluster.Endpoints.Where(endpoint => endpoint != leader.Endpoint)] });
         Assert.NotEqual(leader, await FindOtherLeaderAsync(cluster, leader));
-        await others.Keys.SetAsync("/a", "kept");
+        await others.Keys.SetAsync("/a", "kept", onlyNew);
         cluster.Heal();
 
         Assert.True(failure.MayBeDone);

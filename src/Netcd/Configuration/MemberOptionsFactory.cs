@@ -54,6 +54,7 @@ internal static class MemberOptionsFactory
         ElectionTimeout = TimeSpan.FromMilliseconds(flags.Get(EtcdFlags.ElectionTimeout)),
         SnapshotsMax = flags.Get(EtcdFlags.MaxSnapshots),
         WalsMax = flags.Get(EtcdFlags.MaxWals),
+        MayExceedWalsMax = !flags.IsSet(EtcdFlags.MaxWals),
         Dialect = flags.Get(EtcdFlags.Dialect) switch
         {
             "" => null,

@@ -30,6 +30,7 @@ public sealed class MemberOptionsFactoryTests
         Assert.True(options.ForceDespiteQuorum);
         Assert.False(options.StrictReconfigCheck);
         Assert.False(options.PreVote);
+        Assert.False(options.MayExceedWalsMax);
         Assert.False(options.AdvancesElectionTicks);
         Assert.Equal(5UL, options.SnapshotCount);
         Assert.Equal(TimeSpan.FromMilliseconds(10), options.HeartbeatInterval);

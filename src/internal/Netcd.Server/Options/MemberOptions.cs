@@ -97,6 +97,9 @@ public sealed record MemberOptions
     /// <summary>WAL segments to keep besides those in use (<c>--max-wals</c>); 0 for all. Default 5.</summary>
     public int WalsMax { get; init; } = 5;
 
+    /// <summary>Whether more segments are kept for an absent member. False if the operator has set the limit. Default true.</summary>
+    public bool MayExceedWalsMax { get; init; } = true;
+
     /// <summary>The size at which a new WAL segment is started. Default 64,000,000, as in etcd.</summary>
     public long SegmentBytes { get; init; } = 64_000_000;
 

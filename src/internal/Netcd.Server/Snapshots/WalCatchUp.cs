@@ -41,7 +41,7 @@ internal sealed class WalCatchUp(
         // A follower writes an entry twice, to its WAL and to db, and a snapshot once.
         var bytesMax = hasPeers ? options.CatchUpBytesMax ?? (storeBytes < StoreBytesMin ? 0 : storeBytes / 2) : 0;
         node.LimitCatchUp(bytesMax);
-        directory.KeepWalAfter(bytesMax == 0 ? ulong.MaxValue : FindOldestNeeded());
+        directory.KeepWalAfter(bytesMax == 0 || !options.MayExceedWalsMax ? ulong.MaxValue : FindOldestNeeded());
 
         // Not only after the next snapshot: on a full disk, there is none.
         if (directory.HasSpareWal && _ticks % options.ElectionTicks == 0 && _purging.IsCompleted)

@@ -10,7 +10,7 @@ namespace Netcd.Transport.Outbound;
 /// <summary>The body of a snapshot request, streamed directly to the connection.</summary>
 internal sealed class SnapshotBody : HttpContent
 {
-    /// <summary>etcd and netcd drop a request that is silent for 5 s. The first pass over a large store takes longer.</summary>
+    /// <summary>etcd and netcd have a read timeout of 5 s. The first pass over a large store takes longer.</summary>
     private static readonly TimeSpan TrickleInterval = TimeSpan.FromSeconds(1);
 
     private readonly ISnapshotContent _content;

@@ -52,7 +52,7 @@ public sealed class MvccStore : MvccReader
     private MvccView WriteView => new(Data, _pendingChanges == 0 ? CurrentRevision : CurrentRevision + 1, CompactedRevision);
 
     /// <summary>Takes a snapshot that can be saved while the store keeps changing.</summary>
-    public MvccSnapshot Freeze() => new(Data, Leases.Copy(PersistsLeaseCheckpoints()));
+    public MvccSnapshot Freeze() => new(Data, Leases.Freeze(PersistsLeaseCheckpoints()));
 
     /// <summary>Lists the keys that were changed from one revision up to another, without reading a value. Any thread.</summary>
     public IReadOnlyList<byte[]> ListKeysChanged(Revision first, Revision last, int keysMax)

@@ -60,9 +60,14 @@ internal sealed class CompactionSweep(RecordLog log, KeyIndex index, ReaderEpoch
     private bool MoveNextBlocks()
     {
         var blocks = log.Blocks;
-        while (IsOld(blocks, _position))
+        for (var scanned = 0; IsOld(blocks, _position); scanned++) // A block that is skipped counts as one record.
         {
-            var (count, words) = SelectBlocks(blocks);
+            if (scanned >= RecordsPerStepMax)
+            {
+                return true;
+            }
+
+            var (count, words) = SelectBlocks(blocks, ref scanned);
             if (count > 0)
             {
                 Move(blocks, count, words);
@@ -81,7 +86,7 @@ internal sealed class CompactionSweep(RecordLog log, KeyIndex index, ReaderEpoch
     private bool IsOld(BlockList blocks, int position) => position < blocks.Count - 1 && blocks[position].LastMain <= _compacted;
 
     /// <summary>Counts the blocks from the current position whose live records fit into one block, and the words they need.</summary>
-    private (int Count, int Words) SelectBlocks(BlockList blocks)
+    private (int Count, int Words) SelectBlocks(BlockList blocks, ref int scanned)
     {
         var (count, records, moves, used, live) = (0, 0, 0, 0, 0);
         while (records < RecordsPerStepMax && moves < MovesPerStepMax && IsOld(blocks, _position + count)
@@ -98,6 +103,7 @@ internal sealed class CompactionSweep(RecordLog log, KeyIndex index, ReaderEpoch
             live += words;
         }
 
+        scanned += records;
         return count > 1 || live < used ? (count, live) : (0, 0);
     }
 

@@ -4,7 +4,7 @@ namespace Netcd.Mvcc.Leases;
 
 /// <summary>All leases and their attached keys.</summary>
 /// <remarks>
-/// Written by the driver thread, readable from any thread. The lock is held only to access one lease or to copy the list.
+/// Written by the driver thread, readable from any thread. The lock is held only to access one lease or to take a snapshot.
 /// </remarks>
 public sealed class LeaseTable
 {
@@ -13,6 +13,7 @@ public sealed class LeaseTable
 
     private readonly Lock _gate = new();
     private readonly Dictionary<long, Entry> _leases = [];
+    private readonly LeaseSlots _slots = new();
     private long _memoryBytes;
 
     public int Count
@@ -33,13 +34,13 @@ public sealed class LeaseTable
     {
         lock (_gate)
         {
-            lease = _leases.GetValueOrDefault(id)?.Lease;
+            lease = _leases.TryGetValue(id, out var entry) ? _slots[entry.Slot] : null;
             return lease is not null;
         }
     }
 
     /// <summary>Lists all leases, sorted by ID.</summary>
-    public IReadOnlyList<Lease> List() => [.. Copy(withCheckpoints: true).OrderBy(static lease => lease.Id)];
+    public IReadOnlyList<Lease> List() => [.. Freeze(withCheckpoints: true).OrderBy(static lease => lease.Id)];
 
     public int CountKeysOf(long id)
     {
@@ -74,7 +75,7 @@ public sealed class LeaseTable
     {
         lock (_gate)
         {
-            _leases.Add(lease.Id, new Entry(lease));
+            _leases.Add(lease.Id, new Entry { Slot = _slots.Add(lease) });
             _memoryBytes += LeaseMemoryBytes;
         }
     }
@@ -87,6 +88,13 @@ public sealed class LeaseTable
             if (_leases.Remove(id, out var entry))
             {
                 _memoryBytes -= LeaseMemoryBytes + entry.KeyMemoryBytes;
+                if (_leases.TryGetValue(_slots[_slots.Count - 1].Id, out var last)) // It fills the gap.
+                {
+                    _slots[entry.Slot] = _slots[last.Slot];
+                    last.Slot = entry.Slot;
+                }
+
+                _slots.RemoveLast();
             }
 
             return entry?.Keys?.List() ?? [];
@@ -99,7 +107,7 @@ public sealed class LeaseTable
         {
             if (_leases.GetValueOrDefault(id) is { } entry)
             {
-                entry.Lease = entry.Lease with { RemainingTtlSeconds = remainingTtlSeconds };
+                _slots[entry.Slot] = _slots[entry.Slot] with { RemainingTtlSeconds = remainingTtlSeconds };
             }
         }
     }
@@ -131,18 +139,18 @@ public sealed class LeaseTable
     }
 
     /// <summary>Returns a snapshot of all leases, in no particular order.</summary>
-    internal Lease[] Copy(bool withCheckpoints)
+    internal IEnumerable<Lease> Freeze(bool withCheckpoints)
     {
         lock (_gate)
         {
-            return [.. _leases.Values.Select(static entry => entry.Lease).Select(
-                lease => withCheckpoints || lease.RemainingTtlSeconds == 0 ? lease : lease with { RemainingTtlSeconds = 0 })];
+            return _slots.Freeze().Select(
+                lease => withCheckpoints || lease.RemainingTtlSeconds == 0 ? lease : lease with { RemainingTtlSeconds = 0 });
         }
     }
 
-    private sealed class Entry(Lease lease)
+    private sealed class Entry
     {
-        public Lease Lease { get; set; } = lease;
+        public int Slot { get; set; }
 
         /// <summary>Allocated with the first key, since most leases that expire unused have none.</summary>
         public LeaseKeys? Keys { get; set; }

@@ -14,12 +14,12 @@ namespace Netcd.Mvcc.Persistence;
 public sealed class MvccSnapshot
 {
     private readonly BlockList _blocks;
-    private readonly Lease[] _leases;
+    private readonly IEnumerable<Lease> _leases;
     private readonly IReadOnlyList<Alarm> _alarms;
     private readonly V3AuthState _auth;
     private readonly TokenTable _tokens;
 
-    internal MvccSnapshot(MvccState data, Lease[] leases)
+    internal MvccSnapshot(MvccState data, IEnumerable<Lease> leases)
     {
         (_blocks, CurrentRevision, CompactedRevision) = (data.Log.Blocks, data.CurrentRevision, data.CompactedRevision);
         (_leases, _alarms, _auth, _tokens) = (leases, data.Alarms.List(AlarmKind.None), data.Auth, data.Tokens);

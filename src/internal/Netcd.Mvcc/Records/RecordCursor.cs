@@ -3,7 +3,8 @@ namespace Netcd.Mvcc.Records;
 /// <summary>Iterates over records in revision order.</summary>
 internal struct RecordCursor(BlockList blocks, long from, long to)
 {
-    private int _block = blocks.Find(from);
+    private int _position = blocks.Find(from);
+    private RecordBlock? _block;
     private int _next;
 
     public KeyRecord Current { get; private set; }
@@ -12,9 +13,9 @@ internal struct RecordCursor(BlockList blocks, long from, long to)
 
     public bool MoveNext()
     {
-        while (_block < blocks.Count)
+        while (_position < blocks.Count)
         {
-            var block = blocks[_block];
+            var block = _block ??= blocks[_position];
             while (_next < block.UsedWords)
             {
                 Current = block.At(_next);
@@ -30,7 +31,8 @@ internal struct RecordCursor(BlockList blocks, long from, long to)
                 }
             }
 
-            _block++;
+            _position++;
+            _block = null;
             _next = 0;
         }
 

@@ -49,7 +49,7 @@ public sealed class V3Components
         Store = shared.State.V3Store;
         shared.State.V3Store.PersistsLeaseCheckpoints = () => options.PersistsLeaseCheckpoints
             || shared.Membership.Current.Features.PersistsLeaseCheckpoints;
-        Hashes = new KeyHashes(shared.State.V3Store, shared.Membership, MvccCounters, clock);
+        Hashes = new KeyHashes(shared.State.V3Store, shared.Membership, () => MayCompareCompactions(shared), MvccCounters, clock);
         var peers = new PeerHashes(shared.Membership, shared.Inquiry);
         Corruption = new CorruptionMonitor(
             options.CorruptionChecks,
@@ -199,4 +199,9 @@ public sealed class V3Components
     /// <summary>Prepares to pass such an image to a client.</summary>
     public SnapshotDownload CreateDownload(CancellationToken cancellationToken) =>
         new(_directory.CreateSpool(), _spools, _time, cancellationToken);
+
+    /// <summary>An etcd or an older netcd reports no settings, so it may have the check on.</summary>
+    private static bool MayCompareCompactions(SharedComponents shared) =>
+        (shared.Settings.Safer.CompactionCheckInterval ?? shared.Options.CorruptionChecks.CompactionInterval) is not null
+        || shared.Membership.Current.Members.Keys.Any(member => shared.Settings.Of(member) is null);
 }

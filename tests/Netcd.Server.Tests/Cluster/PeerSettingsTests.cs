@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Netcd.Mvcc;
 using Netcd.Server.Options;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Processes;
@@ -30,6 +31,22 @@ public sealed class PeerSettingsTests : IDisposable
                 return _log.Has("finished peer corruption check") && _log.Has("finished compaction hash check") ? "" : null;
             },
             () => _log.All);
+    }
+
+    [Theory]
+    [InlineData(Limits, "rules 1", 0)]
+    [InlineData("compact-hash-check-time", "1h", 1)]
+    public async Task A_compaction_is_hashed_only_if_a_member_compares_such_hashes(string flag, string value, int hashes)
+    {
+        await using var cluster = await StartAsync((flag, value));
+        var leader = await cluster.LeaderAsync();
+        await V3ReplicationTests.PutAsync(cluster, leader, "k", "v");
+        byte[] compaction = [0x08, 2];
+
+        await cluster.TickUntilDoneAsync(
+            leader.Proposals.ProposeRequestAsync(EntryKind.Compaction, compaction, int.MaxValue, CancellationToken.None).AsTask());
+
+        Assert.Equal((2, hashes), (leader.V3.Store.CompactedRevision, ((MvccStore)leader.V3.Store).CompactionHashes.Count));
     }
 
     [Fact]

@@ -13,11 +13,13 @@ public sealed class KeyHashes
 {
     private readonly MvccStore _store;
     private readonly ClusterMembership _membership;
+    private readonly Func<bool> _mayBeCompared;
     private readonly MvccCounters _counts;
     private readonly TimeProvider _time;
+    private volatile bool _wasAsked;
 
-    internal KeyHashes(MvccStore store, ClusterMembership membership, MvccCounters counts, TimeProvider time) =>
-        (_store, _membership, _counts, _time) = (store, membership, counts, time);
+    internal KeyHashes(MvccStore store, ClusterMembership membership, Func<bool> mayBeCompared, MvccCounters counts, TimeProvider time) =>
+        (_store, _membership, _mayBeCompared, _counts, _time) = (store, membership, mayBeCompared, counts, time);
 
     /// <summary>Whether compactions are hashed. Off while the log is replayed at startup. Driver thread only.</summary>
     internal bool RecordsCompactions { get; set; }
@@ -30,6 +32,7 @@ public sealed class KeyHashes
     /// <returns>No hash if the revision is compacted or in the future.</returns>
     public async ValueTask<(RemoteHash? Hash, bool IsFuture)> ComputeForPeerAsync(long revision, CancellationToken cancellationToken)
     {
+        _wasAsked = true;
         if (_store.CompactionHashes.Find(recorded => recorded.Revision == revision) is { } compaction
             && await ComputeAsync(compaction) is { } known)
         {
@@ -81,10 +84,11 @@ public sealed class KeyHashes
     }
 
     /// <summary>Starts to hash the compaction that was just applied, unless the previous hash still runs. Driver thread only.</summary>
+    /// <remarks>That reads every live value, so it is skipped while no member has the check on, and none has asked for a hash.</remarks>
     /// <param name="previous">The compacted revision before it.</param>
     internal void RecordCompaction(long previous)
     {
-        if (RecordsCompactions && !_membership.IsAlone && _store.CompactedRevision > 0
+        if (RecordsCompactions && !_membership.IsAlone && (_wasAsked || _mayBeCompared()) && _store.CompactedRevision > 0
             && _store.CompactionHashes is [] or [.., { IsComputed: true }])
         {
             _ = ComputeAsync(_store.RecordCompactionHash(previous));

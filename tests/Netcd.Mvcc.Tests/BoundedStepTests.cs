@@ -1,5 +1,6 @@
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.Tests;
@@ -94,6 +95,27 @@ public sealed class BoundedStepTests
         Assert.True(before.SequenceEqual(ReadLeases(snapshot)));
         Assert.True(Enumerable.Range(1, (Keys / 2) + 1).Select(static half => (2L * half, (2L * half) - 1))
             .SequenceEqual(_store.Leases.List().Select(static lease => (lease.Id, lease.RemainingTtlSeconds))));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    public void A_large_deletion_or_revocation_reports_its_progress_and_is_one_revision_that_holds_up_no_put(long lease)
+    {
+        _store.Grant(id: 7, ttlSeconds: 10);
+        Fill(lease);
+        var revision = _store.CurrentRevision;
+        var unsavedBytes = _store.ReadSize().UnsavedBytes;
+        List<long> visibleKeys = [];
+        _store.OnLongWork = () => visibleKeys.Add(CountKeys());
+
+        _ = lease == 0 ? _store.Apply(Text.Delete("k", "l")) : _store.Revoke(lease);
+
+        Assert.InRange(visibleKeys.Count, Keys / 2_000, Keys / 500);
+        Assert.All(visibleKeys, static count => Assert.Equal(Keys, count));
+        Assert.Equal((0, revision + 1, unsavedBytes), (CountKeys(), _store.CurrentRevision, _store.ReadSize().UnsavedBytes));
+
+        long CountKeys() => ((V3Result.Found)_store.Range(new RangeRequest(Text.Range("k", "l")) { Limit = 1 })).Count;
     }
 
     private static RecordBlock Block(int id) => new(id, words: 0, firstMain: id, Values);

@@ -6,7 +6,7 @@ namespace Netcd.Mvcc;
 /// An estimate of the memory that the store needs besides its cache of values. It includes a reserve for deleting every key, or for
 /// loading the index of a leader's snapshot beside its own.
 /// </param>
-/// <param name="UnsavedBytes">The records that are not in the file yet.</param>
+/// <param name="UnsavedBytes">The puts that are not in the file yet. Tombstones do not count: saving them frees no memory.</param>
 public readonly record struct MvccSize(long Bytes, long MemoryBytes, long UnsavedBytes)
 {
     /// <summary>The size of etcd's empty database.</summary>

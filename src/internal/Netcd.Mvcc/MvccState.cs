@@ -66,7 +66,7 @@ internal sealed class MvccState
         set => Volatile.Write(ref _compacted, value);
     }
 
-    /// <summary>The <see cref="RecordLog.AppendedBytes"/> that are in the file. Any thread.</summary>
+    /// <summary>The <see cref="RecordLog.PutBytes"/> that are in the file. Any thread.</summary>
     public long SavedBytes
     {
         get => Volatile.Read(ref field);
@@ -86,7 +86,7 @@ internal sealed class MvccState
             return new MvccSize(
                 MvccSize.EmptyBytes + Log.UncompactedBytes + (Leases.Count * MvccSize.LeaseBytes),
                 index + reserve + Math.Max(values.Recent.MemoryBytes - values.Recent.CacheBytes, 0),
-                Log.AppendedBytes - saved);
+                Log.PutBytes - saved);
         }
     }
 

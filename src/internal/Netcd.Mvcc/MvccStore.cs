@@ -23,6 +23,7 @@ public sealed class MvccStore : MvccReader
     private const long LeaseTtlSecondsMax = 9_000_000_000;
     private const int CompactionHashesMax = 10; // As in etcd.
 
+    private readonly WorkMeter _work = new();
     private int _pendingChanges; // Made by the request being applied.
 
     public MvccStore()
@@ -37,6 +38,13 @@ public sealed class MvccStore : MvccReader
 
     /// <summary>Whether a snapshot has the checkpointed TTLs of leases. Otherwise they last until a restart, as in etcd.</summary>
     public Func<bool> PersistsLeaseCheckpoints { get; set; } = static () => false;
+
+    /// <summary>Called about each millisecond within a large deletion or revocation. It must neither write nor freeze the store.</summary>
+    public Action? OnLongWork
+    {
+        get => _work.OnSlice;
+        set => _work.OnSlice = value;
+    }
 
     /// <summary>The hashes of the last compactions since the store was loaded, oldest first. Readable from any thread.</summary>
     public ImmutableList<CompactionHash> CompactionHashes
@@ -86,14 +94,14 @@ public sealed class MvccStore : MvccReader
         Invariant.Holds(!HasPendingChanges);
         var values = Data.Log.Values;
         (values.File, values.Recent.CacheBytes) = (file, cacheBytes);
-        (values.Recent.SavedRevision, Data.SavedBytes) = (CurrentRevision, Data.Log.AppendedBytes);
+        (values.Recent.SavedRevision, Data.SavedBytes) = (CurrentRevision, Data.Log.PutBytes);
     }
 
     /// <summary>Returns a function that any thread calls once the file has all records so far.</summary>
     public Action PrepareToMarkSaved()
     {
         Invariant.Holds(!HasPendingChanges);
-        var (data, revision, bytes) = (Data, CurrentRevision, Data.Log.AppendedBytes);
+        var (data, revision, bytes) = (Data, CurrentRevision, Data.Log.PutBytes);
         return () => (data.Log.Values.Recent.SavedRevision, data.SavedBytes) = (revision, bytes);
     }
 
@@ -182,6 +190,7 @@ public sealed class MvccStore : MvccReader
         KeyPosition position = default;
         foreach (var key in Leases.Remove(id))
         {
+            _work.CountKey();
             position = Data.Index.FindAfter(position, key.Span);
             if (position.IsFound && !Data.Log.At(Data.Index[position]).IsTombstone)
             {
@@ -332,6 +341,7 @@ public sealed class MvccStore : MvccReader
         var walk = new KeyCursor(Data.Index, keys.Key.Span);
         while (walk.MoveNext() && walk.Current is var newest && keys.EndsAfter(newest.Key))
         {
+            _work.CountKey();
             if (newest.IsTombstone)
             {
                 continue;
@@ -361,7 +371,7 @@ public sealed class MvccStore : MvccReader
     {
         if (_pendingChanges != 0)
         {
-            Feeds.Prepare(WriteView);
+            Feeds.Prepare(WriteView, _work);
             _pendingChanges = 0;
             lock (Feeds.Gate)
             {

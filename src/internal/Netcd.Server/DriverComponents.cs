@@ -89,8 +89,7 @@ internal sealed class DriverComponents
             TickJobs =
             [
                 failures.Tick,
-                () => ticks.Observe(node),
-                node.Tick,
+                TickRaft,
                 .. CreateBackgroundJobs(members, v3, backend),
                 transfers.Tick,
                 () => catchUp.Tick(storeBytes: Snapshots.LastBytes + state.V3Store.ReadSize().Bytes),
@@ -98,11 +97,19 @@ internal sealed class DriverComponents
                 reads.Tick,
                 inFlight.Tick,
             ],
+            TickRaft = TickRaft,
             TicksAfterRemoval = ticks.PerSecond,
         };
+        state.V3Store.OnLongWork = Driver.KeepAlive;
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
             directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime, options.Threads, options.Memory, logger),
             failures);
+
+        void TickRaft()
+        {
+            ticks.Observe(node);
+            node.Tick();
+        }
     }
 
     public MemberDriver Driver { get; }

@@ -25,7 +25,7 @@ internal sealed class RecordLog
     private int _lastId;
     private StaleTotal _stale;
     private (long Revision, StaleTotal Stale) _compacted;
-    private long _appendedBytes;
+    private long _putBytes;
     private long _allocatedWords;
 
     public BlockList Blocks => Volatile.Read(ref _blocks);
@@ -35,12 +35,12 @@ internal sealed class RecordLog
     /// <summary>Whether appended values are kept in memory. False only while a large file is loaded.</summary>
     public bool KeepsValues { get; set; } = true;
 
-    /// <summary>The <see cref="KeyRecord.FileBytes"/> of all records that were ever appended.</summary>
-    public long AppendedBytes => Volatile.Read(ref _appendedBytes);
+    /// <summary>The <see cref="KeyRecord.FileBytes"/> of all records that were ever appended, except for tombstones.</summary>
+    public long PutBytes => Volatile.Read(ref _putBytes);
 
     /// <summary>
-    /// The part of them that no compaction has discarded. Tombstones of the compacted revision stay for watches but do not count: under
-    /// NOSPACE there may be no later revision to compact.
+    /// The size of all records that no compaction has discarded. Tombstones of the compacted revision stay for watches but do not count:
+    /// under NOSPACE there may be no later revision to compact.
     /// </summary>
     public long UncompactedBytes
     {
@@ -97,10 +97,13 @@ internal sealed class RecordLog
             _last.StaleWords += words;
             TombstoneBytes += record.MemoryBytes;
         }
+        else
+        {
+            Volatile.Write(ref _putBytes, _putBytes + record.FileBytes);
+        }
 
         _last.Publish(record);
         UncompactedBytes += record.FileBytes;
-        Volatile.Write(ref _appendedBytes, _appendedBytes + record.FileBytes);
         return AddressOf(_last, start);
     }
 

@@ -51,7 +51,7 @@ internal sealed class ChangePublisher
     }
 
     /// <summary>Lists a large revision that is watched, before the lock is taken to publish it. Driver thread only.</summary>
-    public void Prepare(MvccView view)
+    public void Prepare(MvccView view, WorkMeter work)
     {
         if (!HasTooManyChanges)
         {
@@ -65,7 +65,7 @@ internal sealed class ChangePublisher
             ClearFound();
         }
 
-        _prepared = isWatched ? ListChanges(view) : null;
+        _prepared = isWatched ? ListChanges(view, work) : null;
     }
 
     /// <summary>Publishes the recorded changes, which form the view's current revision. Driver thread only, with the lock held.</summary>
@@ -73,7 +73,7 @@ internal sealed class ChangePublisher
     {
         if (!ByKeys.IsEmpty && FindAffectedFeeds())
         {
-            var revision = _prepared ?? ListChanges(view);
+            var revision = _prepared ?? ListChanges(view, work: null);
             var isMissed = false;
             foreach (var feed in _affected)
             {
@@ -167,11 +167,11 @@ internal sealed class ChangePublisher
         }
     }
 
-    private QueuedRevision ListChanges(MvccView view)
+    private QueuedRevision ListChanges(MvccView view, WorkMeter? work)
     {
         if (_count > MvccChange.CopiedCountMax)
         {
-            return PackChanges(view);
+            return PackChanges(view, work);
         }
 
         var changes = new List<MvccChange>(_count);
@@ -191,15 +191,20 @@ internal sealed class ChangePublisher
         return new QueuedRevision(changes, bytes, changes.Exists(static change => change.NeedsHold(withPrevious: true)));
     }
 
-    private QueuedRevision PackChanges(MvccView view)
+    private QueuedRevision PackChanges(MvccView view, WorkMeter? work)
     {
         var changes = new PackedChanges(_count, view.Data.Log.Values);
+        var bytes = 0L;
+        var needsHold = false;
         foreach (var record in new RecordCursor(view.Data.Log.Blocks, view.Current, view.Current))
         {
-            changes.Add(record, view.Before(record));
+            work?.CountKey();
+            var change = new MvccChange(record, view.Before(record));
+            changes.Add(record, change.Previous);
+            bytes += change.MemoryBytes;
+            needsHold |= change.NeedsHold(withPrevious: true);
         }
 
-        var bytes = changes.Sum(static change => change.MemoryBytes);
-        return new QueuedRevision(changes, bytes, changes.Any(static change => change.NeedsHold(withPrevious: true)));
+        return new QueuedRevision(changes, bytes, needsHold);
     }
 }

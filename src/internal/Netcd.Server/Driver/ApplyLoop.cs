@@ -11,6 +11,7 @@ using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.State;
 using Netcd.Server.Time;
+using Netcd.Wire;
 
 namespace Netcd.Server.Driver;
 
@@ -30,6 +31,11 @@ internal sealed class ApplyLoop(
     DelayCounters delays,
     TimeProvider time)
 {
+    private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(5);
+
+    private ulong _leaseIndex; // The entries up to here change no lease, or have done so.
+    private long _sliceStartedAt;
+
     /// <summary>Gets every applied entry, if the member has an archive.</summary>
     public AppliedTail? Tail { get; init; }
 
@@ -62,6 +68,7 @@ internal sealed class ApplyLoop(
 
         var nowNs = time.NowNs();
         var startedAt = time.GetTimestamp();
+        _sliceStartedAt = startedAt;
         var waitingCount = pending.Count;
         var hasV2 = false;
         var count = 0;
@@ -71,6 +78,7 @@ internal sealed class ApplyLoop(
             var revision = store.CurrentRevision;
             Invariant.Holds(entry.Index == committed[0].Index + (ulong)count);
             inFlight.OnApplying(entry.Term);
+            _leaseIndex = Math.Max(_leaseIndex, entry.Index); // A revocation removes its lease before the keys.
             try
             {
                 if (entry.Type == EntryType.Normal)
@@ -104,8 +112,35 @@ internal sealed class ApplyLoop(
         return count;
     }
 
+    /// <summary>Within a long entry: whether the driver has applied for some milliseconds since it last did anything else.</summary>
+    public bool TryEndSlice()
+    {
+        if (time.GetElapsedTime(_sliceStartedAt) < SliceTime)
+        {
+            return false;
+        }
+
+        _sliceStartedAt = time.GetTimestamp();
+        return true;
+    }
+
+    /// <summary>Within a long entry: returns the index up to which the store has all changes to leases.</summary>
+    public ulong FindLeaseIndex()
+    {
+        while (_leaseIndex < node.CommitIndex && !MayChangeLeases(node.EntryAt(_leaseIndex + 1)))
+        {
+            _leaseIndex++;
+        }
+
+        return _leaseIndex;
+    }
+
     /// <inheritdoc cref="Applier.FreeCompacted"/>
     public bool FreeCompacted() => applier.FreeCompacted();
+
+    private static bool MayChangeLeases(Entry entry) => entry.Type != EntryType.Normal
+        || DecodedEntry.Guard(entry, static normal => EntryEnvelope.Decode(normal.Data).Kind)
+            is EntryKind.LeaseGrant or EntryKind.LeaseRevoke or EntryKind.LeaseCheckpoint;
 
     /// <returns>The command if it is one of v2.</returns>
     private V2Command? ApplyCommand(Entry entry, long nowNs)

@@ -1,4 +1,6 @@
 using Netcd.Raft;
+using Netcd.Raft.Messages;
+using Netcd.Raft.Roles;
 using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Proposals;
@@ -27,10 +29,14 @@ internal sealed class MemberDriver(
 {
     private MemberStopReason? _end;
     private bool _isFreeing; // Whether compacted memory remains to be freed.
+    private bool _takesInput; // False during the replay at a start, and during a stop.
     private int _ticksSinceRemoval;
 
     /// <summary>What runs at each tick, in order. Raft's own tick is among them.</summary>
     public required IReadOnlyList<Action> TickJobs { get; init; }
+
+    /// <summary>Raft's own tick, which a leader also runs within a long entry.</summary>
+    public required Action TickRaft { get; init; }
 
     /// <summary>As in etcd, a removed member keeps running for so many ticks: it may still need to tell others of the commit.</summary>
     public required int TicksAfterRemoval { get; init; }
@@ -50,6 +56,7 @@ internal sealed class MemberDriver(
     /// </summary>
     public MemberStopReason? RunIteration()
     {
+        _takesInput = true;
         var batch = inbox.TakeAll(withProposals: TakesProposals);
         log.ReportProgress();
         foreach (var message in batch.Messages)
@@ -66,9 +73,9 @@ internal sealed class MemberDriver(
         inFlight.Observe();
         Propose(batch.Proposals);
         duties.Propose(HasLeader);
-        foreach (var (reader, isBackground) in batch.Readers)
+        foreach (var reader in batch.Readers)
         {
-            reads.Add(reader, isBackground);
+            reads.Add(reader);
         }
 
         foreach (var call in batch.Calls)
@@ -82,9 +89,40 @@ internal sealed class MemberDriver(
         return _end ?? (batch.Stop ? MemberStopReason.Stopped : null);
     }
 
+    /// <summary>Keeps heartbeats and lease renewals going within a large deletion or revocation (decision 54).</summary>
+    /// <remarks>The store is between two revisions, so nothing here may apply an entry or freeze the state.</remarks>
+    public void KeepAlive()
+    {
+        if (!_takesInput || !applied.TryEndSlice())
+        {
+            return;
+        }
+
+        var batch = inbox.TakeUrgent(withTick: node.Role == RaftRole.Leader); // A follower takes no votes now, so it must not campaign.
+        batch.Messages.ForEach(messages.Step);
+        if (batch.Tick)
+        {
+            TickRaft();
+        }
+
+        leaders.Publish(node);
+        duties.Propose(acceptsProposals: false); // A deposed leader stops the clocks of its leases before it confirms anything.
+        batch.Readers.ForEach(reads.Add);
+        reads.Advance();
+        var ready = node.TakeReady(); // Its entries to apply come again.
+        Dispatch(ready with { Messages = [.. ready.Messages.Where(static message => message.Type != MessageType.Snapshot)] });
+        foreach (var snapshot in ready.Messages.Where(static message => message.Type == MessageType.Snapshot))
+        {
+            node.ReportSnapshot(snapshot.To, isReceived: false); // Raft tries again.
+        }
+
+        reads.CompleteRenewals(applied.FindLeaseIndex());
+    }
+
     /// <summary>Handles what the disk has done, and no other input. For a member that stops.</summary>
     public void HandleDiskProgress()
     {
+        _takesInput = false;
         log.ReportProgress();
         DrainReady();
     }
@@ -184,13 +222,19 @@ internal sealed class MemberDriver(
         leaders.Publish(node);
     }
 
-    /// <summary>Processes one <see cref="Ready"/>. It has only what the disk's progress so far allows (decision 1).</summary>
-    private void HandleReady(Ready ready)
+    /// <summary>Processes the part of a <see cref="Ready"/> that leaves the state machine alone.</summary>
+    private void Dispatch(Ready ready)
     {
         reads.OnReadStates(ready.ReadStates);
         sender.Send(ready.Messages); // Votes and acknowledgements among them promise what is synced.
         sender.ReadEntries(ready.LogReads);
         log.Queue(ready.Write); // A leader replicates while it writes (thesis §10.2.1).
+    }
+
+    /// <summary>Processes one <see cref="Ready"/>. It has only what the disk's progress so far allows (decision 1).</summary>
+    private void HandleReady(Ready ready)
+    {
+        Dispatch(ready);
         applied.Restore(ready.Snapshot);
         var appliedCount = applied.Apply(ready.Committed); // Synced by a quorum, and written here.
         if (appliedCount == ready.Committed.Count)

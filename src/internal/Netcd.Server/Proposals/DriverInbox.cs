@@ -21,6 +21,7 @@ internal sealed class DriverInbox
     private readonly Lock _gate = new();
     private InboxBatch _arriving = new();
     private InboxBatch _taken = new();
+    private InboxBatch? _urgent;
     private long _tickIntervalMs; // 0 while the inbox generates no ticks.
     private long _nextTickMs;
     private int _isSignaled; // 1 from a signal until the driver next looks at the inbox.
@@ -46,7 +47,7 @@ internal sealed class DriverInbox
     }
 
     /// <summary>Queues a linearizable read. Returns false if the queue is full.</summary>
-    public bool TryRead(ulong requestId, bool isBackground)
+    public bool TryRead(IndexReader reader)
     {
         lock (_gate)
         {
@@ -55,7 +56,7 @@ internal sealed class DriverInbox
                 return false;
             }
 
-            _arriving.Readers.Add((requestId, isBackground));
+            _arriving.Readers.Add(reader);
         }
 
         Signal();
@@ -179,6 +180,32 @@ internal sealed class DriverInbox
             }
 
             return _taken;
+        }
+    }
+
+    /// <summary>Takes only heartbeats, their responses and renewals. The batch from <see cref="TakeAll"/> stays valid.</summary>
+    /// <param name="withTick">Whether to take a tick too.</param>
+    /// <remarks>The caller owns the batch until the next call.</remarks>
+    public InboxBatch TakeUrgent(bool withTick)
+    {
+        var urgent = _urgent ??= new InboxBatch();
+        urgent.Clear();
+        lock (_gate)
+        {
+            TickIfDue();
+            urgent.Tick = withTick && _arriving.Tick;
+            _arriving.Tick &= !withTick;
+            Move(_arriving.Readers, urgent.Readers, static reader => reader.Kind == ReadKind.Renewal);
+            Move(
+                _arriving.Messages, urgent.Messages,
+                static message => message is { Type: MessageType.Heartbeat or MessageType.HeartbeatResponse, IsForRepair: false });
+            return urgent;
+        }
+
+        static void Move<T>(List<T> from, List<T> to, Predicate<T> isUrgent)
+        {
+            to.AddRange(from.FindAll(isUrgent));
+            from.RemoveAll(isUrgent);
         }
     }
 

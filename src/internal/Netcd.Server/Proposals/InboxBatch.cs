@@ -10,8 +10,8 @@ internal sealed class InboxBatch
     /// <summary>Messages from other members, except proposals.</summary>
     public List<Message> Messages { get; } = [];
 
-    /// <summary>The linearizable reads. No client waits for one in the background.</summary>
-    public List<(ulong RequestId, bool IsBackground)> Readers { get; } = [];
+    /// <summary>The linearizable reads.</summary>
+    public List<IndexReader> Readers { get; } = [];
 
     public List<Action> Calls { get; } = [];
 

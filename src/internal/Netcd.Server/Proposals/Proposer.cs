@@ -163,10 +163,10 @@ public sealed class Proposer
     /// after applying it. In a cluster, all waiting readers share one round: see <see cref="ReadIndexBatcher"/>.
     /// </remarks>
     public ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(CancellationToken cancellationToken) =>
-        ConfirmLeadershipAsync(isBackground: false, cancellationToken);
+        ConfirmLeadershipAsync(ReadKind.Client, cancellationToken);
 
-    /// <summary>The same. A busy leader starts no fair queuing for a read in the background.</summary>
-    internal async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(bool isBackground, CancellationToken cancellationToken)
+    /// <summary>The same for a certain kind of read.</summary>
+    internal async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(ReadKind kind, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_progress.LeadsAlone && _membership.IsAlone)
@@ -176,7 +176,7 @@ public sealed class Proposer
 
         var requestId = _requestIds.Next();
         var result = _pending.Add(requestId); // Register before posting, or the result could be missed.
-        if (!_inbox.TryRead(requestId, isBackground))
+        if (!_inbox.TryRead(new IndexReader(requestId, kind)))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
         }

@@ -36,7 +36,7 @@ internal sealed class ReadIndexBatcher(
     private const int BackgroundContextBytes = sizeof(ulong) + 1;
 
     private readonly List<Request> _requests = []; // Oldest first. Those that have their index precede those that do not.
-    private List<ulong> _waiting = [];
+    private List<IndexReader> _waiting = [];
     private (ulong Term, MemberId Leader) _requestedFrom;
     private int _inFlightCount;
     private int _ticksWaited; // Since the last response.
@@ -45,9 +45,9 @@ internal sealed class ReadIndexBatcher(
     private bool _mayProbe = true; // During the fallback, read index is tried at most once per tick.
 
     /// <summary>Queues a reader for the next request.</summary>
-    public void Add(ulong reader, bool isBackground)
+    public void Add(IndexReader reader)
     {
-        _isBackground = isBackground && (_isBackground || (_waiting.Count == 0 && _inFlightCount == 0));
+        _isBackground = reader.Kind == ReadKind.Background && (_isBackground || (_waiting.Count == 0 && _inFlightCount == 0));
         _waiting.Add(reader);
     }
 
@@ -78,7 +78,7 @@ internal sealed class ReadIndexBatcher(
             _requests.RemoveAt(0);
             foreach (var reader in oldest.Readers)
             {
-                pending.Complete(reader, ProposalResult.Done);
+                pending.Complete(reader.RequestId, ProposalResult.Done);
             }
         }
 
@@ -96,6 +96,21 @@ internal sealed class ReadIndexBatcher(
         {
             SendRequest();
         }
+    }
+
+    /// <summary>Completes renewals before their index is applied.</summary>
+    /// <param name="leaseIndex">The index up to which the store has all changes to leases.</param>
+    public void CompleteRenewals(ulong leaseIndex)
+    {
+        foreach (var request in _requests.TakeWhile(request => request.Index <= leaseIndex))
+        {
+            request.Readers.FindAll(IsRenewal).ForEach(renewal => pending.Complete(renewal.RequestId, ProposalResult.Done));
+            request.Readers.RemoveAll(IsRenewal);
+        }
+
+        _requests.RemoveAll(static request => request is { Index: not null, Readers: [] });
+
+        static bool IsRenewal(IndexReader reader) => reader.Kind == ReadKind.Renewal;
     }
 
     /// <summary>Counts one tick, and retries if no request has a response.</summary>
@@ -127,7 +142,7 @@ internal sealed class ReadIndexBatcher(
         }
     }
 
-    private bool IsAbandoned(ulong reader) => !pending.IsAwaited(reader);
+    private bool IsAbandoned(IndexReader reader) => !pending.IsAwaited(reader.RequestId);
 
     /// <summary>Gives an index to a request in flight and to all before it: it was sent after their readers had arrived.</summary>
     private void Resolve(ulong requestId, ulong index)
@@ -179,7 +194,7 @@ internal sealed class ReadIndexBatcher(
         }
     }
 
-    private sealed record Request(ulong Id, List<ulong> Readers)
+    private sealed record Request(ulong Id, List<IndexReader> Readers)
     {
         /// <summary>The readers may go on once this index is applied. Null while the request is in flight.</summary>
         public ulong? Index { get; set; }

@@ -106,7 +106,7 @@ internal sealed class ClaimJudge(
     }
 
     /// <summary>Waits until the member has applied all that its cluster could have archived by now. Returns false if it cannot.</summary>
-    public async Task<bool> CatchUpAsync() => await proposals.ConfirmLeadershipAsync(isBackground: true, stopping) is null;
+    public async Task<bool> CatchUpAsync() => await proposals.ConfirmLeadershipAsync(ReadKind.Background, stopping) is null;
 
     /// <summary>Gives the cluster a new timeline, since another has its last.</summary>
     public Task LeaveAsync(string reason)

@@ -53,7 +53,7 @@ internal sealed class WriteClock(RaftNode node, TimeProvider time, uint firstId)
             while (true)
             {
                 var startedAt = time.GetTimestamp();
-                if (await proposals.ConfirmLeadershipAsync(isBackground: true, stopping) is null)
+                if (await proposals.ConfirmLeadershipAsync(ReadKind.Background, stopping) is null)
                 {
                     Volatile.Write(ref _currentAt, startedAt);
                 }

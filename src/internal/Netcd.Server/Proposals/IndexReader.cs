@@ -1,0 +1,15 @@
+namespace Netcd.Server.Proposals;
+
+/// <summary>A request that waits for a read index.</summary>
+internal readonly record struct IndexReader(ulong RequestId, ReadKind Kind);
+
+internal enum ReadKind
+{
+    Client,
+
+    /// <summary>No client waits for it, so a busy leader starts no fair queuing.</summary>
+    Background,
+
+    /// <summary>It reads only the leases, so it need not wait for an entry that leaves them alone.</summary>
+    Renewal,
+}

@@ -1,0 +1,190 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Requests;
+using Netcd.Raft.Messages;
+using Netcd.Raft.Roles;
+using Netcd.Server.Proposals;
+using Netcd.Server.V3.Leases;
+using Netcd.TestKit.Processes;
+using Netcd.Wire;
+
+namespace Netcd.Server.Tests.Cluster;
+
+/// <summary>A deletion or revocation that takes several election timeouts. The test holds a member at each slice of it.</summary>
+public sealed class LargeDeletionTests : IAsyncLifetime
+{
+    private const int Slices = 50;
+    private const int LargeLease = 1;
+    private const int OtherLease = 2;
+
+    private readonly List<SlowStore> _slow = [];
+    private RunningCluster _cluster = null!; // Both are set before each test.
+    private Member _leader = null!;
+
+    private IEnumerable<Member> Followers => _cluster.Members.Where(member => member != _leader);
+
+    public async Task InitializeAsync()
+    {
+        _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
+        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        _leader = await _cluster.LeaderAsync();
+        await _cluster.TickUntilDoneAsync(Task.WhenAll(GrantAsync(LargeLease), GrantAsync(OtherLease)));
+        await _cluster.SettleAsync();
+        foreach (var member in _cluster.Members)
+        {
+            for (var key = 0; key < (Slices + 1) * 1024; key++)
+            {
+                var put = new PutRequest { Key = BitConverter.GetBytes(key), Lease = LargeLease };
+                ((MvccStore)member.V3.Store).Apply(put); // Past the log, which is faster.
+            }
+        }
+    }
+
+    public async Task DisposeAsync()
+    {
+        _slow.ForEach(static store => store.Dispose());
+        await _cluster.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(EntryKind.DeleteRange, true)]
+    [InlineData(EntryKind.LeaseRevoke, true)]
+    [InlineData(EntryKind.DeleteRange, false)]
+    public async Task Heartbeats_and_renewals_go_on_while_reads_wait(EntryKind kind, bool isLeaderSlow)
+    {
+        var term = _leader.Progress.Term;
+        var revision = _leader.V3.Store.CurrentRevision;
+        Member[] slow = isLeaderSlow ? [_leader] : [.. Followers];
+        await BeginAsync(kind, slow);
+        var read = slow[0].Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask();
+        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync([LargeLease, OtherLease], CancellationToken.None).AsTask();
+
+        await PassSlicesAsync(Slices - 5);
+
+        await Poll.UntilAsync("the renewal is confirmed", () => renewal.IsCompleted);
+        Assert.Equal([kind == EntryKind.LeaseRevoke ? LeaseTtl.NotFound : LeaseTtl.Renewed(600), LeaseTtl.Renewed(600)], (await renewal)!);
+        Assert.False(read.IsCompleted);
+        Assert.All(_cluster.Members, member => Assert.Equal((term, _leader.Id), (member.Progress.Term, member.Progress.Leader)));
+        _slow.ForEach(static store => store.Dispose());
+        Assert.Null(await _cluster.TickUntilDoneAsync(read));
+        Assert.Equal(revision + 1, slow[0].V3.Store.CurrentRevision);
+    }
+
+    [Fact]
+    public async Task A_renewal_waits_for_a_revocation_that_is_committed_behind_the_deletion()
+    {
+        await BeginAsync(EntryKind.DeleteRange, [_leader], follow: () => _ = RevokeAsync(OtherLease));
+        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync([OtherLease], CancellationToken.None).AsTask();
+
+        await PassSlicesAsync(10);
+
+        Assert.Contains(Followers, static follower => !follower.V3.Store.Leases.TryFind(OtherLease, out _));
+        _slow.ForEach(static store => store.Dispose());
+        Assert.Equal([LeaseTtl.NotFound], (await _cluster.TickUntilDoneAsync(renewal))!);
+    }
+
+    [Fact]
+    public async Task A_leader_that_is_cut_off_meanwhile_steps_down_and_renews_nothing()
+    {
+        await BeginAsync(EntryKind.DeleteRange, [_leader]);
+        _cluster.Network.Isolate(_leader.Id);
+        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync([OtherLease], CancellationToken.None).AsTask();
+
+        await PassSlicesAsync(Slices - 5);
+
+        Assert.NotEqual(RaftRole.Leader, _leader.Progress.Role);
+        Assert.False(_leader.V3.LeaseClocks.IsRunning);
+        _cluster.Network.Reconnect(_leader.Id);
+        _slow.ForEach(static store => store.Dispose());
+        Assert.Null(await _cluster.TickUntilDoneAsync(renewal));
+    }
+
+    /// <summary>Proposes the large entry, and waits until the slow members have begun to apply it.</summary>
+    /// <param name="kind">A deletion or a revocation.</param>
+    /// <param name="slow">The members to hold.</param>
+    /// <param name="follow">Proposes an entry that is committed together with the large one.</param>
+    private async Task BeginAsync(EntryKind kind, Member[] slow, Action? follow = null)
+    {
+        _slow.AddRange(slow.Select(static member => new SlowStore(member)));
+        _cluster.Network.ShouldDrop = static message => message.Type == MessageType.Append; // Until both entries are in the leader's log.
+        _ = kind == EntryKind.LeaseRevoke ? RevokeAsync(LargeLease) : ProposeAsync(kind, static writer =>
+        {
+            writer.Bytes(field: 1, [0]);
+            writer.Bytes(field: 2, [0]);
+        });
+        follow?.Invoke();
+        await _cluster.SettleAsync();
+        _cluster.Network.ShouldDrop = static _ => false;
+        _ = ProposeAsync(EntryKind.DeleteRange, static writer => writer.Bytes(field: 1, "none"u8)); // Its append reveals the loss.
+        await Task.WhenAll(_slow.Select(static store => store.Paused));
+    }
+
+    /// <summary>Lets each slice take a tick, in which the other members handle all that they get.</summary>
+    private async Task PassSlicesAsync(int count)
+    {
+        for (var slice = 0; slice < count; slice++)
+        {
+            _cluster.Clock.Advance(TimeSpan.FromMilliseconds(100));
+            await Task.WhenAll(_slow.Select(static store => store.ContinueAsync()));
+            foreach (var member in _cluster.Members.Except(_slow.Select(static store => store.Member)))
+            {
+                await member.DrainInboxAsync();
+                await member.DrainInboxAsync();
+            }
+        }
+    }
+
+    private Task<ProposalResult> GrantAsync(ulong lease) => ProposeAsync(EntryKind.LeaseGrant, writer =>
+    {
+        writer.Varint(field: 1, 600);
+        writer.Varint(field: 2, lease);
+    });
+
+    private Task<ProposalResult> RevokeAsync(ulong lease) => ProposeAsync(EntryKind.LeaseRevoke, writer => writer.Varint(field: 1, lease));
+
+    private Task<ProposalResult> ProposeAsync(EntryKind kind, Action<ProtoWriter> write)
+    {
+        var request = new ArrayBufferWriter<byte>();
+        write(new ProtoWriter(request));
+        return _leader.Proposals.ProposeRequestAsync(kind, request.WrittenMemory, int.MaxValue, CancellationToken.None).AsTask();
+    }
+
+    /// <summary>Holds a member's driver at the end of each slice, until it is disposed of.</summary>
+    private sealed class SlowStore : IDisposable
+    {
+        private readonly BlockingCollection<TaskCompletionSource> _turns = [];
+        private volatile TaskCompletionSource _paused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public SlowStore(Member member)
+        {
+            Member = member;
+            var store = (MvccStore)member.V3.Store;
+            var keepAlive = store.OnLongWork;
+            store.OnLongWork = () =>
+            {
+                _paused.TrySetResult();
+                if (_turns.TryTake(out var next, Timeout.Infinite))
+                {
+                    _paused = next;
+                }
+
+                keepAlive?.Invoke();
+            };
+        }
+
+        public Member Member { get; }
+
+        public Task Paused => _paused.Task;
+
+        /// <summary>Lets it run to the end of the next slice.</summary>
+        public Task ContinueAsync()
+        {
+            var next = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _turns.Add(next);
+            return next.Task;
+        }
+
+        public void Dispose() => _turns.CompleteAdding();
+    }
+}

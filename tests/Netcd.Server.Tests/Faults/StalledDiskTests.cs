@@ -66,6 +66,47 @@ public sealed class StalledDiskTests
     }
 
     [Fact]
+    public async Task A_long_commit_that_makes_progress_is_no_stall()
+    {
+        var disk = new MemoryFileSystem();
+        var memory = new MemoryBudget(160 * MemoryBudget.MiB);
+        await using var running = await RunningMember.StartAsync(
+            disk, new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true, Memory = memory });
+        var member = running.Member;
+        using var begun = new SemaphoreSlim(0);
+        var turns = new BlockingCollection<bool>();
+        disk.Syncing = path =>
+        {
+            if (path.EndsWith("/db", StringComparison.Ordinal) && !turns.IsAddingCompleted)
+            {
+                begun.Release();
+                turns.TryTake(out _, Timeout.Infinite);
+            }
+        };
+        var put = V3ReplicationTests.Put("k", new string('x', (int)memory.UnsavedBytesMax));
+        await member.Proposals.ProposeRequestAsync(EntryKind.Put, put, int.MaxValue, CancellationToken.None);
+
+        var wasStalled = false;
+        for (var sync = 1; sync <= 4; sync++)
+        {
+            await begun.WaitAsync();
+            while (member.CommitWait < sync * running.Options.RequestTimeout / 3)
+            {
+                running.Clock.Advance(running.Options.HeartbeatInterval);
+                await member.ReadStatusAsync();
+                wasStalled |= member.IsDiskStalled;
+            }
+
+            turns.Add(true);
+        }
+
+        turns.CompleteAdding();
+        disk.Syncing = null;
+        await running.TickUntilAsync(() => Task.FromResult(member.V3.Store.ReadSize().UnsavedBytes == 0));
+        Assert.False(wasStalled);
+    }
+
+    [Fact]
     public async Task A_leader_whose_disk_hangs_tries_each_live_follower_once_and_then_steps_down()
     {
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c", "d", "e");

@@ -39,6 +39,7 @@ internal sealed class BackendCommitter
     private long? _dirtySince;
     private long? _failedAt;
     private long _startedAt;
+    private long _progressSeen;
     private bool _isRetrying;
     private volatile IOException? _failure;
 
@@ -64,7 +65,7 @@ internal sealed class BackendCommitter
     /// <summary>For how many ticks a commit has been running.</summary>
     public long TicksRunning { get; private set; }
 
-    /// <summary>For how many ticks the running commit has kept so much unsaved that the member pushes back.</summary>
+    /// <summary>For how many ticks the running commit has made no progress, with so much unsaved that the member pushes back.</summary>
     public long TicksAtLimit { get; private set; }
 
     /// <summary>Records that a v3 entry was applied.</summary>
@@ -91,8 +92,11 @@ internal sealed class BackendCommitter
     {
         if (!_running.IsCompleted)
         {
-            TicksRunning += isTick ? 1 : 0;
-            TicksAtLimit += isTick && _state.V3Store.ReadSize().UnsavedBytes > _options.Memory.UnsavedBytesMax ? 1 : 0;
+            if (isTick)
+            {
+                WatchRunning();
+            }
+
             return false;
         }
 
@@ -128,6 +132,15 @@ internal sealed class BackendCommitter
     public void CommitAtStop(EntryId applied) => Start(applied, _state.Freeze(), isFinal: true);
 
     private bool IsUpkeepPaused => _failedAt is { } at && _time.GetElapsedTime(at) < UpkeepPause;
+
+    private void WatchRunning()
+    {
+        var progress = _file.Progress;
+        var isAtLimit = _state.V3Store.ReadSize().UnsavedBytes > _options.Memory.UnsavedBytesMax;
+        TicksRunning++;
+        TicksAtLimit = isAtLimit && progress == _progressSeen ? TicksAtLimit + 1 : 0;
+        _progressSeen = progress;
+    }
 
     private Task<bool> Start(EntryId applied, FrozenState frozen, bool isFinal)
     {

@@ -37,6 +37,7 @@ public sealed class BackendStore : IDisposable
     private Dictionary<byte[], BoltPointer> _nodes = ReusedNodes.Empty();
     private List<(long First, int Pages)> _otherPages;
     private bool _isMetaDurable;
+    private long _progress;
 
     /// <summary>Reads a file of netcd or etcd, and changes nothing before the first commit.</summary>
     /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor)"/>
@@ -71,6 +72,9 @@ public sealed class BackendStore : IDisposable
 
     /// <summary>The size of the used pages: etcd's <c>dbSizeInUse</c>.</summary>
     public long UsedBytes => _current.UsedBytes;
+
+    /// <summary>Rises for as long as the disk responds to a commit.</summary>
+    public long Progress => Volatile.Read(ref _progress);
 
     /// <summary>The memory that it uses to find the values.</summary>
     public long MemoryBytes => _current.Keys.MemoryBytes;
@@ -178,7 +182,7 @@ public sealed class BackendStore : IDisposable
 
         Invariant.Holds(commit.Index >= _current.Index);
         MakeMetaDurable();
-        using var batch = new PageBatch(_file, _allocator, _current.Meta.PageBytes);
+        using var batch = new PageBatch(_file, _allocator, _current.Meta.PageBytes) { OnProgress = CountProgress };
         var isDone = false;
         try
         {
@@ -340,13 +344,17 @@ public sealed class BackendStore : IDisposable
         _file.Write(meta.Offset, meta.Encode());
         _file.Sync();
         _isMetaDurable = true;
+        CountProgress();
     }
+
+    private void CountProgress() => Interlocked.Increment(ref _progress);
 
     private void Truncate(long length)
     {
         _file.SetLength(length);
         _current = _current with { FileBytes = length };
         _file.Sync(); // Otherwise the journal would batch the steps together again.
+        CountProgress();
     }
 
     /// <summary>The state after a commit, with the progress of the passes that take many.</summary>

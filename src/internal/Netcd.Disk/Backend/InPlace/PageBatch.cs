@@ -26,6 +26,9 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
 
     public long ReadBytes { get; private set; }
 
+    /// <summary>Called when the disk has completed a read or a sync.</summary>
+    public required Action OnProgress { get; init; }
+
     /// <summary>The end of the last page that was written.</summary>
     public long EndOffset { get; private set; }
 
@@ -78,6 +81,8 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
         {
             throw BackendChecksums.Mismatch(file, offset, offset + node.Length);
         }
+
+        OnProgress();
     }
 
     /// <summary>Makes all pages durable. No page may be added afterwards.</summary>
@@ -85,7 +90,7 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
     public ulong Finish()
     {
         Flush();
-        file.Sync();
+        Sync();
         allocator.Free(_freed);
         _hasFreed = true;
         return (ulong)allocator.FindEnd();
@@ -120,8 +125,14 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
         _unsyncedBytes += pages.Length;
         if (_unsyncedBytes >= UnsyncedBytesMax)
         {
-            file.Sync();
-            _unsyncedBytes = 0;
+            Sync();
         }
+    }
+
+    private void Sync()
+    {
+        file.Sync();
+        _unsyncedBytes = 0;
+        OnProgress();
     }
 }

@@ -32,7 +32,7 @@ internal sealed class ArchiveComponents
         var bases = new BaseWriter(
             archive, shared.State, shared.Node, tail, shared.Inbox, shared.Lifetime,
             abandoned => new BaseUpload(archive, shared.Directory.CreateSpool(), threads, time, options.UploadInterval, abandoned),
-            shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(shared.Options.ElectionTimeout) : 0, threads, logger);
+            shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(shared.Options.ElectionTimeout) : 0, shared.Pacer, threads, logger);
         Archiver = new Archiver(
             archive, options, shared.Settings, tail, choice, timeline, finder, judge,
             new FollowerWatch(

@@ -30,7 +30,9 @@ internal sealed class DriverComponents
 
         var transfers = new SnapshotTransfers(node, state, directory, peers, options.ElectionTicks, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
-        var backend = directory.KeepsV3Data ? new BackendCommitter(directory, shared.Wal, state, options, shared.Time, logger) : null;
+        var backend = directory.KeepsV3Data
+            ? new BackendCommitter(directory, shared.Wal, state, v3.Upkeep, options, shared.Time, logger)
+            : null;
         Snapshots = new Snapshotter(directory, state, node, log, backend, shared.Wal, shared.Inbox, options, shared.Time, logger)
         {
             RequiredIndex = start.LastAmbiguousIndex,
@@ -181,6 +183,7 @@ internal sealed class DriverComponents
             wayBack.Tick,
             _shared.Writes.Tick,
             () => _shared.Disk.Tick(backend),
+            _shared.Pacer.Tick,
             _shared.Scrubber.Tick,
         ];
         if (_shared.Options.AvoidsLeadership)

@@ -60,7 +60,8 @@ internal sealed class SharedComponents
         Repair = new RepairStatus(start.IsRepair, directory.Repairs.ListAttempts(), time, options.Threads.CompletionOptions);
         Membership = new ClusterMembership(start.Identity, State.Cluster);
         Membership.AddJoined(start.JoinedMembers);
-        Scrubber = new Scrubber(Id, directory, Damage, options, time, logger);
+        Pacer = new BackgroundPacer(options.HeartbeatInterval, time);
+        Scrubber = new Scrubber(Id, directory, Damage, Pacer, options, time, logger);
         Damage.Found += AdviseIfAlone;
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
@@ -74,7 +75,7 @@ internal sealed class SharedComponents
         Pending = new PendingProposals(time, options.RequestTimeout, cause.Find, options.Threads.CompletionOptions);
         RequestIds = new RequestIdSequence(Id, StartTime);
         WriteSteps = new WriteTracer(Pending);
-        Wal = new WalQueue(directory.Wal, options.Threads.CompletionOptions, Inbox.Wake);
+        Wal = new WalQueue(directory.Wal, options.Threads.CompletionOptions, Inbox.Wake) { Pacer = Pacer };
         Disk = new DiskWatchdog(Node, Wal, State.V2Store, options, logger);
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
         Mixed = new MixedCluster(
@@ -156,6 +157,8 @@ internal sealed class SharedComponents
     public LeaderClockSync ClockSync { get; }
 
     public WalQueue Wal { get; }
+
+    public BackgroundPacer Pacer { get; }
 
     public DiskWatchdog Disk { get; }
 

@@ -12,6 +12,7 @@ using Netcd.Server.Counters;
 using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 using Netcd.Server.V3;
 using Netcd.Server.V3.Auth;
 using Netcd.Server.V3.Compaction;
@@ -37,6 +38,7 @@ public sealed class V3Components
     private readonly MemberLifetime _life;
     private readonly TaskCreationOptions _taskOptions;
     private readonly EtcdReleaseHistory _etcdReleases;
+    private readonly BackgroundPacer _pacer;
     private readonly StrongBox<int> _spools = new();
 
     internal V3Components(SharedComponents shared)
@@ -66,6 +68,8 @@ public sealed class V3Components
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock);
         Quota = new StorageQuota(shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.Logger);
+        _pacer = shared.Pacer;
+        Upkeep = new UpkeepPolicy(_pacer, needsRoom: () => shared.Disk.IsFull || Quota.NeedsRoom, _time);
         _taskOptions = options.Threads.CompletionOptions;
         LeaseClocks = new LeaseClocks(Store, clock, options.ElectionTimeout, options.TickGapMax);
         LeaseTimes = new LeaseTtlService(
@@ -143,6 +147,9 @@ public sealed class V3Components
     /// <summary>Compacts old revisions while this member is the leader.</summary>
     internal AutoCompaction AutoCompaction { get; }
 
+    /// <summary>Decides how fast <c>db</c> is compacted and shrunk.</summary>
+    internal UpkeepPolicy Upkeep { get; }
+
     /// <summary>Whether a v3 user has the role root.</summary>
     public bool IsRoot(string user) => Store.Auth.Users.TryGetValue(user, out var found) && found.IsRoot;
 
@@ -176,13 +183,14 @@ public sealed class V3Components
         return true;
     }
 
-    /// <summary>Waits until <c>db</c> has shrunk after the last compaction, but only briefly: it does so anyway.</summary>
+    /// <summary>Lets <c>db</c> shrink fully and at full speed. It waits for that, but only briefly.</summary>
     public async Task WaitForShrinkAsync(CancellationToken cancellationToken)
     {
         var (compacted, startedAt) = (Store.CompactedRevision, _time.GetTimestamp());
         while (_directory.Backend is var file && (file.CompactedRevision < compacted || file.IsOversized)
             && _time.GetElapsedTime(startedAt) < ShrinkWaitMax)
         {
+            Upkeep.RequestShrink();
             await Task.Delay(ShrinkPollInterval, _time, cancellationToken);
         }
     }
@@ -198,7 +206,7 @@ public sealed class V3Components
 
     /// <summary>Prepares to pass such an image to a client.</summary>
     public SnapshotDownload CreateDownload(CancellationToken cancellationToken) =>
-        new(_directory.CreateSpool(), _spools, _time, cancellationToken);
+        new(_directory.CreateSpool(), _spools, _pacer, _time, cancellationToken);
 
     /// <summary>An etcd or an older netcd reports no settings, so it may have the check on.</summary>
     private static bool MayCompareCompactions(SharedComponents shared) =>

@@ -88,6 +88,56 @@ public sealed class BackendCommitTests
         Assert.True(Assert.Throws<ValueUnavailableException>(() => Read(old)).IsCompacted);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_file_that_writes_are_about_to_fill_again_shrinks_only_on_request(bool isRequested)
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await FillAsync(running, 'a');
+        await FillAsync(running, 'b');
+        await CompactAsync(running);
+        var shrinking = isRequested ? running.Member.V3.WaitForShrinkAsync(CancellationToken.None) : Task.CompletedTask;
+
+        for (var key = 0; key < 8; key++)
+        {
+            await PutAsync(running, $"key {key}", ValueOf('c', key));
+            await PassAsync(running, seconds: 1);
+        }
+
+        Assert.Equal(isRequested, _files.ReadAll(Db).Length < Keys * ValueBytes * 3 / 2);
+        await PassAsync(running, seconds: 7);
+        Assert.InRange(_files.ReadAll(Db).Length, Keys * ValueBytes, Keys * ValueBytes * 3 / 2);
+        await running.TickUntilAsync(() => Task.FromResult(shrinking.IsCompleted));
+    }
+
+    [Theory]
+    [InlineData(0, 1, 2)]
+    [InlineData(20, 4, 40)]
+    public async Task A_compaction_starts_with_small_steps_beside_a_slow_WAL(int syncMs, int ticksMin, int ticksMax)
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        for (var i = 0; i < 4_000; i++)
+        {
+            await PutAsync(running, i % 2 == 0 ? $"key {i}" : "overwritten", new string('v', 1_000));
+        }
+
+        await PassAsync(running, seconds: 1);
+        var hold = running.Member.V3.Store.HoldValues();
+        await CompactAsync(running);
+        await TickWithSyncAsync(running, syncMs);
+        await TickWithSyncAsync(running, syncMs);
+
+        hold.Dispose();
+        var ticks = 0;
+        for (; CountRevisions() > 2_001 && ticks <= ticksMax; ticks++)
+        {
+            await TickWithSyncAsync(running, syncMs);
+        }
+
+        Assert.InRange(ticks, ticksMin, ticksMax);
+    }
+
     [Fact]
     public async Task The_wait_for_a_removal_ends_when_the_file_has_lost_the_revisions()
     {
@@ -341,13 +391,34 @@ public sealed class BackendCommitTests
         for (var tick = 0; tick < 10 * seconds; tick++)
         {
             running.Clock.Advance(Options.HeartbeatInterval);
-            await running.Member.DrainInboxAsync();
-            do
-            {
-                await running.Member.DrainInboxAsync(); // The first call may have run in the same iteration as the tick.
-            }
-            while (running.Member.IsSavingSnapshot);
+            await SettleAsync(running);
         }
+    }
+
+    private static async Task SettleAsync(RunningMember running)
+    {
+        await running.Member.DrainInboxAsync();
+        do
+        {
+            await running.Member.DrainInboxAsync(); // The first call may have run in the same iteration as the tick.
+        }
+        while (running.Member.IsSavingSnapshot);
+    }
+
+    /// <summary>Passes a tick in which a v2 write waits so long for the WAL.</summary>
+    private async Task TickWithSyncAsync(RunningMember running, int syncMs)
+    {
+        Task put;
+        using (var stall = new SyncStall(_files, suffix: ".wal"))
+        {
+            put = running.PutAsync("/v2", "1");
+            await stall.Begun;
+            running.Clock.Advance(TimeSpan.FromMilliseconds(syncMs));
+        }
+
+        await put;
+        running.Clock.Advance(Options.HeartbeatInterval - TimeSpan.FromMilliseconds(syncMs));
+        await SettleAsync(running);
     }
 
     private int CountRevisions()

@@ -132,7 +132,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
             : throw RpcErrors.LeaderTransferTimedOut();
     }
 
-    /// <summary>Starts nothing, since the file shrinks by itself. It waits briefly, so that the caller sees the result.</summary>
+    /// <summary>Only hurries the file, which shrinks by itself. It waits briefly, so that the caller sees the result.</summary>
     public async ValueTask<IMessage> DefragmentAsync(DefragmentRequest request, V3Call call)
     {
         var startedAt = member.Clock.GetTimestamp();

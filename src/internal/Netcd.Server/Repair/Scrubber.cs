@@ -3,6 +3,7 @@ using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Repair;
 
@@ -10,17 +11,18 @@ namespace Netcd.Server.Repair;
 /// <remarks>The driver's ticks start one small job at a time. The public members are thread-safe.</remarks>
 public sealed class Scrubber
 {
-    private const long JobBytes = 1 << 20;
+    private const long JobBytesMax = 1 << 20;
     private const int DamageMax = 64;
 
     /// <summary>The first pass after a start, and one after a failure, waits for at least this part of the interval.</summary>
     private const int IntervalParts = 24;
 
-    /// <summary>With <see cref="JobBytes"/>, at most 10 MiB per second.</summary>
+    /// <summary>With <see cref="JobBytesMax"/>, at most 10 MiB per second.</summary>
     private static readonly TimeSpan JobInterval = TimeSpan.FromMilliseconds(95);
 
     private readonly DataDirectory _directory;
     private readonly DamageReports _reports;
+    private readonly BackgroundPacer _pacer;
     private readonly MemberOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -28,6 +30,7 @@ public sealed class Scrubber
     private readonly Lock _gate = new();
     private ScrubStatus _status;
     private bool _isRequested;
+    private bool _isUrgent; // Somebody waits for this pass.
     private IEnumerator<long>? _pass;
     private Task _job = Task.CompletedTask;
     private long _jobStart;
@@ -36,10 +39,13 @@ public sealed class Scrubber
     private TimeSpan? _wait;
     private volatile bool _isStopped;
 
-    internal Scrubber(MemberId id, DataDirectory directory, DamageReports reports, MemberOptions options, TimeProvider time, ILogger logger)
+    internal Scrubber(
+        MemberId id, DataDirectory directory, DamageReports reports, BackgroundPacer pacer, MemberOptions options, TimeProvider time,
+        ILogger logger)
     {
         _directory = directory;
         _reports = reports;
+        _pacer = pacer;
         _options = options;
         _time = time;
         _logger = logger;
@@ -85,6 +91,7 @@ public sealed class Scrubber
         {
             if (_isRequested || (_pass is null && _time.GetElapsedTime(_waitStart) >= _wait))
             {
+                _isUrgent = _isRequested;
                 _isRequested = false;
                 _status = _status with { IsRunning = true, ReadBytes = 0 };
                 _found.Clear();
@@ -96,7 +103,8 @@ public sealed class Scrubber
         if (_pass is { } pass && _time.GetElapsedTime(_jobStart) >= JobInterval)
         {
             _jobStart = _time.GetTimestamp();
-            _job = _options.Threads.Run(() => RunJob(pass));
+            var bytesMax = _isUrgent ? JobBytesMax : Math.Min(_pacer.BeginStep(), JobBytesMax);
+            _job = _options.Threads.Run(() => RunJob(pass, bytesMax));
         }
     }
 
@@ -117,11 +125,11 @@ public sealed class Scrubber
         }
     }
 
-    private void RunJob(IEnumerator<long> pass)
+    private void RunJob(IEnumerator<long> pass, long bytesMax)
     {
         try
         {
-            for (var bytes = 0L; bytes < JobBytes && !_isStopped; bytes += pass.Current)
+            for (var bytes = 0L; bytes < bytesMax && !_isStopped; bytes += pass.Current)
             {
                 if (!pass.MoveNext())
                 {

@@ -4,6 +4,7 @@ using Netcd.Disk.Backend.Schema;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Snapshots;
 
@@ -26,6 +27,10 @@ public sealed class BackendImage
     private BucketSource[] Buckets => [.. _state.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)];
 
     public void Write(IBufferWriter<byte> output) => SnapshotBackend.Write(_index, _cluster, Buckets, output);
+
+    /// <summary>The same as background work, while it is not urgent.</summary>
+    internal void Write(IBufferWriter<byte> output, BackgroundPacer pacer, Func<bool> isUrgent) =>
+        SnapshotBackend.Write(_index, _cluster, pacer.Pace(Buckets, isUrgent), output);
 
     /// <summary>Computes etcd's hash of the whole content.</summary>
     public uint Hash() => SnapshotBackend.Hash(_cluster, _state.ReplicatedBuckets);

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Netcd.Disk.Objects;
 using Netcd.Mvcc.Values;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Snapshots;
 
@@ -32,6 +33,7 @@ public sealed class SnapshotDownload
     private readonly ArrayBufferWriter<byte> _batch = new();
     private readonly SpoolFile _spool;
     private readonly StrongBox<int> _spools;
+    private readonly BackgroundPacer _pacer;
     private readonly TimeProvider _time;
     private readonly CancellationToken _cancellationToken;
     private ValueHold _values;
@@ -41,12 +43,15 @@ public sealed class SnapshotDownload
 
     /// <param name="spool">An empty spool file, which it owns.</param>
     /// <param name="spools">Counts the member's downloads that use theirs.</param>
+    /// <param name="pacer">Paces the reads until a compaction waits for them.</param>
     /// <param name="time">The member's clock.</param>
     /// <param name="cancellationToken">Ends the download.</param>
-    internal SnapshotDownload(SpoolFile spool, StrongBox<int> spools, TimeProvider time, CancellationToken cancellationToken)
+    internal SnapshotDownload(
+        SpoolFile spool, StrongBox<int> spools, BackgroundPacer pacer, TimeProvider time, CancellationToken cancellationToken)
     {
         _spool = spool;
         _spools = spools;
+        _pacer = pacer;
         _time = time;
         _cancellationToken = cancellationToken;
     }
@@ -78,7 +83,7 @@ public sealed class SnapshotDownload
         try
         {
             var output = new BlobWriter(Add);
-            image.Write(output);
+            image.Write(output, _pacer, isUrgent: () => _values.IsAwaited);
             output.Flush();
             ReleaseValues();
             Drain();

@@ -53,6 +53,9 @@ internal sealed class WalQueue
 
     public IJob SyncJob => _syncJob;
 
+    /// <summary>Times the syncs.</summary>
+    public BackgroundPacer? Pacer { get; init; }
+
     /// <summary>The size of all that is not synced.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 

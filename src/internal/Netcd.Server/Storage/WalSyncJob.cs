@@ -14,6 +14,7 @@ internal sealed class WalSyncJob(WalQueue queue, Wal wal) : IJob
     public void Run()
     {
         _lastWrite = queue.BeginSync();
+        queue.Pacer?.OnSyncStarted();
         try
         {
             wal.Sync();
@@ -28,6 +29,7 @@ internal sealed class WalSyncJob(WalQueue queue, Wal wal) : IJob
 
     public void Complete()
     {
+        queue.Pacer?.OnSyncEnded();
         if (_failure is null)
         {
             wal.ConfirmSynced(_lastWrite);

@@ -56,6 +56,26 @@ public sealed class BackendStoreTests
         Assert.InRange(model.Disk.ReadAll(ModelBackend.Path).Length, 0, 1.5 * model.State.Live.Count() * (valueBytes + 33));
     }
 
+    [Fact]
+    public void Small_steps_finish_and_leave_the_spare_space_until_it_is_withdrawn()
+    {
+        using var model = new ModelBackend(seed: 1);
+        model.Append(4_000, static _ => 1_000);
+        model.Commit();
+        Assert.InRange(model.Store.AppendedBytes, 4_000_000, 6_000_000);
+        model.StepBytesMax = 128 << 10;
+        model.Store.SpareBytes = 2_000_000;
+
+        model.Compact(0.8);
+        Assert.InRange(model.Settle(), 20, 80);
+        Assert.InRange(model.Disk.ReadAll(ModelBackend.Path).Length - model.Store.UsedBytes, 1_900_000, 2_500_000);
+
+        model.Store.SpareBytes = 0;
+        model.Settle();
+        model.Check();
+        Assert.InRange(model.Disk.ReadAll(ModelBackend.Path).Length - model.Store.UsedBytes, 0, 500_000);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

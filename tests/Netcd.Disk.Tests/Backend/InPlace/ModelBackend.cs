@@ -32,6 +32,8 @@ internal sealed class ModelBackend : IDisposable
 
     public ModelState State { get; private set; } = new([], Dead: [], Compacted: -1, Leases: []);
 
+    public long StepBytesMax { get; set; } = long.MaxValue;
+
     public static BackendStore Open(MemoryFileSystem disk) => new(disk.Open(Path, FileOpenMode.Edit), [], static (_, _, _) => { });
 
     public void Append(int revisions, Func<Random, int> valueBytes)
@@ -77,17 +79,22 @@ internal sealed class ModelBackend : IDisposable
             Compaction = state.Compacted <= Store.CompactedRevision ? null : new KeyCompaction(
                 state.Compacted, from => state.Live.Select(static record => record.Id).Where(id => id.Main >= from)),
             MayTidy = true,
+            StepBytesMax = StepBytesMax,
         });
     }
 
     /// <summary>Commits until nothing is left to do.</summary>
-    public void Settle()
+    /// <returns>The number of commits.</returns>
+    public int Settle()
     {
-        for (var commits = 0; commits == 0 || Store.IsUntidy || Store.CompactedRevision < State.Compacted; commits++)
+        var commits = 0;
+        for (; commits == 0 || Store.IsUntidy || Store.CompactedRevision < State.Compacted; commits++)
         {
             Assert.True(commits < 100, "the upkeep does not end");
             Commit();
         }
+
+        return commits;
     }
 
     public void Restart(MemoryFileSystem disk)

@@ -13,4 +13,7 @@ public sealed record BackendCommit(ulong Index, BackendMembership Cluster, IRead
 
     /// <summary>Whether it may take one step in shrinking the file, or in adding checksums.</summary>
     public bool MayTidy { get; init; }
+
+    /// <summary>Limits what that step reads or truncates. It may read as much again as the commit appends, and so keeps up.</summary>
+    public long StepBytesMax { get; init; } = long.MaxValue;
 }

@@ -14,7 +14,7 @@ namespace Netcd.Disk.Backend.InPlace;
 /// </remarks>
 public sealed class BackendStore : IDisposable
 {
-    /// <summary>What a commit reads for a compaction or to shrink the file, besides as much as it appends.</summary>
+    /// <summary>What a commit reads for a compaction or to shrink the file, unless it is given a lower limit.</summary>
     private const long StepBytesMin = 8 << 20;
 
     /// <summary>A step grows to one part in this many of the file, so that a pass takes seconds at any size.</summary>
@@ -82,11 +82,21 @@ public sealed class BackendStore : IDisposable
     /// <summary>Whether netcd made the last commit.</summary>
     public bool IsFromNetcd => _current.Meta.IsSigned;
 
-    /// <summary>Whether more commits would shrink the file.</summary>
-    public bool IsOversized => _current.IsOversized;
+    /// <summary>By how much new revisions have grown the used pages since the file was opened.</summary>
+    public long AppendedBytes => _current.AppendedBytes;
+
+    /// <summary>The free space that shrinking leaves in the file, because writes will fill it soon. Any thread.</summary>
+    public long SpareBytes
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Whether more commits would shrink the file, if it had no <see cref="SpareBytes"/>.</summary>
+    public bool IsOversized => _current.IsOversized(sparePages: 0);
 
     /// <summary>Whether a commit with <see cref="BackendCommit.MayTidy"/> has work.</summary>
-    public bool IsUntidy => IsOversized || !_current.Keys.HasChecksums || (_hadV3Data && !_current.Meta.HasSums);
+    public bool IsUntidy => _current.IsOversized(SparePages) || !_current.Keys.HasChecksums || (_hadV3Data && !_current.Meta.HasSums);
 
     /// <summary>Called on the thread of a read or a commit that meets a damaged value.</summary>
     internal Action<Damage>? OnDamage { get; set; }
@@ -104,6 +114,8 @@ public sealed class BackendStore : IDisposable
         get => _file.Path;
         set => _file.Path = value;
     }
+
+    private long SparePages => SpareBytes / _current.Meta.PageBytes;
 
     /// <summary>Reads the value of a revision, and verifies it. Any thread.</summary>
     /// <param name="id">The revision.</param>
@@ -183,10 +195,12 @@ public sealed class BackendStore : IDisposable
         Invariant.Holds(commit.Index >= _current.Index);
         MakeMetaDurable();
         using var batch = new PageBatch(_file, _allocator, _current.Meta.PageBytes) { OnProgress = CountProgress };
+        var sparePages = SparePages;
+        var stepBytes = Math.Min(_current.StepBytes, commit.StepBytesMax);
         var isDone = false;
         try
         {
-            Write(commit, batch);
+            Write(commit, batch, stepBytes, sparePages);
             isDone = true;
         }
         catch (IOException failure) when (Damage.Of(failure) is { } damage)
@@ -202,10 +216,10 @@ public sealed class BackendStore : IDisposable
             }
         }
 
-        var length = _current.FileBytes - (TruncatedSteps * _current.StepBytes);
-        while (commit.MayTidy && _current.HasTail && _current.FileBytes > length)
+        var length = _current.FileBytes - (TruncatedSteps * stepBytes);
+        while (commit.MayTidy && _current.HasTail(sparePages) && _current.FileBytes > length)
         {
-            Truncate(Math.Max(_current.Bytes, _current.FileBytes - TruncatedBytesMax));
+            Truncate(Math.Max(_current.NeededBytes(sparePages), _current.FileBytes - TruncatedBytesMax));
         }
     }
 
@@ -224,14 +238,17 @@ public sealed class BackendStore : IDisposable
         _file.Dispose();
     }
 
-    private void Write(BackendCommit commit, PageBatch batch)
+    private void Write(BackendCommit commit, PageBatch batch, long stepBytes, long sparePages)
     {
         var last = _current;
         var editor = new KeyTreeEditor(last.Keys, batch, ReportMoved);
         var readKeys = commit.Buckets.FirstOrDefault(static bucket => bucket.Name == BackendSchema.KeyBucket)?.ReadAfter;
         editor.Append(visit => readKeys?.Invoke(last.LastMain, visit));
-        var pageLimit = commit.MayTidy && last.IsSparse ? last.UsedPages + (last.UsedPages / FreeShare / 4) : long.MaxValue;
-        var next = TakeStep(commit, last, editor, pageLimit, last.StepBytes + batch.WrittenBytes);
+        var appendedBytes = Math.Max(batch.WrittenBytes - batch.FreedBytes, 0);
+        var pageLimit = commit.MayTidy && last.IsSparse(sparePages)
+            ? last.UsedPages + sparePages + (last.UsedPages / FreeShare / 4)
+            : long.MaxValue;
+        var next = TakeStep(commit, last, editor, pageLimit, stepBytes + batch.WrittenBytes);
         var keys = editor.Finish();
 
         var nodes = new ReusedNodes(batch, _nodes, pageLimit);
@@ -262,9 +279,11 @@ public sealed class BackendStore : IDisposable
             LastMain = Math.Max(last.LastMain, keys.LastMain),
             UsedPages = _allocator.UsedPages,
             FileBytes = Math.Max(last.FileBytes, batch.EndOffset),
+            AppendedBytes = last.AppendedBytes + appendedBytes,
         };
         var isStuck = pageLimit < long.MaxValue && commit.Compaction is null && next.TidyFrom == default && !next.HasMoved;
-        _current = next with { StuckPages = isStuck ? next.FreePages : Math.Min(next.StuckPages, next.FreePages) };
+        var stuckPages = isStuck ? Math.Max(next.FreePages - sparePages, 0) : Math.Min(next.StuckPages, next.FreePages);
+        _current = next with { StuckPages = stuckPages };
     }
 
     private void ReportMoved(StoredValue value, long offset)
@@ -289,7 +308,7 @@ public sealed class BackendStore : IDisposable
         }
 
         // Adding checksums rewrites a whole file and is not urgent, so it takes smaller steps.
-        var from = editor.Tidy(pageLimit, last.TidyFrom, pageLimit == long.MaxValue ? StepBytesMin / 4 : bytesMax);
+        var from = editor.Tidy(pageLimit, last.TidyFrom, pageLimit == long.MaxValue ? Math.Min(bytesMax, StepBytesMin / 4) : bytesMax);
         return last with { TidyFrom = from ?? default, HasMoved = editor.HasMoved || (last.HasMoved && last.TidyFrom != default) };
     }
 
@@ -370,20 +389,24 @@ public sealed class BackendStore : IDisposable
         /// <summary>The free pages that a pass could not fill, because they lie in small runs.</summary>
         public long StuckPages { get; init; }
 
+        public long AppendedBytes { get; init; }
+
         public long Bytes => (long)Meta.Pages * Meta.PageBytes;
 
         public long UsedBytes => UsedPages * Meta.PageBytes;
-
-        public bool IsOversized => IsSparse || HasTail;
 
         public long StepBytes => Math.Max(StepBytesMin, FileBytes / StepsPerFile);
 
         public long FreePages => (long)Meta.Pages - UsedPages;
 
-        /// <summary>Whether a pass to shrink the file is due, or under way.</summary>
-        public bool IsSparse =>
-            FreePages > StuckPages + FreePagesMin + (UsedPages / FreeShare / (TidyFrom == default ? 1 : 4));
+        public bool IsOversized(long sparePages) => IsSparse(sparePages) || HasTail(sparePages);
 
-        public bool HasTail => FileBytes - Bytes > (long)FreePagesMin * Meta.PageBytes;
+        /// <summary>Whether a pass to shrink the file is due, or under way.</summary>
+        public bool IsSparse(long sparePages) =>
+            FreePages > sparePages + StuckPages + FreePagesMin + (UsedPages / FreeShare / (TidyFrom == default ? 1 : 4));
+
+        public bool HasTail(long sparePages) => FileBytes - NeededBytes(sparePages) > (long)FreePagesMin * Meta.PageBytes;
+
+        public long NeededBytes(long sparePages) => Math.Max(Bytes, (UsedPages + sparePages) * Meta.PageBytes);
     }
 }

@@ -26,6 +26,8 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
 
     public long ReadBytes { get; private set; }
 
+    public long FreedBytes => _freed.Sum(static run => (long)run.Pages) * pageBytes;
+
     /// <summary>Called when the disk has completed a read or a sync.</summary>
     public required Action OnProgress { get; init; }
 

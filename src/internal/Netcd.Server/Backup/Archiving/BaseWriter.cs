@@ -9,6 +9,7 @@ using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 using Netcd.Store.V2.Tree;
 
 namespace Netcd.Server.Backup.Archiving;
@@ -16,7 +17,7 @@ namespace Netcd.Server.Backup.Archiving;
 /// <summary>Streams both stores of a running member into the archive, one part at a time.</summary>
 internal sealed class BaseWriter(
     ArchiveStore archive, AppliedState state, RaftNode node, AppliedTail tail, DriverInbox inbox, MemberLifetime lifetime,
-    Func<CancellationToken, BaseUpload> startUpload, long leaseTtlSecondsMin, IMemberThreads threads, ILogger logger)
+    Func<CancellationToken, BaseUpload> startUpload, long leaseTtlSecondsMin, BackgroundPacer pacer, IMemberThreads threads, ILogger logger)
 {
     /// <param name="chain">The chain to add the base to.</param>
     /// <param name="claim">The claim of its writer.</param>
@@ -64,12 +65,14 @@ internal sealed class BaseWriter(
         image.State.WriteTo(output);
         output.Flush();
         var v2Parts = parts;
-        SnapshotBackend.Write(
-            image.Index, image.Cluster, [.. image.State.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)], output);
+        var buckets = image.State.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens);
+        SnapshotBackend.Write(image.Index, image.Cluster, pacer.Pace(buckets, IsUrgent), output);
         output.Flush();
-        var hash = StateHashes.OfState(image.V2Roots, image.State.ReplicatedBuckets, cancellationToken);
+        var hash = StateHashes.OfState(image.V2Roots, pacer.Pace(image.State.ReplicatedBuckets, IsUrgent), cancellationToken);
         head = head with { Clocks = head.ClocksWith(last) };
         return (name, new BaseManifest(last.Point, head, v2Parts, parts, bytes, leaseTtlSecondsMin, hash, chain.HistoryStartMs));
+
+        bool IsUrgent() => hold.IsAwaited;
     }
 
     private Image? Capture() => node.AppliedIndex >= state.ConsistentIndex && tail.Last is { } last

@@ -63,6 +63,9 @@ public sealed class StorageQuota
     /// <summary>Whether the store holds more memory than its share.</summary>
     internal bool IsMemoryShort => _store.ReadSize().MemoryBytes >= MemoryBytesMax;
 
+    /// <summary>Whether writes are refused for lack of space, or soon will be for lack of memory.</summary>
+    internal bool NeedsRoom => IsAlarmActive || !FitsMemory(_store.ReadSize(), bytes: 0, NearlyFull);
+
     private long Writes => _counts.Puts + _counts.GrantedLeases;
 
     /// <summary>Whether a write fits, apart from others in flight.</summary>

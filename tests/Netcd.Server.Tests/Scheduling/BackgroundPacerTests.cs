@@ -1,0 +1,116 @@
+using Netcd.Disk.Backend;
+using Netcd.Server.Storage;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.Time;
+
+namespace Netcd.Server.Tests.Scheduling;
+
+/// <summary>The pacer beside a modelled disk, whose sync takes longer the larger the step is.</summary>
+public sealed class BackgroundPacerTests
+{
+    private const long MiB = 1 << 20;
+
+    private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
+    private readonly BackgroundPacer _pacer;
+
+    public BackgroundPacerTests() => _pacer = new BackgroundPacer(Timeout.InfiniteTimeSpan, _clock);
+
+    [Fact]
+    public void A_fast_disk_gets_full_steps_from_the_start()
+    {
+        Write(ticks: 50, syncMs: 0.5);
+
+        Assert.All(Work(ticks: 50, static _ => 3), static step => Assert.Equal(BackgroundPacer.StepBytesMax, step));
+    }
+
+    [Fact]
+    public void A_disk_that_is_slow_anyway_gets_full_steps_within_a_second()
+    {
+        Write(ticks: 50, syncMs: 40);
+
+        Assert.Equal(BackgroundPacer.StepBytesMax, Work(ticks: 10, static _ => 60)[^1]);
+    }
+
+    [Fact]
+    public void Steps_stay_near_what_the_disk_has_room_for()
+    {
+        Write(ticks: 50, syncMs: 3);
+
+        var steps = Work(ticks: 300, SyncMs)[10..];
+
+        Assert.InRange(steps.Average(), 0.7 * MiB, 1.2 * MiB);
+        Assert.InRange(steps.Max(SyncMs), 0, 25);
+
+        static double SyncMs(long step) => 3 + (Math.Max(step - MiB, 0) * 100.0 / MiB); // It serves 1 MiB in a tick.
+    }
+
+    [Fact]
+    public void Work_goes_on_when_the_disk_turns_slow_for_another_reason_and_regains_its_speed()
+    {
+        Write(ticks: 50, syncMs: 3);
+
+        var steps = Work(ticks: 100, static _ => 200);
+
+        Assert.Equal((BackgroundPacer.StepBytesMin, BackgroundPacer.StepBytesMax), (steps.Min(), steps[^1]));
+    }
+
+    [Fact]
+    public void A_member_that_turns_idle_gets_full_steps()
+    {
+        Write(ticks: 50, syncMs: 3);
+        Assert.InRange(Work(ticks: 2, static _ => 200)[^1], 0, MiB);
+
+        for (var tick = 0; tick < 10; tick++)
+        {
+            _pacer.BeginStep();
+            _pacer.Tick();
+        }
+
+        Assert.Equal(BackgroundPacer.StepBytesMax, _pacer.BeginStep());
+    }
+
+    [Fact]
+    public async Task A_stream_reads_one_step_in_a_tick_until_it_is_urgent()
+    {
+        Write(ticks: 50, syncMs: 3);
+        var value = new byte[_pacer.BeginStep()];
+        var (count, isUrgent) = (0, false);
+        var source = new BucketSource("key", visit => Enumerable.Range(0, 100).ToList().ForEach(_ => visit([], value)));
+        var paced = _pacer.Pace([source], () => Volatile.Read(ref isUrgent))[0];
+        var reading = Task.Factory.StartNew(
+            () => paced.Read((_, _) => Interlocked.Increment(ref count)),
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        await Poll.UntilAsync("the first step", () => Volatile.Read(ref count) == 1);
+        Write(ticks: 1, syncMs: 3);
+        await Poll.UntilAsync("a step of twice the size", () => Volatile.Read(ref count) == 3);
+
+        Volatile.Write(ref isUrgent, true);
+        Write(ticks: 1, syncMs: 3);
+        await reading;
+        Assert.Equal(100, count);
+    }
+
+    private void Write(int ticks, double syncMs)
+    {
+        for (var tick = 0; tick < ticks; tick++)
+        {
+            _pacer.OnSyncStarted();
+            _clock.Advance(TimeSpan.FromMilliseconds(syncMs));
+            _pacer.OnSyncEnded();
+            _pacer.Tick();
+        }
+    }
+
+    private List<long> Work(int ticks, Func<long, double> syncMsOf)
+    {
+        List<long> steps = [];
+        while (steps.Count < ticks)
+        {
+            steps.Add(_pacer.BeginStep());
+            Write(ticks: 1, syncMsOf(steps[^1]));
+        }
+
+        return steps;
+    }
+}

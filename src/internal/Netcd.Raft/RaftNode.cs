@@ -55,6 +55,9 @@ public sealed class RaftNode
 
     public ulong CommitIndex => _member.Log.Committed;
 
+    /// <summary>The highest index that this member has synced.</summary>
+    public ulong StableIndex => _member.Log.Stable;
+
     /// <summary>
     /// The highest applied index. It is below <see cref="Compacted"/> from the arrival of a snapshot until that is restored.
     /// </summary>

@@ -28,7 +28,7 @@ internal sealed class DriverComponents
         _membershipLog = new MembershipLogger(membership.ClusterId, start.LastLoggedIndex, logger);
         _roster = new PeerRoster(shared.Id, peers);
 
-        var transfers = new SnapshotTransfers(node, state, directory, peers, options.ElectionTicks, shared.Clock, logger);
+        var transfers = new SnapshotTransfers(node, state, directory, peers, shared.Pacer, options.ElectionTicks, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
         var backend = directory.KeepsV3Data
             ? new BackendCommitter(directory, shared.Wal, state, v3.Upkeep, options, shared.Time, logger)
@@ -81,6 +81,7 @@ internal sealed class DriverComponents
             applied,
             reads,
             inFlight,
+            new ProposalDelay(node, shared.Clock),
             CreateLeaderDuties(v3),
             shared.Disk,
             shared.SlowDisk,

@@ -7,6 +7,8 @@ namespace Netcd.Raft.Roles;
 /// <summary>Handles the leader's appends, heartbeats and snapshots on a follower.</summary>
 internal sealed class FollowerHandler(RaftNodeState member)
 {
+    private EntryId _acknowledged; // The last acknowledgement's index, and the term in which it was sent.
+
     public void HandleAppend(Message append)
     {
         var log = member.Log;
@@ -34,8 +36,14 @@ internal sealed class FollowerHandler(RaftNodeState member)
         {
             log.AppendFromLeader(append.Entries);
             var lastSent = append.Previous.Index + (ulong)append.Entries.Count;
+            var committed = log.Committed;
             log.CommitTo(Math.Min(append.Commit, lastSent)); // The two logs may still differ after the last entry sent.
-            Acknowledge(append.From, lastSent);
+
+            // A new commit index alone needs no response. A leader that has missed the last one repeats its append.
+            if (append.Entries.Count > 0 || log.Committed == committed || _acknowledged != new EntryId(member.Term, lastSent))
+            {
+                Acknowledge(append.From, lastSent);
+            }
         }
     }
 
@@ -127,8 +135,11 @@ internal sealed class FollowerHandler(RaftNodeState member)
         || snapshot.Voters.Contains(member.Id)
         || snapshot.Learners.Contains(member.Id);
 
-    private void Acknowledge(MemberId leader, ulong index) => member.Outbox.SendAfterSync(
-        member.NewMessage(MessageType.AppendResponse, leader) with { Previous = new EntryId(Term: 0, index) });
+    private void Acknowledge(MemberId leader, ulong index)
+    {
+        _acknowledged = new EntryId(member.Term, index);
+        member.Outbox.SendAfterSync(member.NewMessage(MessageType.AppendResponse, leader) with { Previous = new EntryId(Term: 0, index) });
+    }
 
     private void Reject(Message append) => member.Outbox.SendAfterSync(
         member.NewMessage(MessageType.AppendResponse, append.From) with

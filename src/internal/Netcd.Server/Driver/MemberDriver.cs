@@ -20,6 +20,7 @@ internal sealed class MemberDriver(
     ApplyLoop applied,
     ReadIndexBatcher reads,
     InFlightProposals inFlight,
+    ProposalDelay delay,
     LeaderDuties duties,
     DiskWatchdog disk,
     SlowDiskHandover slowDisk,
@@ -71,8 +72,10 @@ internal sealed class MemberDriver(
 
         slowDisk.Observe(batch.Tick);
         inFlight.Observe();
-        Propose(batch.Proposals);
+        delay.OnProgress();
+        Propose(batch.Proposals, mayWait: batch is { Tick: false, Stop: false, Calls: [] });
         duties.Propose(HasLeader);
+        delay.OnProposed();
         foreach (var reader in batch.Readers)
         {
             reads.Add(reader);
@@ -86,6 +89,7 @@ internal sealed class MemberDriver(
         DrainReady();
         housekeeping.Run(batch.Tick);
         _isFreeing = applied.FreeCompacted();
+        inbox.DelaySmallBatch(delay.IsActive);
         return _end ?? (batch.Stop ? MemberStopReason.Stopped : null);
     }
 
@@ -165,11 +169,11 @@ internal sealed class MemberDriver(
     /// <summary>Whether the last iteration left work that needs no new input.</summary>
     private bool HasWorkLeft => _isFreeing || (HasLeader && duties.IsBehind);
 
-    private void Propose(ProposalBatch proposals)
+    private void Propose(ProposalBatch proposals, bool mayWait)
     {
-        if (!HasLeader)
+        if (!HasLeader || (mayWait && delay.IsActive && proposals.IsSmall))
         {
-            inbox.Requeue(proposals); // The leader was just lost or is transferring leadership. Wait for the next one.
+            inbox.Requeue(proposals); // Wait for the next leader, or for the running commit.
             return;
         }
 

@@ -24,10 +24,13 @@ internal sealed class DriverInbox
     private InboxBatch? _urgent;
     private long _tickIntervalMs; // 0 while the inbox generates no ticks.
     private long _nextTickMs;
+    private bool _delaysSmallBatch;
     private int _isSignaled; // 1 from a signal until the driver next looks at the inbox.
 
     /// <summary>Called, outside any lock, when work may have arrived.</summary>
     public Action? OnWork { get; set; }
+
+    private bool AreProposalsDelayed => _delaysSmallBatch && _arriving.Proposals.IsSmall;
 
     /// <summary>Returns false if the queue is full.</summary>
     public bool TryPropose(Proposal command)
@@ -40,6 +43,10 @@ internal sealed class DriverInbox
             }
 
             _arriving.Proposals.Commands.Add(command);
+            if (AreProposalsDelayed)
+            {
+                return true;
+            }
         }
 
         Signal();
@@ -87,6 +94,10 @@ internal sealed class DriverInbox
             }
 
             queue.Add(message);
+            if (isForwarded && AreProposalsDelayed)
+            {
+                return true;
+            }
         }
 
         Signal();
@@ -148,7 +159,16 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             _isSignaled = 0;
-            return _arriving.HasWork(withProposals);
+            return _arriving.HasWork(withProposals && !AreProposalsDelayed);
+        }
+    }
+
+    /// <summary>Sets whether a small batch of proposals waits for other work. The driver calls <see cref="HasAny"/> afterwards.</summary>
+    public void DelaySmallBatch(bool isOn)
+    {
+        lock (_gate)
+        {
+            _delaysSmallBatch = isOn;
         }
     }
 
@@ -209,7 +229,7 @@ internal sealed class DriverInbox
         }
     }
 
-    /// <summary>Requeues proposals that could not be made because the leader was lost.</summary>
+    /// <summary>Requeues proposals that cannot be made yet.</summary>
     public void Requeue(ProposalBatch proposals)
     {
         lock (_gate)

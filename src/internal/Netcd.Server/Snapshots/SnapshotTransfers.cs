@@ -7,13 +7,15 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Logging;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 using Netcd.Transport;
 
 namespace Netcd.Server.Snapshots;
 
 /// <summary>Sends snapshots of the applied state to followers that are far behind. Driver thread only.</summary>
 internal sealed class SnapshotTransfers(
-    RaftNode node, AppliedState state, DataDirectory directory, IPeerTransport peers, int electionTicks, TimeProvider time, ILogger logger)
+    RaftNode node, AppliedState state, DataDirectory directory, IPeerTransport peers, BackgroundPacer pacer, int electionTicks,
+    TimeProvider time, ILogger logger)
 {
     /// <summary>How long the log is kept for a follower to catch up after it has received its snapshot.</summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(30);
@@ -101,7 +103,9 @@ internal sealed class SnapshotTransfers(
         _transfers.Add(transfer);
         MemberLog.SendsSnapshot(logger, index, message.To);
         peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
-            frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output), () => OnProgress(transfer)));
+            frozen,
+            output => SnapshotBackend.Write(index, cluster, pacer.Pace(frozen.Buckets, () => !directory.HasSpareRoom), output),
+            () => OnProgress(transfer)));
     }
 
     /// <summary>Runs on the sender's thread.</summary>

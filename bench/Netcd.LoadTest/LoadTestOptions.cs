@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.IO.Enumeration;
 using Netcd.LoadTest.Servers;
+using Netcd.LoadTest.Volumes;
 using Netcd.LoadTest.Workloads;
 using Netcd.LoadTest.Workloads.Crowd;
+using Netcd.LoadTest.Workloads.V3.Day;
 using Netcd.LoadTest.Workloads.V3.Scale;
 
 namespace Netcd.LoadTest;
@@ -27,6 +29,8 @@ internal sealed record LoadTestOptions
           --users            --mtls, and v3 authentication by those certificates
           --sync-delay MS    each sync begins so much later
           --round-trip MS    between members
+          --volume M,O,U     each member has a volume of M MB/s and O operations/s, each of U microseconds
+          --fs NAME          its file system: ext4 (default) or xfs
           --heap N           the side of --netcd has a heap limit, in MiB
           --backup           that side keeps an encrypted backup
           --followers COMMAND  runs the two followers of that side
@@ -39,6 +43,11 @@ internal sealed record LoadTestOptions
           --value N          bytes of each value in "v3scale" and "v3trickle" (default 4000)
           --steps NAMES      steps of "v3scale", separated by commas (default restart,serve,join,shrink,restore; also scrub)
           --ctl COMMAND      restores the snapshots of "v3scale" (default: etcdutl of Debian's 3.5)
+          --pods N           of "kubeday" (default 150000)
+          --pod-bytes N      of each (default 6000)
+          --reports N        further keys of 100 bytes, which its phase purge deletes
+          --rate N           its writes a second (default 1000)
+          --phases NAMES     its phases (default steady,compact,snapshot,list,reboot,leader,replace; also coldlist,purge)
           --clients N        clients of "crowd" (default 5000)
           --events NAMES     events of "crowd", separated by commas (default hiccup,pause,kill,restart,reconnect,dns,delete)
           --largest          search for the largest "crowd" that passes, beginning with --clients
@@ -114,6 +123,20 @@ internal sealed record LoadTestOptions
     /// <summary>The command that has <c>snapshot restore</c>, or null for etcdutl.</summary>
     public string? Ctl { get; init; }
 
+    public VolumeLimits? Volume { get; init; }
+
+    public string FileSystem { get; init; } = "ext4";
+
+    public int Pods { get; init; } = 150_000;
+
+    public int PodBytes { get; init; } = 6000;
+
+    public int Reports { get; init; }
+
+    public int Rate { get; init; } = 1000;
+
+    public string[] Phases { get; init; } = KubeDayWorkload.DefaultPhases;
+
     public int Clients { get; init; } = 5000;
 
     public string[] Events { get; init; } = CrowdMetrics.Events;
@@ -157,6 +180,15 @@ internal sealed record LoadTestOptions
                 "--value" => options with { ValueBytes = ParsePositiveInt(pair) },
                 "--steps" => options with { Steps = pair[1].Split(',') },
                 "--ctl" => options with { Ctl = pair[1] },
+                "--volume" => options with { Volume = VolumeLimits.Parse(pair[1]) },
+                "--fs" when pair[1] is "ext4" or "xfs" => options with { FileSystem = pair[1] },
+                "--fs" => throw new ArgumentException($"--fs must be ext4 or xfs, not {pair[1]}."),
+                "--pods" => options with { Pods = ParsePositiveInt(pair) },
+                "--pod-bytes" when ParsePositiveInt(pair) is >= 8 and <= 1_000_000 => options with { PodBytes = ParsePositiveInt(pair) },
+                "--pod-bytes" => throw new ArgumentException($"--pod-bytes must be 8 to 1000000, not {pair[1]}."),
+                "--reports" => options with { Reports = ParsePositiveInt(pair) },
+                "--rate" => options with { Rate = ParsePositiveInt(pair) },
+                "--phases" => options with { Phases = pair[1].Split(',') },
                 "--clients" => options with { Clients = ParsePositiveInt(pair) },
                 "--events" => options with { Events = [.. pair[1].Split(',').Distinct()] },
                 _ => throw new ArgumentException($"{pair[0]} is unknown."),
@@ -171,6 +203,11 @@ internal sealed record LoadTestOptions
         if (options.Steps.Except(ScaleWorkload.Steps).FirstOrDefault() is { } step)
         {
             throw new ArgumentException($"--steps: no step is called {step}.");
+        }
+
+        if (options.Phases.Except(KubeDayWorkload.Phases).FirstOrDefault() is { } phase)
+        {
+            throw new ArgumentException($"--phases: no phase is called {phase}.");
         }
 
         if (options.Events.Except(CrowdMetrics.Events).FirstOrDefault() is { } unknown)

@@ -1,12 +1,18 @@
 using Netcd.LoadTest;
 using Netcd.LoadTest.Measures;
 using Netcd.LoadTest.Servers;
+using Netcd.LoadTest.Volumes;
 using Netcd.LoadTest.Workloads;
 using Netcd.LoadTest.Workloads.Crowd;
 
 if (args is [CrowdWorkload.ChildCommand, ..])
 {
     return CrowdWorkload.RunChild(args);
+}
+
+if (args is [VolumeServer.ChildCommand, var image, var mountPoint, var limits])
+{
+    return VolumeServer.RunChild(image, mountPoint, limits);
 }
 
 // Poll all sockets and run their completions inline on one thread. The load generator must use less CPU than the servers.

@@ -7,6 +7,11 @@ namespace Netcd.LoadTest.Servers;
 /// <summary>Provides the executables: production builds from this repository, released netcds, and Debian's etcd.</summary>
 internal static partial class BenchBinaries
 {
+    /// <summary>The command that starts the load test itself.</summary>
+    public static string[] Self => Path.GetFileName(Environment.ProcessPath) == "dotnet"
+        ? [Environment.ProcessPath!, Environment.GetCommandLineArgs()[0]]
+        : [Environment.ProcessPath!];
+
     private const string InstalledEtcd = "/usr/bin/etcd";
 
     private static readonly ConcurrentDictionary<string, bool> V2ByCommand = new();

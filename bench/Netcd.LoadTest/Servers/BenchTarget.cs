@@ -1,3 +1,4 @@
+using Netcd.LoadTest.Volumes;
 using Netcd.TestKit.Certificates;
 
 namespace Netcd.LoadTest.Servers;
@@ -85,11 +86,12 @@ internal sealed class BenchTarget(string name, string command, LoadTestOptions o
         var authority = options.UsesTls && !options.UsesMutualTls ? new TestAuthority("ca", folder) : null;
         string[] tls = authority?.Issue("server") is { } files ? ["--cert-file", files.CertFile, "--key-file", files.KeyFile] : [];
         string[] commands = [command, .. Enumerable.Repeat(options.Followers ?? command, memberCount - 1)];
+        var volumes = new Dictionary<string, ModelledVolume>();
         var shape = adjust(new ProcessClusterOptions
         {
             Programs = [.. commands.Select(ProgramOf)],
             UsesV2 = commands.All(one => ProgramOf(one).Arguments.Contains("--enable-v2")),
-            DataDirectoryOf = member => $"{Directory.CreateDirectory($"{folder}/{member}").FullName}/data",
+            DataDirectoryOf = CreateDataDirectory,
             ClientTls = authority?.ClientOptions(client: null),
             CertificatesBy = options.UsesMutualTls ? BenchBinaries.Netcdctl(options) : null,
             HasUsers = options.HasUsers,
@@ -97,7 +99,18 @@ internal sealed class BenchTarget(string name, string command, LoadTestOptions o
             Latency = options.RoundTrip / 2,
             SyncDelay = options.SyncDelay,
         });
-        return new ServerCluster(shape with { Configure = member => shape.Configure(Configure(member, folder, tls)) }, folder);
+        return new ServerCluster(shape with { Configure = member => shape.Configure(Configure(member, folder, tls)) }, folder, volumes);
+
+        string CreateDataDirectory(string member)
+        {
+            var own = Directory.CreateDirectory($"{folder}/{member}").FullName;
+            if (options.Volume is { } limits)
+            {
+                volumes[member] = new ModelledVolume(own, limits, options.FileSystem);
+            }
+
+            return $"{own}/data";
+        }
     }
 
     /// <summary>Starts a server, loads its keys and warms it up.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Security;
 using Netcd.LoadTest.Grpc;
+using Netcd.LoadTest.Volumes;
 
 namespace Netcd.LoadTest.Servers;
 
@@ -12,14 +13,18 @@ internal sealed class ServerCluster : IDisposable
     private readonly string _folder;
 
     /// <summary>Sets the members up, and launches none.</summary>
-    public ServerCluster(ProcessClusterOptions options, string folder)
+    public ServerCluster(ProcessClusterOptions options, string folder, IReadOnlyDictionary<string, ModelledVolume> volumes)
     {
+        Volumes = volumes;
         (Processes, _folder) = (ProcessCluster.Create(options), folder);
         AppTls = options.HasUsers ? Processes.Certificates?.TlsOf("app") : null;
         Members = [.. Processes.Members.Select(member => new BenchServer(this, member))];
     }
 
     public ProcessCluster Processes { get; }
+
+    /// <summary>Each member's volume, by its name. Empty without <c>--volume</c>.</summary>
+    public IReadOnlyDictionary<string, ModelledVolume> Volumes { get; }
 
     /// <summary>The TLS options of the user <c>app</c>; null without users.</summary>
     public SslClientAuthenticationOptions? AppTls { get; }
@@ -86,6 +91,7 @@ internal sealed class ServerCluster : IDisposable
     public void Dispose()
     {
         Processes.Dispose();
+        Volumes.Values.ToList().ForEach(static volume => volume.Dispose());
         Directory.Delete(_folder, recursive: true);
     }
 }

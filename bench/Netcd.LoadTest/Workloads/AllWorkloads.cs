@@ -5,6 +5,7 @@ using Netcd.LoadTest.Workloads.Crowd;
 using Netcd.LoadTest.Workloads.Faults;
 using Netcd.LoadTest.Workloads.Restore;
 using Netcd.LoadTest.Workloads.V3;
+using Netcd.LoadTest.Workloads.V3.Day;
 using Netcd.LoadTest.Workloads.V3.Store;
 
 namespace Netcd.LoadTest.Workloads;
@@ -80,6 +81,7 @@ internal static class AllWorkloads
         yield return new RepairWorkload(options);
         yield return new RestoreWorkload(options, isDay: true);
         yield return new RestoreWorkload(options, isDay: false);
+        yield return new KubeDayWorkload(options);
         yield return new CrowdWorkload(options);
 
         KeyValueWorkload Requests(string name, int clientCount, Func<V2RequestTemplate> template) => new(

@@ -6,8 +6,8 @@ namespace Netcd.LoadTest.Workloads;
 /// <summary>Knows which options cannot work for which workloads.</summary>
 internal static class Refusals
 {
-    private const string V3 = "v3*,cloud*,flood*,disk*,repair,restore*,crowd";
-    private const string OfThree = "c*,failover,restart,v3catchup,disk*,repair";
+    private const string V3 = "v3*,cloud*,flood*,disk*,repair,restore*,crowd,kubeday";
+    private const string OfThree = "c*,failover,restart,v3catchup,disk*,repair,kubeday";
 
     /// <summary>Returns why a workload cannot run with these options, or null.</summary>
     public static string? Find(string workload, LoadTestOptions options)
@@ -25,6 +25,9 @@ internal static class Refusals
             ?? Refuse(Is("flood*"), "--mtls,--users", "h2load has no client certificate")
             ?? Refuse(Is("repair") && options.Megabytes <= cachedMB, "--mb", $"up to {cachedMB:0} MB, reads never meet a damaged file")
             ?? Refuse(Is("crowd"), "--round-trip", "its members dial each other by name")
+            ?? Refuse(Is("crowd,restore*,v3takeover"), "--volume", "it sets up its own directories")
+            ?? Refuse(options.Volume is null, "--fs", "only a --volume has a file system of its own")
+            ?? (Is("kubeday") && options.Volume is null ? "it needs a --volume, such as 125,3000,800" : null)
             ?? Refuse(Is("restore*"), "--tls,--mtls,--users,--members,--heap,--sync-delay", "it times netcdctl, and no member")
             ?? (Is("repair,restore*") && commands.Any(BenchBinaries.IsEtcd) ? "an etcd cannot do it; add --alone, or name a netcd as --etcd"
                 : (!isV3 || Is("floodv2*")) && !commands.Except(["etcd"]).All(BenchBinaries.ServesV2) ? "this etcd has no v2 API"

@@ -79,14 +79,11 @@ internal sealed class CrowdWorkload(LoadTestOptions options) : BenchWorkload("cr
     {
         var folder = target.V3.NewFolder();
         var side = target.Options with { Netcd = target.V3.Command, Netcdctl = BenchBinaries.Netcdctl(options), Clients = clients };
-        string[] self = Path.GetFileName(Environment.ProcessPath) == "dotnet"
-            ? [Environment.ProcessPath!, Environment.GetCommandLineArgs()[0]]
-            : [Environment.ProcessPath!];
         var start = new ProcessStartInfo(
             "unshare",
             [
                 "--mount", "--net", .. Environment.IsPrivilegedProcess ? [] : (string[])["--map-root-user"],
-                "setpriv", "--pdeathsig", "KILL", "--", .. self,
+                "setpriv", "--pdeathsig", "KILL", "--", .. BenchBinaries.Self,
                 ChildCommand, CrowdNameServer.Namespaces, folder, JsonSerializer.Serialize(side), mode,
             ])
         {

@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Http.Headers;
 using System.Text;
 using Netcd.LoadTest.Grpc;
 using Netcd.LoadTest.Servers;
@@ -87,7 +89,20 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
 
     /// <summary>Calls a method of <c>etcdserverpb</c>, and returns its response.</summary>
     /// <exception cref="InvalidOperationException">The call failed.</exception>
-    public byte[] Send(string method, byte[] message)
+    public byte[] Send(string method, byte[] message) => SendAsync(method, message).GetAwaiter().GetResult();
+
+    /// <inheritdoc cref="Send"/>
+    /// <remarks>The caller continues on the one socket thread.</remarks>
+    public async Task<byte[]> SendAsync(string method, byte[] message)
+    {
+        byte[]? last = null;
+        var metadata = await StreamAsync(method, message, response => last = response.ToArray());
+        return last ?? throw new InvalidOperationException($"{method} failed:\n{metadata.Headers}{metadata.Trailers}");
+    }
+
+    /// <summary>Sends one request, and passes each response on, until the call ends.</summary>
+    public async Task<(HttpHeaders Headers, HttpHeaders Trailers)> StreamAsync(
+        string method, byte[] message, Action<ReadOnlySpan<byte>> onResponse)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, $"{BenchEndPoint.UrlOf(server)}/etcdserverpb.{method}")
         {
@@ -96,18 +111,23 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
             Headers = { { "te", "trailers" } },
             Content = new ByteArrayContent(Frame(message)) { Headers = { { "content-type", "application/grpc" } } },
         };
+        using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        await using var body = await response.Content.ReadAsStreamAsync();
+        var header = new byte[MessageHeaderBytes];
+        while (await body.ReadAtLeastAsync(header, header.Length, throwOnEndOfStream: false) == header.Length)
+        {
+            var length = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(1));
+            using var buffer = MemoryPool<byte>.Shared.Rent(length);
+            await body.ReadExactlyAsync(buffer.Memory[..length]);
+            onResponse(buffer.Memory.Span[..length]);
+        }
 
-        // Wait for the tasks instead of continuing on them, since continuations run on the one socket thread.
-        using var response = _http.SendAsync(request).GetAwaiter().GetResult();
-        var bytes = response.Content.ReadAsByteArrayAsync().GetAwaiter().GetResult();
-        return bytes.Length >= MessageHeaderBytes
-            ? bytes[MessageHeaderBytes..]
-            : throw new InvalidOperationException($"{method} failed:\n{response.Headers}{response.TrailingHeaders}");
+        return (response.Headers, response.TrailingHeaders);
     }
 
     public void Dispose() => _http.Dispose();
 
-    private static long RevisionOf(byte[] response) => ProtoField.Find(ProtoField.Find(response, field: 1).Bytes, field: 3).Number;
+    public static long RevisionOf(byte[] response) => ProtoField.Find(ProtoField.Find(response, field: 1).Bytes, field: 3).Number;
 
     private static byte[] Between(string prefix, int first, int last) =>
         [.. ProtoField.Bytes(field: 1, Key(prefix, first)), .. ProtoField.Bytes(field: 2, Key(prefix, last, suffix: "\0"))];

@@ -129,8 +129,8 @@ internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle
         var body = response.AsSpan(ResponseHeaderBytes);
         if (operation == Init)
         {
-            MemoryMarshal.AsBytes<int>(
-                [7, 31, DataBytesMax, AsyncRead | BigWrites | AsyncDirectIo | MaxPages, 256 | (256 << 16), DataBytesMax, 1, 64]).CopyTo(body);
+            const int Flags = AsyncRead | BigWrites | AsyncDirectIo | MaxPages, QueueDepths = 256 | (256 << 16);
+            MemoryMarshal.AsBytes<int>([7, 31, DataBytesMax, Flags, QueueDepths, DataBytesMax, 1, DataBytesMax / 4096]).CopyTo(body);
         }
         else if (operation == GetAttributes)
         {

@@ -41,7 +41,8 @@ internal sealed class KubeDayWorkload(LoadTestOptions options) : BenchWorkload("
         return clock.Elapsed.TotalSeconds;
     }
 
-    private static long TermOf(ServerCluster cluster) => ProtoField.Find(cluster.Members[0].Call("Maintenance/Status", []), field: 6).Number;
+    private static long TermOf(ServerCluster cluster) =>
+        ProtoField.Find(cluster.Members[0].Call("Maintenance/Status", []), field: 6).Number;
 
     private static double SnapshotsReceived(BenchServer member) => member.GetText("/metrics").Split('\n')
         .Where(static line => line.StartsWith("etcd_network_snapshot_receive_success", StringComparison.Ordinal))

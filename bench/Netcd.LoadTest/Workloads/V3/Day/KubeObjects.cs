@@ -19,7 +19,8 @@ internal static class KubeObjects
 
     public static string NodeLease(int number) => string.Create(CultureInfo.InvariantCulture, $"{NodeLeases}/nodes/node-{number:D5}");
 
-    public static string Event(long number) => string.Create(CultureInfo.InvariantCulture, $"/registry/events/{number % 499:D3}/{number:D9}");
+    public static string Event(long number) =>
+        string.Create(CultureInfo.InvariantCulture, $"/registry/events/{number % 499:D3}/{number:D9}");
 
     public static string Report(int number) => string.Create(CultureInfo.InvariantCulture, $"{Reports}/{number:D9}");
 

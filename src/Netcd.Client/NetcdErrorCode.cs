@@ -30,6 +30,9 @@ public enum NetcdErrorCode
     /// <summary>The user lacks permission, or the user name or password is wrong.</summary>
     Unauthorized = 110,
 
+    /// <summary>The write would exceed the quota of a prefix. Only netcd has this code.</summary>
+    QuotaExceeded = 111,
+
     /// <summary>The request timed out in the cluster, which has no leader or lost it during the request.</summary>
     RaftInternal = 300,
 

@@ -288,6 +288,7 @@ internal sealed class NetcdProcess : IDisposable
         _limits?.Start(limits =>
         {
             member.Clients.Limits.Apply(limits);
+            member.Prefixes.Apply(limits);
             member.ChangeSetting(SharedSettings.LimitsFile, ComparedSettings.Format(limits));
         });
         StartupLog.WriteNowServing(_settings, member.Id, _serverLogger);

@@ -17,7 +17,7 @@ public sealed partial class ServerLevelTests
         ["Entries", "Leadership", "State"],
         ["Compatibility"],
         ["Proposals"],
-        ["Membership", "Snapshots", "V2", "V3"],
+        ["Membership", "Quotas", "Snapshots", "V2", "V3"],
         ["Backup", "Repair"],
         ["Driver", "Startup"],
         [Metrics],

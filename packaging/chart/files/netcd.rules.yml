@@ -120,6 +120,14 @@ groups:
       summary: 'The v2 keys of {{ $labels.instance }} take {{ $value | humanizePercentage }} of their memory.'
       description: 'Delete keys, or give the members more memory, before writes are refused.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdv2memoryalmostused'
+  - alert: NetcdPrefixAlmostFull
+    expr: netcd_prefix_bytes / netcd_prefix_limit_bytes > 0.8 or netcd_prefix_keys / netcd_prefix_limit_keys > 0.8
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The prefix {{ $labels.prefix }} uses {{ $value | humanizePercentage }} of its quota at {{ $labels.instance }}.'
+      description: 'Delete its keys and compact, or raise its limit, before its writes are refused.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdprefixalmostfull'
   - alert: NetcdLimitsFileInvalid
     expr: netcd_client_limits_file_valid == 0
     for: 1m

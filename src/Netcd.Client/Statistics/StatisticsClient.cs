@@ -97,6 +97,24 @@ public sealed class StatisticsClient
         }).ToArray());
     }
 
+    /// <summary>
+    /// Gets up to ten prefixes of each API that fill the netcd that responds, the largest first. With authentication on, only root may.
+    /// An etcd and netcd 0.3.0 respond with 404.
+    /// </summary>
+    public async Task<IReadOnlyList<PrefixSize>> GetLargestPrefixesAsync(CancellationToken cancellationToken = default)
+    {
+        using var json = await GetJsonAsync("/netcd/usage", cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, root => Of(root, api: 3).Concat(Of(root, api: 2)).ToArray());
+
+        static IEnumerable<PrefixSize> Of(JsonElement root, int api) => root.GetProperty($"v{api}").EnumerateArray().Select(
+            size => new PrefixSize(api, JsonRequests.Text(size, "prefix"))
+            {
+                Keys = size.GetProperty("keys").GetInt64(),
+                Bytes = size.GetProperty("bytes").GetInt64(),
+                HistoryBytes = size.GetProperty("historyBytes").GetInt64(),
+            });
+    }
+
     /// <summary>Gets the scrub of the netcd that responds. With authentication on, only root may. An etcd responds with 404.</summary>
     public Task<ScrubReport> GetScrubAsync(CancellationToken cancellationToken = default) => ScrubAsync(HttpMethod.Get, cancellationToken);
 

@@ -163,7 +163,7 @@ internal static class EtcdFlags
 
     public static readonly Flag<string> ClientLimitsFile = new(
         "client-limits-file", "", FlagReaders.Text,
-        "File with the requests, bytes, watches and leases that users, certificates and networks may use. Reloaded when it changes.");
+        "File with the limits of users, certificates and networks, and the quotas of key prefixes. Reloaded when it changes.");
 
     public static readonly Flag<string> AuditLog = new(
         "audit-log", "", FlagReaders.Text,

@@ -3,6 +3,7 @@ using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Usage;
 using Netcd.Mvcc.Values;
 using Netcd.Mvcc.Watching;
 
@@ -49,6 +50,30 @@ public class MvccReader
 
     /// <summary>Returns the store's size, in constant time.</summary>
     public MvccSize ReadSize() => Data.Size;
+
+    /// <summary>Visits all keys with their usage, in order. It reads no value, but takes as long as a range of all keys.</summary>
+    public void MeasureKeys(UsageVisitor visit) => UsageWalk.Run(MvccView.Of(Data), prefix: [], visit);
+
+    /// <summary>Returns about the length of a key's value, and its uncompacted changes after a revision; null without the key.</summary>
+    public (long ValueBytes, int Updates)? MeasureUpdates(ReadOnlySpan<byte> key, long after, int updatesMax)
+    {
+        var data = Data;
+        using var reading = data.Reads.Enter();
+        var view = MvccView.Of(data);
+        if (!view.TryFind(key, view.Current, out var record))
+        {
+            return null;
+        }
+
+        var valueBytes = record.StoredBytes - record.Header.StoredBytes;
+        var updates = 0;
+        for (var isFound = true; isFound && updates < updatesMax && record.Main > Math.Max(after, view.Compacted); updates++)
+        {
+            isFound = data.Log.TryFind(Volatile.Read(ref record.Previous), out record);
+        }
+
+        return (valueBytes, updates);
+    }
 
     /// <inheritdoc cref="ValueHold"/>
     public ValueHold HoldValues()

@@ -9,6 +9,7 @@ using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Usage;
 using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc;
@@ -32,9 +33,10 @@ public sealed class MvccStore : MvccReader
     }
 
     internal MvccStore(MvccState data)
-        : base(data)
-    {
-    }
+        : base(data) => Prefixes = new PrefixLedger(this);
+
+    /// <summary>The usage of chosen prefixes.</summary>
+    public PrefixLedger Prefixes { get; }
 
     /// <summary>Whether a snapshot has the checkpointed TTLs of leases. Otherwise they last until a restart, as in etcd.</summary>
     public Func<bool> PersistsLeaseCheckpoints { get; set; } = static () => false;
@@ -129,6 +131,7 @@ public sealed class MvccStore : MvccReader
             var next = CurrentRevision + 1;
             Data = loaded.Data;
             CompactionHashes = [];
+            Prefixes.OnRestored();
             Feeds.MarkMissedFrom(next);
         }
     }
@@ -223,6 +226,7 @@ public sealed class MvccStore : MvccReader
             return new V3Result.Rejected(rejection);
         }
 
+        Prefixes.OnCompacted();
         return new V3Result.Compacted(CurrentRevision, Data.Compact(revision));
     }
 
@@ -362,7 +366,9 @@ public sealed class MvccStore : MvccReader
 
     private void Write(KeyPosition position, bool isTombstone, in KeyValueFields fields)
     {
-        Feeds.AddChange(Data.Write(position, new Revision(CurrentRevision + 1, _pendingChanges), isTombstone, fields));
+        var record = Data.Write(position, new Revision(CurrentRevision + 1, _pendingChanges), isTombstone, fields);
+        Feeds.AddChange(record);
+        Prefixes.Add(record);
         _pendingChanges++;
     }
 

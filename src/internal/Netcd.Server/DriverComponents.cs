@@ -183,6 +183,7 @@ internal sealed class DriverComponents
             () => members.Promoter.Observe(_shared.Node),
             wayBack.Tick,
             _shared.Writes.Tick,
+            _shared.Prefixes.Tick,
             () => _shared.Disk.Tick(backend),
             _shared.Pacer.Tick,
             _shared.Scrubber.Tick,

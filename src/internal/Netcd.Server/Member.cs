@@ -17,6 +17,7 @@ using Netcd.Server.Memory;
 using Netcd.Server.Metrics;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Quotas;
 using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
@@ -102,6 +103,12 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Who sends requests, and within which limits.</summary>
     public ClientTable Clients => _parts.Clients;
+
+    /// <summary>The quotas of prefixes.</summary>
+    public PrefixQuotas Prefixes => _parts.Prefixes;
+
+    /// <summary>Finds what fills the stores.</summary>
+    public LargestPrefixes LargestPrefixes => _parts.LargestPrefixes;
 
     /// <summary>The shares of this member's memory.</summary>
     public MemoryBudget Memory => _parts.Options.Memory;

@@ -12,6 +12,7 @@ using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Quotas;
 using Netcd.Server.Repair;
 using Netcd.Server.Startup;
 using Netcd.Server.State;
@@ -90,6 +91,8 @@ internal sealed class SharedComponents
         Proposals = new Proposer(
             Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Disk.Refusal, Mixed,
             V2Quota, Writes);
+        Prefixes = new PrefixQuotas(State.V3Store, State.V2Store, Proposals, Inbox, Lifetime, options, Clock, logger);
+        LargestPrefixes = new LargestPrefixes(State.V3Store, State.V2Store, options.Threads);
     }
 
     public MemberId Id => Membership.Id;
@@ -174,6 +177,10 @@ internal sealed class SharedComponents
     public SlowDiskHandover SlowDisk { get; }
 
     public V2Quota V2Quota { get; }
+
+    public PrefixQuotas Prefixes { get; }
+
+    public LargestPrefixes LargestPrefixes { get; }
 
     public ClientTable Clients { get; }
 

@@ -67,7 +67,10 @@ public sealed class V3Components
             : null;
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock);
-        Quota = new StorageQuota(shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.Logger);
+        Quota = new StorageQuota(shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.Logger)
+        {
+            DescribePrefixesAsync = shared.LargestPrefixes.DescribeAsync,
+        };
         _pacer = shared.Pacer;
         Upkeep = new UpkeepPolicy(_pacer, needsRoom: () => shared.Disk.IsFull || Quota.NeedsRoom, _time);
         _taskOptions = options.Threads.CompletionOptions;

@@ -147,7 +147,7 @@ public sealed class V2Store : V2ExpiryReader
         // As in etcd, the event has the new index, but the directory keeps its modified index.
         var changed = new DirectoryNode(
             directory.Name, directory.Children, directory.TextBytes, expiration.ExpirationNs,
-            directory.CreatedIndex, directory.ModifiedIndex, directory.Bytes);
+            directory.CreatedIndex, directory.ModifiedIndex, (directory.Bytes, directory.Files));
         return ApplyChange(StoreAction.Update, path, directory, changed, expiration, nowNs);
     }
 

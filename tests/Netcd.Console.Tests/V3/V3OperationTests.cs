@@ -55,6 +55,8 @@ public sealed class V3OperationTests(BrowserFixture browser)
         await session.ExpectTextAsync("of the 10 MB quota");
         await ExpectUsageAsync("/big/", "1", "100 kB", "2", "200 kB");
         await ExpectUsageAsync("/s/", "99", "1.1 kB", "2", "17 B");
+        await Expect(session.Main.GetByRole(AriaRole.Region, new() { Name = "Largest prefixes" }).Locator("tbody tr").First.Locator("*"))
+            .ToHaveTextAsync(["/big/", "1", "300 kB", "67%"]);
 
         await session.ClickButtonAsync("Compact");
         await session.FillAsync("Revision", "99");
@@ -91,7 +93,7 @@ public sealed class V3OperationTests(BrowserFixture browser)
         await session.ExpectTextAsync("1 of 1 voting member is reachable; the quorum is 1.");
         await Expect(session.Main.GetByRole(AriaRole.Row, new() { Name = "never started" })).ToBeVisibleAsync();
 
-        Task ExpectUsageAsync(string name, params string[] cells) => Expect(session.Main.Locator("tr")
+        Task ExpectUsageAsync(string name, params string[] cells) => Expect(session.Main.Locator(".usage tr")
             .Filter(new() { Has = session.Page.GetByText(name, new() { Exact = true }) }).Locator("td")).ToHaveTextAsync([.. cells, ""]);
     }, "--enable-v2=false", "--quota-backend-bytes=10000000");
 

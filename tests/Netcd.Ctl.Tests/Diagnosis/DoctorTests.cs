@@ -496,6 +496,27 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    public async Task The_largest_prefixes_are_named_and_one_near_its_quota_gets_a_warning()
+    {
+        using var member = new MockMember
+        {
+            Metrics = """
+                netcd_prefix_bytes{prefix="/a/"} 900
+                netcd_prefix_keys{prefix="/a/"} 9
+                netcd_prefix_limit_bytes{prefix="/a/"} 1000
+                netcd_prefix_limit_keys{prefix="/a/"} 100
+                """,
+            Usage = """{"v2":[],"v3":[{"prefix":"/b/","keys":1,"bytes":4000000,"historyBytes":3000000}]}""",
+        };
+
+        var result = await Netcdctl.RunAtAsync(member.Url, "doctor");
+
+        Expect(result, ExitHealthy, "warning", "Prefix /a/ uses 90 % of its quota of 1000 bytes");
+        Expect(result, ExitHealthy, "ok", "The largest v3 prefixes: /b/ (4 MB, 75 % history)");
+        Assert.DoesNotContain("100 keys", result.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_finding_that_has_an_alert_names_its_runbook()
     {
         using var member = new MockMember { Metrics = "netcd_client_limits_file_valid 0\n", ClockSkew = TimeSpan.FromHours(1) };

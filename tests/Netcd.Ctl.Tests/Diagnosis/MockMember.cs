@@ -52,6 +52,9 @@ internal sealed class MockMember : IDisposable
     /// <summary>The body of <c>/netcd/members</c>. By default that of a netcd without v3, so that no gRPC is expected of it.</summary>
     public string Status { get; set; } = """{"members":[]}""";
 
+    /// <summary>The body of <c>/netcd/usage</c>. If null, the path returns 404.</summary>
+    public string? Usage { get; set; }
+
     /// <summary>How far the member's clock is ahead.</summary>
     public TimeSpan ClockSkew { get; set; }
 
@@ -117,6 +120,7 @@ internal sealed class MockMember : IDisposable
             "/netcd/members"
                 when Learner.Length > 0 => $$"""{"members":[{"id":"{{Id}}","role":"voter"},{"id":"{{Learner}}","role":"learner"}]}""",
             "/netcd/members" => Status,
+            "/netcd/usage" => Usage,
             "/v2/stats/self" => $$"""{"name":"one","id":"{{Id}}","startTime":"{{Url}}"}""",
             "/version" => $$"""{"etcdserver":"{{Version}}","etcdcluster":"3.4.0"}""",
             "/metrics" when Metrics.Length > 0 => Metrics,

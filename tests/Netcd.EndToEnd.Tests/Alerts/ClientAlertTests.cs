@@ -69,5 +69,19 @@ public sealed class ClientAlertTests(ITestOutputHelper output) : AlertDrill(outp
         await FixAsync(() => SetLimitAsync("user batch requests=300"));
     }
 
+    [Fact]
+    public async Task NetcdPrefixAlmostFull()
+    {
+        await SetLimitAsync("prefix /app/ bytes=1MB");
+        await StartAsync([$"--client-limits-file={LimitsFile}"]);
+        for (var version = 0; version < 9; version++)
+        {
+            await Retry.UntilAsync("a put", () => Member.TryPutAsync(LargeValue));
+        }
+
+        await ConfirmWithDoctorAsync("""history_bytes{prefix="/app/"} 8""", "The largest v3 prefixes: /app/ ");
+        await FixAsync(RunFixesAsync);
+    }
+
     private Task SetLimitAsync(string line) => File.WriteAllLinesAsync(LimitsFile, [line]);
 }

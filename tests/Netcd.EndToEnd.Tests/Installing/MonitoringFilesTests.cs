@@ -65,7 +65,7 @@ public sealed partial class MonitoringFilesTests
         Assert.All(wanted, name => Assert.Contains($"\n{name}", metrics, StringComparison.Ordinal));
     }
 
-    [GeneratedRegex("^(etcd_network_(peer|active|snapshot)|netcd_(network|hash|certificate|backup|client_limits)_)")]
+    [GeneratedRegex("^(etcd_network_(peer|active|snapshot)|netcd_(network|hash|certificate|backup|client_limits|prefix)_)")]
     private static partial Regex OptionalSeries();
 
     private static async Task RunPromtoolAsync(params string[] arguments)

@@ -20,6 +20,8 @@ tests:
   - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{le="+Inf"}', values: '0+100x30'}
   - {series: 'etcd_mvcc_db_total_size_in_bytes{instance="unlimited"}', values: '10x30'}
   - {series: 'etcd_server_quota_backend_bytes{instance="unlimited"}', values: '-1x30'}
+  - {series: 'netcd_prefix_bytes{prefix="/a/"}', values: '10x30'}
+  - {series: 'netcd_prefix_limit_bytes{prefix="/a/"}', values: '100x30'}
   - {series: 'netcd_v2_memory_bytes', values: '10x30'}
   - {series: 'netcd_v2_memory_limit_bytes', values: '100x30'}
   - {series: 'etcd_server_has_leader', values: '1x30'}
@@ -64,6 +66,10 @@ tests:
   - {series: 'netcd_mvcc_index_memory_limit_in_bytes', values: '100x30'}
   - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{le="2.048"}', values: '0+100x30'}
   - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{le="+Inf"}', values: '0+100x30'}
+  - {series: 'netcd_prefix_bytes{prefix="/a/"}', values: '90x30'}
+  - {series: 'netcd_prefix_limit_bytes{prefix="/a/"}', values: '100x30'}
+  - {series: 'netcd_prefix_keys{prefix="/b/"}', values: '90x30'}
+  - {series: 'netcd_prefix_limit_keys{prefix="/b/"}', values: '100x30'}
   - {series: 'netcd_v2_memory_bytes', values: '90x30'}
   - {series: 'netcd_v2_memory_limit_bytes', values: '100x30'}
   - {series: 'etcd_server_has_leader', values: '0x30'}
@@ -118,6 +124,7 @@ tests:
     - {labels: '{alertname="NetcdManyLeases"}', value: 1}
     - {labels: '{alertname="NetcdMemberDown"}', value: 1}
     - {labels: '{alertname="NetcdNoLeader"}', value: 1}
+    - {labels: '{alertname="NetcdPrefixAlmostFull"}', value: 2}
     - {labels: '{alertname="NetcdQuotaAlmostUsed"}', value: 1}
     - {labels: '{alertname="NetcdQuotaFillsSoon"}', value: 1}
     - {labels: '{alertname="NetcdRefusesWrites"}', value: 1}

@@ -17,14 +17,27 @@ public sealed class LimitsFileTests : IDisposable
     [InlineData("# ours\n\nUSER \"a\"  bytes=1Ki\nmode enforce\n", true)]
     [InlineData("user a bytes=1025", false)]
     [InlineData("user b bytes=1024", false)]
+    [InlineData("user a bytes=1024\nprefix /a/ keys=1", false)]
     [InlineData("user a bytes=1024\nmode log", false)]
     public void A_fingerprint_depends_only_on_the_meaning(string text, bool isSame) =>
         Assert.Equal(isSame, LimitsFile.Parse(text).ComputeFingerprint() == LimitsFile.Parse("user a bytes=1024").ComputeFingerprint());
 
+    [Theory]
+    [InlineData("prefix /a/\nprefix /a/*", "line 2: prefix /a/ is listed twice")]
+    [InlineData("prefix a\nprefix /b/ label=a", "line 2: two prefixes have the label a")]
+    public void Prefixes_and_their_labels_are_unique(string text, string problem) =>
+        Assert.Equal(problem, Assert.Throws<FormatException>(() => LimitsFile.Parse(text)).Message);
+
+    [Fact]
+    public void A_prefix_with_a_wildcard_gets_a_warning() => Assert.StartsWith(
+        "line 2: prefix /a/*/b matches only",
+        Assert.Single(LimitsFile.Parse("prefix /a/* keys=1\nprefix /a/*/b keys=1").FindIdleRules(hasCertificates: false)),
+        StringComparison.Ordinal);
+
     public void Dispose() => _log.Dispose();
 
     [Theory]
-    [InlineData("group a", "a line begins with user, certificate, network or mode, not 'group'")]
+    [InlineData("group a", "a line begins with user, certificate, network, prefix or mode, not 'group'")]
     [InlineData("user requests=1", "'user' must be followed by its name")]
     [InlineData("user a rate=1", "'rate=1' is not requests=N")]
     [InlineData("user a requests=0", "requests must be a whole number from 1")]
@@ -44,6 +57,11 @@ public sealed class LimitsFileTests : IDisposable
     [InlineData("user root", "user root is listed twice")]
     [InlineData("network 10.1", "'10.1' is neither an address nor a network")]
     [InlineData("certificate \"a b", "a quotation mark is not closed")]
+    [InlineData("prefix bytes=1", "'prefix' must be followed by the start of the keys")]
+    [InlineData("prefix /a/ requests=1", "'requests=1' is not bytes=N, keys=N or label=NAME")]
+    [InlineData("prefix /a/ bytes=1MB/s", "bytes must be a size")]
+    [InlineData("prefix /a/ keys=1.5", "keys must be a whole number")]
+    [InlineData("prefix /a/ label=", "a label has only letters")]
     [InlineData("mode on", "write 'mode log' or 'mode enforce'")]
     public void A_bad_line_is_named(string line, string problem) => Assert.StartsWith(
         $"line 3: {problem}",
@@ -55,6 +73,9 @@ public sealed class LimitsFileTests : IDisposable
     [InlineData("user a bytes=1.5MB/s, watches=1_000", "user a bytes=1500000 watches=1000")]
     [InlineData("user a bytes = 2 KiB / s requests= 600/min leases =1.5k", "user a requests=10 bytes=2048 leases=1500")]
     [InlineData("user a bytes=2147483647gib", "user a bytes=2305843008139952128")]
+    [InlineData("PREFIX /a/* keys=10k, bytes = 1.5 GB label=a-1", "prefix /a/ bytes=1500000000 keys=10000 label=a-1")]
+    [InlineData("prefix '/my app/'", "prefix /my app/ is only measured")]
+    [InlineData("prefix * keys=0", "prefix * keys=0")]
     [InlineData("user requests requests=1", "user requests requests=1")]
     [InlineData("user o'brien # the users' limit", "user o'brien has no limits")]
     [InlineData("user \u201cmy app\u201d", "user my app has no limits")]

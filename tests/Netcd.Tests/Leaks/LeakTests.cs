@@ -112,6 +112,7 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
         [
             .. ((string[])["/console/", "/v2/keys/", "/v2/keys/?quorum=true", "/v2/members", "/v2/auth/users"]).Select(Get),
             .. ((string[])["/health", "/readyz", "/metrics", "/version", "/netcd/members", "/netcd/clients", "/missing"]).Select(Get),
+            Get("/netcd/usage"),
             Frames.Http1("PUT", "/v2/keys/k?value=1", headers: "", body: ""),
         ];
         await AssertNoLeakAsync("v2 and the console", ending => RunHttpAsync(pages, ending, isAnswered: true, hasTls: false));

@@ -18,6 +18,7 @@ internal enum Alert
     NetcdQuotaAlmostUsed,
     NetcdV3MemoryAlmostUsed,
     NetcdV2MemoryAlmostUsed,
+    NetcdPrefixAlmostFull,
     NetcdLimitsFileInvalid,
     NetcdBackupBehind,
     NetcdBackupWithoutWriter,

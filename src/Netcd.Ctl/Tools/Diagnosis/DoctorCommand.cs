@@ -109,6 +109,8 @@ internal static class DoctorCommand
         findings.AddRange(BackupDiagnosis.Check([.. examined.Select(member => member.Response?.Metrics).OfType<MemberHealthMetrics>()]));
         findings.AddRange(V2Diagnosis.Check([.. reached.Select(member => member.Netcd).OfType<NetcdInfo>()]));
         findings.AddRange(await V3Diagnosis.CheckAsync(options, [.. named.Where(member => member.Probe.ServesV3)]));
+        findings.AddRange(PrefixDiagnosis.CheckQuotas(reached.Select(member => member.Metrics)));
+        findings.AddRange(await PrefixDiagnosis.NameLargestAsync(options, reached));
     }
 
     private static async Task<(MemberProbeResult? Response, List<Finding> Findings)> CheckMemberAsync(

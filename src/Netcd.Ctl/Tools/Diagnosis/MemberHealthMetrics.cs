@@ -103,6 +103,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>The IDs of the peers of which it refuses a second process; netcd only.</summary>
     public IReadOnlyList<string> DuplicatePeers { get; private init; } = [];
 
+    /// <summary>The quotas of prefixes, in bytes or keys; netcd only.</summary>
+    public IReadOnlyList<(string Prefix, string Unit, double Used, double Limit)> PrefixQuotas { get; private init; } = [];
+
     /// <summary>Returns the few values that gRPC tells.</summary>
     public static MemberHealthMetrics Of(StatusResponse? status) => status is null ? new() : new()
     {
@@ -166,10 +169,29 @@ internal sealed record MemberHealthMetrics
             IsApartFromBackup = Flag("netcd_backup_is_apart"),
             IsBackupUnreachable = Flag("netcd_backup_is_unreachable"),
             Certificates = [.. lines.SelectMany(ParseCertificate)],
+            PrefixQuotas = [.. ParsePrefixQuotas(lines, "bytes"), .. ParsePrefixQuotas(lines, "keys")],
             IsBackupWriter = Flag("netcd_backup_is_writer"),
             DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],
         };
+    }
+
+    private static IEnumerable<(string, string, double, double)> ParsePrefixQuotas(string[] lines, string unit) =>
+        ParseByPrefix(lines, $"netcd_prefix_{unit}").Join(
+            ParseByPrefix(lines, $"netcd_prefix_limit_{unit}"), static used => used.Prefix, static limit => limit.Prefix,
+            (used, limit) => (used.Prefix, unit, used.Value, limit.Value));
+
+    private static IEnumerable<(string Prefix, double Value)> ParseByPrefix(string[] lines, string name)
+    {
+        var start = $"{name}{{prefix=\"";
+        foreach (var line in lines.Where(line => line.StartsWith(start, StringComparison.Ordinal)))
+        {
+            var end = line.LastIndexOf("\"}", StringComparison.Ordinal);
+            if (end >= start.Length && double.TryParse(line[(end + 2)..], NumberStyles.Float, CultureInfo.InvariantCulture, out var value))
+            {
+                yield return (line[start.Length..end], value);
+            }
+        }
     }
 
     private static IEnumerable<(string File, DateTimeOffset End)> ParseCertificate(string line) =>

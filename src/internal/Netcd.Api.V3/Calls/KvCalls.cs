@@ -1,13 +1,14 @@
 using Google.Protobuf;
+using Member = Netcd.Server.Member;
 using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Values;
 using Netcd.Server.Proposals;
+using Netcd.Server.Quotas;
 using Netcd.Server.Scheduling;
 using Netcd.Wire;
-using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
@@ -26,6 +27,7 @@ internal sealed class KvCalls(
     {
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, isCurrent: false, call);
+        using var share = Require(await member.Prefixes.ReserveV3Async(request, call.CancellationToken));
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
         await PrefetchAsync(request, call);
         return await raft.ProposeKeysAsync(request, completeInline: true, call);
@@ -74,6 +76,7 @@ internal sealed class KvCalls(
             }
 
             await AuthorizeAsync(request, isCurrent: isOnlyCheck, call);
+            using var share = Require(await member.Prefixes.ReserveV3Async(request, call.CancellationToken));
             using var space = await quota.ReserveAsync(request, call.CancellationToken);
             if (await PrefetchAsync(request, call) == PrefetchResult.TooLarge)
             {
@@ -95,6 +98,11 @@ internal sealed class KvCalls(
             _ => result,
         };
     }
+
+    /// <summary>The quotas of prefixes come first, so that a write beyond one raises no alarm.</summary>
+    private static PrefixReservation Require(PrefixReservation share) => share.Failure is not { } failed
+        ? share
+        : throw (share.IsOverQuota ? RpcErrors.OverLimit(failed.Cause) : RpcErrors.Of(failed));
 
     /// <summary>In the log, a range that fails would not stop the writes: etcd skips it where no client waits.</summary>
     private async ValueTask CheckRevisionsAsync(TxnRequest request, V3Call call)

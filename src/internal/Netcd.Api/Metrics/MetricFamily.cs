@@ -6,6 +6,7 @@ namespace Netcd.Api.Metrics;
 internal sealed class MetricFamily(Instrument instrument)
 {
     private readonly Lock _gate = new();
+    private readonly Dictionary<string, MetricSeries> _observed = new(StringComparer.Ordinal); // Used only within a scrape.
     private MetricSeries[] _series = []; // Copy-on-write, so that recording takes no lock.
 
     /// <summary>The labels of the series to export; null to export those that have been measured.</summary>
@@ -24,17 +25,11 @@ internal sealed class MetricFamily(Instrument instrument)
     /// <summary>
     /// Clears the series of an observable instrument before it is polled again, because it may no longer report all of them.
     /// </summary>
-    public void ClearObserved()
-    {
-        if (instrument.IsObservable)
-        {
-            Volatile.Write(ref _series, []);
-        }
-    }
+    public void ClearObserved() => _observed.Clear();
 
     public void Write(PrometheusTextWriter text)
     {
-        var shown = DeclaredLabels?.Invoke().Select(labels => SeriesOf(labels)) ?? Volatile.Read(ref _series);
+        var shown = DeclaredLabels?.Invoke().Select(labels => SeriesOf(labels)) ?? Volatile.Read(ref _series).Concat(_observed.Values);
         MetricSeries[] sorted = [.. shown.OrderBy(series => series.Labels, StringComparer.Ordinal)];
         if (sorted.Length == 0)
         {
@@ -49,7 +44,14 @@ internal sealed class MetricFamily(Instrument instrument)
     }
 
     private MetricSeries SeriesOf(ReadOnlySpan<KeyValuePair<string, object?>> labels) =>
-        Find(Volatile.Read(ref _series), labels) ?? Add(labels);
+        instrument.IsObservable ? Observe(labels) : Find(Volatile.Read(ref _series), labels) ?? Add(labels);
+
+    /// <summary>An observable instrument may have thousands of series.</summary>
+    private MetricSeries Observe(ReadOnlySpan<KeyValuePair<string, object?>> labels)
+    {
+        var series = new ObservedSeries(labels);
+        return _observed.TryAdd(series.Labels, series) ? series : _observed[series.Labels];
+    }
 
     /// <summary>Finds a series by linear search, which is fastest for so few.</summary>
     private static MetricSeries? Find(MetricSeries[] all, ReadOnlySpan<KeyValuePair<string, object?>> labels)

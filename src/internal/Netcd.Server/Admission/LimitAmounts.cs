@@ -8,41 +8,55 @@ internal static class LimitAmounts
     /// <summary>Far beyond any use, and small enough to be multiplied by a unit.</summary>
     private const long AmountMax = 1L << 62;
 
-    private static readonly LimitKind[] Kinds = Enum.GetValues<LimitKind>();
+    private static readonly string[] ClientLimitNames = [.. Enum.GetValues<LimitKind>().Select(LimitRule.NameOf)];
 
-    /// <summary>Whether the limits begin at this word.</summary>
-    public static bool StartAt(IReadOnlyList<string> words, int index)
+    /// <summary>Whether the limits of a client begin at this word.</summary>
+    public static bool StartAt(IReadOnlyList<string> words, int index) => StartAt(words, index, ClientLimitNames);
+
+    /// <summary>Whether a limit with one of these names begins at this word.</summary>
+    public static bool StartAt(IReadOnlyList<string> words, int index, string[] names)
     {
         var text = words.ElementAtOrDefault(index + 1) is ['=', ..] ? $"{words[index]}=" : words[index];
-        return Array.Exists(Kinds, kind => text.StartsWith($"{LimitRule.NameOf(kind)}=", StringComparison.OrdinalIgnoreCase));
+        return Array.Exists(names, name => text.StartsWith($"{name}=", StringComparison.OrdinalIgnoreCase));
     }
 
-    /// <summary>Returns the limits by <see cref="LimitKind"/>.</summary>
+    /// <summary>Returns the limits of a client by <see cref="LimitKind"/>.</summary>
     /// <exception cref="FormatException">A limit is unknown, repeated or invalid.</exception>
-    public static long?[] Parse(IReadOnlyList<string> words)
+    public static long?[] Parse(IReadOnlyList<string> words) =>
+    [
+        .. Split(words, ClientLimitNames, "requests=N, bytes=N, watches=N or leases=N")
+            .Select(static (text, kind) => text is null ? default(long?) : AmountOf((LimitKind)kind, text)),
+    ];
+
+    /// <summary>Returns the text of each limit in the order of the names; null for one that is missing.</summary>
+    /// <exception cref="FormatException">A limit is repeated, or has none of the forms.</exception>
+    public static string?[] Split(IReadOnlyList<string> words, string[] names, string forms)
     {
-        var limits = new long?[Kinds.Length];
+        var texts = new string?[names.Length];
         for (var (first, end) = (0, 1); first < words.Count; first = end++)
         {
-            if (!StartAt(words, first))
+            if (!StartAt(words, first, names))
             {
-                throw new FormatException($"'{words[first]}' is not requests=N, bytes=N, watches=N or leases=N");
+                throw new FormatException($"'{words[first]}' is not {forms}");
             }
 
-            while (end < words.Count && Continues(words[end - 1], words[end]) && !StartAt(words, end))
+            while (end < words.Count && Continues(words[end - 1], words[end]) && !StartAt(words, end, names))
             {
                 end++;
             }
 
             var parts = string.Concat(words.Take(first..end)).TrimEnd(',', ';').Split('=', count: 2);
-            var kind = Array.Find(Kinds, kind => parts[0].Equals(LimitRule.NameOf(kind), StringComparison.OrdinalIgnoreCase));
-            limits[(int)kind] = limits[(int)kind] is null
-                ? AmountOf(kind, parts[1].Trim('\''))
-                : throw new FormatException($"{LimitRule.NameOf(kind)} is set twice");
+            var index = Array.FindIndex(names, name => parts[0].Equals(name, StringComparison.OrdinalIgnoreCase));
+            texts[index] = texts[index] is null ? parts[1].Trim('\'') : throw new FormatException($"{names[index]} is set twice");
         }
 
-        return limits;
+        return texts;
     }
+
+    /// <summary>Reads a size or a number that is no rate.</summary>
+    /// <exception cref="FormatException">It is invalid.</exception>
+    public static long TotalOf(string name, string text, bool isSize) => TryRead(text, isSize, isRate: false) ?? throw new FormatException(
+        $"{name} must be {(isSize ? "a size, such as 1.5GB or 100Mi" : "a whole number from 0")}, not '{text}'");
 
     /// <summary>Whether a word belongs to the limit before it. Two numbers never do: <c>1 000</c> may be a slip.</summary>
     private static bool Continues(string previous, string word) =>
@@ -50,11 +64,22 @@ internal static class LimitAmounts
 
     private static long AmountOf(LimitKind kind, string text)
     {
-        var isRate = kind is LimitKind.Requests or LimitKind.Bytes;
+        var form = kind switch
+        {
+            LimitKind.Bytes => "at least 1 per second, such as 500000, 1.5MB or 10Mi/s",
+            LimitKind.Requests => "a whole number from 1 per second, such as 200, 3/s or 600/min",
+            _ => "a whole number from 0",
+        };
+        return TryRead(text, isSize: kind == LimitKind.Bytes, isRate: kind is LimitKind.Requests or LimitKind.Bytes)
+            ?? throw new FormatException($"{LimitRule.NameOf(kind)} must be {form}, not '{text}'");
+    }
+
+    private static long? TryRead(string text, bool isSize, bool isRate)
+    {
         var parts = text.Split('/', count: 2);
         var seconds = parts.Length == 1 ? 1 : isRate ? SecondsOf(parts[1]) : 0;
         var unit = parts[0].TrimStart("0123456789._".ToCharArray());
-        var factor = kind == LimitKind.Bytes || unit is "" or "k" or "K" or "M" ? FactorOf(unit) : 0;
+        var factor = isSize || unit is "" or "k" or "K" or "M" ? FactorOf(unit) : 0;
         var digits = parts[0][..^unit.Length].Replace("_", "", StringComparison.Ordinal);
         var min = isRate ? 1 : 0;
 
@@ -65,19 +90,13 @@ internal static class LimitAmounts
             && number <= AmountMax / factor)
         {
             var amount = number * factor / seconds;
-            if (amount >= min && (kind == LimitKind.Bytes || decimal.IsInteger(amount)))
+            if (amount >= min && (isSize || decimal.IsInteger(amount)))
             {
                 return (long)amount;
             }
         }
 
-        var form = kind switch
-        {
-            LimitKind.Bytes => "at least 1 per second, such as 500000, 1.5MB or 10Mi/s",
-            LimitKind.Requests => "a whole number from 1 per second, such as 200, 3/s or 600/min",
-            _ => "a whole number from 0",
-        };
-        throw new FormatException($"{LimitRule.NameOf(kind)} must be {form}, not '{text}'");
+        return null;
     }
 
     /// <summary>Returns 0 for an unknown unit.</summary>

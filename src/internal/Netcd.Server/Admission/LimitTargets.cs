@@ -15,9 +15,7 @@ internal static class LimitTargets
     public static LimitRule Parse(string kind, IReadOnlyList<string> words)
     {
         var written = string.Join(' ', words);
-        var unquoted = written is ['\'' or '\u2018' or '\u201c' or '\u201e', _, .., '\'' or '\u2019' or '\u201d' or '\u201c']
-            ? written[1..^1]
-            : written;
+        var unquoted = Unquote(written);
         var name = kind == "certificate" ? CommonNameIn(unquoted) ?? unquoted : unquoted;
 
         // Only a subject that is spaced as openssl's may have further blanks. Elsewhere the next word is a mistyped limit.
@@ -33,6 +31,15 @@ internal static class LimitTargets
         return new LimitRule(target, network?.ToString() ?? name) { Written = written, Network = network };
     }
 
+    /// <summary>Removes the quotation marks that are not ASCII's double ones.</summary>
+    public static string Unquote(string written) =>
+        written is ['\'' or '\u2018' or '\u201c' or '\u201e', _, .., '\'' or '\u2019' or '\u201d' or '\u201c']
+            ? written[1..^1]
+            : written;
+
+    public static bool HasInvisibleLetter(string text) => text != text.Trim()
+        || text.Any(static letter => char.GetUnicodeCategory(letter) is UnicodeCategory.Format or UnicodeCategory.Control);
+
     /// <summary>Returns why a rule probably selects nobody; null if it looks right.</summary>
     public static string? DoubtAbout(LimitRule rule) => rule switch
     {
@@ -40,8 +47,7 @@ internal static class LimitTargets
         { Network: { } network } => network.PrefixLength is 32 or 128 && network.BaseAddress.GetAddressBytes().All(static part => part == 0)
             ? "is no client's address; write 'network *' for everybody"
             : null,
-        _ when rule.Value.Any(static letter => char.GetUnicodeCategory(letter) is UnicodeCategory.Format or UnicodeCategory.Control)
-            || rule.Value != rule.Value.Trim() => "has an invisible character",
+        _ when HasInvisibleLetter(rule.Value) => "has an invisible character",
         _ when rule.Value.AsSpan(rule.Value.StartsWith("*.", StringComparison.Ordinal) ? 1 : 0).ContainsAny('*', '?') =>
             "matches only exactly this name, since only a lone * is a wildcard",
         { Target: LimitTarget.Certificate } when rule.Value.Contains('=', StringComparison.Ordinal) =>

@@ -379,13 +379,14 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3303, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: {SizeBytes} bytes of v3 data and a write of {WriteBytes} exceed the quota of {QuotaBytes} "
-            + "(--quota-backend-bytes). " + NoSpaceRemedy)]
-    public static partial void QuotaReached(ILogger logger, long sizeBytes, long writeBytes, long quotaBytes);
+            + "(--quota-backend-bytes). " + NoSpaceRemedy + ". The largest prefixes: {Prefixes}")]
+    public static partial void QuotaReached(ILogger logger, long sizeBytes, long writeBytes, long quotaBytes, string prefixes);
 
     [LoggerMessage(EventId = 3304, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: v3 data needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
-            + "and the rest is reserved for restarts and requests. " + NoSpaceRemedy + "; or give the member more memory")]
-    public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB);
+            + "and the rest is reserved for restarts and requests. " + NoSpaceRemedy
+            + "; or give the member more memory. The largest prefixes: {Prefixes}")]
+    public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB, string prefixes);
 
     [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,
         Message = "{File} holds v3 users or roles of an etcd, which netcd 0.1.0 up to commit b245ae1 has ignored. netcd keeps them, but "
@@ -414,6 +415,10 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3902, Level = LogLevel.Warning, Message = "{Client} is {Outcome}: {Limit}")]
     public static partial void OverLimit(ILogger logger, string client, string outcome, string limit);
+
+    [LoggerMessage(EventId = 6640, Level = LogLevel.Warning,
+        Message = "a write is {Outcome}: {Limit}, which has {Keys} keys and {Bytes} bytes, {HistoryBytes} of them history")]
+    public static partial void PrefixOverQuota(ILogger logger, string outcome, string limit, long keys, long bytes, long historyBytes);
 
     [LoggerMessage(EventId = 3903, Level = LogLevel.Warning,
         Message = "this member's disk is slow: a sync has taken {OwnMs} ms, and a quorum of the others needed {QuorumMs} ms. "

@@ -24,6 +24,7 @@ internal sealed class MemberInstruments(Meter meter, string dataPath)
         AuthInstruments.Add(meter, member);
         ArchiveInstruments.Add(meter, member);
         RepairInstruments.Add(meter, member);
+        PrefixInstruments.Add(meter, member);
         if (member.V3.IsServed)
         {
             MvccInstruments.Add(meter, member.V3.Store, member.V3.MvccCounters, member.V3.LeaseClocks);

@@ -11,6 +11,9 @@ internal abstract class Node(byte[] name, long textBytes, long expirationNs, ulo
     /// <summary>The <see cref="NodeSize"/> of this node and its descendants.</summary>
     public abstract long Bytes { get; }
 
+    /// <summary>The number of files among this node and its descendants.</summary>
+    public abstract long Files { get; }
+
     /// <summary>Nanoseconds since the Unix epoch; 0 for a permanent node.</summary>
     public long ExpirationNs { get; } = expirationNs;
 
@@ -29,29 +32,37 @@ internal sealed class FileNode(byte[] name, byte[] value, long textBytes, long e
     public byte[] Value { get; } = value;
 
     public override long Bytes => NodeSize.OverheadBytes + TextBytes;
+
+    public override long Files => 1;
 }
 
 /// <summary>A key with children.</summary>
 internal sealed class DirectoryNode(
-    byte[] name, NodeMap children, long textBytes, long expirationNs, ulong createdIndex, ulong modifiedIndex, long? bytes = null)
+    byte[] name, NodeMap children, long textBytes, long expirationNs, ulong createdIndex, ulong modifiedIndex,
+    (long Bytes, long Files)? sums = null)
     : Node(name, textBytes, expirationNs, createdIndex, modifiedIndex)
 {
+    private readonly (long Bytes, long Files) _sums = sums ?? Sum(children, NodeSize.OverheadBytes + textBytes);
+
     public NodeMap Children { get; } = children;
 
-    public override long Bytes { get; } = bytes ?? (NodeSize.OverheadBytes + textBytes + BytesOf(children));
+    public override long Bytes => _sums.Bytes;
+
+    public override long Files => _sums.Files;
 
     /// <summary>Returns a copy with other children. The indexes are unchanged, because they describe only the directory itself.</summary>
-    public DirectoryNode With(NodeMap children, long addedBytes) =>
-        new(Name, children, TextBytes, ExpirationNs, CreatedIndex, ModifiedIndex, Bytes + addedBytes);
+    public DirectoryNode With(NodeMap children, long addedBytes, long addedFiles) =>
+        new(Name, children, TextBytes, ExpirationNs, CreatedIndex, ModifiedIndex, (Bytes + addedBytes, Files + addedFiles));
 
-    private static long BytesOf(NodeMap children)
+    private static (long Bytes, long Files) Sum(NodeMap children, long ownBytes)
     {
-        var (cursor, sum) = (children.GetCursor(), 0L);
+        var cursor = children.GetCursor();
+        var sums = (Bytes: ownBytes, Files: 0L);
         while (cursor.Next(out var child))
         {
-            sum += child.Bytes;
+            sums = (sums.Bytes + child.Bytes, sums.Files + child.Files);
         }
 
-        return sum;
+        return sums;
     }
 }

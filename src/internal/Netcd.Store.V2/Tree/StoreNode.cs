@@ -26,6 +26,12 @@ public readonly struct StoreNode
     /// <summary>The number of children, including hidden ones.</summary>
     public int ChildCount => (Node as DirectoryNode)?.Children.Count ?? 0;
 
+    /// <summary>The number of files in the subtree, including hidden ones.</summary>
+    public long KeyCount => Node.Files;
+
+    /// <summary>The <see cref="NodeSize"/> of a file, or of all that a directory contains.</summary>
+    public long KeyBytes => IsDirectory ? Node.Bytes - NodeSize.OverheadBytes - Node.TextBytes : Node.Bytes;
+
     /// <summary>The children in byte order of their names, including hidden ones. Empty for a file.</summary>
     public IEnumerable<StoreNode> Children
     {

@@ -12,9 +12,10 @@ internal static class TreeEdit
         Node changed = node;
         var parents = ParentsOf(path, root, newIndex: index, out var existing);
         var addedBytes = node.Bytes - (replaced?.Bytes ?? 0);
+        var addedFiles = node.Files - (replaced?.Files ?? 0);
         for (var i = parents.Length - 1; i >= 0; i--)
         {
-            changed = parents[i].With(parents[i].Children.With(changed), addedBytes);
+            changed = parents[i].With(parents[i].Children.With(changed), addedBytes, addedFiles);
             addedBytes = i < existing ? addedBytes : changed.Bytes;
         }
 
@@ -25,10 +26,10 @@ internal static class TreeEdit
     public static DirectoryNode Remove(DirectoryNode root, KeyPath path, Node node)
     {
         var parents = ParentsOf(path, root, newIndex: 0, out _);
-        var changed = parents[^1].With(parents[^1].Children.Without(path.Name), -node.Bytes);
+        var changed = parents[^1].With(parents[^1].Children.Without(path.Name), -node.Bytes, -node.Files);
         for (var i = parents.Length - 2; i >= 0; i--)
         {
-            changed = parents[i].With(parents[i].Children.With(changed), -node.Bytes);
+            changed = parents[i].With(parents[i].Children.With(changed), -node.Bytes, -node.Files);
         }
 
         return changed;

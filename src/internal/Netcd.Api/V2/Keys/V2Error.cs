@@ -7,7 +7,7 @@ internal sealed record V2Error(int Code, string Message, string Cause)
     public static int StatusOf(int code) => code switch
     {
         V2Errors.KeyNotFound => 404,
-        V2Errors.NotAFile or V2Errors.DirectoryNotEmpty => 403,
+        V2Errors.NotAFile or V2Errors.DirectoryNotEmpty or V2Errors.QuotaExceeded => 403,
         V2Errors.CompareFailed or V2Errors.KeyExists => 412,
         V2Errors.Unauthorized => 401,
         V2Errors.RaftInternal or V2Errors.LeaderElection => 500,

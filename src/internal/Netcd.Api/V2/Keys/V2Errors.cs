@@ -9,6 +9,7 @@ internal static class V2Errors
     public const int KeyExists = 105;
     public const int DirectoryNotEmpty = 108;
     public const int Unauthorized = 110;
+    public const int QuotaExceeded = 111;
     public const int RaftInternal = 300;
     public const int LeaderElection = 301;
 
@@ -69,6 +70,9 @@ internal static class V2Errors
 
     /// <summary>Creates the error for a client beyond its limit. Send it with status 429, which etcd's clients report.</summary>
     public static V2Error OverLimit(string refusal) => new(RaftInternal, "Too Many Requests", refusal);
+
+    /// <summary>Creates the error for a prefix at its quota. The code is netcd's own: clients would retry one of the 300s.</summary>
+    public static V2Error OverQuota(string refusal) => new(QuotaExceeded, "Quota exceeded", refusal);
 
     /// <summary>Creates the error for a query or body that is not a valid form. The cause is the parser's message.</summary>
     public static V2Error MalformedForm(string cause) => new(InvalidForm, "Invalid POST form", cause);

@@ -273,7 +273,16 @@ internal sealed class V2KeysEndpoint(
         }
 
         var command = V2CommandFactory.Of(kind, path, request, member.Clock);
-        // No cancellation token is needed: the proposal times out.
+
+        // No cancellation token is needed: both waits time out.
+        using var share = await member.Prefixes.ReserveV2Async(command, CancellationToken.None);
+        if (share.Failure is { Cause: var cause })
+        {
+            V2ResponseWriter.WriteError(exchange, share.IsOverQuota ? V2Errors.OverQuota(cause) : V2Errors.ProposalFailed(cause));
+            metrics.Failed(kind, exchange.StatusCode);
+            return;
+        }
+
         switch (await member.Proposals.ProposeAsync(command, requester, completeInline: true, CancellationToken.None))
         {
             case ProposalResult.V2Applied { Result: V2WriteResult.Done done }:

@@ -66,6 +66,9 @@ public sealed class StorageQuota
     /// <summary>Whether writes are refused for lack of space, or soon will be for lack of memory.</summary>
     internal bool NeedsRoom => IsAlarmActive || !FitsMemory(_store.ReadSize(), bytes: 0, NearlyFull);
 
+    /// <summary>Names the largest prefixes. It takes as long as a range of all keys.</summary>
+    public required Func<Task<string>> DescribePrefixesAsync { get; init; }
+
     private long Writes => _counts.Puts + _counts.GrantedLeases;
 
     /// <summary>Whether a write fits, apart from others in flight.</summary>
@@ -96,7 +99,7 @@ public sealed class StorageQuota
     {
         lock (_gate)
         {
-            return _raising.IsCompleted ? _raising = ProposeAlarmAsync(bytes) : _raising;
+            return _raising.IsCompleted ? _raising = Task.WhenAll(LogAlarmAsync(bytes), ProposeAlarmAsync(bytes)) : _raising;
         }
     }
 
@@ -134,18 +137,22 @@ public sealed class StorageQuota
         && compaction.TryCompact(isNeeded: () => _store.ReadSize() is var size
             && (!FitsQuota(size, bytes, share) || !(compaction.IsSweeping || FitsMemory(size, bytes, share))));
 
-    private async Task ProposeAlarmAsync(long bytes)
+    private async Task LogAlarmAsync(long bytes)
     {
         var size = _store.ReadSize();
+        var prefixes = await DescribePrefixesAsync();
         if (Bytes > 0 && size.Bytes + bytes >= Bytes)
         {
-            MemberLog.QuotaReached(_logger, size.Bytes, bytes, Bytes);
+            MemberLog.QuotaReached(_logger, size.Bytes, bytes, Bytes, prefixes);
         }
         else
         {
-            MemberLog.MemoryShareReached(_logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes));
+            MemberLog.MemoryShareReached(_logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes), prefixes);
         }
+    }
 
+    private async Task ProposeAlarmAsync(long bytes)
+    {
         var request = V3CommandCodec.EncodeActivation(new Alarm(_membership.Id.Value, AlarmKind.NoSpace));
         await _proposals.ProposeRequestAsync(EntryKind.Alarm, request, int.MaxValue, CancellationToken.None);
     }

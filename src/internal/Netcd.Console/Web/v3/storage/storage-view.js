@@ -3,6 +3,7 @@ import { formatId } from '../../api/v3/leases.js';
 import { compact, disarm, listAlarms, readStatus } from '../../api/v3/maintenance.js';
 import { currentTarget, parseRevision } from '../address.js';
 import { ask, button, bytes, facts, field, h, hint, notify, number, problem, refill, t, textInput, textOf } from '../ui.js';
+import { LargestPanel } from './largest-panel.js';
 import { askForSnapshot } from './snapshot-dialog.js';
 import { UsagePanel } from './usage-panel.js';
 
@@ -21,13 +22,15 @@ const analyzedAtOnceBytes = 20_000_000;
 export function storageView(page) {
   let [generation, timer] = [0, 0];
   const state = h('div', { class: 'stack' });
+  const largest = new LargestPanel();
   const usage = new UsagePanel(page);
-  return { element: h('section', { class: 'report' }, state, usage.element), open, close };
+  return { element: h('section', { class: 'report' }, state, largest.element, usage.element), open, close };
 
   async function open() {
     close();
     const status = await refresh();
     if (status) {
+      largest.show();
       usage.show(currentTarget().prefix, (status.size ?? Infinity) < analyzedAtOnceBytes);
     }
   }
@@ -35,6 +38,7 @@ export function storageView(page) {
   function close() {
     generation++;
     clearTimeout(timer);
+    largest.stop();
     usage.stop();
   }
 

@@ -1,0 +1,164 @@
+using System.Text;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Usage;
+using Netcd.Server.Admission;
+using Netcd.Server.Scheduling;
+using Netcd.Store.V2;
+
+namespace Netcd.Server.Quotas;
+
+/// <summary>Whether a write fits into a prefix.</summary>
+internal enum QuotaVerdict
+{
+    Fits,
+
+    /// <summary>It may fit once the prefix is counted, or the writes in flight have ended.</summary>
+    Wait,
+    OverBytes,
+    OverKeys,
+}
+
+/// <summary>One prefix of the limits file: its usage in both stores, and this member's writes in flight. Thread-safe.</summary>
+internal sealed class PrefixAccount(PrefixRule rule, MvccStore v3, V2StoreReader v2, TaskCreationOptions completionOptions)
+{
+    private const long NotFull = long.MaxValue;
+    private const long Unknown = -1;
+
+    /// <summary>Small updates in flight do not see each other, so together they may take only one part in this many of the quota.</summary>
+    private const int SmallUpdatesShare = 16;
+
+    private volatile PrefixRule _rule = rule;
+    private long _reservedBytes;
+    private long _reservedKeys;
+    private long _fullAt = NotFull;
+    private long _inheritedBytes = Unknown; // What the prefix had when it got a quota that it already exceeded; else 0.
+    private long _excesses;
+    private long _nextLogAt = long.MinValue;
+
+    public PrefixRule Rule => _rule;
+
+    public PrefixCounter Counter { get; } = new(Encoding.UTF8.GetBytes(rule.Prefix));
+
+    /// <summary>The v2 directory of that name; null if no path is written so.</summary>
+    public KeyPath? V2Directory { get; } = rule.Prefix is "" or "/" || $"{KeyPath.Parse(rule.Prefix)}" == rule.Prefix.TrimEnd('/')
+        ? KeySpaces.Client.Append(Encoding.UTF8.GetBytes(rule.Prefix))
+        : null;
+
+    /// <summary>The writes that wait. Only the first one polls.</summary>
+    public TurnQueue Waiters { get; } = new(completionOptions);
+
+    /// <summary>The revision at which this member found the prefix full. A future one while it has room.</summary>
+    public long FullAt => Volatile.Read(ref _fullAt);
+
+    /// <summary>The writes beyond the quota, whether refused or only logged.</summary>
+    public long Excesses => Volatile.Read(ref _excesses);
+
+    public PrefixAccount Update(PrefixRule changed, bool hasOtherMode)
+    {
+        var hasOtherQuota = hasOtherMode || changed.Bytes != _rule.Bytes;
+        _rule = changed;
+        if (hasOtherQuota)
+        {
+            Volatile.Write(ref _inheritedBytes, Unknown);
+            Volatile.Write(ref _fullAt, NotFull);
+        }
+
+        return this;
+    }
+
+    /// <summary>Returns null until the prefix is counted.</summary>
+    public KeyUsage? ReadUsage()
+    {
+        var usage = v3.Prefixes.Read(Counter);
+        return V2Directory is { } path && v2.Peek(path) is { } node
+            ? usage?.Add(new(node.KeyCount, node.KeyBytes, HistoryBytes: 0))
+            : usage;
+    }
+
+    /// <summary>Reserves the charge if it <see cref="QuotaVerdict.Fits"/>, with room for so many more keys.</summary>
+    public QuotaVerdict TryReserve(PrefixCharge charge, int spareKeys)
+    {
+        // Reserve first: a write is counted before it is released, so none is missed.
+        var reservedBytes = Interlocked.Add(ref _reservedBytes, charge.Bytes);
+        var verdict = Judge(charge, reservedBytes, Interlocked.Add(ref _reservedKeys, charge.Keys) + spareKeys);
+        if (verdict != QuotaVerdict.Fits)
+        {
+            Release(charge);
+        }
+
+        return verdict;
+    }
+
+    public void Release(PrefixCharge charge)
+    {
+        Interlocked.Add(ref _reservedBytes, -charge.Bytes);
+        Interlocked.Add(ref _reservedKeys, -charge.Keys);
+    }
+
+    /// <summary>Counts a write beyond the quota. Returns whether to log it.</summary>
+    public bool CountExcess(TimeProvider time)
+    {
+        Interlocked.Increment(ref _excesses);
+        var now = time.GetTimestamp();
+        var due = Volatile.Read(ref _nextLogAt);
+        var next = now + (long)(ClientLimits.LogInterval.TotalSeconds * time.TimestampFrequency);
+        return now >= due && Interlocked.CompareExchange(ref _nextLogAt, next, due) == due;
+    }
+
+    /// <summary>Call it after each count, which follows each compaction and each change of the rule.</summary>
+    public void OnCounted()
+    {
+        if (ReadUsage()?.Bytes is not { } bytes)
+        {
+            return;
+        }
+
+        if (bytes > _rule.Bytes)
+        {
+            Interlocked.CompareExchange(ref _inheritedBytes, bytes, Unknown);
+        }
+        else
+        {
+            Volatile.Write(ref _inheritedBytes, 0);
+            Volatile.Write(ref _fullAt, NotFull);
+        }
+    }
+
+    private QuotaVerdict Judge(PrefixCharge charge, long reservedBytes, long reservedKeys)
+    {
+        var limits = _rule;
+        if (ReadUsage() is not { } used)
+        {
+            return QuotaVerdict.Wait;
+        }
+
+        if (charge.Keys > 0 && used.Keys + charge.Keys > limits.Keys)
+        {
+            return QuotaVerdict.OverKeys;
+        }
+
+        var verdict = charge.Bytes > 0 && limits.Bytes is { } quota
+            ? JudgeBytes(charge, used.Bytes, reservedBytes, quota)
+            : QuotaVerdict.Fits;
+        return verdict == QuotaVerdict.Fits && charge.Keys > 0 && used.Keys + reservedKeys > limits.Keys ? QuotaVerdict.Wait : verdict;
+    }
+
+    private QuotaVerdict JudgeBytes(PrefixCharge charge, long used, long reserved, long quota)
+    {
+        if (used + charge.Bytes <= quota)
+        {
+            if (FullAt != NotFull)
+            {
+                Volatile.Write(ref _fullAt, NotFull);
+            }
+
+            return used + reserved <= quota ? QuotaVerdict.Fits : QuotaVerdict.Wait;
+        }
+
+        Interlocked.CompareExchange(ref _fullAt, v3.CurrentRevision, NotFull);
+        var inherited = Volatile.Read(ref _inheritedBytes);
+        return used >= charge.Overdraft * Math.Max(quota, inherited == Unknown ? used : inherited) ? QuotaVerdict.OverBytes
+            : reserved == charge.Bytes || reserved <= quota / SmallUpdatesShare ? QuotaVerdict.Fits
+            : QuotaVerdict.Wait;
+    }
+}

@@ -1,0 +1,215 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Requests;
+using Netcd.Server.Admission;
+using Netcd.Server.Entries;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+using Netcd.Server.Proposals;
+using Netcd.Store.V2;
+
+namespace Netcd.Server.Quotas;
+
+/// <summary>Keeps the prefixes of the limits file within their quotas. Without any, a write pays one read. Thread-safe.</summary>
+/// <remarks>The check precedes the proposal. An entry in the log is always applied, as etcd applies it.</remarks>
+public sealed class PrefixQuotas
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(5);
+
+    private readonly MvccStore _v3;
+    private readonly V2StoreReader _v2;
+    private readonly Proposer _proposals;
+    private readonly DriverInbox _inbox;
+    private readonly MemberLifetime _lifetime;
+    private readonly MemberOptions _options;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Lock _gate = new();
+    private volatile QuotaTable? _table;
+    private Task _counting = Task.CompletedTask;
+
+    internal PrefixQuotas(
+        MvccStore v3, V2StoreReader v2, Proposer proposals, DriverInbox inbox, MemberLifetime lifetime, MemberOptions options,
+        TimeProvider time, ILogger logger)
+    {
+        (_v3, _v2) = (v3, v2);
+        (_proposals, _inbox, _lifetime) = (proposals, inbox, lifetime);
+        (_options, _time, _logger) = (options, time, logger);
+    }
+
+    internal IReadOnlyList<PrefixAccount> Accounts => _table?.Accounts ?? [];
+
+    /// <summary>Replaces the quotas. A prefix that stays keeps its count. One thread at a time.</summary>
+    public void Apply(LimitsFile file)
+    {
+        ArgumentNullException.ThrowIfNull(file);
+        var before = Accounts.ToDictionary(static account => account.Rule.Prefix, StringComparer.Ordinal);
+        PrefixAccount[] accounts =
+        [
+            .. file.Prefixes.Select(rule => before.TryGetValue(rule.Prefix, out var kept)
+                ? kept.Update(rule, hasOtherMode: file.OnlyLogs != _table?.OnlyLogs)
+                : new PrefixAccount(rule, _v3, _v2, _options.Threads.CompletionOptions)),
+        ];
+        var table = accounts.Length == 0 ? null : new QuotaTable(accounts, file.OnlyLogs, _v3, _v2);
+        lock (_gate) // A count sees both or neither.
+        {
+            _inbox.Post(() => _v3.Prefixes.Track(table?.Prefixes));
+            _table = table;
+        }
+
+        _inbox.Post(Tick);
+    }
+
+    /// <summary>Reserves room for the puts of a v3 request.</summary>
+    public ValueTask<PrefixReservation> ReserveV3Async(MvccRequest request, CancellationToken cancellationToken) =>
+        ReserveAsync(request, cancellationToken);
+
+    /// <summary>Reserves room for a v2 write of a client's key.</summary>
+    public ValueTask<PrefixReservation> ReserveV2Async(V2Command command, CancellationToken cancellationToken) =>
+        ReserveAsync(command, cancellationToken);
+
+    /// <summary>Returns the usage of the prefixes, in the order of the file.</summary>
+    public async Task<IReadOnlyList<MeasuredPrefix>> ReadUsageAsync(CancellationToken cancellationToken)
+    {
+        var accounts = Accounts;
+        await WaitForCountAsync(accounts, cancellationToken);
+        return [.. accounts.Select(UsageOf).OfType<MeasuredPrefix>()];
+    }
+
+    /// <summary>Starts the count that a new prefix, a compaction or a snapshot needs. Driver thread.</summary>
+    internal void Tick()
+    {
+        if (_v3.Prefixes.IsCountDue)
+        {
+            _ = JoinCountAsync();
+        }
+    }
+
+    /// <summary>Returns null until the prefix is counted.</summary>
+    private static MeasuredPrefix? UsageOf(PrefixAccount account) => account.ReadUsage() is var (keys, bytes, historyBytes)
+        ? new(account.Rule.Name, keys, bytes, historyBytes) { BytesMax = account.Rule.Bytes, KeysMax = account.Rule.Keys }
+        : null;
+
+    /// <summary>Takes each key for new at first. That must leave room for one, or updates could starve a real creation.</summary>
+    private ValueTask<PrefixReservation> ReserveAsync(object write, CancellationToken cancellationToken) =>
+        _table?.Charge(write, isExact: false) is not { } charges ? default
+        : TryReserve(charges, spareKeys: 1) is null ? new(new PrefixReservation(charges))
+        : ReserveExactlyAsync(write, cancellationToken);
+
+    private async ValueTask<PrefixReservation> ReserveExactlyAsync(object write, CancellationToken cancellationToken)
+    {
+        var charges = _table?.Charge(write, isExact: true);
+        if (TryReserve(charges, spareKeys: 0) is not var (account, verdict))
+        {
+            return new PrefixReservation(charges);
+        }
+
+        if (_table is { OnlyLogs: true })
+        {
+            if (verdict != QuotaVerdict.Wait)
+            {
+                Exceed(account, verdict, "served only because of 'mode log'");
+            }
+
+            return default;
+        }
+
+        // This member may not have applied a deletion or a compaction yet, or not counted what that has freed.
+        var startedAt = _time.GetTimestamp();
+        if (await _proposals.ConfirmLeadershipAsync(cancellationToken) is { } failed)
+        {
+            return new() { Failure = failed };
+        }
+
+        await WaitForCountAsync([.. charges!.Select(static charge => charge.Account)], cancellationToken); // One of them did not fit.
+        using var turn = await account.Waiters.EnterAsync(cancellationToken);
+        return await PollAsync(write, startedAt, cancellationToken);
+    }
+
+    private async ValueTask<PrefixReservation> PollAsync(object write, long startedAt, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var charges = _table?.Charge(write, isExact: true);
+            if (TryReserve(charges, spareKeys: 0) is not var (account, verdict))
+            {
+                return new PrefixReservation(charges);
+            }
+
+            if (verdict != QuotaVerdict.Wait)
+            {
+                var limit = Exceed(account, verdict, "refused");
+                var cause = $"etcdserver: quota exceeded: {limit}; delete keys and compact, or raise the limit";
+                return new() { Failure = new(cause), IsOverQuota = true };
+            }
+
+            if (_time.GetElapsedTime(startedAt) >= _options.RequestTimeout)
+            {
+                return new() { Failure = ProposalResult.TooManyRequests };
+            }
+
+            await Task.Delay(RetryInterval, _time, cancellationToken);
+        }
+    }
+
+    /// <summary>Reserves all charges, or none. Returns the prefix that is in the way.</summary>
+    private static (PrefixAccount Account, QuotaVerdict Verdict)? TryReserve(List<PrefixCharge>? charges, int spareKeys)
+    {
+        for (var index = 0; index < charges?.Count; index++)
+        {
+            var charge = charges[index];
+            if (charge.Account.TryReserve(charge, spareKeys) is not QuotaVerdict.Fits and var verdict)
+            {
+                new PrefixReservation(charges[..index]).Dispose();
+                return (charge.Account, verdict);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Records a write beyond a quota, and names the quota.</summary>
+    private string Exceed(PrefixAccount account, QuotaVerdict verdict, string outcome)
+    {
+        var rule = account.Rule;
+        var limit = $"limit {(verdict == QuotaVerdict.OverKeys ? $"keys={rule.Keys}" : $"bytes={rule.Bytes}")} of prefix {rule.Name}";
+        if (account.CountExcess(_time) && account.ReadUsage() is var (keys, bytes, historyBytes))
+        {
+            MemberLog.PrefixOverQuota(_logger, outcome, limit, keys, bytes, historyBytes);
+        }
+
+        return limit;
+    }
+
+    /// <summary>Waits for the count in progress, and for one that begins afterwards. Later compactions do not prolong that.</summary>
+    private async Task WaitForCountAsync(IReadOnlyList<PrefixAccount> accounts, CancellationToken cancellationToken)
+    {
+        for (var count = 0; count < 2 && !accounts.All(account => _v3.Prefixes.IsCurrent(account.Counter)); count++)
+        {
+            await JoinCountAsync().WaitAsync(cancellationToken);
+        }
+    }
+
+    private Task JoinCountAsync()
+    {
+        lock (_gate)
+        {
+            return _counting.IsCompleted ? _counting = CountAsync() : _counting;
+        }
+    }
+
+    private async Task CountAsync()
+    {
+        Action? count = null;
+        _inbox.Post(() => count = _v3.Prefixes.PrepareCount());
+        await _lifetime.DrainInboxAsync();
+        await (count is null ? Task.CompletedTask : _options.Threads.Run(count)); // Null if the member has stopped.
+        lock (_gate)
+        {
+            foreach (var account in Accounts)
+            {
+                account.OnCounted();
+            }
+        }
+    }
+}

@@ -45,7 +45,7 @@ internal static class HostOptionsMapping
             ElectionTimeout = options.ElectionTimeout,
             ServesV3 = options.EnableV3,
             CompactionRule = new CompactionRule(options.RetentionPeriod, options.RetentionRevisions),
-            CompactsNearQuota = options.EnableV3, // No operator watches an embedded member, to compact it and clear its alarm.
+            CompactsNearQuota = options.EnableV3, // No operator watches an embedded member, to compact it.
             Repairs = true,
             QuotaBytes = options.QuotaBytes,
             Seed = (ulong)Random.Shared.NextInt64(),

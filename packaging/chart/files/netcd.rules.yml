@@ -157,7 +157,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: '{{ $labels.instance }} has the alarm {{ $labels.alarm }}.'
-      description: 'v3 writes fail until the cause is gone and you run netcdctl alarm disarm.'
+      description: 'v3 writes fail until the cause is gone. If the alarm stays, run netcdctl alarm disarm.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdalarmraised'
   - alert: NetcdQuotaFillsSoon
     expr: predict_linear(etcd_mvcc_db_total_size_in_bytes[1h], 4 * 3600) > (etcd_server_quota_backend_bytes > 0)

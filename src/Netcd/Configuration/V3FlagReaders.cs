@@ -39,6 +39,11 @@ internal static class V3FlagReaders
     /// <summary>Parses a number of bytes. Any negative number becomes -1.</summary>
     public static long? Quota(string text) => Integer(text) is <= long.MaxValue and { } bytes ? (long)Math.Max(bytes, -1) : null;
 
+    /// <summary>Parses a number of revisions. "off" becomes -1; YAML tools may rewrite it as "false".</summary>
+    public static long? RevisionsOrOff(string text) => text is "off" or "false" or "" ? -1
+        : Integer(text) is >= 0 and <= long.MaxValue and { } count ? (long)count
+        : null;
+
     /// <summary>Parses a positive number, and lowers it to what an integer holds.</summary>
     public static int? Limit(string text) => Integer(text) is > 0 and { } count ? (int)Math.Min(count, int.MaxValue) : null;
 

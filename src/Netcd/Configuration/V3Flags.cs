@@ -33,6 +33,14 @@ internal static class V3Flags
         "a time such as 8h or, with --auto-compaction-mode=revision, a number of revisions",
         "v3 history to retain, such as 8h or 1000. In periodic mode a bare number means hours; 0 disables auto-compaction.");
 
+    public static readonly Flag<long> CompactNearQuota = V3FlagReaders.Late(
+        "compact-near-quota", "off", V3FlagReaders.RevisionsOrOff, "off, or the number of revisions to keep, such as 1000",
+        "Compact the oldest v3 history near the quota or the memory limit, but keep at least this many revisions.");
+
+    public static readonly Flag<bool> AutoDisarm = new(
+        "auto-disarm", "true", FlagReaders.Boolean,
+        "Disarm a NOSPACE alarm that a netcd has raised, once all members have room again; with false it stays, as in etcd.");
+
     public static readonly Flag<int> TxnOpsMax = Limit(
         "max-txn-ops", Defaults.TxnOpsMax, "Maximum number of operations in each list of a v3 transaction.");
 
@@ -72,8 +80,8 @@ internal static class V3Flags
 
     public static IReadOnlyList<Flag> All { get; } =
     [
-        Enable, Gateway, Quota, CompactionMode, CompactionRetention, TxnOpsMax, RequestBytesMax, StreamsMax, ClientPingIntervalMin,
-        PingInterval,
+        Enable, Gateway, Quota, CompactionMode, CompactionRetention, CompactNearQuota, AutoDisarm, TxnOpsMax, RequestBytesMax, StreamsMax,
+        ClientPingIntervalMin, PingInterval,
         PingTimeout, ProgressInterval, Token, TokenTtl, OpenCalls, BcryptCost,
     ];
 
@@ -111,7 +119,7 @@ internal static class V3Flags
 
         string[] problems =
         [
-            .. flags.LateProblems(Quota),
+            .. flags.LateProblems(Quota, CompactNearQuota),
             .. flags.Get(CompactionMode) is "" or "periodic" or "revision"
                 ? flags.LateProblems(CompactionRetention)
                 : [$"{flags.NameOf(CompactionMode)}: invalid value {StrayText.Sanitize(flags.Get(CompactionMode))} "

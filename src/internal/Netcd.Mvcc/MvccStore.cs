@@ -248,7 +248,7 @@ public sealed class MvccStore : MvccReader
 
     /// <summary>Activates an alarm, unless it is active already.</summary>
     /// <returns>False if the alarm has no known type, and is ignored.</returns>
-    public bool ActivateAlarm(Alarm alarm) => Alarms.Activate(alarm);
+    public bool ActivateAlarm(Alarm alarm, SpaceShortage? shortage = null) => Alarms.Activate(alarm, shortage);
 
     /// <summary>Deactivates an alarm.</summary>
     /// <returns>False if it was not active.</returns>

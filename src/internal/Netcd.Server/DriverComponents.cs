@@ -177,6 +177,7 @@ internal sealed class DriverComponents
         [
             _shared.ClockSync.Tick,
             v3.Quota.Tick,
+            v3.AutoDisarm.Tick,
             v3.LeaseClocks.Tick,
             _shared.Mixed.Prober.ProbeInBackground,
             v3.Corruption.Tick,

@@ -366,8 +366,13 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
     /// <remarks>A member whose driver is busy responds after a second, without the members' progress.</remarks>
-    public async Task<ClusterStatus> ReadStatusAsync() =>
-        await _status.ReadAsync() with { Backup = BackupAnnouncement, IsStateDamaged = IsStateDamaged, Settings = Settings };
+    public async Task<ClusterStatus> ReadStatusAsync() => await _status.ReadAsync() with
+    {
+        Backup = BackupAnnouncement,
+        IsStateDamaged = IsStateDamaged,
+        HasHadRoom = V3.AutoDisarm.HasHadRoom,
+        Settings = Settings,
+    };
 
     /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
     public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) => _status.FetchFromLeaderAsync(cancellationToken);

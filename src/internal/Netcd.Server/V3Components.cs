@@ -85,6 +85,9 @@ public sealed class V3Components
             shared.Node, LeaseClocks, () => options.CheckpointsLeases || shared.Settings.Safer.CheckpointsLeases, shared.RequestIds, clock);
         LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
         AutoCompaction = new AutoCompaction(shared.Node, Store, options.CompactionRule, shared.Settings, shared.RequestIds, clock);
+        AutoDisarm = new AutoDisarm(
+            options.DisarmsNoSpace, shared.Membership, Store, Quota, shared.Inquiry, shared.Proposals, shared.Time, shared.Logger,
+            shared.Lifetime.Stopping);
     }
 
     /// <summary>The past keys in the continuous backup; null without one.</summary>
@@ -149,6 +152,9 @@ public sealed class V3Components
 
     /// <summary>Compacts old revisions while this member is the leader.</summary>
     internal AutoCompaction AutoCompaction { get; }
+
+    /// <summary>Ends NOSPACE when its cause has ended.</summary>
+    internal AutoDisarm AutoDisarm { get; }
 
     /// <summary>Decides how fast <c>db</c> is compacted and shrunk.</summary>
     internal UpkeepPolicy Upkeep { get; }

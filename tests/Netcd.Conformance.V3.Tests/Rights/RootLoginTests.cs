@@ -20,7 +20,8 @@ public sealed class RootLoginTests : IDisposable
     [Fact]
     public async Task Only_root_can_compact_and_disarm_alarms_with_etcdctl()
     {
-        using var server = await V3Server.StartNetcdAsync(_directory.Child("data"), snapshotCount: 100, "--quota-backend-bytes", "2000000");
+        using var server = await V3Server.StartNetcdAsync(
+            _directory.Child("data"), snapshotCount: 100, "--quota-backend-bytes", "2000000", "--auto-disarm=false");
         await EnableAuthAsync(server);
         var put = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(new byte[600_000]) };
         while (!(await server.CallAsync(put)).Contains("space exceeded", StringComparison.Ordinal))

@@ -59,6 +59,19 @@ public sealed class V3FlagsTests
         Assert.Equal(bytes, Member(flags).QuotaBytes);
 
     [Theory]
+    [InlineData("", false, 0, true)]
+    [InlineData("--compact-near-quota=off --auto-disarm=false", false, 0, false)]
+    [InlineData("--compact-near-quota=0", true, 0, true)]
+    [InlineData("--compact-near-quota=1000", true, 1000, true)]
+    [InlineData("--compact-near-quota=1000 --enable-v3=false", false, 0, true)]
+    public void A_full_store_compacts_only_on_request_and_disarms_by_default(string flags, bool compacts, long kept, bool disarms)
+    {
+        var member = Member(flags);
+
+        Assert.Equal((compacts, kept, disarms), (member.CompactsNearQuota, member.RevisionsKeptNearQuota, member.DisarmsNoSpace));
+    }
+
+    [Theory]
     [InlineData("", 0, 0)]
     [InlineData("--auto-compaction-retention=8", 8 * 60, 0)]
     [InlineData("--auto-compaction-retention=30m", 30, 0)]
@@ -93,6 +106,8 @@ public sealed class V3FlagsTests
     [InlineData("--max-concurrent-streams=-1", "give a whole number up to 4294967295")]
     [InlineData("--grpc-keepalive-interval=long", "give a time such as 2h")]
     [InlineData("--quota-backend-bytes=much", "give a number of bytes")]
+    [InlineData("--compact-near-quota=true", "give off, or the number of revisions to keep")]
+    [InlineData("--compact-near-quota=-1", "give off, or the number of revisions to keep")]
     [InlineData("--auto-compaction-mode=never", "give periodic or revision")]
     [InlineData("--auto-compaction-retention=long", "give a time such as 8h")]
     [InlineData("--auto-compaction-mode=revision --auto-compaction-retention=-3", "a number of revisions")]

@@ -70,6 +70,11 @@ internal static class ClusterStatusJson
             json.Raw(",\"stateDamaged\":true"u8);
         }
 
+        if (status.HasHadRoom is { } hasHadRoom)
+        {
+            json.Raw(hasHadRoom ? ",\"v3Room\":true"u8 : ",\"v3Room\":false"u8);
+        }
+
         json.Raw(",\"members\":["u8);
         var separator = ""u8;
         foreach (var member in status.Members)

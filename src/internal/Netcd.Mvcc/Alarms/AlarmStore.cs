@@ -4,16 +4,22 @@ namespace Netcd.Mvcc.Alarms;
 /// <remarks>Written by the driver thread, readable from any thread.</remarks>
 public sealed class AlarmStore
 {
-    private Alarm[] _alarms = []; // Copy-on-write.
+    private (Alarm Alarm, SpaceShortage? Shortage)[] _alarms = []; // Copy-on-write.
+
+    internal IReadOnlyList<(Alarm Alarm, SpaceShortage? Shortage)> All => Volatile.Read(ref _alarms);
 
     /// <summary>Lists the alarms of one type, or of all types, in the order they were raised.</summary>
     public IReadOnlyList<Alarm> List(AlarmKind kind) =>
-        [.. Volatile.Read(ref _alarms).Where(alarm => kind == AlarmKind.None || alarm.Kind == kind)];
+        [.. All.Select(static active => active.Alarm).Where(alarm => kind == AlarmKind.None || alarm.Kind == kind)];
+
+    /// <summary>Lists the alarms that end with their cause.</summary>
+    public IReadOnlyList<(Alarm Alarm, SpaceShortage Shortage)> ListShortages() =>
+        [.. from active in All where active.Shortage is not null select (active.Alarm, active.Shortage)];
 
     /// <summary>Whether there is an alarm of this kind.</summary>
     public bool Has(AlarmKind kind)
     {
-        foreach (var alarm in Volatile.Read(ref _alarms)) // Runs on every request, so it must not allocate.
+        foreach (var (alarm, _) in Volatile.Read(ref _alarms)) // Runs on every request, so it must not allocate.
         {
             if (alarm.Kind == kind)
             {
@@ -24,27 +30,37 @@ public sealed class AlarmStore
         return false;
     }
 
+    /// <summary>Activates an alarm. Once it is raised without a shortage, it has none until it is deactivated.</summary>
     /// <returns>False if the alarm has no known type, and is ignored.</returns>
-    internal bool Activate(Alarm alarm)
+    internal bool Activate(Alarm alarm, SpaceShortage? shortage)
     {
-        var isKnown = alarm.Kind is AlarmKind.NoSpace or AlarmKind.Corrupt;
-        if (isKnown && !_alarms.Contains(alarm))
+        if (alarm.Kind is not (AlarmKind.NoSpace or AlarmKind.Corrupt))
         {
-            Volatile.Write(ref _alarms, [.. _alarms, alarm]);
+            return false;
         }
 
-        return isKnown;
+        var position = Array.FindIndex(_alarms, active => active.Alarm == alarm);
+        if (position < 0)
+        {
+            Volatile.Write(ref _alarms, [.. _alarms, (alarm, alarm.Kind == AlarmKind.NoSpace ? shortage : null)]);
+        }
+        else if (_alarms[position].Shortage is not null)
+        {
+            Volatile.Write(ref _alarms, [.. _alarms[..position], (alarm, shortage), .. _alarms[(position + 1)..]]);
+        }
+
+        return true;
     }
 
     /// <returns>False if the alarm was not active.</returns>
     internal bool Deactivate(Alarm alarm)
     {
-        if (!_alarms.Contains(alarm))
+        if (!Array.Exists(_alarms, active => active.Alarm == alarm))
         {
             return false;
         }
 
-        Volatile.Write(ref _alarms, [.. _alarms.Where(other => other != alarm)]);
+        Volatile.Write(ref _alarms, [.. _alarms.Where(active => active.Alarm != alarm)]);
         return true;
     }
 }

@@ -73,8 +73,8 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin,
                 return new V3Result.Done(store.CurrentRevision);
             case V3Command.AlarmCommand { Action: AlarmAction.Get, Alarm: var alarm }:
                 return new V3Result.Alarms(store.Alarms.List(alarm.Kind));
-            case V3Command.AlarmCommand { Action: AlarmAction.Activate, Alarm: var alarm }:
-                return new V3Result.Alarms(store.ActivateAlarm(alarm) ? [alarm] : []);
+            case V3Command.AlarmCommand { Action: AlarmAction.Activate, Alarm: var alarm, Shortage: var shortage }:
+                return new V3Result.Alarms(store.ActivateAlarm(alarm, shortage) ? [alarm] : []);
             case V3Command.AlarmCommand { Action: AlarmAction.Deactivate, Alarm: var alarm }:
                 return new V3Result.Alarms(store.DeactivateAlarm(alarm) ? [alarm] : []);
             case V3Command.AuthChange auth:

@@ -37,7 +37,11 @@ public abstract record V3Command
     public sealed record Checkpoint(ImmutableArray<(long Lease, long RemainingTtlSeconds)> Leases) : V3Command;
 
     /// <summary>Lists, activates or deactivates alarms.</summary>
-    public sealed record AlarmCommand(AlarmAction Action, Alarm Alarm) : V3Command;
+    public sealed record AlarmCommand(AlarmAction Action, Alarm Alarm) : V3Command
+    {
+        /// <summary>Null unless a netcd raises an alarm that ends by itself.</summary>
+        public SpaceShortage? Shortage { get; init; }
+    }
 
     /// <summary>Changes users or roles, or switches authentication.</summary>
     public sealed record AuthChange(V3AuthChange Change) : V3Command;

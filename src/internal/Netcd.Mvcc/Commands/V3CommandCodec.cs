@@ -10,6 +10,11 @@ namespace Netcd.Mvcc.Commands;
 /// <summary>Encodes and decodes the log entry of a v3 request (etcd's InternalRaftRequest).</summary>
 public static class V3CommandCodec
 {
+    /// <summary>netcd's addition to an <c>AlarmRequest</c>, which etcd skips. A client's unknown fields never reach the log.</summary>
+    private const int ShortageField = 100;
+
+    private const int LengthDelimited = 2;
+
     /// <summary>Encodes the data of a log entry.</summary>
     /// <param name="requestId">Lets the proposing member find the request's waiter.</param>
     /// <param name="field">The type of request.</param>
@@ -49,15 +54,11 @@ public static class V3CommandCodec
         EncodeNumber(requestId, EntryKind.Compaction, revision, caller: default);
 
     /// <summary>Encodes an <c>AlarmRequest</c> that activates an alarm.</summary>
-    public static ReadOnlyMemory<byte> EncodeActivation(Alarm alarm)
-    {
-        var request = new ArrayBufferWriter<byte>();
-        var writer = new ProtoWriter(request);
-        writer.Varint(field: 1, (ulong)AlarmAction.Activate);
-        writer.Varint(field: 2, alarm.Member);
-        writer.Varint(field: 3, (ulong)alarm.Kind);
-        return request.WrittenMemory;
-    }
+    public static ReadOnlyMemory<byte> EncodeActivation(Alarm alarm, SpaceShortage? shortage = null) =>
+        EncodeAlarm(AlarmAction.Activate, alarm, shortage);
+
+    /// <summary>Encodes an <c>AlarmRequest</c> that deactivates an alarm.</summary>
+    public static ReadOnlyMemory<byte> EncodeDeactivation(Alarm alarm) => EncodeAlarm(AlarmAction.Deactivate, alarm, shortage: null);
 
     /// <summary>Encodes a <c>LeaseCheckpointRequest</c>. A remaining TTL of 0 clears a checkpoint.</summary>
     public static ReadOnlyMemory<byte> EncodeCheckpoints(IEnumerable<(long Lease, long RemainingTtlSeconds)> leases)
@@ -108,7 +109,10 @@ public static class V3CommandCodec
                     new V3Command.Grant(id, ttlSeconds),
                 EntryKind.LeaseRevoke => new V3Command.Revocation(ReadVarints(body.Span, fields: 1)[0]),
                 EntryKind.Alarm when ReadVarints(body.Span, fields: 3) is [var action, var member, var kind] =>
-                    new V3Command.AlarmCommand((AlarmAction)action, new Alarm((ulong)member, (AlarmKind)kind)),
+                    new V3Command.AlarmCommand((AlarmAction)action, new Alarm((ulong)member, (AlarmKind)kind))
+                    {
+                        Shortage = DecodeShortage(body.Span),
+                    },
                 EntryKind.LeaseCheckpoint => new V3Command.Checkpoint(DecodeCheckpoints(body.Span)),
                 EntryKind.Authenticate => TokenRecord.DecodeEntry(body.Span) is { } token
                     ? new V3Command.Login(token)
@@ -136,6 +140,37 @@ public static class V3CommandCodec
         var request = new ArrayBufferWriter<byte>();
         new ProtoWriter(request).Varint(field: 1, (ulong)number);
         return Encode(requestId, field, request.WrittenSpan, caller);
+    }
+
+    private static ReadOnlyMemory<byte> EncodeAlarm(AlarmAction action, Alarm alarm, SpaceShortage? shortage)
+    {
+        var request = new ArrayBufferWriter<byte>();
+        var writer = new ProtoWriter(request);
+        writer.Varint(field: 1, (ulong)action);
+        writer.Varint(field: 2, alarm.Member);
+        writer.Varint(field: 3, (ulong)alarm.Kind);
+        if (shortage is not null)
+        {
+            writer.Bytes(ShortageField, shortage.Encode());
+        }
+
+        return request.WrittenMemory;
+    }
+
+    private static SpaceShortage? DecodeShortage(ReadOnlySpan<byte> data)
+    {
+        var reader = new ProtoReader(data);
+        while (reader.Next())
+        {
+            if (reader is { Field: ShortageField, WireType: LengthDelimited })
+            {
+                return SpaceShortage.Decode(reader.Bytes());
+            }
+
+            reader.Skip();
+        }
+
+        return null;
     }
 
     private static ImmutableArray<(long Lease, long RemainingTtlSeconds)> DecodeCheckpoints(ReadOnlySpan<byte> data)

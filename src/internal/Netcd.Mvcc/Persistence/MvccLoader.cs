@@ -38,7 +38,7 @@ public sealed class MvccLoader(bool keepsValues = true)
                 AddLease(value);
                 break;
             case MvccBuckets.Alarms:
-                AddAlarm(key);
+                AddAlarm(key, value);
                 break;
             case MvccBuckets.Meta when Owns(bucket, key):
                 // etcd may not have finished the compaction, so it is restarted here.
@@ -101,10 +101,10 @@ public sealed class MvccLoader(bool keepsValues = true)
         _data.Leases.Add(lease);
     }
 
-    private void AddAlarm(ReadOnlySpan<byte> key)
+    private void AddAlarm(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         Span<long> numbers = stackalloc long[2];
         VarintMessage.Read(key, numbers);
-        _data.Alarms.Activate(new Alarm((ulong)numbers[0], (AlarmKind)numbers[1]));
+        _data.Alarms.Activate(new Alarm((ulong)numbers[0], (AlarmKind)numbers[1]), SpaceShortage.Decode(value));
     }
 }

@@ -15,14 +15,14 @@ public sealed class MvccSnapshot
 {
     private readonly BlockList _blocks;
     private readonly IEnumerable<Lease> _leases;
-    private readonly IReadOnlyList<Alarm> _alarms;
+    private readonly IReadOnlyList<(Alarm Alarm, SpaceShortage? Shortage)> _alarms;
     private readonly V3AuthState _auth;
     private readonly TokenTable _tokens;
 
     internal MvccSnapshot(MvccState data, IEnumerable<Lease> leases)
     {
         (_blocks, CurrentRevision, CompactedRevision) = (data.Log.Blocks, data.CurrentRevision, data.CompactedRevision);
-        (_leases, _alarms, _auth, _tokens) = (leases, data.Alarms.List(AlarmKind.None), data.Auth, data.Tokens);
+        (_leases, _alarms, _auth, _tokens) = (leases, data.Alarms.All, data.Auth, data.Tokens);
     }
 
     public long CurrentRevision { get; }
@@ -99,14 +99,14 @@ public sealed class MvccSnapshot
 
     private void ReadAlarms(PairVisitor visit)
     {
-        var keys = new List<byte[]>();
+        var pairs = new List<(byte[] Key, byte[]? Value)>();
         Span<byte> key = stackalloc byte[VarintMessage.BytesMax];
-        foreach (var alarm in _alarms)
+        foreach (var (alarm, shortage) in _alarms)
         {
-            keys.Add(key[..VarintMessage.Write([(long)alarm.Member, (long)alarm.Kind], key)].ToArray());
+            pairs.Add((key[..VarintMessage.Write([(long)alarm.Member, (long)alarm.Kind], key)].ToArray(), shortage?.Encode()));
         }
 
-        keys.Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
-        keys.ForEach(sorted => visit(sorted, default));
+        pairs.Sort(static (left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
+        pairs.ForEach(pair => visit(pair.Key, pair.Value));
     }
 }

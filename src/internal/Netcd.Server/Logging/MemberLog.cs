@@ -143,6 +143,14 @@ internal static partial class MemberLog
         Message = "compacted the revisions before {Revision}, because the v3 store is nearly full")]
     public static partial void CompactedNearQuota(ILogger logger, long revision);
 
+    [LoggerMessage(EventId = 6620, Level = LogLevel.Information,
+        Message = "disarmed the NOSPACE alarm of member {Member}: the v3 store has had room for {Seconds} s")]
+    public static partial void NoSpaceDisarmed(ILogger logger, MemberId member, int seconds);
+
+    [LoggerMessage(EventId = 6621, Level = LogLevel.Warning,
+        Message = "the NOSPACE alarm stays: this member has room, but the v3 store is near the quota or the memory limit of {Member}")]
+    public static partial void NoSpaceStays(ILogger logger, MemberId member);
+
     [LoggerMessage(EventId = 3024, Level = LogLevel.Warning, Message = "could not purge old files: {Reason}")]
     public static partial void PurgeFailed(ILogger logger, string reason);
 

@@ -44,6 +44,9 @@ public sealed record ClusterStatus
     /// <summary>Whether damage keeps the reporting member from sending a snapshot to a peer.</summary>
     public bool IsStateDamaged { get; init; }
 
+    /// <summary>Under a NOSPACE alarm, whether the reporting member has had room for a while; otherwise null.</summary>
+    public bool? HasHadRoom { get; init; }
+
     /// <summary>Why the reporting member refuses v2 writes, or null.</summary>
     public string? V2Refusal { get; init; }
 

@@ -121,6 +121,12 @@ public sealed record MemberOptions
     /// <summary>Whether the member compacts old revisions when the quota is near, and raises NOSPACE only when none are left.</summary>
     public bool CompactsNearQuota { get; init; }
 
+    /// <summary>The newest revisions that such a compaction always keeps (<c>--compact-near-quota</c>).</summary>
+    public long RevisionsKeptNearQuota { get; init; }
+
+    /// <summary>Whether a NOSPACE alarm that this member raises ends with its cause (<c>--auto-disarm</c>). Default true.</summary>
+    public bool DisarmsNoSpace { get; init; } = true;
+
     /// <summary>The checks that compare the v3 keys of the members. Default: none.</summary>
     public CorruptionCheckOptions CorruptionChecks { get; init; } = new();
 

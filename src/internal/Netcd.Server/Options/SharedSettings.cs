@@ -86,6 +86,8 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
                 : rule.Revisions > 0 ? $"{rule.Revisions} revisions"
                 : Format(rule.Period);
             values["quota-backend-bytes"] = options.QuotaBytes < 0 ? None : $"{options.EffectiveQuotaBytes}";
+            values["compact-near-quota"] = options.CompactsNearQuota ? $"{options.RevisionsKeptNearQuota}" : None;
+            values["auto-disarm"] = Format(options.DisarmsNoSpace);
             values[PeriodicCheck] = Format(options.CorruptionChecks.PeriodicInterval);
             values[CompactionCheck] = Format(options.CorruptionChecks.CompactionInterval);
             values[LeaseCheckpoint] = Format(options.CheckpointsLeases);

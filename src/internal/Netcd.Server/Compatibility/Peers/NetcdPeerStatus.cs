@@ -19,6 +19,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>Whether damage keeps it from sending a snapshot.</summary>
     public bool IsStateDamaged { get; init; }
 
+    /// <summary>Whether NOSPACE may end as far as it is concerned; null if it knows of no such alarm, and up to netcd 0.3.0.</summary>
+    public bool? HasHadRoom { get; init; }
+
     /// <summary>No snapshot that it sends is newer than this; null if it does not say.</summary>
     public ulong? CommitIndex { get; init; }
 
@@ -41,6 +44,7 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
                     Settings = SharedSettings.Read(root),
                     IsStateDamaged = root.TryGetProperty("stateDamaged", out _),
+                    HasHadRoom = root.TryGetProperty("v3Room", out var room) ? room.ValueKind == JsonValueKind.True : null,
                     CommitIndex = root.TryGetProperty("commitIndex", out var commit)
                         && ulong.TryParse($"{commit}", CultureInfo.InvariantCulture, out var index) ? index : null,
                 }

@@ -9,14 +9,19 @@ using Netcd.Wire;
 namespace Netcd.Server.V3.Compaction;
 
 /// <summary>Makes room in a full v3 store by compacting the older half of its history, one compaction at a time. Thread-safe.</summary>
-/// <remarks>The newer half stays for watches that lag and for reads in pages.</remarks>
-internal sealed class QuotaCompaction(MvccStore store, Proposer proposals, ILogger logger)
+/// <remarks>The newer half, and at least <c>revisionsMin</c>, stay for watches that lag and for reads in pages.</remarks>
+internal sealed class QuotaCompaction(MvccStore store, long revisionsMin, Proposer proposals, ILogger logger)
 {
     private const int RevisionField = 1;
+    private const int RestTicks = 10;
 
     private readonly Lock _gate = new();
     private Task _proposing = Task.CompletedTask;
     private long _sweptRevision;
+    private int _restTicksLeft;
+
+    /// <summary>Whether to compact ahead of need. Otherwise current keys near the limit would cause a compaction at each tick.</summary>
+    public bool HasRested => Volatile.Read(ref _restTicksLeft) == 0;
 
     /// <summary>Whether the memory of the last compaction may not be freed yet.</summary>
     public bool IsSweeping => Volatile.Read(ref _sweptRevision) != store.CompactedRevision;
@@ -24,6 +29,11 @@ internal sealed class QuotaCompaction(MvccStore store, Proposer proposals, ILogg
     /// <summary>Call it on each tick. Driver thread.</summary>
     public void Tick()
     {
+        if (!HasRested)
+        {
+            Interlocked.Decrement(ref _restTicksLeft);
+        }
+
         if (!store.IsCompacting)
         {
             Volatile.Write(ref _sweptRevision, store.CompactedRevision);
@@ -43,12 +53,14 @@ internal sealed class QuotaCompaction(MvccStore store, Proposer proposals, ILogg
             }
 
             var (oldest, current) = (Math.Max(store.CompactedRevision, 1), store.CurrentRevision);
-            if (oldest >= current || store.Alarms.Has(AlarmKind.Corrupt))
+            var revision = current - Math.Max((current - oldest) / 2, revisionsMin);
+            if (revision <= oldest || store.Alarms.Has(AlarmKind.Corrupt))
             {
-                return false;
+                return !isNeeded(); // Another member's compaction may just have been applied.
             }
 
-            _proposing = ProposeAsync(current - ((current - oldest) / 2));
+            Volatile.Write(ref _restTicksLeft, RestTicks);
+            _proposing = ProposeAsync(revision);
             return true;
         }
     }

@@ -29,10 +29,13 @@ public sealed class StorageQuota
     private readonly MemoryBudget _memory;
     private readonly QuotaCompaction? _compaction;
     private readonly ILogger _logger;
+    private readonly bool _isServed;
+    private readonly bool _disarms;
     private readonly Lock _gate = new();
     private Task _raising = Task.CompletedTask;
     private long _reservedBytes;
     private long _writesSeen;
+    private bool _hasRaisedForOversize;
 
     internal StorageQuota(
         ClusterMembership membership, MemberOptions options, MvccStore store, V2Store v2, MvccCounters counts, Proposer proposals,
@@ -40,7 +43,9 @@ public sealed class StorageQuota
     {
         (_membership, _store, _v2, _counts, _proposals, _logger) = (membership, store, v2, counts, proposals, logger);
         (Bytes, _memory) = (options.EffectiveQuotaBytes, options.Memory);
-        _compaction = options.CompactsNearQuota ? new QuotaCompaction(store, proposals, logger) : null;
+        _compaction = options.CompactsNearQuota ? new QuotaCompaction(store, options.RevisionsKeptNearQuota, proposals, logger) : null;
+        _isServed = options.ServesV3;
+        _disarms = options.DisarmsNoSpace;
         Waiters = new TurnQueue(options.Threads.CompletionOptions);
     }
 
@@ -69,16 +74,21 @@ public sealed class StorageQuota
     /// <summary>Names the largest prefixes. It takes as long as a range of all keys.</summary>
     public required Func<Task<string>> DescribePrefixesAsync { get; init; }
 
+    /// <summary>Whether an alarm may end as far as this member is concerned. Without the API, its quota has no effect.</summary>
+    internal bool HasRoom => HasRoomAfter(new SpaceShortage(RefusedBytes, _isServed ? Bytes : -1, MemoryBytesMax));
+
     private long Writes => _counts.Puts + _counts.GrantedLeases;
+
+    /// <summary>The write for which this member's alarm is active, or 0.</summary>
+    private long RefusedBytes =>
+        _store.Alarms.ListShortages().Where(own => own.Alarm.Member == _membership.Id.Value).Sum(static own => own.Shortage.WriteBytes);
 
     /// <summary>Whether a write fits, apart from others in flight.</summary>
     public bool Fits(long bytes) => _store.ReadSize() is var size && FitsQuota(size, bytes, share: 1) && FitsMemory(size, bytes, share: 1);
 
     /// <summary>Starts to make room for a write, if this member compacts near the quota.</summary>
     /// <returns>Whether the write may fit soon. The caller waits and asks again.</returns>
-    public bool TryMakeRoom(long bytes) =>
-        (Bytes < 0 || MvccSize.EmptyBytes + bytes < Bytes) // Keep the history if even an empty store would refuse the write.
-        && TryCompact(bytes, share: 1);
+    public bool TryMakeRoom(long bytes) => !IsOversize(bytes) && TryCompact(bytes, share: 1);
 
     /// <summary>Reserves space if the write fits together with all others in flight, and <c>db</c> keeps up.</summary>
     public SpaceReservation? TryReserve(long bytes)
@@ -99,11 +109,31 @@ public sealed class StorageQuota
     {
         lock (_gate)
         {
+            // No cause ends for such a write, so each of its retries would stop all other writes again.
+            if (_disarms && _raising.IsCompleted && IsOversize(bytes) && HasRoom)
+            {
+                if (_hasRaisedForOversize)
+                {
+                    return Task.CompletedTask;
+                }
+
+                _hasRaisedForOversize = true;
+            }
+
             return _raising.IsCompleted ? _raising = Task.WhenAll(LogAlarmAsync(bytes), ProposeAlarmAsync(bytes)) : _raising;
         }
     }
 
     internal void Release(long bytes) => Interlocked.Add(ref _reservedBytes, -bytes);
+
+    /// <summary>Whether the refused write fits within these limits, and the store is not nearly full. So an alarm does not flap.</summary>
+    internal bool HasRoomAfter(SpaceShortage shortage)
+    {
+        var size = _store.ReadSize();
+        return (shortage.QuotaBytes < 0 || IsBelow(size.Bytes, shortage.QuotaBytes)) && IsBelow(size.MemoryBytes, shortage.MemoryBytesMax);
+
+        bool IsBelow(long usedBytes, long limit) => usedBytes < limit * NearlyFull && usedBytes + shortage.WriteBytes < limit;
+    }
 
     /// <summary>Warns if the store is too large for this member. Call it once the log has been replayed.</summary>
     internal void Start()
@@ -122,11 +152,29 @@ public sealed class StorageQuota
         var hasGrown = _writesSeen != Writes;
         _writesSeen = Writes;
         _compaction?.Tick();
-        if (hasGrown && !IsAlarmActive && !TryCompact(bytes: 0, NearlyFull) && IsMemoryShort)
+        if (IsAlarmActive)
         {
-            _ = RaiseAlarmAsync(bytes: 0);
+            // A member that does not compact may have raised it. Under the alarm of an operator or an etcd, the history stays.
+            if (_compaction is { HasRested: true } && _store.Alarms.ListShortages() is [_, ..] shortages)
+            {
+                TryCompact(shortages.Max(static raised => raised.Shortage.WriteBytes), NearlyFull);
+            }
+        }
+        else if (hasGrown && IsMemoryShort)
+        {
+            if (!TryCompact(bytes: 0, NearlyFull))
+            {
+                _ = RaiseAlarmAsync(bytes: 0);
+            }
+        }
+        else if (hasGrown && _compaction is { HasRested: true })
+        {
+            TryCompact(bytes: 0, NearlyFull);
         }
     }
+
+    /// <summary>Whether even an empty store would refuse a write.</summary>
+    private bool IsOversize(long bytes) => (Bytes >= 0 && MvccSize.EmptyBytes + bytes >= Bytes) || bytes >= MemoryBytesMax;
 
     private bool FitsQuota(MvccSize size, long bytes, double share) => Bytes < 0 || size.Bytes + bytes < Bytes * share;
 
@@ -153,7 +201,8 @@ public sealed class StorageQuota
 
     private async Task ProposeAlarmAsync(long bytes)
     {
-        var request = V3CommandCodec.EncodeActivation(new Alarm(_membership.Id.Value, AlarmKind.NoSpace));
+        var shortage = _disarms ? new SpaceShortage(IsOversize(bytes) ? 0 : bytes, _isServed ? Bytes : -1, MemoryBytesMax) : null;
+        var request = V3CommandCodec.EncodeActivation(new Alarm(_membership.Id.Value, AlarmKind.NoSpace), shortage);
         await _proposals.ProposeRequestAsync(EntryKind.Alarm, request, int.MaxValue, CancellationToken.None);
     }
 }

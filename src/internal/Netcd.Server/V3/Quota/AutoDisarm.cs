@@ -1,0 +1,119 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Commands;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Logging;
+using Netcd.Server.Proposals;
+using Netcd.Transport.Inquiry;
+using Netcd.Wire;
+
+namespace Netcd.Server.V3.Quota;
+
+/// <summary>Disarms the NOSPACE alarms that netcds have raised, once all members have had room for a while.</summary>
+/// <remarks>Every member does, since the leader may be an etcd. A second deactivation changes nothing.</remarks>
+internal sealed class AutoDisarm(
+    bool isEnabled,
+    ClusterMembership membership,
+    MvccReader store,
+    StorageQuota quota,
+    IClusterInquiry inquiry,
+    Proposer proposals,
+    TimeProvider time,
+    ILogger logger,
+    CancellationToken stopping)
+{
+    private static readonly TimeSpan HoldTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>Longer than the peers' hold times differ.</summary>
+    private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(30);
+
+    private long? _roomSince;
+    private long _polledAt;
+    private volatile bool _hasHadRoom;
+    private volatile bool _hasWarned;
+    private Task _attempt = Task.CompletedTask;
+
+    /// <summary>What this member reports to its peers: null without a NOSPACE alarm. Any thread.</summary>
+    public bool? HasHadRoom => quota.IsAlarmActive ? _hasHadRoom : null;
+
+    /// <summary>Driver thread.</summary>
+    public void Tick()
+    {
+        if (!quota.IsAlarmActive || !quota.HasRoom)
+        {
+            _roomSince = null;
+            _hasHadRoom = false;
+            _hasWarned = false;
+            return;
+        }
+
+        _roomSince ??= time.GetTimestamp();
+        var roomTime = time.GetElapsedTime(_roomSince.Value);
+        _hasHadRoom = roomTime >= HoldTime;
+        if (isEnabled && _hasHadRoom && _attempt.IsCompleted && time.GetElapsedTime(_polledAt) >= PollInterval
+            && store.Alarms.ListShortages() is [_, ..] alarms)
+        {
+            _polledAt = time.GetTimestamp();
+            _attempt = AttemptAsync(alarms, isOverdue: roomTime >= WarningDelay);
+        }
+    }
+
+    private async Task AttemptAsync(IReadOnlyList<(Alarm Alarm, SpaceShortage Shortage)> alarms, bool isOverdue)
+    {
+        try
+        {
+            var peers = membership.Current.Members.Remove(membership.Id).Values.ToArray();
+            var reports = await Task.WhenAll(peers.Select(AskAsync));
+            MemberId[] full = [.. peers.Where((peer, number) => !(reports[number] ?? MayHaveRoom(peer.Id))).Select(static peer => peer.Id)];
+            if (full is [var first, ..])
+            {
+                if (isOverdue && !_hasWarned)
+                {
+                    _hasWarned = true;
+                    MemberLog.NoSpaceStays(logger, first);
+                }
+            }
+            else if (await proposals.ConfirmLeadershipAsync(stopping) is null // This member may have missed an operator's alarm.
+                && _hasHadRoom && store.Alarms.ListShortages().SequenceEqual(alarms))
+            {
+                await Task.WhenAll(alarms.Select(raised => DisarmAsync(raised.Alarm)));
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The member stops.
+        }
+
+        // A peer that does not report is judged by the limits in its alarm. Without one, it can still raise its own.
+        bool MayHaveRoom(MemberId peer) => alarms.All(raised => raised.Alarm.Member != peer.Value || quota.HasRoomAfter(raised.Shortage));
+    }
+
+    /// <summary>Returns null for a peer that is absent, has not applied the alarm, or is an etcd or an older netcd.</summary>
+    private async Task<bool?> AskAsync(MemberRecord peer)
+    {
+        foreach (var url in peer.PeerUrls)
+        {
+            if (await inquiry.GetStatusAsync(url, PeerTimeout, stopping) is { } json)
+            {
+                return json is [] ? null : NetcdPeerStatus.Parse(json)?.HasHadRoom;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task DisarmAsync(Alarm alarm)
+    {
+        var result = await proposals.ProposeRequestAsync(EntryKind.Alarm, V3CommandCodec.EncodeDeactivation(alarm), int.MaxValue, stopping);
+        if (result is ProposalResult.V3Applied { Result: V3Result.Alarms { List: [_] } })
+        {
+            var member = new MemberId(alarm.Member);
+            MemberLog.NoSpaceDisarmed(logger, member, HoldTime.Seconds);
+        }
+    }
+}

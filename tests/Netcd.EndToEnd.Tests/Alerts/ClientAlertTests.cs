@@ -1,3 +1,4 @@
+using Netcd.EndToEnd.Tests.Faults;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.RawHttp;
 using Xunit.Abstractions;

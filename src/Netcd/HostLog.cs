@@ -3,6 +3,7 @@ using Netcd.Configuration;
 using Netcd.Host.Ports;
 using Netcd.Logging;
 using Netcd.Raft;
+using Netcd.Server.Logging;
 using Netcd.Transport;
 
 namespace Netcd;

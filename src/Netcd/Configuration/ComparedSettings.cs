@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
 using Netcd.Api.V3;
 using Netcd.Server.Admission;
 using Netcd.Server.Options;
@@ -34,6 +36,7 @@ internal static class ComparedSettings
             values[V3Flags.RequestBytesMax.Name] = $"{v3.RequestBytesMax}";
             values[SharedSettings.BcryptCost] = $"{v3.BcryptCost}";
             values[V3Flags.OpenCalls.Name] = v3.OpenCalls.IsEmpty ? "none" : string.Join(',', v3.OpenCalls.Order(StringComparer.Ordinal));
+            values[V3Flags.CallRoles.Name] = v3.CallRoles.IsEmpty ? "none" : $"roles {ComputeFingerprint(v3.CallRoles)}";
             values[SharedSettings.TokenTtl] = SharedSettings.Format(v3.TokenTtl);
             values[V3Flags.Token.Name] = v3.JwtKey is { } key
                 ? $"jwt,{key.Algorithm},{(key.ComputeFingerprint() is { } id ? $"key {id}" : "a short secret")}"
@@ -48,4 +51,11 @@ internal static class ComparedSettings
     }
 
     public static string Format(LimitsFile? limits) => limits is null ? "none" : $"rules {limits.ComputeFingerprint()}";
+
+    /// <summary>Anybody can read the settings, but only root may list roles.</summary>
+    private static string ComputeFingerprint(ImmutableArray<(string Call, string Role)> grants)
+    {
+        var text = string.Join(',', grants.Distinct().Select(static grant => $"{grant.Call}={grant.Role}").Order(StringComparer.Ordinal));
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, sizeof(ushort));
+    }
 }

@@ -210,7 +210,7 @@ internal static class EtcdFlags
         new("Disaster recovery", [ForceNewCluster, ForceDespiteQuorum, Rejoin, RejoinLoginFile]),
         new("Logging", [
             Debug, Logger, LogFlags.Format, LogOutputs, LogOutput, LogLevel, LogPackageLevels, LogFlags.Rotates, LogFlags.RotationConfig,
-            AuditLog]),
+            LogFlags.WarningApply, LogFlags.WarningUnary, AuditLog]),
         new("Telemetry", TelemetryFlags.All),
         new("Data directory", [Dialect, AllowV3Keys, WatchHistory]),
         new("Configuration file", [ConfigFile]),

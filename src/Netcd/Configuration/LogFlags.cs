@@ -18,6 +18,14 @@ internal static class LogFlags
         "log-rotation-config-json", LogRotation.DefaultJson, FlagReaders.Text,
         "Size in MiB at which a log file is rotated, and the days and number of backups to keep (0 keeps all).");
 
+    public static readonly Flag<TimeSpan> WarningApply = V3FlagReaders.Late(
+        "warning-apply-duration", "100ms", V3FlagReaders.Duration, "a time such as 100ms",
+        "Log a key request or an apply that takes longer, with where its time went.", wasExperimental: true);
+
+    public static readonly Flag<TimeSpan> WarningUnary = V3FlagReaders.Late(
+        "warning-unary-request-duration", "300ms", V3FlagReaders.Duration, "a time such as 300ms",
+        "Log the statistics of any request that takes longer; 0 for the default.", wasExperimental: true);
+
     private static readonly FlagReader<string> Levels = FlagReaders.OneOf("debug", "info", "warn", "error", "panic", "fatal");
 
     /// <summary>Parses a level in any spelling that etcd 3.5 accepts.</summary>
@@ -43,10 +51,14 @@ internal static class LogFlags
     public static LogRotation? RotationOf(FlagValues flags) =>
         flags.Get(Rotates) && LogRotation.TryParse(flags.Get(RotationConfig), out var rotation, out _) ? rotation : null;
 
-    public static IEnumerable<string> Problems(FlagValues flags) =>
+    /// <summary>As in etcd, 0 means the default. The text decides, since 1ns also reads as zero.</summary>
+    public static TimeSpan WarningUnaryOf(FlagValues flags) =>
+        flags.TextOf(WarningUnary).AsSpan().ContainsAnyInRange('1', '9') ? flags.Get(WarningUnary) : WarningUnary.Default;
+
+    public static IEnumerable<string> Problems(FlagValues flags) => flags.LateProblems(WarningApply, WarningUnary).Concat(
         flags.Get(Rotates) && !LogRotation.TryParse(flags.Get(RotationConfig), out _, out var problem)
             ? [$"{flags.NameOf(RotationConfig)}: {problem}"]
-            : [];
+            : []);
 
     public static IEnumerable<StartupNote> Notes(FlagValues flags)
     {

@@ -77,6 +77,8 @@ internal static class MemberOptionsFactory
         DetectsPauses = true,
         Archive = BackupFlags.Read(flags),
         WatchHistory = flags.Get(EtcdFlags.WatchHistory),
+        WarningApplyDuration = flags.Get(LogFlags.WarningApply),
+        WarningUnaryDuration = LogFlags.WarningUnaryOf(flags),
         Seed = (ulong)Random.Shared.NextInt64(),
     };
 

@@ -10,7 +10,6 @@ internal static class UnsupportedEtcdFlags
 {
     private const string BackendReason = "it tunes etcd's bbolt backend, and netcd has a writer of its own";
     private const string LimitsReason = "netcd has limits of its own";
-    private const string SlowCallReason = "netcd does not log slow calls; see grpc_server_handling_seconds";
     private const string MlockReason = "netcd does not lock its memory; turn swap off, or set MemorySwapMax=0 in its unit";
 
     /// <summary>Keeps the words of etcd's log line, for tools that wait for it.</summary>
@@ -45,8 +44,6 @@ internal static class UnsupportedEtcdFlags
         [Text("experimental-auto-compaction-retention", "0")] = "it belonged to etcd 2.3's v3 demo; use --auto-compaction-retention",
         [Text("experimental-backend-bbolt-freelist-type", "array")] = BackendReason,
         [Text("experimental-compaction-batch-limit", "1000")] = BackendReason,
-        [Text("experimental-warning-apply-duration", "100ms")] = SlowCallReason,
-        [Text("warning-apply-duration", "100ms")] = SlowCallReason,
         [Text("compaction-batch-limit", "1000")] = BackendReason,
         [Text("backend-bbolt-freelist-type", "map")] = BackendReason,
         [Text("raft-read-timeout", "5s")] = LimitsReason,
@@ -57,8 +54,6 @@ internal static class UnsupportedEtcdFlags
         [Text("compaction-sleep-interval", "0s")] = BackendReason,
         [Text("experimental-bootstrap-defrag-threshold-megabytes", "0")] = DefragReason,
         [Text("bootstrap-defrag-threshold-megabytes", "0")] = DefragReason,
-        [Text("experimental-warning-unary-request-duration", "300ms")] = SlowCallReason,
-        [Text("warning-unary-request-duration", "300ms")] = SlowCallReason,
         [Switch("experimental-memory-mlock")] = MlockReason,
         [Switch("memory-mlock")] = MlockReason,
         [Switch("next-cluster-version-compatible")] = "netcd opens directories and joins clusters of 3.4 and 3.5 alike",

@@ -74,6 +74,13 @@ internal static class V3Flags
     public static readonly Flag<string> OpenCalls = Text(
         "auth-open-calls", "", "v3 calls that anybody may make while authentication is on, such as MemberList; see 'netcd check'.");
 
+    public static readonly Flag<string> CallRoles = new(
+        "auth-call-roles", "", FlagReaders.Text,
+        "v3 roles that may make a call besides root, such as Snapshot=backup,Scrub=monitor. A snapshot reveals all data.")
+    {
+        Accumulates = true,
+    };
+
     public static readonly Flag<int> BcryptCost = new(
         "bcrypt-cost", $"{Defaults.BcryptCost}", FlagReaders.Count,
         "The cost of the hashes of new v3 passwords, from 4 to 31. Each step doubles the time.");
@@ -82,7 +89,7 @@ internal static class V3Flags
     [
         Enable, Gateway, Quota, CompactionMode, CompactionRetention, CompactNearQuota, AutoDisarm, TxnOpsMax, RequestBytesMax, StreamsMax,
         ClientPingIntervalMin, PingInterval,
-        PingTimeout, ProgressInterval, Token, TokenTtl, OpenCalls, BcryptCost,
+        PingTimeout, ProgressInterval, Token, TokenTtl, OpenCalls, CallRoles, BcryptCost,
     ];
 
     /// <summary>
@@ -115,6 +122,13 @@ internal static class V3Flags
         {
             yield return $"{flags.NameOf(OpenCalls)}: invalid value {StrayText.Sanitize(call)} (give some of "
                 + $"{string.Join(',', V3Options.OpenableCalls)})";
+        }
+
+        foreach (var (call, role) in ParseCallRoles(flags).Where(
+            static grant => grant.Role.Length == 0 || !V3Options.GrantableCalls.Contains(grant.Call)))
+        {
+            yield return $"{flags.NameOf(CallRoles)}: invalid value {StrayText.Sanitize($"{call}={role}")} (give CALL=ROLE, with a call of "
+                + $"{string.Join(',', V3Options.GrantableCalls)})";
         }
 
         string[] problems =
@@ -152,6 +166,11 @@ internal static class V3Flags
                 + $"so {PasswordHash.DefaultCost} is used, as in etcd";
         }
 
+        foreach (var call in ParseCallRoles(flags).Select(static grant => grant.Call).Intersect(ParseOpenCalls(flags)))
+        {
+            yield return $"{flags.NameOf(CallRoles)} does not restrict {call}, since {flags.NameOf(OpenCalls)} opens it to anybody";
+        }
+
         var jwt = JwtSettings.Parse(flags.Get(Token), out _);
         foreach (var option in jwt?.UnknownOptions ?? [])
         {
@@ -174,6 +193,12 @@ internal static class V3Flags
 
     public static string[] ParseOpenCalls(FlagValues flags) =>
         flags.Get(OpenCalls).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    /// <summary>Parses CALL=ROLE pairs. A missing role is empty.</summary>
+    public static IEnumerable<(string Call, string Role)> ParseCallRoles(FlagValues flags) =>
+        from grant in flags.Get(CallRoles).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+        let parts = grant.Split('=', count: 2, StringSplitOptions.TrimEntries)
+        select (parts[0], parts.ElementAtOrDefault(1) ?? "");
 
     /// <summary>Returns the cost, or null if bcrypt has no such cost.</summary>
     public static int? ParseBcryptCost(FlagValues flags) =>

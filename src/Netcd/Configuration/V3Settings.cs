@@ -42,6 +42,7 @@ internal sealed record V3Settings(V3Options Options, bool HasGateway)
                 TokenTtl = flags.Get(V3Flags.TokenTtl) is > 0 and var seconds ? TimeSpan.FromSeconds(seconds) : defaults.TokenTtl,
                 JwtTtl = jwt?.Ttl ?? defaults.JwtTtl,
                 OpenCalls = [.. V3Flags.ParseOpenCalls(flags)],
+                CallRoles = [.. V3Flags.ParseCallRoles(flags)],
                 BcryptCost = V3Flags.ParseBcryptCost(flags) ?? defaults.BcryptCost,
             },
             flags.Get(V3Flags.Gateway))

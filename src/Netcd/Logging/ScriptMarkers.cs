@@ -1,3 +1,5 @@
+using Netcd.Server.Logging;
+
 namespace Netcd.Logging;
 
 /// <summary>

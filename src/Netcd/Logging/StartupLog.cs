@@ -5,6 +5,7 @@ using Netcd.Flags;
 using Netcd.GoText;
 using Netcd.Host.Ports;
 using Netcd.Raft;
+using Netcd.Server.Logging;
 
 namespace Netcd.Logging;
 

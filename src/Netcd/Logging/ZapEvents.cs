@@ -8,7 +8,7 @@ internal sealed record ZapEvent(string Message, params IReadOnlyList<(string Fie
 /// <summary>The events that netcd shares with etcd, by netcd's event ID. All other events use their plain text as the message.</summary>
 internal static class ZapEvents
 {
-    /// <summary>The ID of events that only the structured log shows. Their fields come from <see cref="LogFields"/>.</summary>
+    /// <summary>The ID of events that only the structured log shows. Their fields come from <c>LogFields</c>.</summary>
     public const int Structured = 5043;
 
     public const string LocalMember = "local-member-id";
@@ -83,6 +83,8 @@ internal static class ZapEvents
         [5150] = new("rejected connection on peer endpoint", Rejection),
         [5041] = new("serving client traffic insecurely; this is strongly discouraged!", ("address", "Address")),
         [5042] = new("serving client traffic securely", ("address", "Address")),
+        [6660] = new("apply request took too long"),
+        [6661] = new("request stats"),
     };
 
     /// <summary>Whether the given log format shows an event.</summary>

@@ -7,6 +7,9 @@ namespace Netcd.Api.V3;
 /// <summary>Options of the v3 API: its limits and how clients are authenticated. Immutable.</summary>
 public sealed record V3Options
 {
+    /// <summary>The name of the scrub in <see cref="CallRoles"/>. It is an HTTP route, and no v3 call.</summary>
+    public const string ScrubCall = "Scrub";
+
     private const int KiB = 1024;
 
     /// <summary>The maximum size of a request's Raft log entry. Default 1.5 MiB, as in etcd (<c>--max-request-bytes</c>).</summary>
@@ -58,6 +61,12 @@ public sealed record V3Options
     /// <summary>The calls that ignore credentials while authentication is on. Default none (<c>--auth-open-calls</c>).</summary>
     public ImmutableArray<string> OpenCalls { get; init; } = [];
 
+    /// <summary>The calls that <see cref="CallRoles"/> may name. No member checks their caller when it applies an entry.</summary>
+    public static ImmutableArray<string> GrantableCalls { get; } = ["Snapshot", "Compact", "Defragment", ScrubCall];
+
+    /// <summary>The roles besides root that may make a call. Default none (<c>--auth-call-roles</c>).</summary>
+    public ImmutableArray<(string Call, string Role)> CallRoles { get; init; } = [];
+
     /// <summary>How long a simple token stays valid without use. Default 5 min, as in etcd (<c>--auth-token-ttl</c>).</summary>
     public TimeSpan TokenTtl { get; init; } = TimeSpan.FromMinutes(5);
 
@@ -93,4 +102,8 @@ public sealed record V3Options
     /// The maximum size of a client message. As in etcd, it includes an allowance for overhead that does not go into the log.
     /// </summary>
     internal int MessageBytesMax => RequestBytesMax + (512 * KiB);
+
+    /// <summary>Returns the roles besides root that may make a call.</summary>
+    public string[] RolesOf(string call) =>
+        [.. CallRoles.Where(grant => grant.Call == call && GrantableCalls.Contains(call)).Select(static grant => grant.Role)];
 }

@@ -45,6 +45,9 @@ public sealed record ApiOptions
     /// <summary>Returns the v3 user of the token in an Authorization header, or null. Null if the v3 API is disabled.</summary>
     public Func<byte[], string?>? FindV3TokenUser { get; init; }
 
+    /// <summary>The v3 roles besides root that may see and start the scrub (<c>--auth-call-roles</c>).</summary>
+    public IReadOnlyList<string> ScrubRoles { get; init; } = [];
+
     /// <summary>Whether <c>/new</c> creates discovery tokens for new clusters.</summary>
     public bool IsDiscoveryService { get; init; }
 

@@ -80,7 +80,7 @@ public sealed class ClientApi : IHttpHandler
             ("/metrics"u8.ToArray(), Sync(metrics.Handle)),
             ("/debug/vars"u8.ToArray(), Sync(new DebugVarsEndpoint(member, options.CommandLine).Handle)),
             ("/config/local/log"u8.ToArray(), new LocalLogEndpoint(guard, options.SetLogLevel, logger).HandleAsync),
-            (ScrubEndpoint.Path.ToArray(), new ScrubEndpoint(member, access, guard).HandleAsync),
+            (ScrubEndpoint.Path.ToArray(), new ScrubEndpoint(member, guard).HandleAsync),
             (V2AuthEndpoint.EnablePath.ToArray(), _auth.HandleEnableAsync),
             .. options.HasConsole
                 ? [(BackupKeysEndpoint.Path.ToArray(), new BackupKeysEndpoint(member, rootPages).HandleAsync)]

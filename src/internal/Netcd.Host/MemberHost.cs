@@ -37,7 +37,12 @@ public sealed class MemberHost : IAsyncDisposable
             : null;
         var api = _v3Api is null
             ? options.Api
-            : options.Api with { V3 = options.ServesJsonGateway ? _v3Api.Gateway : null, FindV3TokenUser = _v3Api.FindTokenUser };
+            : options.Api with
+            {
+                V3 = options.ServesJsonGateway ? _v3Api.Gateway : null,
+                FindV3TokenUser = _v3Api.FindTokenUser,
+                ScrubRoles = options.V3?.RolesOf(V3Options.ScrubCall) ?? [],
+            };
         _clientApi = new ClientApi(member, meters, api, apiLogger);
         _peerApi = new PeerApi(member, raft);
     }

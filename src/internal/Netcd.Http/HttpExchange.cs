@@ -79,6 +79,9 @@ public sealed class HttpExchange
     /// <summary>Per-request state for the handler. Null at the start of each request.</summary>
     public object? Tag { get; set; }
 
+    /// <summary>State of the handler that lasts for all requests of the connection.</summary>
+    public object? ConnectionTag { get; set; }
+
     /// <summary>The user that a handler has verified for this request, or null.</summary>
     public string? User { get; set; }
 

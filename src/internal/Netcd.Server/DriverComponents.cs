@@ -64,7 +64,7 @@ internal sealed class DriverComponents
                 directory.BackupHistories.ReadForcedIndex(), options.Memory.UnsavedBytesMax);
         var applied = new ApplyLoop(
             node, CreateApplier(v3), state.V3Store, installer, Snapshots, repairer, backend, reads, inFlight, pending, shared.ClockSync,
-            shared.Delays, shared.Clock)
+            shared.Delays, shared.WriteSteps, shared.Clock)
         {
             Collector = options.StartsCollections ? YoungCollectionTrigger.ForThisProcess() : null,
             Tail = Tail,
@@ -82,6 +82,7 @@ internal sealed class DriverComponents
             reads,
             inFlight,
             new ProposalDelay(node, shared.Clock),
+            shared.WriteSteps,
             CreateLeaderDuties(v3),
             shared.Disk,
             shared.SlowDisk,

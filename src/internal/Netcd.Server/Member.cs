@@ -110,6 +110,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Finds what fills the stores.</summary>
     public LargestPrefixes LargestPrefixes => _parts.LargestPrefixes;
 
+    /// <summary>Times the clients' requests, and logs the slow ones.</summary>
+    public SlowRequestLog SlowRequests => _parts.SlowRequests;
+
     /// <summary>The shares of this member's memory.</summary>
     public MemoryBudget Memory => _parts.Options.Memory;
 

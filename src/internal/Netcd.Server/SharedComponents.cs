@@ -52,6 +52,7 @@ internal sealed class SharedComponents
         StartTime = Clock.GetUtcNow();
         LeaderClock = new LeaderTenureTracker(Clock);
         Ticker = new Ticker(Inbox, time);
+        Delays = new DelayCounters { ApplyTimeMax = options.WarningApplyDuration };
         Lifetime = new MemberLifetime(Inbox, options.Threads.CompletionOptions);
 
         State = start.Applied;
@@ -75,7 +76,9 @@ internal sealed class SharedComponents
         var cause = new TimeoutCause(Id, Membership, Peers, Progress, LeaderClock, options.ElectionTimeout);
         Pending = new PendingProposals(time, options.RequestTimeout, cause.Find, options.Threads.CompletionOptions);
         RequestIds = new RequestIdSequence(Id, StartTime);
-        WriteSteps = new WriteTracer(Pending);
+        var waits = new WaitClock(time);
+        SlowRequests = new SlowRequestLog(waits, options, logger);
+        WriteSteps = new WriteTracer(Pending, waits, SlowRequests);
         Wal = new WalQueue(directory.Wal, options.Threads.CompletionOptions, Inbox.Wake) { Pacer = Pacer };
         Disk = new DiskWatchdog(Node, Wal, State.V2Store, options, logger);
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
@@ -150,7 +153,7 @@ internal sealed class SharedComponents
     /// <summary>Raft's leader, term and indexes, published for any thread.</summary>
     public RaftProgress Progress { get; } = new();
 
-    public DelayCounters Delays { get; } = new();
+    public DelayCounters Delays { get; }
 
     public LeaderObserver Leaders { get; }
 
@@ -166,6 +169,8 @@ internal sealed class SharedComponents
     public DiskWatchdog Disk { get; }
 
     public WriteTracer WriteSteps { get; }
+
+    public SlowRequestLog SlowRequests { get; }
 
     /// <summary>The requests that wait for a result.</summary>
     public PendingProposals Pending { get; }

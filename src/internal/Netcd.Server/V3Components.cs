@@ -159,8 +159,9 @@ public sealed class V3Components
     /// <summary>Decides how fast <c>db</c> is compacted and shrunk.</summary>
     internal UpkeepPolicy Upkeep { get; }
 
-    /// <summary>Whether a v3 user has the role root.</summary>
-    public bool IsRoot(string user) => Store.Auth.Users.TryGetValue(user, out var found) && found.IsRoot;
+    /// <summary>Whether a v3 user has the role root, or one of these.</summary>
+    public bool IsRootOr(string user, IReadOnlyList<string> roles) =>
+        Store.Auth.Users.TryGetValue(user, out var found) && (found.IsRoot || found.Roles.Any(roles.Contains));
 
     /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
     public RevisionSignal CreateWatchSignal() => new(_taskOptions);

@@ -42,7 +42,9 @@ public sealed class RequestSpanTests : IDisposable
         Assert.Equal(
             [("http.request.method", "PUT"), ("http.response.status_code", 201), ("http.route", "/v2/keys"), ("url.path", "/v2/keys/a"),
                 ("url.scheme", "http")],
-            request.TagObjects.Select(tag => (tag.Key, tag.Value)).Where(tag => tag.Value is not null).OrderBy(tag => tag.Key));
+            request.TagObjects.Select(tag => (tag.Key, tag.Value))
+                .Where(tag => tag.Value is not (null or double)).OrderBy(tag => tag.Key));
+        Assert.IsType<double>(request.GetTagItem("netcd.time.disk_ms"));
         var proposal = Assert.Single(_ended, span => span.ParentSpanId == request.SpanId);
         Assert.Equal("propose", proposal.OperationName);
         var steps = _ended.Where(span => span.ParentSpanId == proposal.SpanId).ToArray();

@@ -9,7 +9,9 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Driver;
 using Netcd.Server.Entries;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Time;
 using Netcd.Server.V2;
 using Netcd.Store.V2;
 using Netcd.TestKit.Network;
@@ -234,6 +236,8 @@ public sealed class ApplierTests : IDisposable
     private Applier Applier(ClusterMembership membership, PeerRoster roster, bool allowV3)
     {
         var membershipLogger = new MembershipLogger(new ClusterId(1), loggedIndex: 0, NullLogger.Instance);
+        var waits = new WaitClock(TimeProvider.System);
+        var slow = new SlowRequestLog(waits, new MemberOptions { Name = "default", DataDirectory = "/data" }, NullLogger.Instance);
         return new Applier(
             new V2Applier(_store, new ClusterState(_store)),
             v3Applier: null,
@@ -242,7 +246,7 @@ public sealed class ApplierTests : IDisposable
             etcdReleaseAt: static _ => null,
             roster,
             _pending,
-            new WriteTracer(_pending),
+            new WriteTracer(_pending, waits, slow),
             allowV3,
             membershipLogger,
             NullLogger.Instance);

@@ -29,6 +29,7 @@ public sealed class V3FlagsTests
     [InlineData("--bcrypt-cost=4", 4, "")]
     [InlineData("--bcrypt-cost=3", 10, "so 10 is used")]
     [InlineData("--bcrypt-cost=32", 10, "so 10 is used")]
+    [InlineData("--auth-call-roles=Compact=ops --auth-open-calls=Compact", 10, "does not restrict Compact")]
     [InlineData("--auth-token=jwt,sign-method=HS256,priv-key=k,tll=1m", 10, "the unknown option tll is ignored")]
     [InlineData("--auth-token=jwt,sign-method=HS256,priv-key=k --auth-token-ttl=9", 10, "does not apply to JWTs")]
     public void Authentication_flags_that_etcd_ignores_cause_a_warning(string flags, int cost, string warning)
@@ -141,6 +142,38 @@ public sealed class V3FlagsTests
             ],
             refused.Problems);
     }
+
+    [Theory]
+    [InlineData("Snapshot", "Snapshot=")]
+    [InlineData("Scrub=ops,MemberAdd=ops", "MemberAdd=ops")]
+    public void A_call_role_needs_a_role_and_a_call_that_can_be_granted(string value, string invalid) => Assert.Equal(
+        $"--auth-call-roles: invalid value {invalid} (give CALL=ROLE, with a call of Snapshot,Compact,Defragment,Scrub)",
+        Assert.Single(Assert.IsType<CommandLine.Invalid>(Read($"--auth-call-roles={value}")).Problems));
+
+    [Fact]
+    public void Call_roles_add_up_and_are_compared_in_any_order_without_their_names()
+    {
+        Assert.Equal(["a", "b"], Settings("--auth-call-roles=Scrub=a,Compact=c --auth-call-roles=Scrub=b")!.Options.RolesOf("Scrub"));
+        Assert.Equal("none", Compared(""));
+        Assert.Matches("^roles [0-9a-f]{4}$", Compared("Scrub=monitor"));
+        Assert.Equal(Compared("Scrub=a,Compact=b"), Compared("Compact=b,Scrub=a"));
+        Assert.NotEqual(Compared("Scrub=a,Compact=b"), Compared("Scrub=b,Compact=a"));
+
+        static string Compared(string value)
+        {
+            var settings = Assert.IsType<CommandLine.RunServer>(Read($"--auth-call-roles={value}")).Settings;
+            return ComparedSettings.Of(settings, settings.V3?.Options, limits: null)["auth-call-roles"];
+        }
+    }
+
+    [Theory]
+    [InlineData("", 100, 300)]
+    [InlineData("--enable-v3=false --warning-apply-duration=1s --warning-unary-request-duration=2s", 1000, 2000)]
+    [InlineData("--experimental-warning-apply-duration=0s --experimental-warning-unary-request-duration=0s", 0, 300)] // As in etcd.
+    [InlineData("--warning-unary-request-duration=1ns", 100, 0)]
+    public void The_thresholds_for_slow_requests_hold_for_both_APIs(string flags, int applyMs, int unaryMs) => Assert.Equal(
+        (TimeSpan.FromMilliseconds(applyMs), TimeSpan.FromMilliseconds(unaryMs)),
+        (Member(flags).WarningApplyDuration, Member(flags).WarningUnaryDuration));
 
     private static MemberOptions Member(string flags) => Assert.IsType<CommandLine.RunServer>(Read(flags)).Settings.Member;
 

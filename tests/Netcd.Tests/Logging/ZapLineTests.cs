@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Logging;
+using Netcd.Server.Logging;
 
 namespace Netcd.Tests.Logging;
 

@@ -113,7 +113,7 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
             return user;
         }
 
-        if (_tokens.IsAheadOfLog(token) && await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) is { } failed)
+        if (_tokens.IsAheadOfLog(token) && await member.Proposals.ConfirmLeadershipAsync(call, call.CancellationToken) is { } failed)
         {
             throw RpcErrors.Of(failed);
         }

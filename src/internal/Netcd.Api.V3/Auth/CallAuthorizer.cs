@@ -20,7 +20,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
     public async ValueTask AdmitAsync(V3Call call, V3Access access)
     {
         var isLinearizable = access.IsLinearizable || (access.IsLinearizableWithAuth && _store.Auth.IsEnabled);
-        var failed = isLinearizable ? await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) : null;
+        var failed = isLinearizable ? await member.Proposals.ConfirmLeadershipAsync(call, call.CancellationToken) : null;
         var (auth, isV2Enabled) = (_store.Auth, access.NeedsV2Root && V2AuthRecords.IsEnabledIn(member.V2Store));
 
         // Without any user, a change goes on even without a quorum, as in the v2 API: it then fails with a better reason.
@@ -37,7 +37,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
         if (access.Right is V3Right.User or V3Right.Root)
         {
             var isCurrent = isLinearizable || access.AllowsLearner;
-            await RequireAsync(call, access.Right == V3Right.Root ? static a => a.CheckRoot() : static a => a.CheckUser(), isCurrent);
+            await RequireAsync(call, access.Right == V3Right.Root ? call.Method.RootCheck : static a => a.CheckUser(), isCurrent);
         }
         else if (access.Right == V3Right.Keys && auth.IsEnabled)
         {
@@ -56,7 +56,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
         call.Check = check;
         if (await FindDenialAsync(call, check) is { } denial)
         {
-            var isConfirmed = !isCurrent && await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) is null;
+            var isConfirmed = !isCurrent && await member.Proposals.ConfirmLeadershipAsync(call, call.CancellationToken) is null;
             if ((isConfirmed ? await FindDenialAsync(call, check) : denial) is { } error)
             {
                 throw RpcErrors.Of(error);

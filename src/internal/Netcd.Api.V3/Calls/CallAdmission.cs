@@ -46,14 +46,15 @@ internal static class CallAdmission
 
     private static string? Attribute(Member member, V3Call call, bool isMetered)
     {
-        call.Requester = Identify(member, call, isMetered);
+        call.Requester = Identify(member, call, isMetered) with { Request = call };
         return call.Requester.Admit(KeyOf(call.Request).Span, call.RequestBytes);
     }
 
     private static bool OnlyDeletes(object? request) => request is DeleteRangeRequest
         || (request is TxnRequest { IsReadOnly: false } txn && txn.Operations.All(static step => step is not (PutRequest or TxnRequest)));
 
-    private static ReadOnlyMemory<byte> KeyOf(object? request) => request switch
+    /// <summary>Returns the first key of a request; empty if it has none.</summary>
+    public static ReadOnlyMemory<byte> KeyOf(object? request) => request switch
     {
         PutRequest put => put.Key,
         RangeRequest range => range.Keys.Key,

@@ -6,7 +6,7 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>Runs every call, on any transport, through one pipeline: decode, admit, execute, count, audit. Thread-safe.</summary>
+/// <summary>Runs every call, on any transport, through one pipeline: decode, admit, execute, count, log. Thread-safe.</summary>
 internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, RequestMemory memory, V3AuditLog? audit)
 {
     private readonly StreamLeaderMonitor _streamLeader = new(member);
@@ -17,7 +17,8 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
     /// <exception cref="OperationCanceledException">The client has disconnected, or the deadline has passed.</exception>
     public async ValueTask RunAsync(V3Call call)
     {
-        var (method, startedAt, code) = (call.Method, member.Clock.GetTimestamp(), StatusCode.Unknown);
+        var (method, startedAt) = (call.Method, member.Clock.GetTimestamp());
+        using var span = CallSpan.Begin(call);
         using var reservation = call.Memory = memory.Reserve();
         method.Metrics.CountStarted();
         try
@@ -27,29 +28,39 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
                 throw RpcErrors.Malformed("the call has no request message");
             }
 
+            if (method.IsTimed)
+            {
+                member.SlowRequests.Start(call);
+            }
+
             await AdmitAsync(call);
+            call.Enter(method.Phase);
             await (method.HasResponseStream ? RunStreamAsync(call) : method.HandleAsync(call.Request, call));
-            code = StatusCode.OK;
+            call.Status = Status.DefaultSuccess;
         }
         catch (RpcException failure)
         {
-            code = failure.StatusCode;
+            call.Status = failure.Status;
             throw;
         }
         catch (ValueUnavailableException unavailable)
         {
             var failure = RpcErrors.Of(unavailable, isRepaired: member.RepairsFromPeers);
-            code = failure.StatusCode;
+            call.Status = failure.Status;
             throw failure;
         }
         catch (Exception canceled) when (canceled is OperationCanceledException or IOException)
         {
-            code = call.Origin.IsPastDeadline ? StatusCode.DeadlineExceeded : StatusCode.Cancelled;
+            call.Status = call.Origin.IsPastDeadline ? CallDeadline.Exceeded : new Status(StatusCode.Cancelled, "context canceled");
             throw;
         }
         finally
         {
-            var duration = member.Clock.GetElapsedTime(startedAt);
+            var code = call.Status.StatusCode;
+            var endedAt = member.Clock.GetTimestamp();
+            var duration = member.Clock.GetElapsedTime(startedAt, endedAt);
+            member.SlowRequests.End(call, endedAt);
+            CallSpan.End(span, call);
             CallAdmission.End(member, call, duration);
             member.V3.CallCounters.End(method.Metrics, (int)code, duration);
             if (method.RequestTypeOf(call.Request) is { } type)

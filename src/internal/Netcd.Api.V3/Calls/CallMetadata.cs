@@ -32,6 +32,12 @@ internal sealed record CallMetadata
     /// <summary>Whether the certificate identifies no v3 user.</summary>
     public bool IgnoresCertificate { get; init; }
 
+    /// <summary>The caller's W3C trace context. Null while tracing is off.</summary>
+    public string? TraceParent { get; init; }
+
+    /// <inheritdoc cref="TraceParent"/>
+    public string? TraceState { get; init; }
+
     /// <summary>
     /// Reads the client's credentials: HTTP Basic credentials or a token, or an empty array if there are none. Valid only during the
     /// call. The caller must zero the bytes after use.

@@ -8,6 +8,7 @@ using Netcd.Mvcc.Values;
 using Netcd.Server.Proposals;
 using Netcd.Server.Quotas;
 using Netcd.Server.Scheduling;
+using Netcd.Server.Time;
 using Netcd.Wire;
 
 namespace Netcd.Api.V3.Calls;
@@ -49,6 +50,7 @@ internal sealed class KvCalls(
     public async ValueTask<IMessage> CompactAsync(Messages.CompactionRequest request, V3Call call)
     {
         var compacted = await raft.ProposeAsync<V3Result.Compacted>(EntryKind.Compaction, request, call);
+        call.Enter(RequestPhase.Disk);
         if (request.Physical && !await member.V3.WaitForRemovalAsync(request.Revision, call.CancellationToken))
         {
             throw RpcErrors.Of(ProposalResult.Stopped);
@@ -129,6 +131,7 @@ internal sealed class KvCalls(
         await PrefetchAsync(request, call);
         await call.Requester.Schedule(KvWorkEstimate.ForRead(store, request)).Unless(call.CancellationToken);
         call.CancellationToken.ThrowIfCancellationRequested();
+        call.Enter(RequestPhase.Apply);
         var startedAt = member.Clock.GetTimestamp();
         var read = request is TxnRequest txn ? store.Read(txn) : store.Range((RangeRequest)request);
         if (request is RangeRequest)
@@ -155,8 +158,11 @@ internal sealed class KvCalls(
 
     private async ValueTask<PrefetchResult> ReadFromDiskAsync(MvccRequest request, V3Call call)
     {
+        call.Enter(RequestPhase.Disk);
         await LongWork.ForDisk.Unless(call.CancellationToken);
-        return member.V3.Store.Prefetch(request, mayBlock: true);
+        var result = member.V3.Store.Prefetch(request, mayBlock: true);
+        call.Enter(RequestPhase.Queue);
+        return result;
     }
 
     /// <summary>Checks the permissions, and only then the scan limit, which reveals how many keys there are.</summary>

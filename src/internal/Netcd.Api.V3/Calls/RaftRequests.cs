@@ -34,7 +34,7 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
     /// <summary>Waits until this member has applied every write that was acknowledged before the call.</summary>
     public async ValueTask WaitForReadIndexAsync(V3Call call)
     {
-        if (await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) is { } failed)
+        if (await member.Proposals.ConfirmLeadershipAsync(call, call.CancellationToken) is { } failed)
         {
             throw RpcErrors.Of(failed);
         }

@@ -6,12 +6,14 @@ using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc.Auth;
 using Netcd.Server.Admission;
+using Netcd.Server.Time;
 using Netcd.Wire;
 
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>One call as its handler sees it, on any transport: the caller, the requests and the responses.</summary>
 internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTransport transport, CancellationToken cancellationToken)
+    : TimedRequest
 {
     /// <summary>The maximum memory per decoded message or list item, including its validation and results.</summary>
     private const long ItemBytes = 160;
@@ -33,6 +35,17 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
     /// <summary>The size of <see cref="Request"/> as protobuf.</summary>
     public int RequestBytes { get; private set; }
 
+    /// <summary>The size of all responses so far.</summary>
+    public long ResponseBytes { get; private set; }
+
+    /// <summary>The keys that they have returned or reported as deleted.</summary>
+    public long ResponseKeys { get; private set; }
+
+    /// <summary>How the call has ended. The dispatcher sets it.</summary>
+    public Status Status { get; set; } = new(StatusCode.Unknown, "");
+
+    public override bool IsKeyRequest => method.IsKeyRequest;
+
     /// <summary>The client to which the call counts. <see cref="CallAdmission"/> sets it.</summary>
     public Requester Requester { get; set; }
 
@@ -53,6 +66,8 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
 
     /// <summary>The last check, which is repeated if users or roles change during the call.</summary>
     public PermissionCheck? Check { get; set; }
+
+    public override RequestSummary Summarize() => CallSummary.Of(this);
 
     /// <summary>Receives and decodes the next <see cref="Request"/>. Returns false at the end.</summary>
     /// <exception cref="RpcException">The request is malformed or too large.</exception>
@@ -95,6 +110,9 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
             throw RpcErrors.ResponseTooLarge(response.Length);
         }
 
+        Enter(RequestPhase.Response);
+        ResponseBytes += response.Length;
+        ResponseKeys += response.KeyCount;
         method.Metrics.CountSent();
         Requester.CountResponse(response.Length);
         response.Requester = Requester;

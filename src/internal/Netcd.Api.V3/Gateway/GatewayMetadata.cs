@@ -24,10 +24,17 @@ internal static class GatewayMetadata
             CommonNames = exchange.ClientCommonNames,
             IsRelayed = !exchange.ClientCommonNames.IsEmpty && exchange.IsRelayed,
             IgnoresCertificate = exchange.ClientCommonName is null, // One without a name counts as none here, as in etcd.
+            TraceParent = ReadTraceField(exchange, "Grpc-Metadata-Traceparent"u8),
+            TraceState = ReadTraceField(exchange, "Grpc-Metadata-Tracestate"u8),
             ReadCredentials = () => ReadCredentials(exchange),
         };
         return isValid;
     }
+
+    /// <summary>etcd needs the prefix of metadata, but an instrumented HTTP client sends the field without it.</summary>
+    private static string? ReadTraceField(HttpExchange exchange, ReadOnlySpan<byte> name) => !CallSpan.IsEnabled ? null
+        : Encoding.ASCII.GetString(
+            exchange.Header(name) is { IsEmpty: false } value ? value : exchange.Header(name["Grpc-Metadata-"u8.Length..]));
 
     /// <summary>A browser cannot set headers in a WebSocket handshake, so it sends the subprotocols <c>Bearer, TOKEN</c>.</summary>
     private static byte[] ReadCredentials(HttpExchange exchange) =>

@@ -38,11 +38,11 @@ internal sealed class MethodTable
     private readonly MvccReader _store;
     private readonly ResponseHeaders _headers;
     private readonly V3CallCounters _metrics;
-    private readonly string[] _openCalls;
+    private readonly V3Options _options;
 
     public MethodTable(V3Handlers calls, MvccReader store, ResponseHeaders headers, V3CallCounters metrics, V3Options options)
     {
-        (_store, _headers, _metrics, _openCalls) = (store, headers, metrics, [.. options.OpenCalls.Intersect(V3Options.OpenableCalls)]);
+        (_store, _headers, _metrics, _options) = (store, headers, metrics, options);
         var (keys, leases, cluster, maintenance) = (calls.Keys, calls.Leases, calls.Cluster, calls.Maintenance);
         var (auth, locks, elections) = (calls.Users, calls.Locks, calls.Elections);
         All =
@@ -190,11 +190,13 @@ internal sealed class MethodTable
         var method = service.FindMethodByName(parts[1]);
         var parser = method.InputType.Parser.WithDiscardUnknownFields(discardUnknownFields: true);
         var type = method.IsClientStreaming ? "bidi_stream" : method.IsServerStreaming ? "server_stream" : "unary";
+        var roles = _options.RolesOf(method.Name);
         return new V3Method(
             method, jsonPaths, access, bytes => parser.ParseFrom(bytes.Span), handleAsync,
             _metrics.ForMethod(V3Method.PathOf(method), type))
         {
-            IsOpen = _openCalls.Contains(method.Name),
+            IsOpen = _options.OpenCalls.Contains(method.Name) && V3Options.OpenableCalls.Contains(method.Name),
+            RootCheck = caller => caller.CheckRootOr(roles),
         };
     }
 }

@@ -1,7 +1,9 @@
 using Google.Protobuf.Reflection;
+using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Calls;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Counters;
+using Netcd.Server.Time;
 using Netcd.Wire;
 
 namespace Netcd.Api.V3.Methods;
@@ -47,6 +49,27 @@ internal sealed record V3Method(
     /// <summary>Whether the operator has opened it to anybody.</summary>
     public bool IsOpen { get; init; }
 
+    /// <summary>The rule for a request that needs <see cref="V3Right.Root"/>. The operator may have opened it to further roles.</summary>
+    public required PermissionCheck RootCheck { get; init; }
+
+    /// <inheritdoc cref="TimedRequest.IsKeyRequest"/>
+    public bool IsKeyRequest { get; } =
+        Descriptor.Name is "Range" or "RangeStream" or "Put" or "DeleteRange" or "Txn" or "LeaseGrant" or "LeaseRevoke";
+
+    /// <summary>Whether a long call is a slow one. A stream or a lock lasts as long as the clients want.</summary>
+    public bool IsTimed => !IsLongLived || IsKeyRequest;
+
+    /// <summary>What its handler spends its time on, unless it says otherwise.</summary>
+    public RequestPhase Phase { get; } = Descriptor.Name switch
+    {
+        "MemberAdd" or "MemberRemove" or "MemberUpdate" or "MemberPromote" or "MoveLeader" or "Downgrade" or "LeaseTimeToLive" =>
+            RequestPhase.Quorum,
+        "Defragment" => RequestPhase.Disk,
+        "Hash" or "HashKV" => RequestPhase.Apply,
+        _ => RequestPhase.Queue,
+    };
+
+    /// <summary>Whether it is audited and traced. Health checks are not.</summary>
     public bool IsAudited { get; init; } = true;
 
     /// <summary>Whether the request contains a password, so that its bytes must be zeroed.</summary>

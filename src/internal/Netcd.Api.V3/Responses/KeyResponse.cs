@@ -98,6 +98,7 @@ internal sealed class KeyResponse : V3Response
         switch (result)
         {
             case V3Result.Found range:
+                KeyCount += range.Keys.Count;
                 PrependVarint(field: 4, range.Count);
                 PrependVarint(field: 3, range.HasMore ? 1 : 0);
                 PrependKeys(field: 2, range.Keys, range.KeysOnly);
@@ -106,6 +107,7 @@ internal sealed class KeyResponse : V3Response
                 PrependKeys(field: 2, put.Previous is { } previous ? [previous] : [], keysOnly: false);
                 return put.Revision;
             case V3Result.Deleted delete:
+                KeyCount += delete.Count;
                 PrependKeys(field: 3, delete.Previous, keysOnly: false);
                 PrependVarint(field: 2, delete.Count);
                 return delete.Revision;

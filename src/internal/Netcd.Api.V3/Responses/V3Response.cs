@@ -1,5 +1,6 @@
 using Netcd.Server.Admission;
 using Netcd.Server.Scheduling;
+using Netcd.Server.Time;
 
 namespace Netcd.Api.V3.Responses;
 
@@ -11,6 +12,9 @@ internal abstract class V3Response
 
     /// <summary>The encoded size of the whole response.</summary>
     public long Length { get; protected set; }
+
+    /// <summary>The keys that it returns or reports as deleted.</summary>
+    public long KeyCount { get; protected set; }
 
     public bool IsComplete => _written == Length;
 
@@ -47,8 +51,10 @@ internal abstract class V3Response
 
     private async ValueTask<int> WriteFromDiskAsync(Memory<byte> buffer, int start)
     {
+        Requester.Request?.Enter(RequestPhase.Disk);
         await LongWork.ForDisk.Unless(CancellationToken);
         TryWriteItems(buffer.Span[start..], mayBlock: true, out var length);
+        Requester.Request?.Enter(RequestPhase.Response);
         return start + length;
     }
 

@@ -90,6 +90,8 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
             Remote = connection.RemoteIpAddress is { } address ? new IPEndPoint(address, connection.RemotePort) : null,
             CommonNames = commonNames,
             IsRelayed = !commonNames.IsEmpty && ProxyHeaders.Names.Any(headers.ContainsKey),
+            TraceParent = CallSpan.IsEnabled ? Last(headers.TraceParent) : null,
+            TraceState = CallSpan.IsEnabled ? Last(headers.TraceState) : null,
             ReadCredentials = () => Encoding.UTF8.GetBytes(Last(headers["token"]) ?? Last(headers.Authorization) ?? ""),
         };
 

@@ -10,8 +10,8 @@ using Netcd.Server.Repair;
 namespace Netcd.Api.Debug;
 
 /// <summary>Serves <c>/config/local/scrub</c>: GET reports this member's scrub, and PUT starts a pass.</summary>
-/// <remarks>A netcd extension. It shows paths and keys, so it is for root.</remarks>
-internal sealed class ScrubEndpoint(Member member, V2Authorizer v2, V3AuthGuard v3)
+/// <remarks>A netcd extension. It shows paths and keys, so it is for root and the roles of <c>--auth-call-roles</c>.</remarks>
+internal sealed class ScrubEndpoint(Member member, V3AuthGuard guard)
 {
     public static ReadOnlySpan<byte> Path => "/config/local/scrub"u8;
 
@@ -23,7 +23,7 @@ internal sealed class ScrubEndpoint(Member member, V2Authorizer v2, V3AuthGuard 
             return;
         }
 
-        var decision = await (member.V3.IsAuthEnabled ? v3.CheckLocalChangeAsync(exchange) : v2.CheckRootAsync(exchange));
+        var decision = await guard.CheckScrubAsync(exchange);
         if (decision != AccessDecision.Granted)
         {
             V2AuthResponse.WriteDenied(exchange, decision);

@@ -19,6 +19,13 @@ public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Ident
         : user.IsRoot ? null
         : V3Error.PermissionDenied;
 
+    /// <summary>Requires the role root, or one of these. As for keys, a JWT from before a change of users does not prove those.</summary>
+    public V3Error? CheckRootOr(IReadOnlyList<string> roles) =>
+        CheckRoot() is not V3Error.PermissionDenied and var verdict ? verdict
+        : !auth.Users[caller.User!].Roles.Any(roles.Contains) ? V3Error.PermissionDenied // CheckRoot has found the user.
+        : caller.AuthRevision < auth.Revision ? V3Error.AuthRevisionOld
+        : null;
+
     public V3Error? CheckRead(KeyRange keys) => CheckKeys(keys, isWrite: false);
 
     /// <summary>Checks a key request. A transaction needs the permissions of both branches, at every level.</summary>

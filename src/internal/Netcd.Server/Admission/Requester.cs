@@ -1,4 +1,5 @@
 using Netcd.Server.Scheduling;
+using Netcd.Server.Time;
 
 namespace Netcd.Server.Admission;
 
@@ -18,6 +19,9 @@ public readonly record struct Requester
 
     /// <summary>Whether the request takes its turn and counts toward rate limits.</summary>
     public bool IsMetered { get; init; }
+
+    /// <summary>The request, if it is timed.</summary>
+    public TimedRequest? Request { get; init; }
 
     internal TrackedClient? Client { get; }
 

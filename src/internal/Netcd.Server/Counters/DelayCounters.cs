@@ -3,13 +3,13 @@ namespace Netcd.Server.Counters;
 /// <summary>Counts the events that tell of a slow member. The driver thread counts, and any thread reads.</summary>
 internal sealed class DelayCounters
 {
-    /// <summary>The default of etcd's <c>--warning-apply-duration</c>.</summary>
-    private static readonly TimeSpan ApplyTimeMax = TimeSpan.FromMilliseconds(100);
-
     private long _slowApplies;
     private long _lateHeartbeats;
     private long _slowReadIndexes;
     private long _failedReadIndexes;
+
+    /// <summary>An apply that takes longer is slow (<c>--warning-apply-duration</c>).</summary>
+    public TimeSpan ApplyTimeMax { get; init; }
 
     public long SlowApplies => Volatile.Read(ref _slowApplies);
 

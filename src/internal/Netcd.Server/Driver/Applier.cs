@@ -147,7 +147,12 @@ internal sealed class Applier(
             MemberLog.MalformedRequestSkipped(logger, index, malformed.Field, malformed.Reason);
         }
 
-        using var step = tracer.StartApply(index, command.RequestId);
-        pending.Complete(command.RequestId, applier.Apply(command, entry, hasWaiter: pending.IsWaiting(command.RequestId)));
+        ProposalResult result;
+        using (tracer.StartApply(index, command.RequestId))
+        {
+            result = applier.Apply(command, entry, hasWaiter: pending.IsWaiting(command.RequestId));
+        }
+
+        pending.Complete(command.RequestId, result);
     }
 }

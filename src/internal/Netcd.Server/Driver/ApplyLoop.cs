@@ -29,6 +29,7 @@ internal sealed class ApplyLoop(
     PendingProposals pending,
     LeaderClockSync clockSync,
     DelayCounters delays,
+    WriteTracer tracer,
     TimeProvider time)
 {
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(5);
@@ -69,6 +70,7 @@ internal sealed class ApplyLoop(
         var nowNs = time.NowNs();
         var startedAt = time.GetTimestamp();
         _sliceStartedAt = startedAt;
+        tracer.Clock.Pause(startedAt);
         var waitingCount = pending.Count;
         var hasV2 = false;
         var count = 0;
@@ -100,10 +102,13 @@ internal sealed class ApplyLoop(
             snapshots.RecordApplied(entry);
             Tail?.Add(entry);
             var endedAt = time.GetTimestamp();
-            delays.RecordApply(time.GetElapsedTime(startedAt, endedAt));
+            var took = time.GetElapsedTime(startedAt, endedAt);
+            delays.RecordApply(took);
+            tracer.OnApplied(entry, took);
             startedAt = endedAt;
         }
 
+        tracer.Clock.Resume(startedAt);
         if (hasV2)
         {
             Collector?.OnBatch(waitingCount);

@@ -5,6 +5,7 @@ using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
+using Netcd.Server.Time;
 
 namespace Netcd.Server.Driver;
 
@@ -21,6 +22,7 @@ internal sealed class MemberDriver(
     ReadIndexBatcher reads,
     InFlightProposals inFlight,
     ProposalDelay delay,
+    WriteTracer tracer,
     LeaderDuties duties,
     DiskWatchdog disk,
     SlowDiskHandover slowDisk,
@@ -87,6 +89,7 @@ internal sealed class MemberDriver(
         }
 
         DrainReady();
+        tracer.Clock.SetBackpressure(BackpressureCause);
         housekeeping.Run(batch.Tick);
         _isFreeing = applied.FreeCompacted();
         inbox.DelaySmallBatch(delay.IsActive);
@@ -166,6 +169,14 @@ internal sealed class MemberDriver(
     /// <summary>Whether proposals may leave the inbox. Otherwise they stay queued (backpressure).</summary>
     private bool TakesProposals => HasLeader && !disk.IsAtByteLimit;
 
+    /// <summary>What proposals in the inbox wait for; null if only for the driver.</summary>
+    private RequestPhase? BackpressureCause =>
+        !HasLeader ? RequestPhase.Quorum
+        : disk.IsAtByteLimit ? RequestPhase.Disk
+        : !delay.IsActive ? null
+        : node.StableIndex <= node.CommitIndex ? RequestPhase.Disk
+        : RequestPhase.Quorum;
+
     /// <summary>Whether the last iteration left work that needs no new input.</summary>
     private bool HasWorkLeft => _isFreeing || (HasLeader && duties.IsBehind);
 
@@ -177,6 +188,7 @@ internal sealed class MemberDriver(
             return;
         }
 
+        tracer.OnProposing(proposals.Commands);
         foreach (var command in proposals.Commands)
         {
             node.Propose(command.Data);

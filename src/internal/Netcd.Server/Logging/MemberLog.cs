@@ -14,6 +14,13 @@ internal static partial class MemberLog
         Message = "starting member {Member} in cluster {Cluster}")]
     public static partial void Starting(ILogger logger, MemberId member, ClusterId cluster);
 
+    [LoggerMessage(EventId = 6660, Level = LogLevel.Warning,
+        Message = "{Prefix}request {Request} with result {Response} took too long ({Took}) to execute{Fields}")]
+    public static partial void TookTooLong(ILogger logger, string prefix, string request, string response, string took, LogFields fields);
+
+    [LoggerMessage(EventId = 6661, Level = LogLevel.Warning, Message = "{Fields}")]
+    public static partial void RequestStats(ILogger logger, LogFields fields);
+
     [LoggerMessage(EventId = 3001, Level = LogLevel.Information,
         Message = "restarting member {Member} in cluster {Cluster} at commit index {Commit}")]
     public static partial void Restarting(ILogger logger, MemberId member, ClusterId cluster, ulong commit);

@@ -172,6 +172,12 @@ public sealed record MemberOptions
     /// <summary>The number of events in the v2 watch history. Values below etcd's 1000 are raised to that.</summary>
     public int WatchHistory { get; init; } = 1000;
 
+    /// <summary>A key request or an apply that takes longer is logged (<c>--warning-apply-duration</c>). Default 100 ms.</summary>
+    public TimeSpan WarningApplyDuration { get; init; } = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Any request that takes longer is logged (<c>--warning-unary-request-duration</c>). Default 300 ms.</summary>
+    public TimeSpan WarningUnaryDuration { get; init; } = TimeSpan.FromMilliseconds(300);
+
     /// <summary>The meter that owns the member's instruments, or null to disable metrics.</summary>
     public Meter? Meter { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Netcd.Server.Time;
 
 namespace Netcd.Server.Proposals;
 
@@ -19,7 +20,7 @@ internal sealed class PendingProposals : IDisposable
     private readonly Func<DateTimeOffset, ProposalResult.Failed> _causeOfTimeout;
     private readonly TaskCreationOptions _completionOptions;
     private readonly ITimer _sweeper;
-    private readonly ConcurrentDictionary<ulong, TaskCompletionSource<ProposalResult>> _waiters = new();
+    private readonly ConcurrentDictionary<ulong, Waiter> _waiters = new();
     private readonly ConcurrentQueue<(ulong RequestId, long StartedAt)> _oldestFirst = new();
     private long _failures;
     private long _foreignResults;
@@ -73,11 +74,11 @@ internal sealed class PendingProposals : IDisposable
     /// <param name="completeInline">
     /// Whether the completing thread may run the continuation inline, if <see cref="IsSequential"/> is true.
     /// </param>
-    public Task<ProposalResult> Add(ulong requestId, bool completeInline = false)
+    /// <param name="request">Times the wait, if a client waits.</param>
+    public Task<ProposalResult> Add(ulong requestId, bool completeInline = false, TimedRequest? request = null)
     {
         _sequentialRequests = Interlocked.Increment(ref _count) == 1 ? Math.Min(_sequentialRequests + 1, SequentialRequestsMin) : 0;
-        var waiter = new TaskCompletionSource<ProposalResult>(
-            Activity.Current, completeInline && IsSequential ? TaskCreationOptions.None : _completionOptions);
+        var waiter = new Waiter(request, completeInline && IsSequential ? TaskCreationOptions.None : _completionOptions);
         _waiters[requestId] = waiter;
         _oldestFirst.Enqueue((requestId, _time.GetTimestamp()));
         StartSweeping();
@@ -100,6 +101,7 @@ internal sealed class PendingProposals : IDisposable
     {
         if (_waiters.TryGetValue(requestId, out var waiter))
         {
+            waiter.EndWait(hasFailed: true);
             waiter.TrySetCanceled();
         }
     }
@@ -107,6 +109,9 @@ internal sealed class PendingProposals : IDisposable
     /// <summary>Returns a request's trace span, or null if it is not this member's or is not traced.</summary>
     public Activity? SpanOf(ulong requestId) =>
         _waiters.TryGetValue(requestId, out var waiter) ? waiter.Task.AsyncState as Activity : null;
+
+    /// <summary>Returns the timed request that waits for a proposal, or null.</summary>
+    public TimedRequest? RequestOf(ulong requestId) => _waiters.TryGetValue(requestId, out var waiter) ? waiter.Request : null;
 
     /// <summary>Completes a waiter. Does nothing if the request is another member's or has timed out.</summary>
     public void Complete(ulong requestId, ProposalResult result)
@@ -119,6 +124,7 @@ internal sealed class PendingProposals : IDisposable
                 Interlocked.Increment(ref _failures);
             }
 
+            waiter.EndWait(hasFailed: result is ProposalResult.Failed);
             waiter.TrySetResult(result);
         }
         else if (requestId != 0 && result is ProposalResult.V2Applied or ProposalResult.V3Applied)
@@ -178,4 +184,17 @@ internal sealed class PendingProposals : IDisposable
 
     private bool IsStillWaiting(ulong requestId, long startedAt) =>
         _waiters.ContainsKey(requestId) && _time.GetElapsedTime(startedAt) < _timeout;
+
+    private sealed class Waiter(TimedRequest? request, TaskCreationOptions options)
+        : TaskCompletionSource<ProposalResult>(Activity.Current, options)
+    {
+        /// <summary>Null once the wait has ended, so that an abandoned waiter does not keep its call in memory.</summary>
+        public TimedRequest? Request { get; private set; } = request;
+
+        public void EndWait(bool hasFailed)
+        {
+            Request?.EndWait(diskTime: hasFailed ? null : 0);
+            Request = null;
+        }
+    }
 }

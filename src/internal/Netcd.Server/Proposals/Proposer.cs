@@ -163,10 +163,18 @@ public sealed class Proposer
     /// after applying it. In a cluster, all waiting readers share one round: see <see cref="ReadIndexBatcher"/>.
     /// </remarks>
     public ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(CancellationToken cancellationToken) =>
-        ConfirmLeadershipAsync(ReadKind.Client, cancellationToken);
+        ConfirmLeadershipAsync(ReadKind.Client, request: null, cancellationToken);
+
+    /// <summary>The same for a client's request, whose wait is timed.</summary>
+    public ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(TimedRequest? request, CancellationToken cancellationToken) =>
+        ConfirmLeadershipAsync(ReadKind.Client, request, cancellationToken);
 
     /// <summary>The same for a certain kind of read.</summary>
-    internal async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(ReadKind kind, CancellationToken cancellationToken)
+    internal ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(ReadKind kind, CancellationToken cancellationToken) =>
+        ConfirmLeadershipAsync(kind, request: null, cancellationToken);
+
+    private async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(
+        ReadKind kind, TimedRequest? request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_progress.LeadsAlone && _membership.IsAlone)
@@ -175,7 +183,8 @@ public sealed class Proposer
         }
 
         var requestId = _requestIds.Next();
-        var result = _pending.Add(requestId); // Register before posting, or the result could be missed.
+        request?.BeginReadIndex();
+        var result = _pending.Add(requestId, completeInline: false, request); // Register before posting, or the result could be missed.
         if (!_inbox.TryRead(new IndexReader(requestId, kind)))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
@@ -258,7 +267,8 @@ public sealed class Proposer
         Proposal proposal, Requester from, bool completeInline, CancellationToken cancellationToken)
     {
         using var span = ServerActivitySource.Source.StartActivity("propose");
-        var result = _pending.Add(proposal.RequestId, completeInline); // Register before posting, or the result could be missed.
+        from.Request?.BeginProposal(proposal.RequestId);
+        var result = _pending.Add(proposal.RequestId, completeInline, from.Request); // Before posting, or the result could be missed.
         using var turn = _writes.Submit(proposal, from);
         try
         {

@@ -3,6 +3,7 @@ using Netcd.Api.Audit;
 using Netcd.Http;
 using Netcd.Server;
 using Netcd.Server.Admission;
+using Netcd.Server.Time;
 using Netcd.Server.V2.Auth;
 
 namespace Netcd.Api.V2.Auth;
@@ -28,11 +29,17 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
     public ValueTask<AccessDecision> CheckLocalChangeAsync(HttpExchange exchange) =>
         member.V3.IsAuthEnabled ? CheckRootAsync(exchange, denial: AccessDecision.NeedsV3Root) : new(AccessDecision.Granted);
 
+    /// <summary>Authorizes the scrub: for v3's root and the roles that the operator has named, or else for v2's root.</summary>
+    public ValueTask<AccessDecision> CheckScrubAsync(HttpExchange exchange) => member.V3.IsAuthEnabled
+        ? CheckRolesAsync(exchange, options.ScrubRoles, denial: AccessDecision.NeedsV3Root)
+        : v2.CheckRootAsync(exchange);
+
     /// <summary>Authorizes a membership change by the rule of v3 if its authentication is on, and otherwise by that of v2.</summary>
     public async ValueTask<AccessDecision> CheckMembershipChangeAsync(HttpExchange exchange)
     {
         // Without v3 users and a quorum, go on: the safety checks of the change then say which members are missing.
-        if ((member.V3.HasUsers || (member.Version.Features.HasV3Api && member.Changes.IsQuorumConnected)) && !await TryCatchUpAsync())
+        if ((member.V3.HasUsers || (member.Version.Features.HasV3Api && member.Changes.IsQuorumConnected))
+            && !await TryCatchUpAsync(exchange))
         {
             return AccessDecision.NoQuorum;
         }
@@ -45,7 +52,7 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
     /// <summary>Authorizes a write of v2 keys, users or roles that v2 authentication has allowed.</summary>
     public async ValueTask<AccessDecision> CheckWriteAsync(HttpExchange exchange)
     {
-        if (!await TryCatchUpAsync())
+        if (!await TryCatchUpAsync(exchange))
         {
             return AccessDecision.NoQuorum;
         }
@@ -63,9 +70,13 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
     private static bool HasScheme(ReadOnlySpan<byte> header, ReadOnlySpan<byte> scheme) =>
         header.Length > scheme.Length && Ascii.EqualsIgnoreCase(header[..scheme.Length], scheme);
 
-    private async ValueTask<bool> TryCatchUpAsync() => await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) is null;
+    private async ValueTask<bool> TryCatchUpAsync(HttpExchange exchange) =>
+        await member.Proposals.ConfirmLeadershipAsync(exchange.ConnectionTag as TimedRequest, CancellationToken.None) is null;
 
-    private async ValueTask<AccessDecision> CheckRootAsync(HttpExchange exchange, AccessDecision denial)
+    private ValueTask<AccessDecision> CheckRootAsync(HttpExchange exchange, AccessDecision denial) =>
+        CheckRolesAsync(exchange, besidesRoot: [], denial);
+
+    private async ValueTask<AccessDecision> CheckRolesAsync(HttpExchange exchange, IReadOnlyList<string> besidesRoot, AccessDecision denial)
     {
         var header = exchange.Header("Authorization"u8);
         string? user;
@@ -93,6 +104,6 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
             entry.User = user;
         }
 
-        return user is not null && member.V3.IsRoot(user) ? AccessDecision.Granted : denial;
+        return user is not null && member.V3.IsRootOr(user, besidesRoot) ? AccessDecision.Granted : denial;
     }
 }

@@ -77,6 +77,11 @@ internal sealed class V2KeysEndpoint(
     private ValueTask AuthorizeAndExecute(HttpExchange exchange, V2Request request)
     {
         AuditEntry.Of(exchange)?.RecordOptions(request);
+        if (!V2Admission.IsWatch(exchange, request))
+        {
+            member.SlowRequests.Start(V2TimedRequest.Of(exchange).With(request));
+        }
+
         var authVersion = request.Quorum ? member.V2AuthRecords.Version : null;
         if (!access.IsAuthEnabled)
         {
@@ -128,30 +133,30 @@ internal sealed class V2KeysEndpoint(
             return WatchAsync(exchange, path, request, requester with { IsMetered = false }); // Others cause its events.
         }
 
-        var started = Stopwatch.GetTimestamp();
+        requester = requester with { Request = V2TimedRequest.Of(exchange) };
         var executing = V2Admission.WaitForTurnAsync(exchange, requester) is { IsCompleted: false } turn
             ? DispatchInTurnAsync(turn, exchange, path, request, authVersion, requester)
             : Dispatch(exchange, path, request, authVersion, requester);
         if (!executing.IsCompletedSuccessfully)
         {
-            return CountWhenDoneAsync(executing, exchange, requester, started);
+            return CountWhenDoneAsync(executing, exchange, requester);
         }
 
-        Count(exchange, requester, started);
+        Count(exchange, requester);
         return executing;
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private static async ValueTask CountWhenDoneAsync(ValueTask executing, HttpExchange exchange, Requester requester, long started)
+    private async ValueTask CountWhenDoneAsync(ValueTask executing, HttpExchange exchange, Requester requester)
     {
         await executing;
-        Count(exchange, requester, started);
+        Count(exchange, requester);
     }
 
-    private static void Count(HttpExchange exchange, Requester requester, long started)
+    private void Count(HttpExchange exchange, Requester requester)
     {
         requester.CountResponse(exchange.ResponseBytes);
-        requester.CountTime(Stopwatch.GetElapsedTime(started));
+        requester.CountTime(member.SlowRequests.End(V2TimedRequest.Of(exchange), member.Clock.GetTimestamp()));
     }
 
     private async ValueTask WatchAsync(HttpExchange exchange, KeyPath path, V2Request request, Requester requester)
@@ -234,7 +239,7 @@ internal sealed class V2KeysEndpoint(
     /// <summary>Waits for the read index, and obeys the users and roles that it brings. If false, the response is an error.</summary>
     private async ValueTask<bool> TryCatchUpAsync(HttpExchange exchange, V2RequestKind kind, V2Request request, StoreNode? authVersion)
     {
-        if (await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) is { } failed)
+        if (await member.Proposals.ConfirmLeadershipAsync(V2TimedRequest.Of(exchange), CancellationToken.None) is { } failed)
         {
             WriteError(exchange, kind, failed);
             return false;

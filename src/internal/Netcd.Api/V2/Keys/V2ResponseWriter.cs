@@ -4,6 +4,7 @@ using Netcd.Api.Audit;
 using Netcd.Http;
 using Netcd.Server;
 using Netcd.Server.Admission;
+using Netcd.Server.Time;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Events;
 using Netcd.Store.V2.Json;
@@ -42,6 +43,7 @@ internal sealed class V2ResponseWriter(Member member)
             return ValueTask.CompletedTask;
         }
 
+        requester.Request?.Enter(RequestPhase.Response);
         var listing = new ListingJson(found.Node, recursive, nowNs);
         return listing.Write(exchange.Body, ChunkBytes) ? ValueTask.CompletedTask : WriteRestAsync(exchange, listing, requester);
     }

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Member = Netcd.Server.Member;
 using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
@@ -10,6 +9,7 @@ using Netcd.Server.Quotas;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 using Netcd.Wire;
+using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 

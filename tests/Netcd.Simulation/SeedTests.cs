@@ -41,6 +41,7 @@ public sealed class SeedTests(ITestOutputHelper output)
 
         output.WriteLine(sum.ToString());
         Assert.NotEqual(0, sum.Repairs);
+        Assert.NotEqual(0, sum.IndexedStarts);
     }
 
     /// <summary>It once waited for a snapshot, although its log was whole. The other two are damaged as well, and send none.</summary>

@@ -39,6 +39,8 @@ internal sealed class Simulation : ISimulatedCluster
     private readonly SimulationOptions _options;
     private readonly ClusterParameters _parameters;
     private readonly SimulationRandom _hostRandom;
+    private readonly IndexDamage? _indexDamage; // Null in a run that saves no index.
+    private long _indexedStarts;
     private readonly ImmutableArray<PlannedFault> _faults;
     private readonly FaultInjector _injector;
     private readonly List<SimulatedClient> _clients = [];
@@ -62,6 +64,8 @@ internal sealed class Simulation : ISimulatedCluster
             _parameters = _parameters.WithV3() with { MemberCount = Math.Max(3, _parameters.MemberCount) };
         }
 
+        _indexDamage = options.Seed % 2 == 0 || bug is IndexBug ? new IndexDamage(options.Seed) : null;
+        _parameters = bug is IndexBug ? _parameters.WithV3() : _parameters;
         Bug = options.LeavesBugOut ? new PlantedBug() : bug;
         Network = new HostNetwork(Timeline, random.Fork(), Bug, Trace);
         Checks = new AllChecks(this, ElectionTimeout, ClockDifferenceMax);
@@ -200,7 +204,11 @@ internal sealed class Simulation : ISimulatedCluster
             SnapshotCatchUpEntries = _parameters.EntriesKept,
             LogBytesMax = _parameters.LogBytesMax,
             CatchUpBytesMax = _parameters.CatchUpBytesMax,
-            Memory = new MemoryBudget(1024 * MemoryBudget.MiB) { ValueCacheBytes = 0 }, // So that values are read from db.
+            Memory = new MemoryBudget(1024 * MemoryBudget.MiB)
+            {
+                ValueCacheBytes = 0, // So that values are read from db.
+                UnindexedBytesMax = _indexDamage is null ? long.MaxValue : 0,
+            },
             SegmentBytes = _parameters.SegmentBytes,
             Seed = _hostRandom.Next(),
         });
@@ -248,10 +256,15 @@ internal sealed class Simulation : ISimulatedCluster
     public void OnBoot(Host host)
     {
         Bug.OnBoot(host.Files);
+        _indexDamage?.OnBoot(host);
         host.Clock.ResetSteps(); // A member that gets no time from a leader would mistake a step for elapsed time.
     }
 
-    public void OnStart(Host host) => Checks.OnStart(host);
+    public void OnStart(Host host)
+    {
+        _indexedStarts += host.Member is { Scrubber.HasUncheckedData: true } ? 1 : 0;
+        Checks.OnStart(host);
+    }
 
     public void AfterIteration(Host host, Member member)
     {
@@ -341,6 +354,7 @@ internal sealed class Simulation : ISimulatedCluster
         UserRequestsAllowed = Checks.V3.Auth.Allowed,
         UserRequestsDenied = Checks.V3.Auth.Denied,
         Leaders = Checks.Members.LeaderCount,
+        IndexedStarts = _indexedStarts,
         Damages = Damage?.Notes.Count ?? 0,
         Repairs = Hosts.Sum(static host => host.Repairs),
         Stops = HasStopped ? 1 : 0,

@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Indexing;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Checking;
@@ -62,6 +63,7 @@ public sealed class DataDirectory : IDisposable
         _inspection = new DirectoryInspector(fileSystem, options, layout, _segments, _backend);
         Markers = new MemberMarkers(fileSystem, layout.Member);
         _recovery = new BackendRecovery(_backend, Markers, logger);
+        Index = new SavedIndex(fileSystem, layout.Member);
         Repairs = new RepairFiles(fileSystem, options);
         Pieces = new SoundPieces(fileSystem, options);
         EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);
@@ -97,6 +99,8 @@ public sealed class DataDirectory : IDisposable
 
     public MemberMarkers Markers { get; }
 
+    public SavedIndex Index { get; }
+
     public RepairFiles Repairs { get; }
 
     public SoundPieces Pieces { get; }
@@ -117,7 +121,7 @@ public sealed class DataDirectory : IDisposable
     /// The open file with the v3 data, if <see cref="KeepsV3Data"/>. Final once <see cref="Wal"/> is available.
     /// <see cref="InstallSnapshot"/> replaces it, and leaves the old one open for its readers (<see cref="TakeReplacedBackend"/>).
     /// </summary>
-    public BackendStore Backend => _store ??= OpenBackend([], static (_, _, _) => { });
+    public BackendStore Backend => _store ??= OpenBackend([], static (_, _, _) => { }, index: null);
 
     /// <inheritdoc cref="DataDirectoryOptions.Timed"/>
     public Action<DiskOperation, TimeSpan>? Timed => _options.Timed;
@@ -361,8 +365,9 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Reads the v3 data from the backend. Call it after <see cref="Read"/>.</summary>
     /// <param name="buckets">The buckets to read, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
+    /// <param name="visitHeader">If set, it receives the keys that <see cref="Index"/> has, in place of their pairs.</param>
     /// <returns>The consistent index. Later entries must be applied on top of the data.</returns>
-    public ulong ReadV3Data(IEnumerable<string> buckets, BucketVisitor visit)
+    public ulong ReadV3Data(IEnumerable<string> buckets, BucketVisitor visit, HeaderVisitor? visitHeader)
     {
         if (!KeepsV3Data)
         {
@@ -376,7 +381,15 @@ public sealed class DataDirectory : IDisposable
                 visit(BackendSchema.MetaBucket, UsersMarker.Key, []);
             }
 
-            _store = OpenBackend(buckets, visit);
+            using var index = Index.TryRead(visitHeader);
+            try
+            {
+                _store = OpenBackend(buckets, visit, index);
+            }
+            finally
+            {
+                Index.LoadedRecords = index?.Records ?? 0;
+            }
         }
 
         return _backendIndex;
@@ -485,6 +498,7 @@ public sealed class DataDirectory : IDisposable
     public void Dispose()
     {
         _purger.Stop(); // Another thread may still be saving a snapshot, and would purge afterwards.
+        Index.Close();
         _store?.Dispose();
         _replacedStore?.Dispose();
         _wal?.Dispose();
@@ -561,12 +575,12 @@ public sealed class DataDirectory : IDisposable
 
     private void ReportDamage(Damage damage) => OnDamage?.Invoke(damage);
 
-    private BackendStore OpenBackend(IEnumerable<string> buckets, BucketVisitor visit)
+    private BackendStore OpenBackend(IEnumerable<string> buckets, BucketVisitor visit, IndexReader? index)
     {
         var file = _fileSystem.Open(_backend.FilePath, FileOpenMode.Edit);
         try
         {
-            return new BackendStore(file, buckets, visit) { OnDamage = ReportDamage };
+            return new BackendStore(file, buckets, visit, index) { OnDamage = ReportDamage };
         }
         catch
         {

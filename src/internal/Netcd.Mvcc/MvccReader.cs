@@ -175,7 +175,19 @@ public class MvccReader
     /// <param name="revision">The revision, or 0 for the current one.</param>
     /// <param name="error">The reason, if there is no hash.</param>
     /// <returns>Null if the revision is compacted or in the future.</returns>
-    public MvccHash? Hash(long revision, out V3Error error)
+    public MvccHash? Hash(long revision, out V3Error error) => Hash(revision, readsValues: true, out error);
+
+    /// <summary>Returns the same as <see cref="Hash(long, out V3Error)"/>, but from the checksums of the saved values.</summary>
+    public MvccHash? HashChecksums(long revision, out V3Error error) => Hash(revision, readsValues: false, out error);
+
+    private protected ValueHolders ReplaceHolders()
+    {
+        var holders = Interlocked.Exchange(ref _holders, new ValueHolders());
+        holders.EndPeriod();
+        return holders;
+    }
+
+    private MvccHash? Hash(long revision, bool readsValues, out V3Error error)
     {
         using var hold = HoldValues();
         var data = Data;
@@ -188,13 +200,7 @@ public class MvccReader
         }
 
         var at = revision == 0 ? view.Current : revision;
-        return new MvccHash(MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, view.HasKeys(at)), view.Compacted, view.Current);
-    }
-
-    private protected ValueHolders ReplaceHolders()
-    {
-        var holders = Interlocked.Exchange(ref _holders, new ValueHolders());
-        holders.EndPeriod();
-        return holders;
+        var hash = MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, view.HasKeys(at), readsValues ? null : data.Log.Values.File);
+        return new MvccHash(hash, view.Compacted, view.Current);
     }
 }

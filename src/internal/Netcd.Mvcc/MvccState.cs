@@ -103,22 +103,13 @@ internal sealed class MvccState
     public KeyRecord Write(KeyPosition position, Revision revision, bool isTombstone, in KeyValueFields fields)
     {
         var previous = position.IsFound ? Index[position] : 0;
-        var address = Log.Append(previous, revision, isTombstone, fields);
+        var address = Log.Append(previous, revision, isTombstone, fields, storedBytes: null);
         var record = Log.At(address);
-        var wasLive = position.IsFound && !Log.At(previous).IsTombstone;
-        if (wasLive == isTombstone)
-        {
-            Log.AddLiveKeyChange(address);
-            Volatile.Write(ref _liveKeys, _liveKeys + (isTombstone ? -1 : 1));
-            Volatile.Write(ref _liveKeyBytes, _liveKeyBytes + (isTombstone ? -fields.Key.Length : fields.Key.Length));
-        }
-
+        var changesLiveKeys = Link(record, address);
         if (position.IsFound)
         {
-            LinkJump(record, previous);
-            Log.Replace(previous, revision.Main);
             Index[position] = address;
-            if (wasLive == isTombstone)
+            if (changesLiveKeys)
             {
                 Index.AddLiveKeys(position, isTombstone ? -1 : 1, revision.Main);
             }
@@ -129,6 +120,41 @@ internal sealed class MvccState
         }
 
         return record;
+    }
+
+    /// <summary>Does the rest of <see cref="Write"/> at once, for all records of a file that were only appended to the log.</summary>
+    public void FinishLoad(int records)
+    {
+        var newest = KeySorter.Sort(Log, records);
+        Log.Replay((record, address) => Link(record, address));
+        Index.Load(newest);
+        foreach (var address in Leases.Count > 0 ? newest : [])
+        {
+            var fields = Log.At(address).Header;
+            Leases.Move(fields.Key, from: 0, fields.Lease);
+        }
+    }
+
+    /// <summary>Lets a new record supersede its previous one.</summary>
+    /// <returns>Whether it creates or deletes its key.</returns>
+    private bool Link(KeyRecord record, long address)
+    {
+        var previous = record.Previous;
+        var wasLive = previous != 0 && !Log.At(previous).IsTombstone;
+        if (wasLive == record.IsTombstone)
+        {
+            Log.AddLiveKeyChange(address);
+            Volatile.Write(ref _liveKeys, _liveKeys + (wasLive ? -1 : 1));
+            Volatile.Write(ref _liveKeyBytes, _liveKeyBytes + (wasLive ? -record.Key.Length : record.Key.Length));
+        }
+
+        if (previous != 0)
+        {
+            LinkJump(record, previous);
+            Log.Replace(previous, record.Main);
+        }
+
+        return wasLive == record.IsTombstone;
     }
 
     /// <summary>Merges two consecutive jumps of equal length into one, or else starts a jump of length 1.</summary>

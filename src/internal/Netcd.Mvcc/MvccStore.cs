@@ -11,6 +11,7 @@ using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Usage;
 using Netcd.Mvcc.Values;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Mvcc;
 
@@ -63,6 +64,9 @@ public sealed class MvccStore : MvccReader
 
     /// <summary>Takes a snapshot that can be saved while the store keeps changing.</summary>
     public MvccSnapshot Freeze() => new(Data, Leases.Freeze(PersistsLeaseCheckpoints()));
+
+    /// <summary>Captures the records so far, which any thread may then read without their long values.</summary>
+    public HeaderSource FreezeHeaders() => new RecordHeaders(Data.Log.Blocks).Read;
 
     /// <summary>Lists the keys that were changed from one revision up to another, without reading a value. Any thread.</summary>
     public IReadOnlyList<byte[]> ListKeysChanged(Revision first, Revision last, int keysMax)

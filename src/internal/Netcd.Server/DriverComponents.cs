@@ -38,7 +38,8 @@ internal sealed class DriverComponents
             RequiredIndex = start.LastAmbiguousIndex,
         };
         Snapshots.StartFrom(start.State.Snapshot);
-        Housekeeping = new Housekeeping(node, state, Snapshots, backend, log);
+        var savedIndex = new IndexSaver(directory.Index, state.V3Store, shared.Pacer, options, shared.Time, logger);
+        Housekeeping = new Housekeeping(node, state, Snapshots, backend, savedIndex, log);
         var installer = new SnapshotInstaller(
             directory, state, membership, _roster, _membershipLog, options.Threads.CompletionOptions, logger);
         Installer = installer;

@@ -465,8 +465,8 @@ public sealed class Member : IAsyncDisposable
     /// <inheritdoc cref="ClusterStatus.IsStateDamaged"/>
     internal bool IsStateDamaged => !Repair.Started.IsCompleted || Damage.List().Any(static place => place.Part == DamagedPart.Backend);
 
-    /// <summary>Whether a snapshot is being written now.</summary>
-    internal bool IsSavingSnapshot => _housekeeping.IsSaving;
+    /// <summary>Whether a snapshot, <c>db</c> or its index is being written now.</summary>
+    internal bool IsSavingSnapshot => _housekeeping.IsSaving || _housekeeping.IsSavingIndex;
 
     /// <summary>Completes when the driver has reached everything now in its inbox and the WAL is synced, or has stopped.</summary>
     internal async Task DrainInboxAsync()
@@ -568,9 +568,27 @@ public sealed class Member : IAsyncDisposable
         var verdict = new StopVerdict(new(Id, ClusterId), Cluster, _parts.Directory.Repairs, _parts.Time.GetUtcNow(), _parts.Logger);
         (failure, StoppedForRepair) = verdict.Of(failure, mayRepair: RepairsFromPeers && Dialect == Dialect.Etcd34);
         var reason = failure is OutOfMemoryException ? _describeShortage() : failure.Message;
+        if (StoppedForRepair)
+        {
+            DeleteIndex();
+        }
+
         MemberLog.Failed(_parts.Logger, reason);
         Release();
         _parts.Lifetime.Complete(failure);
+    }
+
+    /// <summary>A start repairs only the damage that it meets, so the next one must read all of <c>db</c>.</summary>
+    private void DeleteIndex()
+    {
+        try
+        {
+            _parts.Directory.Index.Delete();
+        }
+        catch (IOException failure)
+        {
+            MemberLog.IndexNotSaved(_parts.Logger, _parts.Directory.Index.Path, failure.Message);
+        }
     }
 
     /// <summary>Runs before Completion is set, because its continuations may dispose of everything.</summary>

@@ -36,6 +36,8 @@ internal static class PlantedBugs
         ["skip-term-poll"] = _ => new UnpolledTerm(),
         ["vote-without-log"] = _ => new VoteWithoutLog(),
         ["mend-wrong-page"] = _ => new WrongPage(),
+        ["trust-damaged-index"] = _ => new UncheckedIndex(),
+        ["trust-stale-index"] = _ => new StaleIndex(),
     };
 
     public static IReadOnlyCollection<string> Names => Known.Keys;

@@ -50,12 +50,13 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
     /// <summary>Call it after each iteration of a member.</summary>
     public void Observe(Host host, Member member)
     {
-        // A start reads all that the member needs, and so does a scrub.
+        // A scrub reads all that the member needs, and so does a start, except for what the saved index has.
         for (var i = 0; i < _harms.Count; i++)
         {
             if (_harms[i] is { IsHealed: false } harm && harm.Host == host && !member.IsDamaged)
             {
-                harm.IsHealed = harm.Member != member || (i < _scrubs.GetValueOrDefault(member) && IsScrubbedClean(member));
+                var isReadAtStart = harm.Member != member && !(harm.Path == Backend && member.Scrubber.HasUncheckedData);
+                harm.IsHealed = isReadAtStart || (i < _scrubs.GetValueOrDefault(member) && IsScrubbedClean(member));
             }
         }
     }

@@ -53,6 +53,9 @@ internal sealed record RunStatistics
 
     public long BrokenSnapshots { get; init; }
 
+    /// <summary>The starts that took keys from a saved index.</summary>
+    public long IndexedStarts { get; init; }
+
     public long Damages { get; init; }
 
     public long Repairs { get; init; }
@@ -90,6 +93,7 @@ internal sealed record RunStatistics
         DuplicatedMessages = one.DuplicatedMessages + other.DuplicatedMessages,
         ReorderedMessages = one.ReorderedMessages + other.ReorderedMessages,
         BrokenSnapshots = one.BrokenSnapshots + other.BrokenSnapshots,
+        IndexedStarts = one.IndexedStarts + other.IndexedStarts,
         Damages = one.Damages + other.Damages,
         Repairs = one.Repairs + other.Repairs,
         Stops = one.Stops + other.Stops,
@@ -105,7 +109,7 @@ internal sealed record RunStatistics
         v3: {V3Writes:N0} writes acknowledged, {V3Reads:N0} ranges, {V3WatchedChanges:N0} changes watched, {LeasesExpired:N0} leases over
         v3 users: {AuthChanges:N0} changes, {UserRequestsAllowed:N0} requests allowed, {UserRequestsDenied:N0} denied
         {Leaders:N0} leaders, {Snapshots:N0} snapshots sent, {BrokenSnapshots:N0} of them broken off; {AppendsFromWal:N0} appends from the WAL; {LostMessages:N0} messages lost, {DuplicatedMessages:N0} repeated, {ReorderedMessages:N0} overtaken
-        {Damages:N0} places damaged, {Repairs:N0} repairs from peers, {Stops:N0} clusters stopped without a sound copy
+        {IndexedStarts:N0} starts from a saved index, {Damages:N0} places damaged, {Repairs:N0} repairs from peers, {Stops:N0} clusters stopped without a sound copy
         faults: {string.Join(", ", Faults.Select(pair => string.Create(CultureInfo.InvariantCulture, $"{pair.Key} {pair.Value:N0}")))}
         """);
 }

@@ -27,6 +27,7 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
         }
 
         content.Slice((int)offset, count).CopyTo(buffer);
+        fileSystem.OnRead?.Invoke(Path, offset, count);
         return count;
     }
 

@@ -35,6 +35,9 @@ public sealed class MemoryFileSystem : IFileSystem
     /// <summary>Called before each file read, on the reading thread.</summary>
     public Action? Reading { get; set; }
 
+    /// <summary>Gets the path, offset and length of each read that succeeds.</summary>
+    public Action<string, long, int>? OnRead { get; set; }
+
     /// <summary>The free space that it reports. No write is limited by it.</summary>
     public long ReportedFreeBytes { get; set; } = long.MaxValue;
 

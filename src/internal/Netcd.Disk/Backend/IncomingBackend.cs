@@ -58,7 +58,7 @@ public sealed class IncomingBackend : IDisposable
             visit(BackendSchema.MetaBucket, UsersMarker.Key, []);
         }
 
-        Store = new BackendStore(_file, buckets, visit);
+        Store = BackendStore.Open(_file, buckets, visit);
         return summary.Index
             ?? throw DataDirectoryException.BackendDamaged(_path, offset: null, "has no consistent index", "Check the leader's db.");
     }

@@ -15,6 +15,9 @@ internal static class Crc32C
     /// <summary>For each byte of a CRC and each of its values: what it becomes after a block of zeros.</summary>
     private static readonly uint[] BlockShifts = CreateBlockShifts();
 
+    /// <summary>For each bit of a length n: x^8n.</summary>
+    private static readonly uint[] Powers = CreatePowers();
+
     /// <summary>Returns the CRC of the data that <paramref name="crc"/> covers, followed by <paramref name="data"/>.</summary>
     public static uint Update(uint crc, ReadOnlySpan<byte> data)
     {
@@ -48,19 +51,25 @@ internal static class Crc32C
     /// <remarks>Appending n bytes multiplies a CRC by x^8n modulo the polynomial.</remarks>
     public static uint Combine(uint first, uint second, long secondBytes)
     {
-        var factor = One;
-        var power = One >> 8; // x^8
-        for (var bytes = secondBytes; bytes != 0; bytes >>= 1)
+        const int ZerosMax = 255; // Up to this many, appending zeros is faster than multiplying.
+        for (var bits = secondBytes & ~ZerosMax; bits != 0; bits &= bits - 1)
         {
-            if ((bytes & 1) != 0)
-            {
-                factor = Multiply(factor, power);
-            }
-
-            power = Multiply(power, power);
+            first = Multiply(first, Powers[BitOperations.TrailingZeroCount(bits)]);
         }
 
-        return Multiply(first, factor) ^ second;
+        return ~Update(~first, stackalloc byte[(int)(secondBytes & ZerosMax)]) ^ second;
+    }
+
+    private static uint[] CreatePowers()
+    {
+        var powers = new uint[64];
+        powers[0] = One >> 8; // x^8
+        for (var bit = 1; bit < powers.Length; bit++)
+        {
+            powers[bit] = Multiply(powers[bit - 1], powers[bit - 1]);
+        }
+
+        return powers;
     }
 
     private static uint Add(uint crc, ulong word) =>

@@ -18,7 +18,9 @@ public sealed class CompactionHash
             try
             {
                 // If no key is left, etcd releases disagree on whether the survivors of the previous compaction count.
-                return previous <= 0 || HasKeys(blocks, revision) ? MvccHasher.Hash(blocks, revision, previous, hasKeys: true) : null;
+                return previous <= 0 || HasKeys(blocks, revision)
+                    ? MvccHasher.Hash(blocks, revision, previous, hasKeys: true, checksums: null)
+                    : null;
             }
             finally
             {

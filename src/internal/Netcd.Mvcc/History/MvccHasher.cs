@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Values;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Mvcc.History;
@@ -22,7 +23,8 @@ internal struct MvccHasher
     /// <param name="revision">The last revision to include.</param>
     /// <param name="compacted">The compacted revision.</param>
     /// <param name="hasKeys">Whether any key exists at <paramref name="revision"/>.</param>
-    public static uint Hash(BlockList blocks, long revision, long compacted, bool hasKeys)
+    /// <param name="checksums">If set, the values in this file are not read: their checksums give the same hash.</param>
+    public static uint Hash(BlockList blocks, long revision, long compacted, bool hasKeys, IValueFile? checksums)
     {
         var hasher = new MvccHasher();
         foreach (var record in new RecordCursor(blocks, from: 0, revision))
@@ -30,17 +32,24 @@ internal struct MvccHasher
             // etcd omits the records that a compaction at this revision would remove, unless it would remove all of them.
             if (record.Main > compacted || (record.IsNewestAt(compacted) && (!hasKeys || record.IsNewestAt(revision))))
             {
-                hasher.Add(record);
+                hasher.Add(record, checksums);
             }
         }
 
         return ~hasher._crc;
     }
 
-    private void Add(KeyRecord record)
+    private void Add(KeyRecord record, IValueFile? checksums)
     {
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         Add(new RevisionKey(record.Main, record.Revision.Sub, record.IsTombstone).WriteTo(key));
+        var crc = ~_crc;
+        if (record.IsExternal && checksums?.TryExtendCrc(record.Revision, ref crc) == true)
+        {
+            _crc = ~crc;
+            return;
+        }
+
         if (_stored.Length < record.StoredBytes)
         {
             _stored = new byte[Math.Max(record.StoredBytes, 2 * _stored.Length)];

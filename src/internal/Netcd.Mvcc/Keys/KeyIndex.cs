@@ -15,6 +15,29 @@ internal sealed class KeyIndex(RecordLog log)
 
     public RecordLog Log => log;
 
+    /// <summary>Fills an empty index with the newest record of each key, in key order.</summary>
+    public void Load(ReadOnlySpan<long> newest)
+    {
+        var leaves = new List<KeyLeaf>();
+        for (var start = 0; start < newest.Length; start += KeyLeaf.Capacity)
+        {
+            var slots = newest[start..Math.Min(start + KeyLeaf.Capacity, newest.Length)];
+            var leaf = new KeyLeaf(start == 0 ? [] : log.At(slots[0]).Key.ToArray(), slots);
+            foreach (var address in slots)
+            {
+                var record = log.At(address);
+                leaf.AddLiveKeys(record.IsTombstone ? 0 : 1, record.Main);
+            }
+
+            leaves.Add(leaf);
+        }
+
+        if (leaves.Count > 0)
+        {
+            _branches = [.. leaves.Chunk(KeyBranch.Capacity).Select(static part => new KeyBranch(part))];
+        }
+    }
+
     public KeyPosition Find(ReadOnlySpan<byte> key)
     {
         var branch = KeyIndexNode.Find(_branches, key);

@@ -6,8 +6,7 @@ using Netcd.Wire.Buckets;
 namespace Netcd.Mvcc.Persistence;
 
 /// <summary>
-/// Builds a store from the buckets of a database in etcd's format, written by netcd or etcd. Leases must come before keys, and keys in
-/// bucket order.
+/// Builds a store from the buckets of a database in etcd's format, written by netcd or etcd. Keys must come in bucket order.
 /// </summary>
 /// <param name="keepsValues">Whether values stay in memory. If not, the store needs its file before it reads one.</param>
 public sealed class MvccLoader(bool keepsValues = true)
@@ -18,6 +17,7 @@ public sealed class MvccLoader(bool keepsValues = true)
 
     private readonly MvccState _data = new() { Log = { KeepsValues = keepsValues } };
     private Revision _last;
+    private int _records;
 
     /// <summary>Whether a key is the store's. It shares the <c>meta</c> bucket with others.</summary>
     public static bool Owns(string bucket, ReadOnlySpan<byte> key) => bucket == MvccBuckets.Meta
@@ -31,8 +31,7 @@ public sealed class MvccLoader(bool keepsValues = true)
         switch (bucket)
         {
             case MvccBuckets.Keys:
-                var change = ReadRevision(key);
-                AddChange(new Revision(change.Main, change.Sub), change.IsTombstone, value);
+                AddChange(ReadRevision(key), value, value.Length);
                 break;
             case MvccBuckets.Leases:
                 AddLease(value);
@@ -50,10 +49,33 @@ public sealed class MvccLoader(bool keepsValues = true)
         }
     }
 
+    /// <summary>Adds one entry of the bucket of the keys, which may lack its long value.</summary>
+    /// <inheritdoc cref="HeaderVisitor"/>
+    public void AddChange(RevisionKey key, ReadOnlySpan<byte> header, int storedBytes)
+    {
+        var revision = new Revision(key.Main, key.Sub);
+        var isNext = revision.Main == _last.Main ? revision.Sub > _last.Sub : revision.Main > _last.Main;
+        if (!isNext || revision.Sub is < 0 or > int.MaxValue)
+        {
+            throw new MvccFormatException($"revision {revision.Main}.{revision.Sub} is out of order after {_last.Main}.{_last.Sub}");
+        }
+
+        var fields = KeyValueFields.Read(header);
+        if (fields.Value.Length > KeyRecord.InlineValueBytesMax && fields.StoredBytes != storedBytes)
+        {
+            throw new MvccFormatException($"revision {revision.Main}.{revision.Sub} is not encoded as etcd does");
+        }
+
+        _data.Log.Append(previous: 0, revision, key.IsTombstone, fields, header.Length < storedBytes ? storedBytes : null);
+        _last = revision;
+        _records++;
+    }
+
     /// <summary>Returns the store with all added entries.</summary>
     public MvccStore Finish()
     {
         var compacted = _data.CompactedRevision;
+        _data.FinishLoad(_records);
         _data.Log.KeepsValues = true;
         _data.CurrentRevision = Math.Max(Math.Max(_last.Main, compacted), _data.CurrentRevision);
         if (compacted >= 0)
@@ -66,27 +88,6 @@ public sealed class MvccLoader(bool keepsValues = true)
 
     private static RevisionKey ReadRevision(ReadOnlySpan<byte> key) =>
         RevisionKey.Read(key) ?? throw new MvccFormatException($"{Convert.ToHexStringLower(key)} is not a revision key");
-
-    private void AddChange(Revision revision, bool isTombstone, ReadOnlySpan<byte> value)
-    {
-        var isNext = revision.Main == _last.Main ? revision.Sub > _last.Sub : revision.Main > _last.Main;
-        if (!isNext || revision.Sub is < 0 or > int.MaxValue)
-        {
-            throw new MvccFormatException($"revision {revision.Main}.{revision.Sub} is out of order after {_last.Main}.{_last.Sub}");
-        }
-
-        var fields = KeyValueFields.Read(value);
-        if (fields.Value.Length > KeyRecord.InlineValueBytesMax && fields.StoredBytes != value.Length)
-        {
-            throw new MvccFormatException($"revision {revision.Main}.{revision.Sub} is not encoded as etcd does");
-        }
-
-        var position = _data.Index.Find(fields.Key);
-        var oldLease = position.IsFound ? _data.Log.At(_data.Index[position]).Header.Lease : 0;
-        _data.Write(position, revision, isTombstone, fields);
-        _data.Leases.Move(fields.Key, oldLease, fields.Lease);
-        _last = revision;
-    }
 
     private void AddLease(ReadOnlySpan<byte> value)
     {

@@ -23,7 +23,7 @@ internal sealed class RecordBlock(int id, int words, long firstMain, ValueReader
     public long LastMain { get; private set; } = firstMain;
 
     /// <summary>What was stale before this block's first record was written. Meaningless for a block of moved records.</summary>
-    public StaleTotal StaleBefore { get; init; }
+    public StaleTotal StaleBefore { get; set; }
 
     /// <summary>The words of records that a compaction will eventually remove. Written by the driver thread.</summary>
     public int StaleWords { get; set; }

@@ -63,10 +63,11 @@ internal sealed class RecordLog
     /// <param name="revision">Must be higher than all earlier revisions.</param>
     /// <param name="isTombstone">Whether the record deletes the key.</param>
     /// <param name="fields">The fields to store.</param>
+    /// <param name="storedBytes">The length of the whole record, if the fields lack a long value that only the file has.</param>
     /// <returns>The record's address, which is never 0.</returns>
-    public long Append(long previous, Revision revision, bool isTombstone, in KeyValueFields fields)
+    public long Append(long previous, Revision revision, bool isTombstone, in KeyValueFields fields, int? storedBytes)
     {
-        var isExternal = fields.Value.Length > KeyRecord.InlineValueBytesMax;
+        var isExternal = storedBytes is not null || fields.Value.Length > KeyRecord.InlineValueBytesMax;
         var inline = isExternal ? fields with { Value = default } : fields;
         var inlineBytes = inline.StoredBytes;
         var words = KeyRecord.WordsFor(inlineBytes, isExternal);
@@ -81,13 +82,13 @@ internal sealed class RecordLog
         var start = _last.UsedWords;
         var record = _last.At(start);
         record.Write(previous, revision, isTombstone, inline, inlineBytes, isExternal);
-        if (isExternal && KeepsValues)
+        if (isExternal && KeepsValues && storedBytes is null)
         {
             record.SetValue(fields.StoredBytes, fields.AppendTo(Values.Recent, record.Inline, revision.Main));
         }
         else if (isExternal)
         {
-            record.SetValue(fields.StoredBytes, position: 0);
+            record.SetValue(storedBytes ?? fields.StoredBytes, position: 0);
             Values.Recent.Skip(revision.Main);
         }
 
@@ -147,8 +148,26 @@ internal sealed class RecordLog
         return stale.Records - before.Records;
     }
 
-    /// <summary>Notes that the record that was just appended creates or deletes its key.</summary>
-    public void AddLiveKeyChange(long address) => _last!.AddLiveKeyChange((int)address); // Set by Append.
+    /// <summary>Notes that a record creates or deletes its key. Call it in the order of revisions.</summary>
+    public void AddLiveKeyChange(long address) => _table.Find((int)(address >> 32))!.AddLiveKeyChange((int)address); // It was not moved.
+
+    /// <summary>Passes each record of a loaded log to a function that calls <see cref="Replace(long, long)"/>, as a write would.</summary>
+    public void Replay(Action<KeyRecord, long> link)
+    {
+        _stale = default;
+        for (var position = 0; position < _blocks.Count; position++)
+        {
+            var block = _blocks[position];
+            block.StaleBefore = _stale;
+            for (var start = 0; start < block.UsedWords;)
+            {
+                var record = block.At(start);
+                _stale = record.IsTombstone ? _stale.Add(record) : _stale;
+                link(record, AddressOf(block, start));
+                start += record.Words;
+            }
+        }
+    }
 
     /// <summary>Returns an upper bound on the number of keys that were created or deleted after a revision.</summary>
     public long CountLiveKeyChangesAtMost(long main)

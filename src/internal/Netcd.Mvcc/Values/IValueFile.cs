@@ -12,4 +12,7 @@ public interface IValueFile
     /// <param name="mayBlock">Whether to wait for the disk.</param>
     /// <returns>False if it would have to wait.</returns>
     bool TryRead(Revision revision, Span<byte> stored, bool mayBlock);
+
+    /// <summary>Extends a CRC-32C by a record, from the checksum that it was saved with. Returns false if it must be read.</summary>
+    bool TryExtendCrc(Revision revision, ref uint crc) => false;
 }

@@ -339,6 +339,14 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3861, Level = LogLevel.Warning, Message = "the scrub could not finish, and will run again: {Reason}")]
     public static partial void ScrubFailed(ILogger logger, string reason);
 
+    [LoggerMessage(EventId = 6600, Level = LogLevel.Information,
+        Message = "loaded {Count} revisions from the saved index {File}; their values are checked in the background")]
+    public static partial void LoadedIndex(ILogger logger, long count, string file);
+
+    [LoggerMessage(EventId = 6601, Level = LogLevel.Warning,
+        Message = "cannot update the saved index {File}: {Reason} Nothing is lost, but the next start may take longer")]
+    public static partial void IndexNotSaved(ILogger logger, string file, string reason);
+
     [LoggerMessage(EventId = 3869, Level = LogLevel.Warning,
         Message = "cannot delete the old *.damaged files, and will try again: {Reason}")]
     public static partial void DamagedFilesStay(ILogger logger, string reason);

@@ -26,6 +26,9 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>The memory for the newest v3 values.</summary>
     public long ValueCacheBytes { get; init; } = Math.Min(LimitBytes / 16, 128 * MiB);
 
+    /// <summary>The index is saved once more than this was written to <c>db</c>. A start reads the rest from there.</summary>
+    public long UnindexedBytesMax { get; init; } = 4 * MiB;
+
     /// <summary>Puts wait while more than this is not in <c>db</c>.</summary>
     public long UnsavedBytesMax => Math.Min(LimitBytes / 16, 64 * MiB);
 

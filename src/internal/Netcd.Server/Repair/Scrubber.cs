@@ -17,6 +17,9 @@ public sealed class Scrubber
     /// <summary>The first pass after a start, and one after a failure, waits for at least this part of the interval.</summary>
     private const int IntervalParts = 24;
 
+    /// <summary>The check of what a start has skipped waits for so many election timeouts, in which the member catches up.</summary>
+    private const int CheckDelayTimeouts = 10;
+
     /// <summary>With <see cref="JobBytesMax"/>, at most 10 MiB per second.</summary>
     private static readonly TimeSpan JobInterval = TimeSpan.FromMilliseconds(95);
 
@@ -52,10 +55,12 @@ public sealed class Scrubber
         _endedAt = time.GetTimestamp();
         _status = new ScrubStatus(IsRunning: false, ReadBytes: 0, directory.Markers.ReadScrubEnd());
 
-        // A start has just read everything. The ID keeps the members' first passes apart.
+        // Without the saved index, a start has just read everything. The ID keeps the members' first passes apart.
+        HasUncheckedData = directory.Index.LoadedRecords > 0;
         var part = options.ScrubInterval / IntervalParts;
         var left = options.ScrubInterval - (time.GetUtcNow() - _status.LastEnd);
-        Wait(left > part && left <= options.ScrubInterval ? left : part * (1 + (id.Value % 60 / 60.0)));
+        var due = left > part && left <= options.ScrubInterval ? left : part * (1 + (id.Value % 60 / 60.0));
+        Wait(HasUncheckedData ? CheckDelayTimeouts * options.ElectionTimeout : due);
     }
 
     public ScrubStatus Status
@@ -70,6 +75,13 @@ public sealed class Scrubber
     /// <summary>Whether the last pass has failed, or none has ended for two intervals and an hour of this process.</summary>
     public bool IsOverdue => Status.Failure is not null
         || _time.GetElapsedTime(Volatile.Read(ref _endedAt)) > (2 * _options.ScrubInterval) + TimeSpan.FromHours(1);
+
+    /// <summary>Whether the start has skipped parts of <c>db</c>, and no pass has ended since.</summary>
+    internal bool HasUncheckedData
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Asks for a pass. One that is running begins again, since it may be past what the caller suspects.</summary>
     public void Request()
@@ -166,6 +178,7 @@ public sealed class Scrubber
             return;
         }
 
+        HasUncheckedData = false;
         var now = _time.GetUtcNow();
         _directory.Markers.SetScrubEnd(now);
         Volatile.Write(ref _endedAt, _time.GetTimestamp());

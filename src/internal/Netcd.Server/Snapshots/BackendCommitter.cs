@@ -56,6 +56,9 @@ internal sealed class BackendCommitter
         state.Attach(_file, options.Memory, logger);
     }
 
+    /// <summary>The file that belongs to the present state.</summary>
+    public BackendStore File => _file;
+
     /// <summary>Completes when no commit runs.</summary>
     public Task Running => _running;
 

@@ -5,7 +5,7 @@ namespace Netcd.Server.Snapshots;
 
 /// <summary>Starts the snapshots and the commits to <c>db</c> that are due, and bounds the log in memory. Driver only.</summary>
 internal sealed class Housekeeping(
-    RaftNode node, AppliedState state, Snapshotter snapshots, BackendCommitter? backend, RaftLogRetention log)
+    RaftNode node, AppliedState state, Snapshotter snapshots, BackendCommitter? backend, IndexSaver index, RaftLogRetention log)
 {
     /// <summary>Whether so much is unsaved, or waits for a repaired <c>db</c>, that a follower should take no more entries.</summary>
     public bool IsBackendFarBehind => node.WaitsForRepair ? log.IsFull : backend is { IsFarBehind: true };
@@ -15,6 +15,9 @@ internal sealed class Housekeeping(
 
     /// <summary>Whether a snapshot or <c>db</c> is being written. Any thread.</summary>
     public bool IsSaving => !snapshots.Saving.IsCompleted || backend?.Running.IsCompleted == false;
+
+    /// <inheritdoc cref="IndexSaver.IsSaving"/>
+    public bool IsSavingIndex => index.IsSaving;
 
     /// <summary>Completes when nothing is being written.</summary>
     public Task Saving => backend is null ? snapshots.Saving : Task.WhenAll(snapshots.Saving, backend.Running);
@@ -31,6 +34,11 @@ internal sealed class Housekeeping(
         if (backend?.IsDue(isTick) == true)
         {
             _ = backend.CommitAsync(node.LastApplied, state.Freeze());
+        }
+
+        if (isTick && backend is not null)
+        {
+            index.Tick(backend.File);
         }
 
         log.LimitBytes();

@@ -6,6 +6,7 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.State;
 using Netcd.Store.V2.Persistence;
@@ -21,6 +22,11 @@ internal static class MemberRecovery
         var recovery = directory.Read(ClusterVersionEntry.SetsVersion3);
         var snapshot = recovery.Snapshot;
         var applied = Load(directory, recovery, keepsValues: directory.MeasureBackend() <= memory.ValueCacheBytes);
+        if (directory.Index.LoadedRecords > 0)
+        {
+            MemberLog.LoadedIndex(logger, directory.Index.LoadedRecords, directory.Index.Path);
+        }
+
         if (applied.V3Store.CurrentRevision > 1)
         {
             applied.Attach(directory.Backend, memory, logger);
@@ -45,7 +51,10 @@ internal static class MemberRecovery
     {
         try
         {
-            return AppliedState.Load(recovery.OpenSnapshotData?.Invoke(), directory.ReadV3Data, keepsValues);
+            return (keepsValues ? null : TryLoadIndexed(directory, recovery)) ?? AppliedState.Load(
+                recovery.OpenSnapshotData?.Invoke(),
+                (buckets, visit) => directory.ReadV3Data(buckets, visit, visitHeader: null),
+                keepsValues);
         }
         catch (V2StoreFormatException malformed)
         {
@@ -57,6 +66,25 @@ internal static class MemberRecovery
         {
             throw new MemberStartException(
                 $"the v3 keys in {directory.BackendPath} cannot be read: {malformed.Message} Restore the data directory from a backup.");
+        }
+    }
+
+    /// <summary>Returns null if the index may be to blame for a failure. Only <c>db</c> itself may refuse a start.</summary>
+    private static AppliedState? TryLoadIndexed(DataDirectory directory, RecoveredState recovery)
+    {
+        try
+        {
+            return AppliedState.LoadIndexed(recovery.OpenSnapshotData?.Invoke(), directory);
+        }
+        catch (Exception failure) when (failure is DataDirectoryException or MvccFormatException)
+        {
+            // Not in the filter, which runs before the count is set.
+            if (directory.Index.LoadedRecords == 0)
+            {
+                throw;
+            }
+
+            return null;
         }
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Netcd.Disk;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
@@ -13,6 +14,7 @@ namespace Netcd.Server.State;
 internal sealed class AppliedState
 {
     private readonly IBucketOwner[] _owners;
+    private readonly V3StoreBuckets _v3;
     private readonly CarriedBuckets _carried;
     private readonly ClusterBuckets _cluster;
 
@@ -24,10 +26,10 @@ internal sealed class AppliedState
 
     private AppliedState(V2Store keys, bool keepsValues)
     {
-        var v3 = new V3StoreBuckets(keepsValues);
-        _carried = new CarriedBuckets(v3.Store);
+        _v3 = new V3StoreBuckets(keepsValues);
+        _carried = new CarriedBuckets(_v3.Store);
         _cluster = new ClusterBuckets(new ClusterState(keys));
-        (V2Store, V3Store, _owners) = (keys, v3.Store, [v3, _cluster, _carried]);
+        (V2Store, V3Store, _owners) = (keys, _v3.Store, [_v3, _cluster, _carried]);
     }
 
     /// <summary>The members, the cluster version and the downgrade.</summary>
@@ -54,9 +56,15 @@ internal sealed class AppliedState
     public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, BucketReader? readBackend, bool keepsValues = true)
     {
         var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData), keepsValues);
-        state.ConsistentIndex = readBackend?.Invoke(state._owners.SelectMany(static owner => owner.Buckets).Distinct(), state.LoadKey) ?? 0;
-        Array.ForEach(state._owners, static owner => owner.FinishLoad());
-        state.Cluster.Load(state._cluster.Loaded with { Index = state.ConsistentIndex });
+        state.LoadBuckets(readBackend);
+        return state;
+    }
+
+    /// <summary>Loads the state at a restart, and reads from <c>db</c> only the keys that the saved index lacks.</summary>
+    public static AppliedState LoadIndexed(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, DataDirectory directory)
+    {
+        var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData), keepsValues: false);
+        state.LoadBuckets((buckets, visit) => directory.ReadV3Data(buckets, visit, state._v3.LoadHeader));
         return state;
     }
 
@@ -85,6 +93,13 @@ internal sealed class AppliedState
         }
 
         ConsistentIndex = loaded.ConsistentIndex;
+    }
+
+    private void LoadBuckets(BucketReader? readBackend)
+    {
+        ConsistentIndex = readBackend?.Invoke(_owners.SelectMany(static owner => owner.Buckets).Distinct(), LoadKey) ?? 0;
+        Array.ForEach(_owners, static owner => owner.FinishLoad());
+        Cluster.Load(_cluster.Loaded with { Index = ConsistentIndex });
     }
 
     private void LoadKey(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)

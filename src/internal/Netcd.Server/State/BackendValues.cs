@@ -21,6 +21,8 @@ internal sealed class BackendValues(BackendStore file, ILogger logger) : IValueF
         _ => throw new ValueUnavailableException(revision.Main),
     };
 
+    public bool TryExtendCrc(Revision revision, ref uint crc) => file.TryExtendCrc(new RevisionId(revision.Main, revision.Sub), ref crc);
+
     private ValueRead Read(Revision revision, Span<byte> stored, bool mayBlock)
     {
         try

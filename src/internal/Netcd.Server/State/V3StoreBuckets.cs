@@ -2,6 +2,7 @@ using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Server.State;
 
@@ -32,6 +33,10 @@ internal sealed class V3StoreBuckets(bool keepsValues) : IBucketOwner
         (_loader ??= new MvccLoader(keepsValues)).Add(bucket, key, value);
         return true;
     }
+
+    /// <inheritdoc cref="HeaderVisitor"/>
+    public void LoadHeader(RevisionKey key, ReadOnlySpan<byte> header, int storedBytes) =>
+        (_loader ??= new MvccLoader(keepsValues)).AddChange(key, header, storedBytes);
 
     public void FinishLoad()
     {

@@ -34,7 +34,8 @@ internal sealed class ModelBackend : IDisposable
 
     public long StepBytesMax { get; set; } = long.MaxValue;
 
-    public static BackendStore Open(MemoryFileSystem disk) => new(disk.Open(Path, FileOpenMode.Edit), [], static (_, _, _) => { });
+    public static BackendStore Open(MemoryFileSystem disk) =>
+        BackendStore.Open(disk.Open(Path, FileOpenMode.Edit), [], static (_, _, _) => { });
 
     public void Append(int revisions, Func<Random, int> valueBytes)
     {

@@ -18,6 +18,9 @@ internal sealed class BoltTreeWalker(BoltReader reader, PairVisitor visit)
     /// <summary>Called for each verified node, before its pairs or children.</summary>
     public Action<NodeReader>? OnNode { get; init; }
 
+    /// <summary>Called before each node is read. If it returns true, the walk goes on after that node's subtree.</summary>
+    public Func<BoltSubtree, bool>? Skips { get; init; }
+
     /// <summary>If set, it gets each damaged node, and the walk goes on after that node's subtree.</summary>
     public Action<BoltSubtree, Damage>? OnDamage { get; init; }
 
@@ -47,6 +50,11 @@ internal sealed class BoltTreeWalker(BoltReader reader, PairVisitor visit)
         if (--_nodesLeft < 0 || depth > BoltReader.DepthMax) // A cycle must not overflow the stack.
         {
             throw reader.Malformed(tree.Root.Offset, $"the page at byte {tree.Root.Offset} is in its tree twice");
+        }
+
+        if (Skips?.Invoke(tree) == true)
+        {
+            return true;
         }
 
         try

@@ -1,4 +1,5 @@
 using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Indexing;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Wire.Buckets;
@@ -6,9 +7,12 @@ using Netcd.Wire.Buckets;
 namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>Reads a whole <c>db</c> of any program once: verifies it, and finds its used pages and the place of each revision.</summary>
+/// <remarks>It skips the nodes that a saved index has.</remarks>
 internal sealed class BackendScan
 {
     private readonly BoltReader _reader;
+    private readonly IndexReader? _index;
+    private readonly long _fileBytes;
     private readonly List<LeafGroup> _groups = [];
     private readonly List<StoredLeaf> _leaves = [];
     private (BoltPointer Pointer, int Pages, int Count)? _branch; // The last one, which those leaves follow.
@@ -17,10 +21,13 @@ internal sealed class BackendScan
     /// <param name="file">The file.</param>
     /// <param name="buckets">The buckets to pass on, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
+    /// <param name="index">The saved index; null to read every value.</param>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
-    public BackendScan(IFile file, IEnumerable<string> buckets, BucketVisitor visit)
+    public BackendScan(IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexReader? index)
     {
         _reader = new BoltReader(file);
+        _index = index;
+        _fileBytes = file.Length;
         var root = new NodeReader(_reader);
         root.Read(_reader.Root);
         if (root.HasChecksum) // In a file that netcd wrote whole, either all nodes have one or none.
@@ -66,7 +73,7 @@ internal sealed class BackendScan
 
         if (name == BackendSchema.KeyBucket)
         {
-            new BoltTreeWalker(_reader, visit) { OnNode = AddKeyNode }.Read(root);
+            new BoltTreeWalker(_reader, visit) { OnNode = AddKeyNode, Skips = TryLoadFromIndex }.Read(root);
         }
         else
         {
@@ -75,11 +82,54 @@ internal sealed class BackendScan
     }
 
     private void Walk(NodePlace root, PairVisitor visit) =>
-        new BoltTreeWalker(_reader, visit) { OnNode = node => OtherPages.Add((Mark(node), node.Pages)) }.Read(root);
+        new BoltTreeWalker(_reader, visit) { OnNode = node => OtherPages.Add((Mark(node.Offset, node.Pages), node.Pages)) }.Read(root);
+
+    /// <summary>Takes a branch with its leaves, or one leaf, from the index. The nodes of an etcd have no sums, and are all read.</summary>
+    private bool TryLoadFromIndex(BoltSubtree tree)
+    {
+        if (_index is null || tree.Root.Sum is not { } sum)
+        {
+            return false;
+        }
+
+        var pointer = new BoltPointer((ulong)(tree.Root.Offset / _reader.PageBytes), sum);
+        var first = RevisionId.Read(tree.FirstKey, out _);
+        if (_index.FindBranch(pointer, first) is { } group && group.Leaves.TrueForAll(IsInFile))
+        {
+            EndGroup();
+            Mark(tree.Root.Offset, pages: 1);
+            _branch = (pointer, 1, group.Leaves.Count);
+            for (var leaf = 0; leaf < group.Leaves.Count; leaf++)
+            {
+                Add(group, leaf);
+            }
+
+            return true;
+        }
+
+        if (first is not null && _index.FindLeaf(tree.Root, first.Value) is var (entry, position) && IsInFile(entry.Leaves[position]))
+        {
+            Add(entry, position);
+            return true;
+        }
+
+        return false;
+
+        bool IsInFile(StoredLeaf leaf) => leaf.Offset + leaf.Bytes <= _fileBytes;
+
+        void Add(IndexEntry source, int at)
+        {
+            var leaf = source.Leaves[at];
+            Mark(leaf.Offset, leaf.Pages);
+            _leaves.Add(leaf);
+            _last = leaf.Last;
+            _index.Load(source, at);
+        }
+    }
 
     private void AddKeyNode(NodeReader node)
     {
-        var page = Mark(node);
+        var page = Mark(node.Offset, node.Pages);
         if (node.Count == 0)
         {
             OtherPages.Add((page, node.Pages));
@@ -136,11 +186,9 @@ internal sealed class BackendScan
     }
 
     /// <returns>The node's first page.</returns>
-    private long Mark(NodeReader node)
+    private long Mark(long offset, int pages)
     {
-        var page = node.Offset / _reader.PageBytes;
-        return Allocator.TryMark(page, node.Pages)
-            ? page
-            : throw _reader.Malformed(node.Offset, $"the page at byte {node.Offset} overlaps another");
+        var page = offset / _reader.PageBytes;
+        return Allocator.TryMark(page, pages) ? page : throw _reader.Malformed(offset, $"the page at byte {offset} overlaps another");
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Indexing;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
@@ -40,10 +41,10 @@ public sealed class BackendStore : IDisposable
     private long _progress;
 
     /// <summary>Reads a file of netcd or etcd, and changes nothing before the first commit.</summary>
-    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor)"/>
-    internal BackendStore(IFile file, IEnumerable<string> buckets, BucketVisitor visit)
+    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexReader)"/>
+    internal BackendStore(IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexReader? index)
     {
-        var scan = new BackendScan(file, buckets, visit);
+        var scan = new BackendScan(file, buckets, visit, index);
         var keys = scan.Keys;
         _file = file;
         _allocator = scan.Allocator;
@@ -54,9 +55,8 @@ public sealed class BackendStore : IDisposable
     }
 
     /// <summary>Opens a file outside a data directory, and owns it from then on.</summary>
-    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor)"/>
-    public static BackendStore Open(
-        IFile file, IEnumerable<string> buckets, BucketVisitor visit) => new(file, buckets, visit);
+    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexReader)"/>
+    public static BackendStore Open(IFile file, IEnumerable<string> buckets, BucketVisitor visit) => new(file, buckets, visit, index: null);
 
     /// <summary>The last entry that the file includes.</summary>
     public ulong Index => _current.Index;
@@ -85,6 +85,9 @@ public sealed class BackendStore : IDisposable
     /// <summary>By how much new revisions have grown the used pages since the file was opened.</summary>
     public long AppendedBytes => _current.AppendedBytes;
 
+    /// <summary>The size of the nodes that commits have written since the file was opened.</summary>
+    public long WrittenBytes => _current.WrittenBytes;
+
     /// <summary>The free space that shrinking leaves in the file, because writes will fill it soon. Any thread.</summary>
     public long SpareBytes
     {
@@ -106,6 +109,8 @@ public sealed class BackendStore : IDisposable
 
     /// <summary>The newest main revision that was committed.</summary>
     internal long LastMain => _current.LastMain;
+
+    internal KeyTree Keys => _current.Keys;
 
     internal bool HasKeys => _current.Keys.Groups.Length > 0;
 
@@ -163,6 +168,14 @@ public sealed class BackendStore : IDisposable
         }
 
         return ValueRead.Gone;
+    }
+
+    /// <summary>Extends a CRC-32C by the value of a revision, without reading it. Returns false if the file lacks it. Any thread.</summary>
+    public bool TryExtendCrc(RevisionId id, ref uint crc)
+    {
+        var isFound = _current.Keys.TryFind(id, ref ReadAhead.OfThisThread.Position, out var stored, out _);
+        crc = isFound ? Crc32C.Combine(crc, stored.Crc, stored.Bytes) : crc;
+        return isFound;
     }
 
     /// <summary>Repairs a damaged leaf of the keys in place. Durable on return. Any thread.</summary>
@@ -280,6 +293,7 @@ public sealed class BackendStore : IDisposable
             UsedPages = _allocator.UsedPages,
             FileBytes = Math.Max(last.FileBytes, batch.EndOffset),
             AppendedBytes = last.AppendedBytes + appendedBytes,
+            WrittenBytes = last.WrittenBytes + batch.WrittenBytes,
         };
         var isStuck = pageLimit < long.MaxValue && commit.Compaction is null && next.TidyFrom == default && !next.HasMoved;
         var stuckPages = isStuck ? Math.Max(next.FreePages - sparePages, 0) : Math.Min(next.StuckPages, next.FreePages);
@@ -390,6 +404,8 @@ public sealed class BackendStore : IDisposable
         public long StuckPages { get; init; }
 
         public long AppendedBytes { get; init; }
+
+        public long WrittenBytes { get; init; }
 
         public long Bytes => (long)Meta.Pages * Meta.PageBytes;
 

@@ -52,7 +52,7 @@ public sealed class KeyHashes
         var startedAt = _time.GetTimestamp();
         try
         {
-            var hash = _store.Hash(revision, out var error);
+            var hash = _store.HashChecksums(revision, out var error); // A peer that starts waits for it.
             if (hash is not null)
             {
                 _counts.Times.RecordKeyHash(_time.GetElapsedTime(startedAt));

@@ -1,0 +1,76 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk.Backend.Indexing;
+using Netcd.Disk.Backend.InPlace;
+using Netcd.Mvcc;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+using Netcd.Server.Storage;
+
+namespace Netcd.Server.Snapshots;
+
+/// <summary>Keeps the saved index close behind <c>db</c>, in paced steps (decision 77). Driver thread only.</summary>
+internal sealed class IndexSaver(
+    SavedIndex index, MvccStore store, BackgroundPacer pacer, MemberOptions options, TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
+
+    private BackendStore? _file;
+    private Task _job = Task.CompletedTask;
+    private long _savedBytes; // The file's WrittenBytes as of the last step.
+    private bool _hasMore; // The job sets this and the next, and the driver reads them only after it.
+    private long? _failedAt;
+
+    /// <summary>Whether a step runs. Any thread.</summary>
+    public bool IsSaving => !_job.IsCompleted;
+
+    public void Tick(BackendStore file)
+    {
+        if (!_job.IsCompleted || (_failedAt is { } at && time.GetElapsedTime(at) < RetryInterval))
+        {
+            return;
+        }
+
+        _job.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
+        if (file != _file)
+        {
+            _file = file;
+            _savedBytes = -file.UsedBytes;
+        }
+
+        if (file.Bytes <= options.Memory.ValueCacheBytes / 2) // A start reads a file whole if its values fit in memory.
+        {
+            _file = null;
+            _job = index.Exists ? RunAsync(Delete) : _job;
+        }
+        else if (_hasMore || file.WrittenBytes - _savedBytes > options.Memory.UnindexedBytesMax)
+        {
+            _savedBytes = file.WrittenBytes;
+            _job = RunAsync(index.PrepareStep(file, store.FreezeHeaders(), pacer.BeginStep()));
+        }
+    }
+
+    private bool Delete()
+    {
+        index.Delete();
+        return false;
+    }
+
+    private Task RunAsync(Func<bool> step) => options.Threads.Run(() =>
+    {
+        try
+        {
+            _hasMore = step();
+            _failedAt = null;
+        }
+        catch (IOException failure)
+        {
+            if (_failedAt is null)
+            {
+                MemberLog.IndexNotSaved(logger, index.Path, failure.Message);
+            }
+
+            _hasMore = true;
+            _failedAt = time.GetTimestamp();
+        }
+    });
+}

@@ -362,6 +362,9 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Returns the length of the backend; 0 if there is none.</summary>
     public long MeasureBackend() => _backend.Measure();
 
+    /// <inheritdoc cref="IFileSystem.MeasurePageCache"/>
+    public long? MeasurePageCache() => _fileSystem.MeasurePageCache();
+
     /// <summary>Reads the v3 data from the backend. Call it after <see cref="Read"/>.</summary>
     /// <param name="buckets">The buckets to read, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>

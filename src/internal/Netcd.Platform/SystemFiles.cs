@@ -53,6 +53,9 @@ public abstract class SystemFiles
     /// <summary>Fills a buffer from the page cache. Returns false if that would block or fail, or if the system cannot tell.</summary>
     public virtual bool TryReadCached(SafeFileHandle file, long offset, Span<byte> buffer) => false;
 
+    /// <summary>Returns how much of this process's files the system can cache; null if it does not tell.</summary>
+    public virtual long? MeasurePageCache() => null;
+
     /// <summary>Makes reads go to the device. They must then be aligned to 4 KiB. Does nothing where the system cannot do that.</summary>
     public virtual void BypassCache(SafeFileHandle file)
     {

@@ -8,6 +8,7 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
+using Netcd.Server.Storage;
 using Netcd.Server.V2;
 
 namespace Netcd.Server;
@@ -39,7 +40,8 @@ internal sealed class DriverComponents
         };
         Snapshots.StartFrom(start.State.Snapshot);
         var savedIndex = new IndexSaver(directory.Index, state.V3Store, shared.Pacer, options, shared.Time, logger);
-        Housekeeping = new Housekeeping(node, state, Snapshots, backend, savedIndex, log);
+        var warmer = new CacheWarmer(directory, shared.Pacer, options.Threads, shared.Time, logger);
+        Housekeeping = new Housekeeping(node, state, Snapshots, backend, savedIndex, warmer, log);
         var installer = new SnapshotInstaller(
             directory, state, membership, _roster, _membershipLog, options.Threads.CompletionOptions, logger);
         Installer = installer;

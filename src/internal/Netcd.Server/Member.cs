@@ -465,8 +465,8 @@ public sealed class Member : IAsyncDisposable
     /// <inheritdoc cref="ClusterStatus.IsStateDamaged"/>
     internal bool IsStateDamaged => !Repair.Started.IsCompleted || Damage.List().Any(static place => place.Part == DamagedPart.Backend);
 
-    /// <summary>Whether a snapshot, <c>db</c> or its index is being written now.</summary>
-    internal bool IsSavingSnapshot => _housekeeping.IsSaving || _housekeeping.IsSavingIndex;
+    /// <summary>Whether a snapshot, <c>db</c> or a cache of it is being written now.</summary>
+    internal bool IsSavingSnapshot => _housekeeping.IsSaving || _housekeeping.IsCaching;
 
     /// <summary>Completes when the driver has reached everything now in its inbox and the WAL is synced, or has stopped.</summary>
     internal async Task DrainInboxAsync()

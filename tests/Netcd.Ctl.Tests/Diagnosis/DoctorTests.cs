@@ -333,6 +333,9 @@ public sealed class DoctorTests
             + "2e+09",
         "The disk of member one has 1000 MB left, beside 9000 MB of its data")]
     [InlineData("netcd_disk_damaged 1\nnetcd_repair_in_progress 1", "Member one is repairing damaged files")]
+    [InlineData(
+        "etcd_mvcc_db_total_size_in_use_in_bytes 2e+09\nnetcd_page_cache_limit_in_bytes 3e+08",
+        "The page cache of member one has room for 300 MB of the 2000 MB in its db")]
     [InlineData("netcd_repairs_last_day 1", "Member one has repaired damaged files")]
     [InlineData("netcd_server_slow_disk 1", "Member one has handed the leadership over")]
     [InlineData("netcd_client_limits_file_valid 1\nnetcd_client_limits_idle_rules 2", "has lines that probably limit nobody")]

@@ -31,6 +31,9 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
         return count;
     }
 
+    public bool TryReadCached(long offset, Span<byte> buffer) =>
+        fileSystem.IsCached?.Invoke(Path, offset, buffer.Length) != false && Read(offset, buffer) == buffer.Length;
+
     public void Write(long offset, ReadOnlySpan<byte> data)
     {
         if (fileSystem.HasNoRoomFor?.Invoke(Path) == true)

@@ -38,6 +38,11 @@ public sealed class MemoryFileSystem : IFileSystem
     /// <summary>Gets the path, offset and length of each read that succeeds.</summary>
     public Action<string, long, int>? OnRead { get; set; }
 
+    /// <summary>Decides by path, offset and length whether a read needs no wait for the disk. By default none does.</summary>
+    public Func<string, long, int, bool>? IsCached { get; set; }
+
+    public long? PageCacheBytes { get; set; }
+
     /// <summary>The free space that it reports. No write is limited by it.</summary>
     public long ReportedFreeBytes { get; set; } = long.MaxValue;
 
@@ -186,6 +191,8 @@ public sealed class MemoryFileSystem : IFileSystem
     public bool FileExists(string path) => Exists(path, isDirectory: false);
 
     public long FreeBytes(string directory) => ReportedFreeBytes;
+
+    public long? MeasurePageCache() => PageCacheBytes;
 
     public bool DirectoryExists(string path) => Exists(path, isDirectory: true);
 

@@ -130,6 +130,14 @@ internal static class MemberDiagnosis
                 Alert.NetcdV2MemoryAlmostUsed);
         }
 
+        if (probe.Metrics is { BackendBytes: { } stored, PageCacheBytes: { } cache } && stored > cache)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"The page cache of member {NameOf(member)} has room for {cache / 1e6:0} MB of the {stored / 1e6:0} MB in its db",
+                "A list then costs a disk operation for each key, and Kubernetes allows it 30 s. Give the members more memory.");
+        }
+
         if (probe.Metrics.HasValidLimits is not null)
         {
             yield return LimitsFinding(NameOf(member), probe.Metrics);

@@ -66,6 +66,12 @@ internal sealed record MemberHealthMetrics
     /// <summary>The share of its memory limit that the index of the v3 keys needs; netcd only.</summary>
     public double? IndexMemoryShare { get; private init; }
 
+    /// <summary>The size of the used pages of its <c>db</c>.</summary>
+    public double? BackendBytes { get; private init; }
+
+    /// <summary>The memory in which its files can be cached; netcd on Linux only.</summary>
+    public double? PageCacheBytes { get; private init; }
+
     public double? V3Keys { get; private init; }
 
     public double? Revision { get; private init; }
@@ -157,6 +163,8 @@ internal sealed record MemberHealthMetrics
             V3Bytes = Number("netcd_mvcc_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes"),
             IndexMemoryShare = Number("netcd_mvcc_index_memory_in_bytes") / Number("netcd_mvcc_index_memory_limit_in_bytes"),
             QuotaBytes = Number("etcd_server_quota_backend_bytes"),
+            BackendBytes = Number("etcd_mvcc_db_total_size_in_use_in_bytes"),
+            PageCacheBytes = Number("netcd_page_cache_limit_in_bytes"),
             V3Keys = Number("etcd_debugging_mvcc_keys_total"),
             Revision = Number("etcd_debugging_mvcc_current_revision"),
             CompactedRevision = Number("etcd_debugging_mvcc_compact_revision"),

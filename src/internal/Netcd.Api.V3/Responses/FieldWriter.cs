@@ -51,6 +51,13 @@ internal ref struct FieldWriter(Span<byte> buffer)
         return record.TryCopyTo(Reserve(length), mayBlock);
     }
 
+    /// <summary>Like <see cref="TryWriteRecord"/>, for a key of a long list.</summary>
+    public bool TryWriteListedRecord(int field, KeyRecord record, bool mayBlock)
+    {
+        BeginMessage(field, record.StoredBytes);
+        return record.TryCopyForList(Reserve(record.StoredBytes), mayBlock);
+    }
+
     /// <summary>Copies encoded fields.</summary>
     public void Raw(scoped ReadOnlySpan<byte> fields) => fields.CopyTo(Reserve(fields.Length));
 

@@ -11,6 +11,9 @@ namespace Netcd.Api.V3.Responses;
 /// </remarks>
 internal sealed class KeyResponse : V3Response
 {
+    /// <summary>A range with this many keys may be a page of a list, for which the member reads <c>db</c> in order.</summary>
+    private const int ListKeysMin = 16;
+
     private byte[] _framing = new byte[64];
     private int _framingBytes; // The number of unsent bytes, at the end of the array.
     private KeyRun? _run; // The first run that is not sent completely.
@@ -68,7 +71,9 @@ internal sealed class KeyResponse : V3Response
             writer.Raw(key.Inline[..start]);
             writer.Raw(key.Inline[(start + omitted)..]);
         }
-        else if (!writer.TryWriteRecord(run.Field, key, mayBlock))
+        else if (run.Keys.Count >= ListKeysMin
+            ? !writer.TryWriteListedRecord(run.Field, key, mayBlock)
+            : !writer.TryWriteRecord(run.Field, key, mayBlock))
         {
             return false;
         }

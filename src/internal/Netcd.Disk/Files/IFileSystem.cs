@@ -49,6 +49,9 @@ public interface IFileSystem
     /// <summary>Returns the space that this user can still fill on a directory's disk.</summary>
     long FreeBytes(string directory) => long.MaxValue;
 
+    /// <summary>Returns how much of this process's files the system can cache; null if it does not tell.</summary>
+    long? MeasurePageCache() => null;
+
     /// <summary>Makes the directory's entries durable (fsync).</summary>
     void SyncDirectory(string path);
 }

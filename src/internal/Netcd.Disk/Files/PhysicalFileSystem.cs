@@ -65,6 +65,8 @@ public sealed class PhysicalFileSystem : IFileSystem
 
     public long FreeBytes(string directory) => SystemErrors.Guard(directory, "measure", () => Files.FreeBytes(directory));
 
+    public long? MeasurePageCache() => Files.MeasurePageCache();
+
     public void SyncDirectory(string path) => SystemErrors.Guard(path, "sync", Files.SyncDirectory);
 
     /// <summary>Returns null if the path does not exist. File.Exists would also return false when the lookup fails.</summary>

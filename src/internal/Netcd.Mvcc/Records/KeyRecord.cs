@@ -83,6 +83,19 @@ public readonly struct KeyRecord
     public bool TryCopyTo(Span<byte> stored, bool mayBlock) =>
         IsExternal ? _values.TryRead(Revision, (uint)ValueWord, stored, mayBlock) : Inline.TryCopyTo(stored);
 
+    /// <summary>Like <see cref="TryCopyTo"/>, for a key of a long list. The file learns if it has to wait.</summary>
+    public bool TryCopyForList(Span<byte> stored, bool mayBlock)
+    {
+        var isCopied = TryCopyTo(stored, mayBlock: false);
+        if (isCopied || !mayBlock)
+        {
+            return isCopied;
+        }
+
+        _values.File?.CountListMiss();
+        return TryCopyTo(stored, mayBlock: true);
+    }
+
     /// <summary>Returns the encoded <c>mvccpb.KeyValue</c>. May wait for the disk.</summary>
     public ReadOnlySpan<byte> ReadStored()
     {

@@ -15,4 +15,9 @@ public interface IValueFile
 
     /// <summary>Extends a CRC-32C by a record, from the checksum that it was saved with. Returns false if it must be read.</summary>
     bool TryExtendCrc(Revision revision, ref uint crc) => false;
+
+    /// <summary>Notes that a long list must wait for the disk, and so may do that again for each of its values.</summary>
+    void CountListMiss()
+    {
+    }
 }

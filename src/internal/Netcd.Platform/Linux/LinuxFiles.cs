@@ -69,6 +69,8 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
         }
     }
 
+    public override long? MeasurePageCache() => PageCacheRoom.OfThisProcess.Measure();
+
     public override void Sync(SafeFileHandle file) =>
         SystemCallException.ThrowIfFailed(UnixCalls.Retry(file, static file => LinuxCalls.FDataSync(file)));
 

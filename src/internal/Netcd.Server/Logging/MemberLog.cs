@@ -347,6 +347,15 @@ internal static partial class MemberLog
         Message = "cannot update the saved index {File}: {Reason} Nothing is lost, but the next start may take longer")]
     public static partial void IndexNotSaved(ILogger logger, string file, string reason);
 
+    [LoggerMessage(EventId = 6602, Level = LogLevel.Information,
+        Message = "lists wait for the disk; reading {Size} MiB of db in order into the page cache")]
+    public static partial void WarmsCache(ILogger logger, long size);
+
+    [LoggerMessage(EventId = 6603, Level = LogLevel.Warning,
+        Message = "a list costs a disk operation for each key: db uses {Size} MiB, and the page cache has room for {Room} MiB. "
+            + "Give this member more memory")]
+    public static partial void CacheTooSmall(ILogger logger, long size, long room);
+
     [LoggerMessage(EventId = 3869, Level = LogLevel.Warning,
         Message = "cannot delete the old *.damaged files, and will try again: {Reason}")]
     public static partial void DamagedFilesStay(ILogger logger, string reason);

@@ -37,6 +37,10 @@ internal static class SpaceInstruments
             "netcd_mvcc_index_memory_limit_in_bytes",
             "Memory of the index at which NOSPACE is raised.",
             () => member.V3.IsServed ? member.V3.Quota.MemoryBytesMax : null);
+        AddGauge(
+            "netcd_page_cache_limit_in_bytes",
+            "Memory in which the system can cache this member's files.",
+            () => member.V3.IsServed ? SystemFiles.Current.MeasurePageCache() : null);
 
         void AddGauge(string name, string help, Func<long?> read) => meter.CreateObservableGauge(
             name, () => read() is { } bytes ? [new(bytes)] : Array.Empty<Measurement<long>>(), unit: "By", help);

@@ -1,11 +1,13 @@
 using Netcd.Raft;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Snapshots;
 
 /// <summary>Starts the snapshots and the commits to <c>db</c> that are due, and bounds the log in memory. Driver only.</summary>
 internal sealed class Housekeeping(
-    RaftNode node, AppliedState state, Snapshotter snapshots, BackendCommitter? backend, IndexSaver index, RaftLogRetention log)
+    RaftNode node, AppliedState state, Snapshotter snapshots, BackendCommitter? backend, IndexSaver index, CacheWarmer warmer,
+    RaftLogRetention log)
 {
     /// <summary>Whether so much is unsaved, or waits for a repaired <c>db</c>, that a follower should take no more entries.</summary>
     public bool IsBackendFarBehind => node.WaitsForRepair ? log.IsFull : backend is { IsFarBehind: true };
@@ -16,8 +18,8 @@ internal sealed class Housekeeping(
     /// <summary>Whether a snapshot or <c>db</c> is being written. Any thread.</summary>
     public bool IsSaving => !snapshots.Saving.IsCompleted || backend?.Running.IsCompleted == false;
 
-    /// <inheritdoc cref="IndexSaver.IsSaving"/>
-    public bool IsSavingIndex => index.IsSaving;
+    /// <summary>Whether the saved index or the page cache is being filled. A stop waits for neither. Any thread.</summary>
+    public bool IsCaching => index.IsSaving || warmer.IsReading;
 
     /// <summary>Completes when nothing is being written.</summary>
     public Task Saving => backend is null ? snapshots.Saving : Task.WhenAll(snapshots.Saving, backend.Running);
@@ -39,6 +41,7 @@ internal sealed class Housekeeping(
         if (isTick && backend is not null)
         {
             index.Tick(backend.File);
+            warmer.Tick(backend.File);
         }
 
         log.LimitBytes();

@@ -23,6 +23,8 @@ internal sealed class BackendValues(BackendStore file, ILogger logger) : IValueF
 
     public bool TryExtendCrc(Revision revision, ref uint crc) => file.TryExtendCrc(new RevisionId(revision.Main, revision.Sub), ref crc);
 
+    public void CountListMiss() => file.CountListMiss();
+
     private ValueRead Read(Revision revision, Span<byte> stored, bool mayBlock)
     {
         try

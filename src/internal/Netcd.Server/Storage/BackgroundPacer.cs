@@ -90,6 +90,22 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
         };
     }
 
+    /// <summary>Does some work on this thread, and blocks between its steps.</summary>
+    /// <param name="work">Yields the bytes of each part that it has done.</param>
+    public void Run(IEnumerable<long> work)
+    {
+        var stepTick = 0L;
+        var leftBytes = WaitForStep(ref stepTick);
+        foreach (var bytes in work)
+        {
+            leftBytes -= bytes;
+            if (leftBytes <= 0)
+            {
+                leftBytes += WaitForStep(ref stepTick);
+            }
+        }
+    }
+
     /// <summary>Driver thread, before the jobs that take steps.</summary>
     public void Tick()
     {

@@ -39,6 +39,7 @@ public sealed class BackendStore : IDisposable
     private List<(long First, int Pages)> _otherPages;
     private bool _isMetaDurable;
     private long _progress;
+    private long _listMisses;
 
     /// <summary>Reads a file of netcd or etcd, and changes nothing before the first commit.</summary>
     /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexReader)"/>
@@ -75,6 +76,9 @@ public sealed class BackendStore : IDisposable
 
     /// <summary>Rises for as long as the disk responds to a commit.</summary>
     public long Progress => Volatile.Read(ref _progress);
+
+    /// <summary>The values that lists have not found in the page cache.</summary>
+    public long ListMisses => Volatile.Read(ref _listMisses);
 
     /// <summary>The memory that it uses to find the values.</summary>
     public long MemoryBytes => _current.Keys.MemoryBytes;
@@ -169,6 +173,13 @@ public sealed class BackendStore : IDisposable
 
         return ValueRead.Gone;
     }
+
+    public void CountListMiss() => Interlocked.Increment(ref _listMisses);
+
+    public void ForgetListMisses() => Volatile.Write(ref _listMisses, 0);
+
+    /// <inheritdoc cref="OrderedRead.Run"/>
+    public IEnumerable<long> ReadInOrder() => OrderedRead.Run(_file, _current.Keys);
 
     /// <summary>Extends a CRC-32C by the value of a revision, without reading it. Returns false if the file lacks it. Any thread.</summary>
     public bool TryExtendCrc(RevisionId id, ref uint crc)

@@ -39,7 +39,7 @@ internal sealed class Simulation : ISimulatedCluster
     private readonly SimulationOptions _options;
     private readonly ClusterParameters _parameters;
     private readonly SimulationRandom _hostRandom;
-    private readonly IndexDamage? _indexDamage; // Null in a run that saves no index.
+    private readonly IndexDamage? _indexDamage; // Null in a run that saves no index. Only those with damage fill several leaves.
     private long _indexedStarts;
     private readonly ImmutableArray<PlannedFault> _faults;
     private readonly FaultInjector _injector;
@@ -64,8 +64,7 @@ internal sealed class Simulation : ISimulatedCluster
             _parameters = _parameters.WithV3() with { MemberCount = Math.Max(3, _parameters.MemberCount) };
         }
 
-        _indexDamage = options.Seed % 2 == 0 || bug is IndexBug ? new IndexDamage(options.Seed) : null;
-        _parameters = bug is IndexBug ? _parameters.WithV3() : _parameters;
+        _indexDamage = Damage is not null && (options.Seed % 2 == 0 || bug is IndexBug) ? new IndexDamage(options.Seed) : null;
         Bug = options.LeavesBugOut ? new PlantedBug() : bug;
         Network = new HostNetwork(Timeline, random.Fork(), Bug, Trace);
         Checks = new AllChecks(this, ElectionTimeout, ClockDifferenceMax);

@@ -578,7 +578,7 @@ public sealed class DataDirectory : IDisposable
 
     private void ReportDamage(Damage damage) => OnDamage?.Invoke(damage);
 
-    private BackendStore OpenBackend(IEnumerable<string> buckets, BucketVisitor visit, IndexReader? index)
+    private BackendStore OpenBackend(IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index)
     {
         var file = _fileSystem.Open(_backend.FilePath, FileOpenMode.Edit);
         try

@@ -6,15 +6,15 @@ using Netcd.Simulation.Faults;
 
 namespace Netcd.Simulation.Bugs;
 
-/// <summary>A mistake in the saved index, which its checksums do not show. Its runs serve v3 and save the index.</summary>
-internal abstract class IndexBug : PlantedBug
+/// <summary>A mistake in the saved index, which its checksums do not show. Its runs save the index.</summary>
+internal abstract class IndexBug : RepairBug
 {
     protected const int HeadBytes = 28;
 
     private const int CrcOffset = 8;
     private const int LengthOffset = 12;
 
-    public override IReadOnlyList<Rule> DetectedBy => [Rule.EqualStores];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.EqualStores, Rule.SameEvents];
 
     public override void OnWrite(IFile file, long offset, ReadOnlySpan<byte> data)
     {

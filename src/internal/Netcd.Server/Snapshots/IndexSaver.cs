@@ -34,7 +34,7 @@ internal sealed class IndexSaver(
         if (file != _file)
         {
             _file = file;
-            _savedBytes = -file.UsedBytes;
+            _savedBytes = file.WrittenBytes - file.UsedBytes; // Nothing is known to be saved.
         }
 
         if (file.Bytes <= options.Memory.ValueCacheBytes / 2) // A start reads a file whole if its values fit in memory.

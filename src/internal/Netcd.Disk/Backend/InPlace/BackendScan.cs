@@ -11,7 +11,7 @@ namespace Netcd.Disk.Backend.InPlace;
 internal sealed class BackendScan
 {
     private readonly BoltReader _reader;
-    private readonly IndexReader? _index;
+    private readonly IndexLookup? _index;
     private readonly long _fileBytes;
     private readonly List<LeafGroup> _groups = [];
     private readonly List<StoredLeaf> _leaves = [];
@@ -23,7 +23,7 @@ internal sealed class BackendScan
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
     /// <param name="index">The saved index; null to read every value.</param>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
-    public BackendScan(IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexReader? index)
+    public BackendScan(IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index)
     {
         _reader = new BoltReader(file);
         _index = index;

@@ -42,8 +42,8 @@ public sealed class BackendStore : IDisposable
     private long _listMisses;
 
     /// <summary>Reads a file of netcd or etcd, and changes nothing before the first commit.</summary>
-    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexReader)"/>
-    internal BackendStore(IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexReader? index)
+    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexLookup)"/>
+    internal BackendStore(IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index)
     {
         var scan = new BackendScan(file, buckets, visit, index);
         var keys = scan.Keys;
@@ -56,7 +56,7 @@ public sealed class BackendStore : IDisposable
     }
 
     /// <summary>Opens a file outside a data directory, and owns it from then on.</summary>
-    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexReader)"/>
+    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexLookup)"/>
     public static BackendStore Open(IFile file, IEnumerable<string> buckets, BucketVisitor visit) => new(file, buckets, visit, index: null);
 
     /// <summary>The last entry that the file includes.</summary>

@@ -79,7 +79,7 @@ public sealed class SavedIndex
     }
 
     /// <summary>Opens the file for a start. Returns null if it is missing or unreadable, or if the start takes no headers.</summary>
-    internal IndexReader? TryRead(HeaderVisitor? visit)
+    internal IndexLookup? TryRead(HeaderVisitor? visit)
     {
         using var scope = _gate.EnterScope();
         IFile? file = null;
@@ -98,7 +98,7 @@ public sealed class SavedIndex
 
         if (file is not null && visit is not null && _slots is not null)
         {
-            return new IndexReader(file, _slots, visit);
+            return new IndexLookup(file, _slots, visit);
         }
 
         file?.Dispose();

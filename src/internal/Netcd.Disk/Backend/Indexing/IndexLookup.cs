@@ -7,7 +7,7 @@ namespace Netcd.Disk.Backend.Indexing;
 
 /// <summary>Looks up the nodes of <c>db</c> in the saved index, for a start that asks in the order of revisions.</summary>
 /// <remarks>A node is found only by the page and the sum that its parent has now. So a stale entry is never taken.</remarks>
-internal sealed class IndexReader(IFile file, IndexSlots slots, HeaderVisitor visit) : IDisposable
+internal sealed class IndexLookup(IFile file, IndexSlots slots, HeaderVisitor visit) : IDisposable
 {
     private readonly Queue<IndexSlot> _ahead = new(slots.All.OrderBy(static slot => (slot.First.Main, slot.First.Sub)));
     private readonly Dictionary<IndexSlot, IndexEntry?> _around = []; // Those that may have the present revision.

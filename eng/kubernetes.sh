@@ -2,6 +2,7 @@
 # Runs a real Kubernetes control plane on netcd, with the commands of docs/kubernetes.md. Takes a few minutes.
 #   eng/kubernetes.sh [--etcd FOLDER] [stacked] [external] [certificates] [replace] [kubeadm]      the scenarios to run; default: all
 # FOLDER has etcd and etcdctl of the release that "replace" and "kubeadm" begin with; default: Debian's 3.5.
+#   eng/kubernetes.sh burst                   updates of four times the quota, under --compact-near-quota
 #   eng/kubernetes.sh soak [--minutes N]      30 minutes of steady load, in which memory and file size must level off
 #   eng/kubernetes.sh tenants                 two API servers on one cluster, of which one runs away into its quota
 #   eng/kubernetes.sh chart | compose         the Helm chart, or the compose file; both need the image of eng/package.sh, and runc
@@ -35,8 +36,8 @@ while [ "$left" -gt 0 ]; do
     left=$((left - 1))
 done
 
-if [ "${1:-}" = soak ]; then
-    KUBERNETES_SCRIPT=soak.py
+if [ "${1:-}" = soak ] || [ "${1:-}" = burst ]; then
+    KUBERNETES_SCRIPT=$1.py
     shift
 fi
 

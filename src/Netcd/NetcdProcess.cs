@@ -285,6 +285,7 @@ internal sealed class NetcdProcess : IDisposable
     {
         await using var host = started;
         var member = host.Member;
+        member.Prefixes.HasOpenMetrics = _settings.HasOpenMetrics;
         _limits?.Start(limits =>
         {
             member.Clients.Limits.Apply(limits);

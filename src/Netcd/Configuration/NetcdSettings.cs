@@ -38,6 +38,9 @@ internal sealed record NetcdSettings
 
     public required IReadOnlyList<HostUrl> ListenMetricsUrls { get; init; }
 
+    /// <summary>Whether the keys need a client certificate, but the metrics do not.</summary>
+    public bool HasOpenMetrics => ClientTls.RequiresClientCertificate && ListenMetricsUrls.Any(static url => !url.IsSecure);
+
     /// <summary>The web console's dedicated URLs; empty for none.</summary>
     public required IReadOnlyList<HostUrl> ConsoleUrls { get; init; }
 

@@ -34,6 +34,34 @@ public sealed class V2PrefixQuotaTests
             (string series) => Assert.Contains($"\nnetcd_prefix_{series}\n", metrics, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("POST", "/v2/keys/_etcd/queue?refresh=true&ttl=60", 201)]
+    [InlineData("PUT", "/new", 200)]
+    public async Task A_posted_refresh_and_a_discovery_token_count_as_new_keys(string method, string target, int status)
+    {
+        await using var server = await ApiServer.StartAsync(corsOrigins: [], isDiscoveryService: true);
+        server.Member.Prefixes.Apply(LimitsFile.Parse("prefix /_etcd/ keys=1"));
+        Assert.Equal(status, (await server.SendAsync(method, target)).Status);
+
+        var refused = await server.SendAsync(method, target);
+
+        Assert.Equal(403, refused.Status);
+        Assert.Contains("quota exceeded: limit keys=1 of prefix /_etcd/;", refused.Body, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Metrics_that_need_no_certificate_name_no_prefix()
+    {
+        await using var server = await ApiServer.StartAsync();
+        server.Member.Prefixes.HasOpenMetrics = true;
+        server.Member.Prefixes.Apply(LimitsFile.Parse("prefix /acme/ bytes=9000"));
+
+        var metrics = (await server.GetAsync("/metrics")).Body;
+
+        Assert.Contains("netcd_prefix_limit_bytes{prefix=\"line 1\"} 9000\n", metrics, StringComparison.Ordinal);
+        Assert.DoesNotContain("acme", metrics, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Only_root_sees_the_names_of_prefixes_and_nobody_a_hidden_one()
     {

@@ -56,10 +56,10 @@ internal sealed class ApiServer : IAsyncDisposable
 
     public static Task<ApiServer> StartAsync() => StartAsync(corsOrigins: ["*"]);
 
-    public static async Task<ApiServer> StartAsync(ImmutableArray<string> corsOrigins)
+    public static async Task<ApiServer> StartAsync(ImmutableArray<string> corsOrigins, bool isDiscoveryService = false)
     {
         var clock = new TestClock(Start);
-        var server = await StartAsync(clock, new MemoryNetwork(clock), joins: false, [Self], corsOrigins);
+        var server = await StartAsync(clock, new MemoryNetwork(clock), joins: false, [Self], corsOrigins, isDiscoveryService);
         await server.Member.Published;
         return server;
     }
@@ -82,7 +82,8 @@ internal sealed class ApiServer : IAsyncDisposable
     }
 
     private static async Task<ApiServer> StartAsync(
-        TestClock clock, MemoryNetwork network, bool joins, ImmutableArray<InitialMember> cluster, ImmutableArray<string> corsOrigins)
+        TestClock clock, MemoryNetwork network, bool joins, ImmutableArray<InitialMember> cluster, ImmutableArray<string> corsOrigins,
+        bool isDiscoveryService = false)
     {
         var directory = Directory.CreateTempSubdirectory("netcd-api-").FullName;
         var meters = new MeterReader();
@@ -109,6 +110,7 @@ internal sealed class ApiServer : IAsyncDisposable
         var options = new ApiOptions
         {
             CorsOrigins = corsOrigins,
+            IsDiscoveryService = isDiscoveryService,
             CommandLine = ["netcd", "--name", "a\"b"],
             SetLogLevel = levels.Add,
             TimeZone = TimeZoneInfo.Utc,

@@ -3,9 +3,11 @@ using Grpc.Core;
 using Netcd.Api.V3.Messages;
 using Netcd.Server.Admission;
 using Netcd.Server.Quotas;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Simulation.Clients.V3;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Processes;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Tests.Calls;
@@ -16,13 +18,15 @@ public sealed class PrefixQuotaTests : IAsyncLifetime, IDisposable
     private const string Limits = "prefix /a/ bytes=20000";
 
     private readonly RecordingLog _log = new();
+    private readonly HeldThreads _threads = new();
     private RunningCluster _cluster = null!; // Set before each test.
     private Member _member = null!;
 
     public async Task InitializeAsync()
     {
-        _cluster = RunningCluster.Create(static options => options with
+        _cluster = RunningCluster.Create(options => options with
         {
+            Threads = _threads,
             ServesV3 = true,
             QuotaBytes = 500_000,
             SnapshotCount = 20,
@@ -201,8 +205,12 @@ public sealed class PrefixQuotaTests : IAsyncLifetime, IDisposable
             await PutAsync("/registry/events/default/1", 90_000);
         }
 
-        await Assert.ThrowsAsync<RpcException>(() => PutAsync("/more", 90_000));
+        var walk = new TaskCompletionSource();
+        _threads.Gate = walk.Task; // The refusal does not wait for the walk of all keys.
+        await Assert.ThrowsAsync<RpcException>(() => PutAsync("/more", 90_000).WaitAsync(Poll.Deadline));
+        walk.SetResult();
 
+        await _cluster.TickUntilAsync(() => _log.Has("raising the NOSPACE alarm"), "the log line");
         Assert.Matches(
             @"NOSPACE alarm: .* The largest prefixes: /registry/ \(420\d{3} bytes, 64 % history, 3 keys\), "
                 + @"/registry/events/default/ \(360\d{3} bytes, 7[45] % history, 1 keys\), /registry/pods/ \(60\d{3} bytes, 0 % history",
@@ -260,4 +268,20 @@ public sealed class PrefixQuotaTests : IAsyncLifetime, IDisposable
 
     private Task<TResponse> CallAsync<TResponse>(IMessage request)
         where TResponse : IMessage => new InProcessV3Api(_member).CallAsync<TResponse>(request, CancellationToken.None);
+
+    /// <summary>Delays the members' background work.</summary>
+    private sealed class HeldThreads : IMemberThreads
+    {
+        public Task Gate { get; set; } = Task.CompletedTask;
+
+        public TaskCreationOptions CompletionOptions => DedicatedThreads.Instance.CompletionOptions;
+
+        public void Start(IDriverLoop driver) => DedicatedThreads.Instance.Start(driver);
+
+        public async Task Run(Action work)
+        {
+            await Gate;
+            await DedicatedThreads.Instance.Run(work);
+        }
+    }
 }

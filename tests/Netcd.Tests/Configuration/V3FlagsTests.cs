@@ -175,6 +175,13 @@ public sealed class V3FlagsTests
         (TimeSpan.FromMilliseconds(applyMs), TimeSpan.FromMilliseconds(unaryMs)),
         (Member(flags).WarningApplyDuration, Member(flags).WarningUnaryDuration));
 
+    [Theory]
+    [InlineData("--client-cert-auth", false)]
+    [InlineData("--listen-metrics-urls=http://127.0.0.1:2381", false)]
+    [InlineData("--client-cert-auth --listen-metrics-urls=http://127.0.0.1:2381", true)]
+    public void A_plain_metrics_port_is_more_open_than_keys_behind_certificates(string flags, bool isOpen) =>
+        Assert.Equal(isOpen, Assert.IsType<CommandLine.RunServer>(Read(flags)).Settings.HasOpenMetrics);
+
     private static MemberOptions Member(string flags) => Assert.IsType<CommandLine.RunServer>(Read(flags)).Settings.Member;
 
     private static V3Settings? Settings(string flags) => Assert.IsType<CommandLine.RunServer>(Read(flags)).Settings.V3;

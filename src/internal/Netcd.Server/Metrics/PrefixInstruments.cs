@@ -24,10 +24,10 @@ internal static class PrefixInstruments
             meter.CreateObservableGauge(name, () => Measure(member, read), unit, help);
     }
 
-    /// <summary>Metrics need no login, so with authentication on they show no key.</summary>
+    /// <summary>Metrics need no login, so they show no key if reading one needs a login or a certificate.</summary>
     private static IEnumerable<Measurement<long>> Measure(Member member, Func<PrefixAccount, long?> read)
     {
-        var hidesKeys = member.V3.IsAuthEnabled || V2AuthRecords.IsEnabledIn(member.V2Store);
+        var hidesKeys = member.Prefixes.HasOpenMetrics || member.V3.IsAuthEnabled || V2AuthRecords.IsEnabledIn(member.V2Store);
         foreach (var account in member.Prefixes.Accounts)
         {
             if (read(account) is { } value)

@@ -37,6 +37,9 @@ public sealed class PrefixQuotas
         (_options, _time, _logger) = (options, time, logger);
     }
 
+    /// <summary>Whether a client without a certificate can read the metrics, but no keys. Set it before the first limits.</summary>
+    public bool HasOpenMetrics { get; set; }
+
     internal IReadOnlyList<PrefixAccount> Accounts => _table?.Accounts ?? [];
 
     /// <summary>Replaces the quotas. A prefix that stays keeps its count. One thread at a time.</summary>

@@ -90,7 +90,7 @@ internal sealed class QuotaTable
     /// <summary>v2 keeps no history, so a write adds only what its value grows.</summary>
     private List<PrefixCharge>? Charge(V2Command command)
     {
-        if (command is { Refresh: true, PrevExist: not false })
+        if (command is { Method: V2Method.Put, Refresh: true, PrevExist: not false }) // Any other refresh creates its key.
         {
             return null;
         }

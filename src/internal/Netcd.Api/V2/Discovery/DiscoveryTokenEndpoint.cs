@@ -37,18 +37,17 @@ internal sealed class DiscoveryTokenEndpoint(Member member)
         }
 
         var token = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(TokenBytes));
-        var result = await member.Proposals.ProposeAsync(
-            new V2Command
-            {
-                Method = V2Method.Put,
-                Path = KeySpaces.Client.Append(Encoding.ASCII.GetBytes($"{Registry}/{token}/_config/size")),
-                Value = Encoding.ASCII.GetBytes(size.ToString(CultureInfo.InvariantCulture)),
-                PrevExist = false,
-            },
-            CancellationToken.None);
-        if (result is ProposalResult.Failed failed)
+        var command = new V2Command
         {
-            TextPage.Write(exchange, statusCode: 503, Encoding.UTF8.GetBytes($"no directory was made: {failed.Cause}"));
+            Method = V2Method.Put,
+            Path = KeySpaces.Client.Append(Encoding.ASCII.GetBytes($"{Registry}/{token}/_config/size")),
+            Value = Encoding.ASCII.GetBytes(size.ToString(CultureInfo.InvariantCulture)),
+            PrevExist = false,
+        };
+        using var share = await member.Prefixes.ReserveV2Async(command, CancellationToken.None);
+        if ((share.Failure ?? await member.Proposals.ProposeAsync(command, CancellationToken.None)) is ProposalResult.Failed failed)
+        {
+            TextPage.Write(exchange, share.IsOverQuota ? 403 : 503, Encoding.UTF8.GetBytes($"no directory was made: {failed.Cause}"));
             return;
         }
 

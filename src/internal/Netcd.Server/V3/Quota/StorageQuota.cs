@@ -109,8 +109,13 @@ public sealed class StorageQuota
     {
         lock (_gate)
         {
+            if (!_raising.IsCompleted)
+            {
+                return _raising;
+            }
+
             // No cause ends for such a write, so each of its retries would stop all other writes again.
-            if (_disarms && _raising.IsCompleted && IsOversize(bytes) && HasRoom)
+            if (_disarms && IsOversize(bytes) && HasRoom)
             {
                 if (_hasRaisedForOversize)
                 {
@@ -120,7 +125,8 @@ public sealed class StorageQuota
                 _hasRaisedForOversize = true;
             }
 
-            return _raising.IsCompleted ? _raising = Task.WhenAll(LogAlarmAsync(bytes), ProposeAlarmAsync(bytes)) : _raising;
+            _ = LogAlarmAsync(bytes); // It walks all keys, which the refused write must not wait for.
+            return _raising = ProposeAlarmAsync(bytes);
         }
     }
 

@@ -69,6 +69,12 @@ public sealed class EmbeddedMemberOptions
     /// </summary>
     public long QuotaBytes { get; set; }
 
+    /// <summary>A key request or an apply that takes longer is logged, with its keys. Default 100 ms.</summary>
+    public TimeSpan WarningApplyDuration { get; set; } = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The statistics of any request that takes longer are logged. Default 300 ms.</summary>
+    public TimeSpan WarningUnaryRequestDuration { get; set; } = TimeSpan.FromMilliseconds(300);
+
     /// <summary>The TLS settings for HTTPS client URLs; null if there are none.</summary>
     public EmbeddedTls? ClientTls { get; set; }
 

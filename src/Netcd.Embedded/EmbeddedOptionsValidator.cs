@@ -92,6 +92,16 @@ internal static class EmbeddedOptionsValidator
                 + $"it must be {HeartbeatsMin} to {HeartbeatsMax} times {nameof(options.HeartbeatInterval)}.";
         }
 
+        if (options.WarningApplyDuration <= TimeSpan.Zero)
+        {
+            yield return $"{nameof(options.WarningApplyDuration)} is {options.WarningApplyDuration}; it must be positive.";
+        }
+
+        if (options.WarningUnaryRequestDuration <= TimeSpan.Zero)
+        {
+            yield return $"{nameof(options.WarningUnaryRequestDuration)} is {options.WarningUnaryRequestDuration}; it must be positive.";
+        }
+
         if (options.SnapshotCount < 1)
         {
             yield return $"{nameof(options.SnapshotCount)} is {options.SnapshotCount}; it must be at least 1.";

@@ -48,6 +48,8 @@ internal static class HostOptionsMapping
             CompactsNearQuota = options.EnableV3, // No operator watches an embedded member, to compact it.
             Repairs = true,
             QuotaBytes = options.QuotaBytes,
+            WarningApplyDuration = options.WarningApplyDuration,
+            WarningUnaryDuration = options.WarningUnaryRequestDuration,
             Seed = (ulong)Random.Shared.NextInt64(),
         };
     }

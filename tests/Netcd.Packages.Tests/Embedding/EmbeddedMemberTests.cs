@@ -3,6 +3,7 @@ using Netcd.Client;
 using Netcd.Embedded;
 using Netcd.Embedded.Tls;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Logging;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Packages.Tests.Embedding;
@@ -24,6 +25,8 @@ public sealed class EmbeddedMemberTests
         { options => options.InitialCluster = "default=http://127.0.0.1:1,a=http://127.0.0.1:1", "more than once" },
         { options => options.JoinsExisting = true, "JoinsExisting" },
         { options => options.ElectionTimeout = options.HeartbeatInterval, "ElectionTimeout" },
+        { options => options.WarningApplyDuration = TimeSpan.Zero, "WarningApplyDuration" },
+        { options => options.WarningUnaryRequestDuration = TimeSpan.Zero, "WarningUnaryRequestDuration" },
         { options => options.SnapshotCount = 0, "SnapshotCount" },
         { options => options.RetentionPeriod = TimeSpan.FromHours(-1), "RetentionPeriod is" },
         { options => options.RetentionRevisions = -1, "RetentionRevisions is" },
@@ -83,6 +86,26 @@ public sealed class EmbeddedMemberTests
         Assert.True(again.Completion.IsCompletedSuccessfully);
         Assert.False(await again.IsHealthyAsync());
         await again.DisposeAsync(); // Disposed again at the end of the test, which must be harmless.
+    }
+
+    [Theory]
+    [InlineData(true, "took too long", "start time =")]
+    [InlineData(false, "start time =", "took too long")]
+    public async Task Each_threshold_of_slow_requests_has_its_own_line(bool isApplySlow, string expected, string unexpected)
+    {
+        using var directory = new TemporaryDirectory();
+        using var log = new RecordingLog();
+        var options = OptionsIn(directory);
+        options.WarningApplyDuration = isApplySlow ? TimeSpan.FromTicks(1) : TimeSpan.MaxValue;
+        options.WarningUnaryRequestDuration = isApplySlow ? TimeSpan.MaxValue : TimeSpan.FromTicks(1);
+        await using (var member = await EmbeddedMember.StartAsync(options, log))
+        {
+            using var client = new NetcdClient(member.Endpoints);
+            await client.Keys.SetAsync("/a", "1");
+            await Poll.UntilLoggedAsync("PUT /v2/keys", () => log.All);
+        }
+
+        Assert.Equal((true, false), (log.Has(expected), log.Has(unexpected)));
     }
 
     private static EmbeddedTls WithoutKey()

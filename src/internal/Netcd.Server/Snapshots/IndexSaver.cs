@@ -42,7 +42,7 @@ internal sealed class IndexSaver(
             _file = null;
             _job = index.Exists ? RunAsync(Delete) : _job;
         }
-        else if (_hasMore || file.WrittenBytes - _savedBytes > options.Memory.UnindexedBytesMax)
+        else if (file.HasSums && (_hasMore || file.WrittenBytes - _savedBytes > options.Memory.UnindexedBytesMax))
         {
             _savedBytes = file.WrittenBytes;
             _job = RunAsync(index.PrepareStep(file, store.FreezeHeaders(), pacer.BeginStep()));

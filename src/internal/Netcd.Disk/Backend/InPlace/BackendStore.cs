@@ -83,6 +83,9 @@ public sealed class BackendStore : IDisposable
     /// <summary>The memory that it uses to find the values.</summary>
     public long MemoryBytes => _current.Keys.MemoryBytes;
 
+    /// <summary>Whether each parent vouches for its children. After an etcd or 0.2.0, the first commit sees to that.</summary>
+    public bool HasSums => _current.Meta.HasSums;
+
     /// <summary>Whether netcd made the last commit.</summary>
     public bool IsFromNetcd => _current.Meta.IsSigned;
 

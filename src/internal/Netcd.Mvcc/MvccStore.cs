@@ -350,6 +350,11 @@ public sealed class MvccStore : MvccReader
         while (walk.MoveNext() && walk.Current is var newest && keys.EndsAfter(newest.Key))
         {
             _work.CountKey();
+            if (count > 0)
+            {
+                walk.PrefetchLeaf();
+            }
+
             if (newest.IsTombstone)
             {
                 continue;

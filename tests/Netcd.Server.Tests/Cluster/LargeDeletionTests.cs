@@ -72,6 +72,19 @@ public sealed class LargeDeletionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_write_waits_for_a_deletion_that_outlasts_the_request_timeout()
+    {
+        await BeginAsync(EntryKind.DeleteRange, [_leader]);
+        var write = GrantAsync(lease: 3);
+
+        await PassSlicesAsync(Slices - 5, sliceMs: 200);
+
+        Assert.False(write.IsCompleted);
+        _slow.ForEach(static store => store.Dispose());
+        Assert.IsType<ProposalResult.V3Applied>(await _cluster.TickUntilDoneAsync(write));
+    }
+
+    [Fact]
     public async Task A_renewal_waits_for_a_revocation_that_is_committed_behind_the_deletion()
     {
         await BeginAsync(EntryKind.DeleteRange, [_leader], follow: () => _ = RevokeAsync(OtherLease));
@@ -121,11 +134,11 @@ public sealed class LargeDeletionTests : IAsyncLifetime
     }
 
     /// <summary>Lets each slice take a tick, in which the other members handle all that they get.</summary>
-    private async Task PassSlicesAsync(int count)
+    private async Task PassSlicesAsync(int count, int sliceMs = 100)
     {
         for (var slice = 0; slice < count; slice++)
         {
-            _cluster.Clock.Advance(TimeSpan.FromMilliseconds(100));
+            _cluster.Clock.Advance(TimeSpan.FromMilliseconds(sliceMs));
             await Task.WhenAll(_slow.Select(static store => store.ContinueAsync()));
             foreach (var member in _cluster.Members.Except(_slow.Select(static store => store.Member)))
             {

@@ -16,6 +16,7 @@ internal ref struct KeyCursor
     private int _slot;
     private int _count;
     private Slots _slots;
+    private int _prefetched; // Keeps the compiler from dropping the loads.
 
     /// <param name="index">The index.</param>
     /// <param name="from">The start key.</param>
@@ -36,6 +37,15 @@ internal ref struct KeyCursor
 
     /// <summary>The position of the current key. Driver thread only.</summary>
     public readonly KeyPosition Position => new(_branch, _leaf, _slot, IsFound: true);
+
+    /// <summary>At the start of a leaf, loads all of its keys into the processor's cache. Their cache misses then overlap.</summary>
+    public void PrefetchLeaf()
+    {
+        for (var slot = 0; _slot == 0 && slot < _count; slot++)
+        {
+            _prefetched += _log.At(_slots[slot]).Key is [.., var last] ? last : 0;
+        }
+    }
 
     public bool MoveNext()
     {

@@ -120,12 +120,15 @@ internal sealed class ApplyLoop(
     /// <summary>Within a long entry: whether the driver has applied for some milliseconds since it last did anything else.</summary>
     public bool TryEndSlice()
     {
-        if (time.GetElapsedTime(_sliceStartedAt) < SliceTime)
+        var now = time.GetTimestamp();
+        var elapsed = time.GetElapsedTime(_sliceStartedAt, now);
+        if (elapsed < SliceTime)
         {
             return false;
         }
 
-        _sliceStartedAt = time.GetTimestamp();
+        pending.Extend(elapsed); // The entry ends, so a timeout would only fail writes that are about to succeed.
+        _sliceStartedAt = now;
         return true;
     }
 

@@ -21,7 +21,8 @@ internal sealed class PendingProposals : IDisposable
     private readonly TaskCreationOptions _completionOptions;
     private readonly ITimer _sweeper;
     private readonly ConcurrentDictionary<ulong, Waiter> _waiters = new();
-    private readonly ConcurrentQueue<(ulong RequestId, long StartedAt)> _oldestFirst = new();
+    private readonly ConcurrentQueue<(ulong RequestId, long StartedAt, TimeSpan Extension)> _oldestFirst = new();
+    private long _extensionTicks; // The sum of all extensions so far.
     private long _failures;
     private long _foreignResults;
     private int _count; // The dictionary's Count would take all of its locks.
@@ -62,6 +63,11 @@ internal sealed class PendingProposals : IDisposable
     /// <summary>The number of applied writes for which nobody waited here: those of other members, and the few that timed out.</summary>
     public long ForeignResults => Volatile.Read(ref _foreignResults);
 
+    private TimeSpan Extension => new(Volatile.Read(ref _extensionTicks));
+
+    /// <summary>Extends the timeout of all waiting requests, by a time in which the driver has worked on an earlier entry.</summary>
+    public void Extend(TimeSpan time) => Interlocked.Add(ref _extensionTicks, time.Ticks);
+
     /// <summary>Counts a request that is rejected before it waits.</summary>
     public ProposalResult.Failed Reject(ProposalResult.Failed result)
     {
@@ -80,7 +86,7 @@ internal sealed class PendingProposals : IDisposable
         _sequentialRequests = Interlocked.Increment(ref _count) == 1 ? Math.Min(_sequentialRequests + 1, SequentialRequestsMin) : 0;
         var waiter = new Waiter(request, completeInline && IsSequential ? TaskCreationOptions.None : _completionOptions);
         _waiters[requestId] = waiter;
-        _oldestFirst.Enqueue((requestId, _time.GetTimestamp()));
+        _oldestFirst.Enqueue((requestId, _time.GetTimestamp(), Extension));
         StartSweeping();
         if (_stopped)
         {
@@ -171,7 +177,7 @@ internal sealed class PendingProposals : IDisposable
 
     private void FailTimedOut()
     {
-        while (_oldestFirst.TryPeek(out var oldest) && !IsStillWaiting(oldest.RequestId, oldest.StartedAt))
+        while (_oldestFirst.TryPeek(out var oldest) && !IsStillWaiting(oldest.RequestId, oldest.StartedAt, oldest.Extension))
         {
             _oldestFirst.TryDequeue(out _);
             if (IsWaiting(oldest.RequestId))
@@ -182,8 +188,8 @@ internal sealed class PendingProposals : IDisposable
         }
     }
 
-    private bool IsStillWaiting(ulong requestId, long startedAt) =>
-        _waiters.ContainsKey(requestId) && _time.GetElapsedTime(startedAt) < _timeout;
+    private bool IsStillWaiting(ulong requestId, long startedAt, TimeSpan earlierExtension) =>
+        _waiters.ContainsKey(requestId) && _time.GetElapsedTime(startedAt) < _timeout + Extension - earlierExtension;
 
     private sealed class Waiter(TimedRequest? request, TaskCreationOptions options)
         : TaskCompletionSource<ProposalResult>(Activity.Current, options)

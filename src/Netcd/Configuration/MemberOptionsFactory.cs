@@ -77,7 +77,7 @@ internal static class MemberOptionsFactory
         DetectsPauses = true,
         Archive = BackupFlags.Read(flags),
         WatchHistory = flags.Get(EtcdFlags.WatchHistory),
-        WarningApplyDuration = flags.Get(LogFlags.WarningApply),
+        WarningApplyDuration = LogFlags.WarningApplyOf(flags),
         WarningUnaryDuration = LogFlags.WarningUnaryOf(flags),
         Seed = (ulong)Random.Shared.NextInt64(),
     };

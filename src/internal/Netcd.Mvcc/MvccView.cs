@@ -149,6 +149,11 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
                     return false;
                 }
             }
+
+            if (compare.Keys.IsOneKey)
+            {
+                break; // The next key would cost a cache miss.
+            }
         }
 
         return hasKeys || (compare.Target != CompareTarget.Value && compare.Evaluate(default));

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
@@ -13,6 +14,7 @@ internal sealed class AppendDecoder(MemberId from, MemberId to) : IFrameDecoder
 
     private EntryId _last;
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Message?> ReadAsync(FrameReader input)
     {
         var frame = (AppendFrameType)await input.ReadByteAsync();

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace Netcd.Transport.Framing;
 
@@ -38,13 +39,16 @@ internal sealed class FrameReader : IDisposable
     /// <summary>The number of bytes received so far.</summary>
     public long ReceivedBytes { get; private set; }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<byte> ReadByteAsync() => (await ReadAsync(sizeof(byte))).Span[0];
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ulong> ReadUInt64Async() =>
         BinaryPrimitives.ReadUInt64BigEndian((await ReadAsync(sizeof(ulong))).Span);
 
     /// <summary>Reads a length-prefixed block.</summary>
     /// <exception cref="FrameException">The length exceeds <see cref="BlockBytesMax"/>.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ReadOnlyMemory<byte>> ReadBlockAsync() => await ReadBlockAsync(await ReadUInt64Async());
 
     /// <summary>Reads a block of known length.</summary>
@@ -55,6 +59,7 @@ internal sealed class FrameReader : IDisposable
 
     /// <exception cref="EndOfStreamException">The stream ends too early.</exception>
     /// <exception cref="TimeoutException">No data arrived within the read timeout.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(int lengthBytes)
     {
         while (_end - _start < lengthBytes)
@@ -133,6 +138,7 @@ internal sealed class FrameReader : IDisposable
         (_start, _end) = (0, unread.Length);
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> ReadSomeAsync(Memory<byte> output)
     {
         _stopped.ThrowIfCancellationRequested();

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Wire;
@@ -7,6 +8,7 @@ namespace Netcd.Transport.Framing;
 /// <summary>Reads the message stream.</summary>
 internal sealed class MessageDecoder : IFrameDecoder
 {
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Message?> ReadAsync(FrameReader input)
     {
         var message = MessageCodec.Decode((await input.ReadBlockAsync()).Span);

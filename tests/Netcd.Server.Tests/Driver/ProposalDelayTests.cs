@@ -91,7 +91,11 @@ public sealed class ProposalDelayTests
             _clock.Advance(TimeSpan.FromMilliseconds(roundTripMs));
             _node.Step(new Message
             {
-                Type = MessageType.AppendResponse, From = Other, To = Self, Term = 1, Previous = new EntryId(Term: 0, _node.Last.Index),
+                Type = MessageType.AppendResponse,
+                From = Other,
+                To = Self,
+                Term = 1,
+                Previous = new EntryId(Term: 0, _node.Last.Index),
             });
             _delay.OnProgress();
         }

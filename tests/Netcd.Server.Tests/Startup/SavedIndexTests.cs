@@ -132,6 +132,26 @@ public sealed class SavedIndexTests
     }
 
     [Fact]
+    public async Task An_index_that_has_given_way_returns_only_when_the_disk_has_more_room_than_it_has_freed()
+    {
+        var (files, _) = await FillAsync(valueBytes: 3_500);
+        var length = files.ReadAll(Index).Length;
+        await using var running = await RunningMember.StartAsync(files, Indexed);
+        files.ReportedFreeBytes = (256 * MemoryBudget.MiB) - 1;
+        await PutAsync(running, "last", "1");
+        await PassAsync(running, seconds: 2);
+        Assert.False(files.FileExists(Index));
+
+        files.ReportedFreeBytes += length;
+        await PassAsync(running, seconds: 11);
+        Assert.False(files.FileExists(Index));
+
+        files.ReportedFreeBytes = long.MaxValue;
+        await PassAsync(running, seconds: 11);
+        Assert.True(files.FileExists(Index));
+    }
+
+    [Fact]
     public async Task A_store_whose_values_fit_in_memory_has_no_index()
     {
         var (files, content) = await FillAsync(valueBytes: 3_500);

@@ -21,6 +21,7 @@ public sealed class SavedIndex
     private readonly Lock _gate = new();
     private readonly HashSet<BoltPointer> _skipped = []; // The groups that cannot be saved.
     private IndexSlots? _slots;
+    private long _droppedBytes; // The size of the index that has given way to a full disk.
     private volatile bool _exists;
     private bool _isClosed;
 
@@ -114,12 +115,15 @@ public sealed class SavedIndex
 
     private bool Save(KeyTree keys, HeaderSource readHeaders, long bytesMax)
     {
-        if (_fileSystem.FreeBytes(_directory) < FreeBytesMin)
+        var neededBytes = FreeBytesMin + (2 * _droppedBytes); // The room that its own deletion has made is not enough for another.
+        if (_fileSystem.FreeBytes(_directory) < neededBytes)
         {
+            _droppedBytes = _slots?.EndOffset ?? _droppedBytes;
             Delete();
-            throw new IOException($"the disk has less than {FreeBytesMin >> 20} MiB free.");
+            throw new IOException($"the disk has less than {neededBytes >> 20} MiB free.");
         }
 
+        _droppedBytes = 0;
         var isNew = _slots is null;
         if (isNew)
         {

@@ -32,6 +32,20 @@ public sealed class BackgroundPacerTests
     }
 
     [Fact]
+    public void A_job_with_small_steps_does_not_let_the_next_begin_with_large_ones()
+    {
+        Write(ticks: 50, syncMs: 3);
+
+        for (var tick = 0; tick < 50; tick++)
+        {
+            _pacer.BeginStep(bytesMax: MiB);
+            Write(ticks: 1, syncMs: 3);
+        }
+
+        Assert.Equal(MiB, _pacer.BeginStep());
+    }
+
+    [Fact]
     public void Steps_stay_near_what_the_disk_has_room_for()
     {
         Write(ticks: 50, syncMs: 3);

@@ -115,7 +115,7 @@ public sealed class Scrubber
         if (_pass is { } pass && _time.GetElapsedTime(_jobStart) >= JobInterval)
         {
             _jobStart = _time.GetTimestamp();
-            var bytesMax = _isUrgent ? JobBytesMax : Math.Min(_pacer.BeginStep(), JobBytesMax);
+            var bytesMax = _isUrgent ? JobBytesMax : _pacer.BeginStep(JobBytesMax);
             _job = _options.Threads.Run(() => RunJob(pass, bytesMax));
         }
     }

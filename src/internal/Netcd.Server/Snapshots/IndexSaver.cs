@@ -12,6 +12,9 @@ namespace Netcd.Server.Snapshots;
 internal sealed class IndexSaver(
     SavedIndex index, MvccStore store, BackgroundPacer pacer, MemberOptions options, TimeProvider time, ILogger logger)
 {
+    /// <summary>What the commits between two steps usually add. More follows in the next steps.</summary>
+    private const long UsualStepBytesMax = 256 << 10;
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
     private BackendStore? _file;
@@ -45,7 +48,7 @@ internal sealed class IndexSaver(
         else if (file.HasSums && (_hasMore || file.WrittenBytes - _savedBytes > options.Memory.UnindexedBytesMax))
         {
             _savedBytes = file.WrittenBytes;
-            _job = RunAsync(index.PrepareStep(file, store.FreezeHeaders(), pacer.BeginStep()));
+            _job = RunAsync(index.PrepareStep(file, store.FreezeHeaders(), pacer.BeginStep(_hasMore ? long.MaxValue : UsualStepBytesMax)));
         }
     }
 

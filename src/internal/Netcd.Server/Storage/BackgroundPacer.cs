@@ -41,6 +41,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     private long _tick = QuietTicks;
     private long _lastSyncTick;
     private long _lastStepTick;
+    private long _lastFullStepTick;
 
     public void OnSyncStarted()
     {
@@ -60,12 +61,14 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     }
 
     /// <summary>Returns how many bytes a job may read or write in the step that it begins now.</summary>
-    public long BeginStep()
+    /// <param name="bytesMax">The job's own limit. Steps grow only while a job fills them, as in RFC 7661.</param>
+    public long BeginStep(long bytesMax = long.MaxValue)
     {
         lock (_gate)
         {
             _lastStepTick = _tick;
-            return _stepBytes;
+            _lastFullStepTick = bytesMax > _stepBytes ? _tick : _lastFullStepTick;
+            return Math.Min(_stepBytes, bytesMax);
         }
     }
 
@@ -148,7 +151,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
             _stepBytes = Math.Max(_stepBytes / 2, StepBytesMin);
             _isSlowStart = false;
         }
-        else if (_lastStepTick == _tick)
+        else if (_lastFullStepTick == _tick)
         {
             _stepBytes = Math.Min(_stepBytes + (_isSlowStart ? _stepBytes : _stepBytes / GrowthParts), StepBytesMax);
         }

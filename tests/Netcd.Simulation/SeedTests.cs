@@ -44,22 +44,6 @@ public sealed class SeedTests(ITestOutputHelper output)
         Assert.NotEqual(0, sum.IndexedStarts);
     }
 
-    /// <summary>It once waited for a snapshot, although its log was whole. The other two are damaged as well, and send none.</summary>
-    [Fact]
-    public void A_member_whose_log_has_a_damaged_head_keeps_its_state_and_its_vote()
-    {
-        var simulation = new Simulation(new SimulationOptions { Seed = 229, Damages = true });
-
-        simulation.Run();
-
-        Assert.Contains(
-            "in n1:/data/member/wal/0000000000000000-0000000000000000.wal at byte 0,",
-            string.Concat(simulation.Damage!.Notes),
-            StringComparison.Ordinal);
-        Assert.NotNull(simulation.Hosts[1].ServingMember);
-        Assert.True(simulation.Hosts[1].Process!.Driver!.Node is { IsRestoring: false, Abstains: false });
-    }
-
     [Fact]
     [Trait("Takes", "Long")]
     public void A_seed_always_produces_the_same_run()

@@ -4,6 +4,7 @@ using Netcd.LoadTest.Clients;
 using Netcd.LoadTest.Grpc;
 using Netcd.LoadTest.Http;
 using Netcd.LoadTest.Measures;
+using Netcd.LoadTest.Volumes;
 using Netcd.LoadTest.Workloads.V3.Store;
 
 namespace Netcd.LoadTest.Servers;
@@ -24,6 +25,9 @@ internal sealed class BenchServer(ServerCluster cluster, ProcessMember member) :
 
     /// <summary>The folder of its data directory and log file.</summary>
     public string Folder => Path.GetDirectoryName(member.Options.DataDir)!;
+
+    /// <summary>Null without <c>--volume</c>.</summary>
+    public ModelledVolume? Volume => cluster.Volumes.GetValueOrDefault(member.Name);
 
     public bool IsRunning => member.ProcessId is not null;
 

@@ -73,6 +73,20 @@ public sealed class PatchTests
     }
 
     [Fact]
+    public async Task A_log_whose_head_is_damaged_is_patched_without_a_snapshot()
+    {
+        await using var cluster = await FillAndStopAsync();
+        var disk = cluster.DiskOf("a");
+        var content = disk.ReadAll(SegmentOf(disk));
+        content.AsSpan(0, 64).Clear(); // The member's and the cluster's ID.
+        disk.WriteAll(SegmentOf(disk), content);
+
+        await RestartAllAsync(cluster);
+
+        await AssertWholeAsync(cluster);
+    }
+
+    [Fact]
     public async Task A_running_member_mends_a_sector_that_it_cannot_read()
     {
         await using var cluster = await FillAndStopAsync();

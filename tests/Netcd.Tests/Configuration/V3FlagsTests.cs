@@ -171,7 +171,7 @@ public sealed class V3FlagsTests
     [InlineData("--enable-v3=false --warning-apply-duration=1s --warning-unary-request-duration=2s", 1000, 2000)]
     [InlineData("--experimental-warning-apply-duration=0s --experimental-warning-unary-request-duration=0s", 0, 300)] // As in etcd.
     [InlineData("--warning-unary-request-duration=1ns", 100, 0)]
-    [InlineData("--warning-apply-duration=soon --warning-unary-request-duration=5", 100, 300)]
+    [InlineData("--warning-apply-duration=soon --warning-unary-request-duration=5x", 100, 300)]
     public void The_thresholds_for_slow_requests_hold_for_both_APIs(string flags, int applyMs, int unaryMs) => Assert.Equal(
         (TimeSpan.FromMilliseconds(applyMs), TimeSpan.FromMilliseconds(unaryMs)),
         (Member(flags).WarningApplyDuration, Member(flags).WarningUnaryDuration));

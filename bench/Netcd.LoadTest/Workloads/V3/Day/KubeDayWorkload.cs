@@ -101,7 +101,7 @@ internal sealed class KubeDayWorkload(LoadTestOptions options) : BenchWorkload("
             "compact" => (Call(member, static client => client.Compact(client.ReadStatus().Revision - 2000)), 20),
             "snapshot" => (Call(member, static client => client.StreamAsync("Maintenance/Snapshot", [], static _ => { }).Wait()), 2),
             "list" or "coldlist" => (List(member, isCold: phase == "coldlist"), 2),
-            "reboot" => (Restart(member, traffic, () => Reboot(cluster, member)), 2),
+            "reboot" => (Restart(member, traffic, () => Reboot(member)), 2),
             "leader" => (Restart(member, traffic, static () => { }), 8),
             "replace" => (Restart(member, traffic, () => Replace(member, cluster.Leader)), 5),
             _ => (Call(member, Purge), 13),
@@ -118,9 +118,9 @@ internal sealed class KubeDayWorkload(LoadTestOptions options) : BenchWorkload("
         ];
     }
 
-    private static void Reboot(ServerCluster cluster, BenchServer member)
+    private static void Reboot(BenchServer member)
     {
-        cluster.Volumes[member.Member.Name].Remount();
+        member.Volume?.Remount();
         Thread.Sleep(RebootTime);
     }
 

@@ -80,6 +80,7 @@ internal sealed class LargeStore : IDisposable
     /// <summary>Starts the stopped server, and adds the time until the first read and its memory then.</summary>
     public void Start(string name)
     {
+        Server.Volume?.Remount();
         Add($"{name}, s", Seconds(() =>
         {
             Server.Restart();

@@ -1,6 +1,7 @@
-using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
+using System.IO.Pipes;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -8,7 +9,7 @@ namespace Netcd.LoadTest.Volumes;
 
 /// <summary>Serves one file over FUSE as a cloud volume does: each request takes a fixed time, and queues for two rates.</summary>
 /// <remarks>It is a process of its own, so that no collection of the load test pauses a disk. fuse(4) has the messages.</remarks>
-internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle image, VolumeLimits limits)
+internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle image, AnonymousPipeServerStream queue, VolumeLimits limits)
 {
     /// <summary>The first argument of the child process.</summary>
     public const string ChildCommand = "serve-volume";
@@ -37,7 +38,8 @@ internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle
             throw new Win32Exception(Marshal.GetLastPInvokeError());
         }
 
-        var server = new VolumeServer(device, image, VolumeLimits.Parse(limits));
+        using var queue = new AnonymousPipeServerStream(); // The runtime's queues spin before they wait, which takes the members' CPU.
+        var server = new VolumeServer(device, image, queue, VolumeLimits.Parse(limits));
         new Thread(server.ReadCommands) { IsBackground = true }.Start();
         Console.WriteLine("mounted");
         server.Serve();
@@ -57,17 +59,15 @@ internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle
 
     private void Serve()
     {
-        using var transfers = new BlockingCollection<Transfer>();
-        var responder = new Thread(() => RespondWhenDue(transfers));
-        responder.Start();
+        new Thread(RespondWhenDue) { IsBackground = true }.Start();
         var request = new byte[DataBytesMax + 4096];
         while (true)
         {
-            if (ReadDevice(device, request, request.Length) < 0)
+            if (ReadFile(device, request, request.Length) < 0)
             {
                 if (Marshal.GetLastPInvokeError() == NoDevice)
                 {
-                    break;
+                    return;
                 }
 
                 continue;
@@ -79,16 +79,14 @@ internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle
                 var offset = BitConverter.ToInt64(request, RequestHeaderBytes + 8);
                 var bytes = BitConverter.ToInt32(request, RequestHeaderBytes + 16);
                 RandomAccess.Write(image, request.AsSpan(RequestHeaderBytes + WriteHeaderBytes, operation == Write ? bytes : 0), offset);
-                transfers.Add(new Transfer(id, operation == Write, offset, bytes, DueTime(bytes)));
+                var transfer = new Transfer(id, operation == Write, offset, bytes, DueTime(bytes));
+                _ = WriteFile(queue.SafePipeHandle, MemoryMarshal.AsBytes([transfer]), Unsafe.SizeOf<Transfer>());
             }
             else if (operation is not (Forget or Interrupt or BatchForget))
             {
                 RespondAtOnce(operation, id);
             }
         }
-
-        transfers.CompleteAdding();
-        responder.Join();
     }
 
     private double DueTime(int bytes)
@@ -104,11 +102,12 @@ internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle
         return Math.Max(now, Math.Max(_bytesFreeAt, _operationsFreeAt)) + (limits.Microseconds / 1e6);
     }
 
-    private void RespondWhenDue(BlockingCollection<Transfer> transfers)
+    private void RespondWhenDue()
     {
         var response = new byte[ResponseHeaderBytes + DataBytesMax];
-        foreach (var transfer in transfers.GetConsumingEnumerable())
+        while (ReadFile(queue.ClientSafePipeHandle, response, Unsafe.SizeOf<Transfer>()) > 0)
         {
+            var transfer = MemoryMarshal.Read<Transfer>(response);
             Put(response, ResponseHeaderBytes, (long)transfer.Bytes);
             var bytes = transfer.IsWrite
                 ? sizeof(long)
@@ -149,7 +148,7 @@ internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle
         Put(response, offset: 0, ResponseHeaderBytes + bodyBytes);
         Put(response, offset: 4, -error);
         Put(response, offset: 8, id);
-        _ = WriteDevice(device, response, ResponseHeaderBytes + bodyBytes); // It fails if the request was interrupted.
+        _ = WriteFile(device, response, ResponseHeaderBytes + bodyBytes); // It fails if the request was interrupted.
     }
 
     [LibraryImport("libc", EntryPoint = "mount", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
@@ -158,11 +157,11 @@ internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle
 
     [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static partial nint ReadDevice(SafeFileHandle file, Span<byte> buffer, nint bytes);
+    private static partial nint ReadFile(SafeHandle file, Span<byte> buffer, nint bytes);
 
     [LibraryImport("libc", EntryPoint = "write")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static partial nint WriteDevice(SafeFileHandle file, ReadOnlySpan<byte> buffer, nint bytes);
+    private static partial nint WriteFile(SafeHandle file, ReadOnlySpan<byte> buffer, nint bytes);
 
     [LibraryImport("libc", EntryPoint = "usleep")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]

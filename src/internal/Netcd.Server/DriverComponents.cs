@@ -32,7 +32,7 @@ internal sealed class DriverComponents
         var transfers = new SnapshotTransfers(node, state, directory, peers, shared.Pacer, options.ElectionTicks, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
         var backend = directory.KeepsV3Data
-            ? new BackendCommitter(directory, shared.Wal, state, v3.Upkeep, options, shared.Time, logger)
+            ? new BackendCommitter(directory, shared.Wal, state, v3.Shrinking, options, shared.Time, logger)
             : null;
         Snapshots = new Snapshotter(directory, state, node, log, backend, shared.Wal, shared.Inbox, options, shared.Time, logger)
         {

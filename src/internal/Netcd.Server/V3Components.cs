@@ -72,7 +72,7 @@ public sealed class V3Components
             DescribePrefixesAsync = shared.LargestPrefixes.DescribeAsync,
         };
         _pacer = shared.Pacer;
-        Upkeep = new UpkeepPolicy(_pacer, needsRoom: () => shared.Disk.IsFull || Quota.NeedsRoom, _time);
+        Shrinking = new ShrinkPolicy(_pacer, needsRoom: () => shared.Disk.IsFull || Quota.NeedsRoom, _time);
         _taskOptions = options.Threads.CompletionOptions;
         LeaseClocks = new LeaseClocks(Store, clock, options.ElectionTimeout, options.TickGapMax);
         LeaseTimes = new LeaseTtlService(
@@ -157,7 +157,7 @@ public sealed class V3Components
     internal AutoDisarm AutoDisarm { get; }
 
     /// <summary>Decides how fast <c>db</c> is compacted and shrunk.</summary>
-    internal UpkeepPolicy Upkeep { get; }
+    internal ShrinkPolicy Shrinking { get; }
 
     /// <summary>Whether a v3 user has the role root, or one of these.</summary>
     public bool IsRootOr(string user, IReadOnlyList<string> roles) =>
@@ -200,7 +200,7 @@ public sealed class V3Components
         while (_directory.Backend is var file && (file.CompactedRevision < compacted || file.IsOversized)
             && _time.GetElapsedTime(startedAt) < ShrinkWaitMax)
         {
-            Upkeep.RequestShrink();
+            Shrinking.RequestShrink();
             await Task.Delay(ShrinkPollInterval, _time, cancellationToken);
         }
     }

@@ -27,7 +27,7 @@ internal sealed class BackendCommitter
     private readonly DataDirectory _directory;
     private readonly WalQueue _wal;
     private readonly AppliedState _state;
-    private readonly UpkeepPolicy _upkeep;
+    private readonly ShrinkPolicy _shrinking;
     private readonly MemberOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -45,13 +45,13 @@ internal sealed class BackendCommitter
     private volatile IOException? _failure;
 
     public BackendCommitter(
-        DataDirectory directory, WalQueue wal, AppliedState state, UpkeepPolicy upkeep, MemberOptions options, TimeProvider time,
+        DataDirectory directory, WalQueue wal, AppliedState state, ShrinkPolicy shrinking, MemberOptions options, TimeProvider time,
         ILogger logger)
     {
         (_directory, _state, _options, _time, _logger) = (directory, state, options, time, logger);
         (_file, _compactions) = (directory.Backend, new CompactionRelease(state.V3Store, directory.Backend, time, logger));
         _wal = wal;
-        _upkeep = upkeep;
+        _shrinking = shrinking;
         _collector = options.StartsCollections ? CollectionTrigger.ForThisProcess() : null;
         state.Attach(_file, options.Memory, logger);
     }
@@ -123,7 +123,7 @@ internal sealed class BackendCommitter
         _state.V3Store.TrimValues();
         _collector?.Tick(size.Bytes + size.MemoryBytes);
         CloseReplaced();
-        _upkeep.Tick(_file, _state.V3Store.CompactedRevision);
+        _shrinking.Tick(_file, _state.V3Store.CompactedRevision);
         var isWanted = (_dirtySince is { } since && _time.GetElapsedTime(since) >= Delay) || HasUpkeep;
         return isWanted && _time.GetElapsedTime(_startedAt) >= DelayPerLease * _state.V3Store.Leases.Count;
     }
@@ -156,7 +156,7 @@ internal sealed class BackendCommitter
         {
             Compaction = IsUpkeepPaused ? null : _compactions.Poll(),
             MayTidy = !IsUpkeepPaused && !isFinal,
-            StepBytesMax = HasUpkeep ? _upkeep.BeginStep() : BackgroundPacer.StepBytesMin, // The commit before it may leave some.
+            StepBytesMax = HasUpkeep ? _shrinking.BeginStep() : BackgroundPacer.StepBytesMin, // The commit before it may leave some.
         };
         var (file, neededIndex, isQuiet) = (_file, isFinal ? _lastV3Index : ulong.MaxValue, IsUpkeepPaused);
         var markSaved = _state.V3Store.PrepareToMarkSaved();

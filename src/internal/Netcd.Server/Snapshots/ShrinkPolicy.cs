@@ -7,7 +7,7 @@ namespace Netcd.Server.Snapshots;
 /// <param name="pacer">Sizes the steps.</param>
 /// <param name="needsRoom">Whether the member lacks disk space, quota or memory.</param>
 /// <param name="time">Measures the rate of writes.</param>
-internal sealed class UpkeepPolicy(BackgroundPacer pacer, Func<bool> needsRoom, TimeProvider time)
+internal sealed class ShrinkPolicy(BackgroundPacer pacer, Func<bool> needsRoom, TimeProvider time)
 {
     /// <summary>Kubernetes compacts every five minutes. The rest allows for the error of the forecast.</summary>
     private static readonly TimeSpan Horizon = TimeSpan.FromMinutes(6);

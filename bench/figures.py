@@ -4,8 +4,8 @@
     bench/figures.py [--only PATTERNS] NETCD
 
 A row names its own source in its last cell, or in a comment there: "`WORKLOAD OPTIONS`: METRIC" is a row of Netcd.LoadTest. In
-bench/README.md, a row begins with workload and metric, and the command above its table has the options. Two tables combine
-several workloads, and follow the comments "cloud" and "flood". All of it takes an hour, as root on an idle machine.
+bench/README.md, a row begins with workload and metric, and the command above its table has the options. Three tables combine
+several metrics, and follow the comments "day", "cloud" and "flood". All of it takes an hour, as root on an idle machine.
 """
 import argparse
 import re
@@ -22,8 +22,19 @@ LOAD_TEST = "bench/Netcd.LoadTest"
 SOURCE = re.compile(r"`([^`]+)`: ([^|]+?)(?: -->)? \|$")
 COMMAND = re.compile(r"^dotnet run .*Netcd.LoadTest -- --only '?([^' ]+)'? ?(.*)$")
 DEFAULTS = re.compile(r" --rounds 3\b| --seconds 2\b")
-COMBINED_TABLE = re.compile(r"(<!-- (cloud|flood) -->\n\n.*\n.*\n)(?:\|.*\n)+")
+COMBINED_TABLE = re.compile(r"(<!-- (day|cloud|flood) -->\n\n.*\n.*\n)(?:\|.*\n)+")
 ONCE = "--rounds 1 --seconds 10"
+DAY = "kubeday --rounds 1 --seconds 3 --mtls --volume 125,3000,800 --rate 300"
+PHASES = {
+    "no event": "steady",
+    "a compaction of 300 MB": "compact",
+    "`snapshot save`": "snapshot",
+    "a list of all pods": "list",
+    "a follower starts after 30 s, with an empty page cache": "reboot",
+    "the leader restarts": "leader",
+    "a member is replaced": "replace",
+    "a list from an empty page cache": "coldlist",
+}
 CLOUDS = {
     "syncs of 11 ms": "cloud --sync-delay 10.5",
     "syncs of 3 ms": "cloud --sync-delay 2.5",
@@ -105,6 +116,14 @@ def measure_once(netcd: str, source: str, metric: str) -> list[str]:
     return measure(netcd, f"{source} {ONCE}", metric)[:2]
 
 
+def measure_day(netcd: str) -> dict[str, list[str]]:
+    def measure_cell(metric: str) -> str:
+        return "-" if metric == "steady, s" else "; ".join(measure(netcd, DAY, metric)[:2])
+
+    return {title: [measure_cell(f"{phase}, {metric}") for metric in ("s", "write p99 ms", "failed requests")]
+            for title, phase in PHASES.items()}
+
+
 def measure_clouds(netcd: str) -> dict[str, list[str]]:
     def measure_cells(source: str, call: str) -> list[str]:
         columns = zip(*(measure_once(netcd, source, f"{call} at {member}, {percentile} ms")
@@ -125,7 +144,7 @@ def main() -> None:
     parser.add_argument("netcd", type=lambda path: str(Path(path).resolve(strict=True)))
     parser.add_argument("--only", default="*", help="workloads and tables, separated by commas, with wildcards: 'v3update*,flood'")
     options = parser.parse_args()
-    tables = {"cloud": measure_clouds, "flood": measure_floods}
+    tables = {"day": measure_day, "cloud": measure_clouds, "flood": measure_floods}
 
     def is_chosen(source: str) -> bool:
         return is_match(source.split()[0], options.only)

@@ -47,7 +47,7 @@ internal sealed record LoadTestOptions
           --pod-bytes N      of each (default 6000)
           --reports N        further keys of 100 bytes, which its phase purge deletes
           --rate N           its writes a second (default 1000)
-          --phases NAMES     its phases (default steady,compact,snapshot,list,reboot,leader,replace; also coldlist,purge)
+          --phases NAMES     its phases (default steady,compact,snapshot,list,reboot,leader,replace,coldlist; also purge)
           --clients N        clients of "crowd" (default 5000)
           --events NAMES     events of "crowd", separated by commas (default hiccup,pause,kill,restart,reconnect,dns,delete)
           --largest          search for the largest "crowd" that passes, beginning with --clients

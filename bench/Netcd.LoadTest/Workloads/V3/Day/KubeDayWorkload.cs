@@ -11,8 +11,8 @@ namespace Netcd.LoadTest.Workloads.V3.Day;
 /// <summary>The load of a Kubernetes cluster of 5,000 nodes on three members, through the routine events of its day.</summary>
 internal sealed class KubeDayWorkload(LoadTestOptions options) : BenchWorkload("kubeday")
 {
-    public static readonly string[] DefaultPhases = ["steady", "compact", "snapshot", "list", "reboot", "leader", "replace"];
-    public static readonly string[] Phases = [.. DefaultPhases, "coldlist", "purge"];
+    public static readonly string[] DefaultPhases = ["steady", "compact", "snapshot", "list", "reboot", "leader", "replace", "coldlist"];
+    public static readonly string[] Phases = [.. DefaultPhases, "purge"];
 
     private static readonly TimeSpan RebootTime = TimeSpan.FromSeconds(30);
     private static readonly string[] Flags = ["--snapshot-count", "10000", "--quota-backend-bytes", "17179869184"];

@@ -38,7 +38,7 @@ internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle
             throw new Win32Exception(Marshal.GetLastPInvokeError());
         }
 
-        using var queue = new AnonymousPipeServerStream(); // The runtime's queues spin before they wait, which takes the members' CPU.
+        using var queue = new AnonymousPipeServerStream(); // The runtime's queues spin, which takes the members' CPU.
         var server = new VolumeServer(device, image, queue, VolumeLimits.Parse(limits));
         new Thread(server.ReadCommands) { IsBackground = true }.Start();
         Console.WriteLine("mounted");

@@ -9,7 +9,8 @@ namespace Netcd.LoadTest.Volumes;
 
 /// <summary>Serves one file over FUSE as a cloud volume does: each request takes a fixed time, and queues for two rates.</summary>
 /// <remarks>It is a process of its own, so that no collection of the load test pauses a disk. fuse(4) has the messages.</remarks>
-internal sealed partial class VolumeServer(SafeFileHandle device, SafeFileHandle image, AnonymousPipeServerStream queue, VolumeLimits limits)
+internal sealed partial class VolumeServer(
+    SafeFileHandle device, SafeFileHandle image, AnonymousPipeServerStream queue, VolumeLimits limits)
 {
     /// <summary>The first argument of the child process.</summary>
     public const string ChildCommand = "serve-volume";

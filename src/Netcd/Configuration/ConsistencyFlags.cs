@@ -15,7 +15,7 @@ internal static class ConsistencyFlags
 
     public static readonly Flag<TimeSpan> ScrubInterval = V3FlagReaders.Late(
         "scrub-interval", "24h", V3FlagReaders.Duration, "a time such as 24h",
-        "Interval at which the member reads its files to find damage; 0s for no periodic pass.");
+        "Interval at which the member reads its files to find damage; 0s for only on request.");
 
     public static IReadOnlyList<Flag> All { get; } =
     [

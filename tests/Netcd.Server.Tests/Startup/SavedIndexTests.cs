@@ -98,7 +98,7 @@ public sealed class SavedIndexTests
     {
         var (files, _) = await FillAsync(valueBytes: 3_500);
         Flip(files, Db, "<value 7>");
-        await using var running = await RunningMember.StartAsync(files, Indexed with { ScrubInterval = null });
+        await using var running = await RunningMember.StartAsync(files, Indexed);
         Assert.Empty(running.Member.Damage.List());
 
         await running.TickUntilAsync(() => Task.FromResult(!running.Member.Scrubber.HasUncheckedData));
@@ -106,6 +106,19 @@ public sealed class SavedIndexTests
         var damage = Assert.Single(running.Member.Damage.List());
         Assert.Equal((DamagedPart.Backend, "k7"), (damage.Part, Encoding.ASCII.GetString(Assert.Single(damage.Keys))));
         Assert.Throws<ValueUnavailableException>(() => Read(running, "k7"));
+    }
+
+    [Fact]
+    public async Task Without_periodic_scrubs_a_start_reads_all_values_and_no_scrub_follows()
+    {
+        var (files, _) = await FillAsync(valueBytes: 3_500);
+        var options = Indexed with { ScrubInterval = null };
+
+        var (_, _, bytes) = await StartAsync(files, options);
+        await using var running = await RunningMember.StartAsync(files, options);
+
+        Assert.True(bytes > 3_500 * KeyCount / 2, $"The start read only {bytes} bytes.");
+        Assert.False(running.Member.Scrubber.HasUncheckedData);
     }
 
     [Fact]

@@ -7,7 +7,7 @@ using Netcd.Raft.Membership;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
-using Netcd.Server.Memory;
+using Netcd.Server.Options;
 using Netcd.Server.State;
 using Netcd.Store.V2.Persistence;
 
@@ -17,11 +17,15 @@ namespace Netcd.Server.Startup;
 internal static class MemberRecovery
 {
     public static (WalMetadata Identity, PersistedRaftState State, AppliedState Applied) Recover(
-        DataDirectory directory, MemoryBudget memory, ILogger logger)
+        DataDirectory directory, MemberOptions options, ILogger logger)
     {
+        var memory = options.Memory;
         var recovery = directory.Read(ClusterVersionEntry.SetsVersion3);
         var snapshot = recovery.Snapshot;
-        var applied = Load(directory, recovery, keepsValues: directory.MeasureBackend() <= memory.ValueCacheBytes);
+        var keepsValues = directory.MeasureBackend() <= memory.ValueCacheBytes;
+
+        // Only a scrub checks what a start from the index has skipped.
+        var applied = Load(directory, recovery, keepsValues, usesIndex: !keepsValues && options.ScrubInterval is not null);
         if (directory.Index.LoadedRecords > 0)
         {
             MemberLog.LoadedIndex(logger, directory.Index.LoadedRecords, directory.Index.Path);
@@ -47,11 +51,11 @@ internal static class MemberRecovery
         return (recovery.Metadata, state, applied);
     }
 
-    private static AppliedState Load(DataDirectory directory, RecoveredState recovery, bool keepsValues)
+    private static AppliedState Load(DataDirectory directory, RecoveredState recovery, bool keepsValues, bool usesIndex)
     {
         try
         {
-            return (keepsValues ? null : TryLoadIndexed(directory, recovery)) ?? AppliedState.Load(
+            return (usesIndex ? TryLoadIndexed(directory, recovery) : null) ?? AppliedState.Load(
                 recovery.OpenSnapshotData?.Invoke(),
                 (buckets, visit) => directory.ReadV3Data(buckets, visit, visitHeader: null),
                 keepsValues);

@@ -42,7 +42,7 @@ internal sealed class StartupStateLoader(
         }
         else
         {
-            (_, state, applied) = MemberRecovery.Recover(directory, options.Memory, logger);
+            (_, state, applied) = MemberRecovery.Recover(directory, options, logger);
             directory.BeginWriting();
         }
 
@@ -108,7 +108,7 @@ internal sealed class StartupStateLoader(
 
     private async Task<StartupState> RestartAsync(CancellationToken cancellationToken)
     {
-        var (identity, state, applied) = MemberRecovery.Recover(directory, options.Memory, logger);
+        var (identity, state, applied) = MemberRecovery.Recover(directory, options, logger);
         state = state with { Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous) };
         var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         applied.Cluster.LearnersMax = options.LearnersMax;

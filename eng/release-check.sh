@@ -42,7 +42,7 @@ run_check() {
     random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'FullyQualifiedName~Netcd' ;;
     soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
     chaos) eng/chaos.sh --seed 141 --seconds 300 && eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
-    upgrade) eng/upgrade-check.sh b245ae1 && eng/upgrade-check.sh c0695c13 && eng/upgrade-check.sh 6acc161d ;;
+    upgrade) for release in b245ae1 c0695c13 6acc161d e55fc8d4; do eng/upgrade-check.sh "$release" || return; done ;;
     client-runtimes) eng/client-runtimes.sh "$NETCD_PROGRAM" ;;
     backup)
         [ -x artifacts/seaweedfs/bin/weed ] ||

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds a released netcd from the history, and upgrades a cluster of it member by member under v2 and v3 writes:
+# Builds a released netcd from the history, and upgrades a cluster of it member by member under v2 and v3 writes, and back:
 #   eng/upgrade-check.sh [COMMIT]
 set -eu
 cd "$(dirname "$0")/.."

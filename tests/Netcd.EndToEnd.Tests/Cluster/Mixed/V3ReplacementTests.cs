@@ -48,7 +48,7 @@ public sealed class V3ReplacementTests
         await writer.AssertNothingLostAsync(await cluster.Members[0].AsAsync("root"));
     }
 
-    /// <summary><c>eng/upgrade-check.sh</c> names a released netcd. Otherwise the members are restarted with the same build.</summary>
+    /// <summary><c>eng/upgrade-check.sh</c> names a released netcd, to which it then rolls back. Otherwise one build restarts.</summary>
     [Fact]
     public async Task A_netcd_cluster_upgrades_member_by_member()
     {
@@ -58,11 +58,11 @@ public sealed class V3ReplacementTests
         await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(older, members: 3) with { SnapshotCount = 50 });
         await using var v2 = RecordedLoad.Start(cluster);
         await using var v3 = new V3Writer(cluster, user: null);
-        foreach (var member in cluster.Members)
+        foreach (var (program, member) in new[] { TestServers.Netcd, older }.Distinct().SelectMany(_ => cluster.Members, ValueTuple.Create))
         {
             await Task.WhenAll(v2.WaitForWritesAsync(WritesBetweenSteps), v3.WaitForWritesAsync(WritesBetweenSteps));
             await member.StopAsync();
-            member.LaunchAs(TestServers.Netcd);
+            member.LaunchAs(program);
             await cluster.WaitUntilHealthyAsync();
             await new V3GatewayClient(member.Options).CallAsync("kv/txn", """{"success":[{"request_put":{"key":"dA=="}}]}""");
         }

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Makes a container image from built programs and Debian's libraries, without a container engine. eng/package.sh calls it.
 #   eng/image.sh PROGRAMS ARCHITECTURE VERSION ARCHIVE
-# PROGRAMS is an unpacked tarball of netcd, and ARCHITECTURE is amd64 or arm64. Needs Debian's umoci and skopeo, and no root.
+# PROGRAMS is an unpacked tarball of netcd, VERSION the tag, and ARCHITECTURE amd64 or arm64. Needs Debian's umoci and skopeo, and no root.
 set -eu -o pipefail
 [ $# = 4 ] || { echo "usage: eng/image.sh PROGRAMS ARCHITECTURE VERSION ARCHIVE" >&2; exit 2; }
 programs=$(realpath "$1") architecture=$2 version=$3 archive=$(realpath "$4")
@@ -39,10 +39,15 @@ add_debian() { # root
 }
 
 add_programs() { # root
-    install -D --target-directory "$1/usr/local/bin" "$programs/netcd" "$programs/netcdctl"
-    ln -s netcd "$1/usr/local/bin/etcd"
-    ln -s netcdctl "$1/usr/local/bin/etcdctl"
-    ln -s netcdctl "$1/usr/local/bin/etcdutl"
+    if [ -e "$programs/etcd" ]; then
+        install -D --target-directory "$1/usr/local/bin" "$programs"/{etcd,etcdctl,etcdutl}
+        cp --no-dereference "$programs"/{netcd,netcdctl} "$1/usr/local/bin"
+    else
+        install -D --target-directory "$1/usr/local/bin" "$programs/netcd" "$programs/netcdctl"
+        ln -s netcd "$1/usr/local/bin/etcd"
+        ln -s netcdctl "$1/usr/local/bin/etcdctl"
+        ln -s netcdctl "$1/usr/local/bin/etcdutl"
+    fi
     install -D -m 644 --target-directory "$1/usr/share/doc/netcd" "$programs/LICENSE" "$programs"/licenses/*
 }
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds what is installed, into artifacts/packages: for each Linux target a tarball with netcd and netcdctl, one native file each,
 # their symbols in another, and a Debian package; for Windows and macOS a tarball with both and the .NET runtime; both as tools, and
-# the libraries, for machines with .NET; at the end SHA256SUMS.
+# the libraries, for machines with .NET; at the end SHA256SUMS. A Linux target also gives the packages that stand for etcd's releases.
 #   eng/package.sh [linux-x64] [linux-x64-baseline] [linux-arm64] [win-x64] [osx-arm64]      (without a target: all five)
 #   eng/package.sh image [linux-x64] [linux-arm64]      (also a container image of each; without one of these, of both)
 #   eng/package.sh dotnet                      (only what is for machines with .NET)
@@ -51,6 +51,7 @@ version=$(git describe --tags --exact-match --match 'v[0-9]*' 2>/dev/null | cut 
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || date +%s)
 export SOURCE_DATE_EPOCH
 
+etcd_releases="3.5.33 3.6.14 3.7.1" # Those of AnnouncedVersion.
 work=artifacts/native
 packages=artifacts/packages
 
@@ -108,7 +109,8 @@ gather() {
     cp "$sdk/ThirdPartyNotices.txt" "$folder/licenses/dotnet-third-party.txt"
     cat "${NUGET_PACKAGES:-$HOME/.nuget/packages}"/bouncycastle.cryptography/*/LICENSE.md >"$folder/licenses/bouncycastle.txt"
     cp packaging/licenses/*.txt "$folder/licenses"
-    cp -r "$work/completions" packaging/monitoring docs LICENSE CHANGELOG.md "$folder"
+    cp -r "$work/completions" "$folder"
+    eng/copy-manual.sh "$folder"
     case "$2" in
     win-* | osx-*)
         cp -r "$work/$2/." "$folder"
@@ -124,7 +126,7 @@ archive() { # folder, name of the archive, files in the folder
     folder=$1 archive=$2
     shift 2
     tar --create --sort=name --owner=0 --group=0 --numeric-owner "--mtime=@$SOURCE_DATE_EPOCH" --directory "$folder" "$@" |
-        gzip --no-name >"$packages/$archive.tar.gz"
+        gzip --no-name "-${NETCD_GZIP_LEVEL:-6}" >"$packages/$archive.tar.gz"
 }
 
 # The Debian package holds the same files in their places.
@@ -144,7 +146,7 @@ debian() {
         gzip --no-name --best <"$from/$page" >"$root/usr/share/man/man1/$page.gz"
     done
     install -D -m 644 --target-directory "$root/usr/share/doc/netcd/monitoring" "$from"/monitoring/*
-    cp -r "$from/docs" "$root/usr/share/doc/netcd"
+    cp -r "$from/docs" "$from"/*.md "$from/LICENSE" "$root/usr/share/doc/netcd"
     cat "$from/LICENSE" "$from"/licenses/* >"$root/usr/share/doc/netcd/copyright"
     gzip --no-name --best <"$from/CHANGELOG.md" >"$root/usr/share/doc/netcd/changelog.gz"
     install -m 755 packaging/debian/postinst packaging/debian/prerm packaging/debian/postrm "$root/DEBIAN"
@@ -155,9 +157,31 @@ debian() {
     dpkg-deb --root-owner-group --build "$root" "$packages/netcd_${version}_$2.deb" >/dev/null
 }
 
+# The same files, stamped, under the names of etcd's tarball. Each is a file of its own, since installers copy them one by one.
+stand_for() { # etcd release, folder, name of the variant, architecture
+    top="etcd-v$1-linux-$4"
+    to="$work/$top"
+    rm -rf "$to"
+    mkdir "$to"
+    cp -r "$2/docs" "$2/licenses" "$2/monitoring" "$2"/*.md "$2/LICENSE" "$to"
+    install -m 755 "$2/netcd" "$to/etcd"
+    install -m 755 "$2/netcdctl" "$to/etcdctl"
+    eng/stamp.sh "${1%.*}" "$to/etcd"
+    eng/stamp.sh "${1%.*}" "$to/etcdctl"
+    install -m 755 "$to/etcdctl" "$to/etcdutl"
+    ln -s etcd "$to/netcd"
+    ln -s etcdctl "$to/netcdctl"
+    archive "$work" "etcd-v$1-linux-$3" "$top"
+    [ -z "$with_image" ] || eng/image.sh "$to" "$4" "v$1" "$packages/etcd-v$1-image-$3.tar"
+    rm -rf "$to"
+}
+
 linux() { # folder, name of the variant, architecture
     debian "$@"
     [ -z "$with_image" ] || eng/image.sh "$1" "$3" "$version" "$packages/netcd-$version-image-$2.tar"
+    for release in $etcd_releases; do
+        stand_for "$release" "$@"
+    done
 }
 
 if [ -n "$publish_only" ]; then

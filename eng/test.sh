@@ -66,7 +66,7 @@ else
     # The build has checked the format of the projects' files.
     { nice dotnet format whitespace --folder --verify-no-changes --include bench/ samples/ && nice eng/lint.sh; } &
     linting=$!
-    compile env DPKG_DEB_COMPRESSOR_TYPE=none eng/package.sh --without-nuget "$target" || { wait; exit 1; }
+    compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 eng/package.sh --without-nuget "$target" || { wait; exit 1; }
     wait "$root" || true # Without it, the tests that need it fail and say so.
     step packaged
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"

@@ -14,6 +14,7 @@ using Netcd.Ctl.V2.Members;
 using Netcd.Ctl.V2.Users;
 using Netcd.Ctl.V2.Watching;
 using Netcd.Ctl.V3;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Ctl;
 
@@ -37,13 +38,22 @@ internal static class Program
         var arguments = ProcessCommandLine.WithRawBytes(args);
         ProcessCommandLine.HidePasswords();
         using var console = Terminal.OfProcess();
+        var (isStamped, variables) = (ReleaseStamp.Read() is not null, Variables());
+        var name = NameOf(Path.GetFileNameWithoutExtension(ProcessCommandLine.InvokedAs()), isStamped);
+        if (isStamped && name == "etcdctl" && variables.GetValueOrDefault("ETCDCTL_API", "").Length == 0)
+        {
+            variables["ETCDCTL_API"] = "3";
+        }
 
-        // The program may be invoked through a link named etcdctl or etcdutl.
-        var name = Path.GetFileNameWithoutExtension(ProcessCommandLine.InvokedAs()) is ("etcdctl" or "etcdutl") and var link
-            ? link
-            : "netcdctl";
-        return await RunAsync(name, arguments, console, Variables());
+        return await RunAsync(name, arguments, console, variables);
     }
+
+    /// <summary>A link may be named etcdctl or etcdutl. Installers also rename the files of a package that stands for etcd.</summary>
+    private static string NameOf(string file, bool isStamped) =>
+        file is "etcdctl" or "etcdutl" ? file
+        : !isStamped || file.StartsWith("netcdctl", StringComparison.Ordinal) ? "netcdctl"
+        : file.Contains("etcdutl", StringComparison.Ordinal) ? "etcdutl"
+        : "etcdctl";
 
     /// <summary>Runs a command line and returns the exit code.</summary>
     internal static async Task<int> RunAsync(
@@ -95,7 +105,9 @@ internal static class Program
             variables = new Dictionary<string, string>(variables) { ["ETCDCTL_USERNAME"] = user };
         }
 
-        var version = name == "etcdctl" ? EtcdctlVersion : typeof(Program).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
+        var version = name == "etcdctl"
+            ? ReleaseStamp.Read()?.Server.ToString() ?? EtcdctlVersion
+            : typeof(Program).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
         var tool = new CommandLineTool(name, version, v2, GlobalFlags.All, GlobalFlags.Extra)
         {
             Aliases = isOwn ? FlagAliases.OfOwnCommands : ParsedFlags.NoAliases,

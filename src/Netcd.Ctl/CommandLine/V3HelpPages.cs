@@ -1,14 +1,18 @@
 using System.Text;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Ctl.CommandLine;
 
 /// <summary>Formats the help of the v3 commands as etcdctl 3.5 does, and that of etcdutl.</summary>
 internal static class V3HelpPages
 {
-    public const string EtcdVersion = "3.5.30";
-    public const string ApiVersion = "3.5";
-
     private const int TabWidth = 8;
+
+    public static string EtcdVersion => Release.ToString();
+
+    public static string ApiVersion => Release.ToString(fieldCount: 2);
+
+    private static Version Release => ReleaseStamp.Read()?.Server ?? new Version(3, 5, 30);
 
     public static string OfEtcdctl(CommandPath path)
     {
@@ -65,7 +69,7 @@ internal static class V3HelpPages
     };
 
     /// <summary>Under etcd's names the help is that of <see cref="EtcdVersion"/>, so it omits what a later version added.</summary>
-    private static CommandPath Listed(CommandPath path) => path.Chain[0].Name == "netcdctl" ? path : new(
+    private static CommandPath Listed(CommandPath path) => path.Chain[0].Name == "netcdctl" || Release.Minor >= 6 ? path : new(
     [
         .. path.Chain.Select(command => command with
         {

@@ -121,6 +121,7 @@ internal static class CheckCommand
             DowngradeTarget = directory.Backend?.DowngradeTarget,
             ServesV2 = settings.ServesV2,
             UsesV2 = directory.UsesV2,
+            StandsFor = settings.Member.StandsFor,
         };
         report.Add("Members", versions.Members());
         if (settings.V3 is { Options: var v3 } && directory is { Backend.HasAuth: true } or { HasV2Auth: true })

@@ -27,6 +27,9 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
     /// <inheritdoc cref="DirectorySurvey.UsesV2"/>
     public bool UsesV2 { get; init; }
 
+    /// <inheritdoc cref="Server.Options.MemberOptions.StandsFor"/>
+    public AnnouncedVersion? StandsFor { get; init; }
+
     private bool IsTooNew => _cluster > Newest || stored > Newest;
 
     private bool LacksV2 => EtcdFeatures.Of(_cluster).LacksV2;
@@ -71,8 +74,14 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
             yield break;
         }
 
-        yield return requested is null ? WayBackWithoutRaise(_cluster) : WayBackAfterRaise(_cluster, requested);
-        if (EtcdFeatures.Of(requested ?? _cluster).LacksV2 && (ServesV2 || UsesV2))
+        var packaged = StandsFor is { } release && release.Cluster > _cluster && _cluster >= Etcd30 && DowngradeTarget is null
+            && !(UsesV2 && release.Features.LacksV2) ? release.Cluster : null;
+        yield return requested is not null ? WayBackAfterRaise(_cluster, requested)
+            : packaged is not null ? CheckFinding.Warning(
+                $"this package stands for etcd {packaged.ToString(2)}: the cluster rises to that version once all members report it, and "
+                + $"etcd {_cluster.ToString(2)} then no longer starts")
+            : WayBackWithoutRaise(_cluster);
+        if (EtcdFeatures.Of(requested ?? packaged ?? _cluster).LacksV2 && (ServesV2 || UsesV2))
         {
             yield return CheckFinding.Warning(UsesV2
                 ? $"the v2 data closes that way at once. To open it again, {V2WayBack.HowToOpen}"
@@ -124,11 +133,14 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
     {
         if (DowngradeTarget is { } target)
         {
-            return CheckFinding.Ok($"a downgrade to {target.ToString(2)} is in progress, and netcd counts as a downgraded member");
+            return StandsFor is { } release && release.Cluster > target
+                ? CheckFinding.Warning($"a downgrade to {target.ToString(2)} is in progress, and does not end beside this newer package")
+                : CheckFinding.Ok($"a downgrade to {target.ToString(2)} is in progress, and netcd counts as a downgraded member");
         }
 
         var others = members.Where(static member => !member.IsSelf).Select(MinorOf).ToArray();
-        return _cluster >= Etcd30 && others.All(other => other > _cluster) && others.Min() is { } next && next <= Newest
+        return StandsFor is null && _cluster >= Etcd30 && others.All(other => other > _cluster) && others.Min() is { } next
+            && next <= Newest
             ? CheckFinding.Warning(
                 $"all other members report {next.ToString(2)} or later. If they are etcds, netcd follows them and the cluster rises to "
                 + $"{next.ToString(2)}, so etcd {_cluster.ToString(2)} no longer starts")

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Netcd.Flags;
 using Netcd.Platform;
 using Netcd.Raft;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
 
 namespace Netcd.Configuration;
@@ -62,6 +63,7 @@ internal static class MemberOptionsFactory
             _ => Dialect.Etcd34,
         },
         RequestedVersion = Version.TryParse(flags.Get(EtcdFlags.Dialect), out var requested) ? requested : null,
+        StandsFor = flags.Get(EtcdFlags.Dialect).Length == 0 ? ReleaseStamp.Read() : null,
         AllowV3Keys = flags.Get(EtcdFlags.AllowV3Keys),
         ServesV3 = V3Flags.IsEnabled(flags),
         QuotaBytes = V3Flags.IsEnabled(flags) ? flags.Get(V3Flags.Quota) : 0,

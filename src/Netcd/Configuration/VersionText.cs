@@ -10,7 +10,7 @@ namespace Netcd.Configuration;
 internal static class VersionText
 {
     /// <summary>The etcd release that clients are told.</summary>
-    public static string EtcdVersion { get; } = AnnouncedVersion.Etcd3.ForClients.ToString();
+    public static string EtcdVersion => (ReleaseStamp.Read() ?? AnnouncedVersion.Etcd3).ForClients.ToString();
 
     public static BuildInfo Build { get; } = BuildInfo.Of(typeof(VersionText).Assembly);
 
@@ -20,7 +20,7 @@ internal static class VersionText
     /// <summary>The source commit, if it was known at build time.</summary>
     public static string Commit => Build.Commit;
 
-    public static IReadOnlyList<string> Lines { get; } =
+    public static IReadOnlyList<string> Lines =>
     [
         $"netcd Version: {Version} (commit {Commit})",
         $"etcd Version: {EtcdVersion}",
@@ -33,17 +33,26 @@ internal static class VersionText
     {
         get
         {
-            IEnumerable<string> lines = IsInvokedAsEtcd() ? [Lines[1], Lines[0], .. Lines.Skip(2)] : Lines;
+            var name = InvokedAs();
+            IEnumerable<string> lines = ReleaseStamp.Read() switch
+            {
+                null when name.StartsWith("etcd", StringComparison.Ordinal) => [Lines[1], Lines[0], .. Lines.Skip(2)],
+
+                // A search for "etcd Version" would find netcd's line too.
+                not null when !name.StartsWith("netcd", StringComparison.Ordinal) =>
+                    [Lines[1], $"Git SHA: {Commit} (netcd {Version})", .. Lines.Skip(2)],
+                _ => Lines,
+            };
             return string.Concat(lines.Select(line => line + "\n"));
         }
     }
 
-    private static bool IsInvokedAsEtcd()
+    private static string InvokedAs()
     {
         // The runtime resolves a link, and the kernel's command line does not.
         var program = SystemProcess.Current.ReadCommandLine() is { } line
             ? Encoding.UTF8.GetString(line).Split('\0')[0]
             : Environment.ProcessPath;
-        return Path.GetFileName(program)?.StartsWith("etcd", StringComparison.Ordinal) == true;
+        return Path.GetFileName(program) ?? "";
     }
 }

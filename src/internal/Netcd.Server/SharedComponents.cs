@@ -68,7 +68,8 @@ internal sealed class SharedComponents
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Receiver = new PeerReceiver(Id, Membership, Inbox);
-        Played = new PlayedVersion(directory.Dialect, options.RequestedVersion, Membership, State.V2Store, start.Survey, logger);
+        Played = new PlayedVersion(
+            directory.Dialect, options.RequestedVersion, options.StandsFor, Membership, State.V2Store, start.Survey, logger);
         Peers = connect(
             options.ForTransport(instruments, Version, start.Identity) with { ReadServerVersion = () => Version.Server }, Receiver);
         Node = new RaftNode(options.ForRaft(directory.Dialect, Id), start.State);

@@ -20,3 +20,6 @@ if netcd-*-linux-x64/healthy; then
     echo "healthy, although nothing runs"
     exit 1
 fi
+
+follow install.md 'A package that stands for etcd'
+expect 'etcdutl version: 3.6.14' "$(etcdutl version | sed -n 1p)"

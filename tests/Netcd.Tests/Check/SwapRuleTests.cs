@@ -1,5 +1,6 @@
 using Netcd.Check;
 using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Memory;
 
 namespace Netcd.Tests.Check;
@@ -72,6 +73,22 @@ public sealed class SwapRuleTests
     [InlineData("2.3", "3.4")]
     public void Raising_the_version_closes_the_way_back(string cluster, string dialect) => Assert.Equal(
         CheckLevel.Warning, Assert.Single(new VersionCheck([Member(cluster, 0)], Version.Parse($"{cluster}.0")).WayBack(dialect)).Level);
+
+    [Theory]
+    [InlineData("3.5", false, "the cluster stays at 3.5")]
+    [InlineData("3.6", false, "this package stands for etcd 3.6: the cluster rises")]
+    [InlineData("3.6", true, "the cluster stays at 3.5")]
+    public void A_package_that_stands_for_etcd_raises_the_cluster_where_that_etcd_would(string release, bool usesV2, string text)
+    {
+        var check = new VersionCheck([.. "3.5 3.6 3.6".Split(' ').Select(Member)], new Version(3, 5, 0))
+        {
+            StandsFor = AnnouncedVersion.Playing(Version.Parse(release)),
+            UsesV2 = usesV2,
+        };
+
+        Assert.StartsWith(text, check.WayBack(dialect: null).First().Text, StringComparison.Ordinal);
+        Assert.All(check.Members(), found => Assert.Equal(CheckLevel.Ok, found.Level)); // It follows no newer etcds.
+    }
 
     [Fact]
     public void A_removed_member_cannot_be_swapped() =>

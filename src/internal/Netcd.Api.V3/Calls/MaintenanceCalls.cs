@@ -107,7 +107,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
             alarms = (await raft.ProposeAsync<V3Result.Alarms>(EntryKind.Alarm, request, call)).List;
         }
 
-        var response = new AlarmResponse { Header = member.Cluster.Features.HasAlarmHeader ? headers.AtCurrentRevision() : null };
+        var response = new AlarmResponse { Header = member.Version.Features.HasAlarmHeader ? headers.AtCurrentRevision() : null };
         response.Alarms.AddRange(
             alarms.Select(static alarm => new AlarmMember { MemberID = alarm.Member, Alarm = (AlarmType)alarm.Kind }));
         return response;

@@ -617,6 +617,15 @@ internal static partial class MemberLog
             + "Take the flag away, or the cluster is raised again once all members have restarted")]
     public static partial void DialectSuspended(ILogger logger, Version requested, string target);
 
+    [LoggerMessage(EventId = 6680, Level = LogLevel.Warning,
+        Message = "this package stands for etcd {Release}, which could not run in this newer cluster. The member reports {Reported}")]
+    public static partial void PackageIsOlder(ILogger logger, Version release, Version reported);
+
+    [LoggerMessage(EventId = 6681, Level = LogLevel.Warning,
+        Message = "this package stands for etcd {Release}, which could not start on this cluster's v2 data, so the cluster keeps its "
+            + "version. To raise it anyway, start all members with --dialect {Version}")]
+    public static partial void PackageIsHeldBack(ILogger logger, Version release, string version);
+
     [LoggerMessage(EventId = 3211, Level = LogLevel.Error,
         Message = "member {Member} gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. "
             + "Upgrade it and start it without --allow-v3-keys, or remove it")]

@@ -44,7 +44,7 @@ internal sealed class ClusterVersionMonitor(
         {
             var change = leaders.NextChange;
             _downgradeStep = new(completionOptions);
-            if (leaders.Progress.Role == RaftRole.Leader && membership.Current is { Members.Count: > 1 } or { IsDowngrading: true })
+            if (leaders.Progress.Role == RaftRole.Leader && membership.Current is { Members.Count: > 1 } or { Downgrade: not null })
             {
                 await CheckAsync();
             }

@@ -109,6 +109,9 @@ public sealed record MemberOptions
     /// <summary>The version at which to found a cluster, or to which to raise one once all members agree (<c>--dialect</c>).</summary>
     public Version? RequestedVersion { get; init; }
 
+    /// <summary>The etcd release that this member's package stands for (decision 81), or null.</summary>
+    public AnnouncedVersion? StandsFor { get; init; }
+
     /// <summary>Whether v3 requests that this member cannot apply are skipped; without <see cref="ServesV3"/>, all of an etcd's.</summary>
     public bool AllowV3Keys { get; init; }
 

@@ -60,7 +60,7 @@ internal sealed class AttributePublisher(
     private async Task RaiseVersionAsync()
     {
         var own = played.Current.Cluster;
-        if (EtcdVersion.TryParse(membership.Current.Version, out var known) && known >= own)
+        if (EtcdVersion.TryParse(membership.Current.Version, out var known) && (known >= own || membership.Current.IsDowngrading))
         {
             return;
         }

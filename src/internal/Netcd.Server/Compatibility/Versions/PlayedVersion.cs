@@ -14,19 +14,23 @@ namespace Netcd.Server.Compatibility.Versions;
 /// </remarks>
 /// <param name="dialect">The dialect of the data directory.</param>
 /// <param name="requested">The version that <c>--dialect</c> asks for, or null.</param>
+/// <param name="package">The release that the package stands for, or null.</param>
 /// <param name="membership">Has the cluster version and the downgrade.</param>
 /// <param name="v2">The v2 store.</param>
 /// <param name="survey">What the peers said at the start.</param>
 /// <param name="logger">Logs for the operator.</param>
 internal sealed class PlayedVersion(
-    Dialect dialect, Version? requested, ClusterMembership membership, V2StoreReader v2, PeerSurvey survey, ILogger logger)
+    Dialect dialect, Version? requested, AnnouncedVersion? package, ClusterMembership membership, V2StoreReader v2, PeerSurvey survey,
+    ILogger logger)
 {
     private volatile Version? _requested = requested;
     private volatile Version? _reported = survey.ClusterVersions.Max();
     private volatile Version? _lowestEtcd = survey.LowestEtcd;
+    private AnnouncedVersion? _logged; // Driver thread only.
 
-    public AnnouncedVersion Current => dialect == Dialect.Etcd23
-        ? AnnouncedVersion.Etcd2
+    public AnnouncedVersion Current =>
+        dialect == Dialect.Etcd23 ? AnnouncedVersion.Etcd2
+        : package is not null ? AnnouncedVersion.Playing(Max(Cluster, Packaged(package)))
         : AnnouncedVersion.Playing(membership.Current.IsDowngrading ? Cluster : Max(Cluster, Max(_requested, Followed)));
 
     /// <summary>The cluster version. A member that is still catching up knows it from its peers.</summary>
@@ -41,8 +45,40 @@ internal sealed class PlayedVersion(
     /// <summary>Call it once this member has applied an entry of its own. From then on its cluster version is current.</summary>
     public void OnCaughtUp() => _reported = null;
 
-    /// <summary>Drops a <c>--dialect</c> that would undo a downgrade as soon as it ends. Driver thread, after each change.</summary>
+    /// <summary>Driver thread, after each change.</summary>
     public void OnClusterChanged()
+    {
+        SuspendRequestedVersion();
+        LogIfNotAsPackaged();
+    }
+
+    private static Version? Max(Version? left, Version? right) => left > right ? left : right;
+
+    /// <summary>etcd 3.6 does not start on v2 data, so it would not raise a cluster that has some.</summary>
+    private Version? Packaged(AnnouncedVersion release) =>
+        Cluster is var cluster && cluster < release.Cluster && EtcdFeatures.Of(cluster).IsDecided && release.Features.LacksV2
+            && V2WayBack.HasData(v2) ? null : release.Server;
+
+    private void LogIfNotAsPackaged()
+    {
+        if (package is null || Current is var played && played == _logged)
+        {
+            return;
+        }
+
+        _logged = played;
+        if (played.Server > package.Server)
+        {
+            MemberLog.PackageIsOlder(logger, package.Server, played.Server);
+        }
+        else if (played.Server < package.Server)
+        {
+            MemberLog.PackageIsHeldBack(logger, package.Server, package.Cluster.ToString(fieldCount: 2));
+        }
+    }
+
+    /// <summary>Drops a <c>--dialect</c> that would undo a downgrade as soon as it ends.</summary>
+    private void SuspendRequestedVersion()
     {
         if (_requested is { } version && membership.Current.Downgrade is { IsEnabled: true } job
             && Version.TryParse(job.TargetVersion, out var target) && version > target)
@@ -51,6 +87,4 @@ internal sealed class PlayedVersion(
             MemberLog.DialectSuspended(logger, version, target.ToString(fieldCount: 2));
         }
     }
-
-    private static Version? Max(Version? left, Version? right) => left > right ? left : right;
 }

@@ -1,0 +1,16 @@
+using System.Runtime.CompilerServices;
+using Netcd.Raft;
+
+namespace Netcd.Server.Lifecycle;
+
+/// <summary>The etcd release that <c>eng/stamp.sh</c> has written into this program's file (decision 81).</summary>
+public static class ReleaseStamp
+{
+    /// <summary>Returns the release, or null in netcd's own packages.</summary>
+    /// <remarks>Do not keep the result in a static field: the native compiler would calculate it before the file is stamped.</remarks>
+    public static AnnouncedVersion? Read() =>
+        Stamp()[^1] is >= (byte)'5' and <= (byte)'7' and var minor ? AnnouncedVersion.Playing(new Version(3, minor - '0')) : null;
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static ReadOnlySpan<byte> Stamp() => "netcd's release stamp: etcd 3.-"u8;
+}

@@ -152,7 +152,9 @@ def main() -> None:
     def fill_table(match: re.Match[str]) -> str:
         if not is_chosen(match[2]):
             return match[0]
-        return match[1] + "".join(f"| {title} | {' | '.join(cells)} |\n" for title, cells in tables[match[2]](options.netcd).items())
+        titles = [split_cells(row)[0] for row in match[0].removeprefix(match[1]).splitlines()]  # They may be translated.
+        measured = zip(titles, tables[match[2]](options.netcd).values(), strict=True)
+        return match[1] + "".join(f"| {title} | {' | '.join(cells)} |\n" for title, cells in measured)
 
     run("eng/etcd35.sh")
     subprocess.run(["dotnet", "build", "-c", "Release", LOAD_TEST], cwd=ROOT, check=True)

@@ -65,7 +65,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_learner_serves_only_its_status_and_serializable_ranges()
+    public async Task A_learner_serves_no_write_but_its_status_snapshots_and_serializable_ranges()
     {
         var added = await _cluster.TickUntilDoneAsync(new InProcessV3Api(_leader).CallAsync<MemberAddResponse>(
             new MemberAddRequest { PeerURLs = { RunningCluster.UrlOf("d") }, IsLearner = true }, CancellationToken.None));
@@ -81,6 +81,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
 
         Assert.Equal(new MemberId(added.Member.ID), learner.Id);
         Assert.Equal("OK", await StatusOfAsync(CallAsync(learner, new StatusRequest())));
+        Assert.Equal("OK", await StatusOfAsync(CallAsync(learner, new SnapshotRequest())));
         Assert.Equal(
             "OK", await StatusOfAsync(CallAsync(learner, new RangeRequest { Key = ByteString.CopyFromUtf8("k"), Serializable = true })));
         foreach (var request in (IMessage[])[new RangeRequest(), new PutRequest(), new MemberListRequest(), new WatchRequest()])

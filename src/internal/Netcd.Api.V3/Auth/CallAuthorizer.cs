@@ -36,7 +36,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
 
         if (access.Right is V3Right.User or V3Right.Root)
         {
-            var isCurrent = isLinearizable || access.AllowsLearner;
+            var isCurrent = isLinearizable || access is { AllowsLearner: true, Right: V3Right.User }; // Status needs no quorum.
             await RequireAsync(call, access.Right == V3Right.Root ? call.Method.RootCheck : static a => a.CheckUser(), isCurrent);
         }
         else if (access.Right == V3Right.Keys && auth.IsEnabled)

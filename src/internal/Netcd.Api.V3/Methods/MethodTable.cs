@@ -16,7 +16,6 @@ namespace Netcd.Api.V3.Methods;
 /// <summary>Describes each method of the v3 API once: name, access rule, handler and JSON paths.</summary>
 internal sealed class MethodTable
 {
-    private static readonly Func<object?, V3Access> Anyone = Always(new(V3Right.None));
     private static readonly Func<object?, V3Access> AnyoneAtAnyMember = Always(new(V3Right.None) { AllowsLearner = true });
     private static readonly Func<object?, V3Access> AnyoneLinearizable = Always(new(V3Right.None) { IsLinearizable = true });
     private static readonly Func<object?, V3Access> ByKeys = Always(new(V3Right.Keys));
@@ -28,6 +27,8 @@ internal sealed class MethodTable
     private static readonly Func<object?, V3Access> UserAtAnyMember = Always(new(V3Right.User) { AllowsLearner = true });
     private static readonly Func<object?, V3Access> V3RootLinearizable = Always(new(V3Right.Root) { IsLinearizable = true });
     private static readonly Func<object?, V3Access> Root = Always(new(V3Right.Root) { NeedsV2Root = true });
+    private static readonly Func<object?, V3Access> RootAtAnyMember =
+        Always(new(V3Right.Root) { NeedsV2Root = true, AllowsLearner = true });
     private static readonly Func<object?, V3Access> RootLinearizable =
         Always(new(V3Right.Root) { NeedsV2Root = true, IsLinearizable = true });
 
@@ -79,9 +80,9 @@ internal sealed class MethodTable
             Unary<HashKVRequest>("Maintenance/HashKV", Root, maintenance.HashKeysAsync, "maintenance/hashkv"),
             Unary<MoveLeaderRequest>("Maintenance/MoveLeader", Root, maintenance.MoveLeaderAsync, "maintenance/transfer-leadership"),
             Unary<DowngradeRequest>("Maintenance/Downgrade", RootLinearizable, calls.Downgrade.DowngradeAsync, "maintenance/downgrade"),
-            Streaming("Maintenance/Snapshot", Root, calls.Backups.SendAsync, "maintenance/snapshot"),
+            Streaming("Maintenance/Snapshot", RootAtAnyMember, calls.Backups.SendAsync, "maintenance/snapshot"),
 
-            Users(EntryKind.Authenticate, Anyone, auth.AuthenticateAsync, "auth/authenticate") with { HasSecret = true },
+            Users(EntryKind.Authenticate, AnyoneAtAnyMember, auth.AuthenticateAsync, "auth/authenticate") with { HasSecret = true },
             Unary<AuthStatusRequest>("Auth/AuthStatus", AuthStatusAccess, auth.StatusAsync, "auth/status"),
             Users(EntryKind.UserAdd, RootLinearizable, auth.AddUserAsync, "auth/user/add") with { HasSecret = true },
             Users(EntryKind.UserChangePassword, RootLinearizable, auth.ChangePasswordAsync, "auth/user/changepw") with { HasSecret = true },

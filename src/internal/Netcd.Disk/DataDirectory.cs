@@ -37,6 +37,7 @@ public sealed class DataDirectory : IDisposable
     private readonly BackendRecovery _recovery;
     private readonly Lock _installGate = new(); // Held while the file at the backend's path may not be that of the store.
     private (EntryId Snapshot, WalContents Contents)? _read; // From Read until BeginWriting.
+    private RecoveryStart? _unsaved; // From Read until CompleteSnapshot, if db stands for the snapshot.
     private ulong _backendIndex;
     private Wal? _wal;
     private BackendStore? _store;
@@ -214,8 +215,10 @@ public sealed class DataDirectory : IDisposable
     public RecoveredState Read(Func<Entry, bool> requiresEtcd3)
     {
         Invariant.Holds(IsInitialized);
-        var (snapshot, contents) = new RecoveryReader(_fileSystem, _layout.Snapshots, _segments.Locked, _logger).Read();
-        var snapshotId = snapshot?.Metadata.Id ?? EntryId.Zero;
+        var start = new RecoveryReader(_fileSystem, _layout.Snapshots, _segments.Locked, _logger)
+            .Read(() => BackendSnapshot.List(_fileSystem, _layout.Snapshots));
+        var (snapshotId, snapshot, contents) = (start.Id, start.File, start.Contents);
+        _unsaved = start.Membership is null ? null : start;
         FinalizeDialect(isEtcd34: Dialect == Dialect.Etcd34 || snapshot is { Dialect: Dialect.Etcd34 } ||
             contents.Entries.Any(requiresEtcd3));
         (_read, IsFromEtcd) = ((snapshotId, contents), contents.IsFromEtcd);
@@ -226,12 +229,7 @@ public sealed class DataDirectory : IDisposable
             _backendIndex = _recovery.Check(snapshotId.Index, contents, KeepsV3Data);
         }
 
-        return new RecoveredState(
-            contents.Metadata!, // The reader throws if this is missing.
-            snapshot?.Metadata,
-            snapshot is null ? null : () => snapshot.ReadData(_fileSystem),
-            contents.State,
-            contents.Entries);
+        return start.ToState(_fileSystem);
     }
 
     /// <summary>Returns the members that netcd has stored in <c>db</c>. None if an etcd wrote it: its restore keeps the old ones.</summary>
@@ -275,6 +273,24 @@ public sealed class DataDirectory : IDisposable
         Start(contents);
         var dialect = Dialect.Name();
         DiskLog.Recovered(_logger, _options.Path, dialect, snapshot, contents.Entries.Count, contents.State.Term, contents.State.Commit);
+    }
+
+    /// <summary>Saves the file and the marker that etcd 3.8 has left out. Call it before anything else is written to the WAL.</summary>
+    /// <param name="encode">Returns the JSON of a v2 store that has only the members and the version.</param>
+    public void CompleteSnapshot(Func<BackendMembership, ReadOnlyMemory<byte>> encode)
+    {
+        if (Interlocked.Exchange(ref _unsaved, null) is not { Snapshot: { } snapshot, Membership: { } cluster } start)
+        {
+            return;
+        }
+
+        if (start.File is null)
+        {
+            SnapshotWriter.Write(_fileSystem, _layout.Snapshots, snapshot, Dialect, output => output.Write(encode(cluster).Span), Timed);
+        }
+
+        _fileSystem.SyncDirectory(_layout.Snapshots);
+        Wal.MarkSnapshot(snapshot.Id, isApplied: true, snapshot);
     }
 
     /// <summary>

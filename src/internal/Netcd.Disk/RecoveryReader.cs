@@ -15,18 +15,40 @@ internal sealed class RecoveryReader(
     /// <summary>Whether corrupt snapshots are renamed, so that the next start skips them.</summary>
     public bool RenamesBroken { get; init; } = true;
 
-    public (SnapshotFile? Snapshot, WalContents Contents) Read()
+    /// <param name="listBackends">Called only if the log has a snapshot that no file has, or cannot be read from any file on.</param>
+    public RecoveryStart Read(Func<IEnumerable<BackendSnapshot>> listBackends)
+    {
+        try
+        {
+            var start = ReadFromFile();
+            return start.Contents.LastMarkerIndex > start.Id.Index ? TryReadFromBackend() ?? start : start;
+        }
+        catch (WalCorruptException)
+        {
+            if (TryReadFromBackend() is { } start)
+            {
+                return start;
+            }
+
+            throw;
+        }
+
+        RecoveryStart? TryReadFromBackend() => listBackends().Select(TryStartFrom).FirstOrDefault(static found => found is not null);
+    }
+
+    private RecoveryStart ReadFromFile()
     {
         foreach (var name in fileSystem.List(snapshots).Reverse())
         {
             if (SnapshotName.Parse(name) is not null && OpenSnapshot(name) is { } snapshot &&
                 TryStartFrom(snapshot) is { } contents)
             {
-                return (snapshot, CheckCommitIndex(contents, snapshot.Metadata.Id.Index));
+                return new RecoveryStart(snapshot.Metadata, snapshot, CheckCommitIndex(contents, snapshot.Metadata.Id.Index));
             }
         }
 
-        return (null, CheckCommitIndex(new WalReader(segments, EntryId.Zero).Read(), snapshotIndex: 0));
+        var whole = new WalReader(segments, EntryId.Zero).Read();
+        return new RecoveryStart(Snapshot: null, File: null, CheckCommitIndex(whole, snapshotIndex: 0));
     }
 
     /// <summary>Opens a snapshot. If it is corrupt, returns null and renames it, unless renaming is disabled.</summary>
@@ -70,6 +92,38 @@ internal sealed class RecoveryReader(
         }
 
         return contents;
+    }
+
+    /// <summary>Returns null unless the log has the file's last entry, and no v2 data can be lost.</summary>
+    private RecoveryStart? TryStartFrom(BackendSnapshot backend)
+    {
+        var id = backend.Metadata.Id;
+        if (segments[0].Name.Index > id.Index)
+        {
+            return null;
+        }
+
+        var reader = new WalReader(segments, id);
+        WalContents contents;
+        try
+        {
+            contents = reader.Read();
+        }
+        catch (WalCorruptException) when (reader.HasGap)
+        {
+            return null;
+        }
+
+        var isInLog = backend.IsReceived
+            ? contents.HasMarker && contents.State.Commit >= id.Index
+            : contents.HasMarker || contents.TermAtStart == id.Term;
+
+        // netcd writes the file before its first record. A log of its own without one has lost it.
+        var name = SnapshotName.Format(id);
+        var file = fileSystem.FileExists(Path.Combine(snapshots, name)) ? OpenSnapshot(name) : null;
+        return isInLog && (contents.IsFromEtcd || file is not null)
+            ? new RecoveryStart(backend.Metadata, file, CheckCommitIndex(contents, id.Index)) { Membership = backend.Membership }
+            : null;
     }
 
     private WalContents CheckCommitIndex(WalContents contents, ulong snapshotIndex)

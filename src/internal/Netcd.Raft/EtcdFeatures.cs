@@ -70,6 +70,9 @@ public readonly record struct EtcdFeatures
     /// <summary>Whether an etcd also panics at the v2 puts of the version and of attributes.</summary>
     public bool LacksV2ClusterPuts => IsFrom(minor: 7);
 
+    /// <summary>Whether an etcd starts from <c>db</c> and the WAL alone. etcd 3.8 writes no <c>.snap</c> file at this version.</summary>
+    public bool NeedsNoSnapshotFile => IsFrom(minor: 7);
+
     /// <summary>Whether every member rejects a writing transaction with a range that fails.</summary>
     public bool ChecksTxnRanges => IsFrom(minor: 7);
 

@@ -198,6 +198,46 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_snapshot_without_v2_data_takes_the_members_from_db()
+    {
+        await BootstrapAsync("3.7");
+        await ReturnAsync("a", etcd: null, adapt: static options => options with
+        {
+            SnapshotCount = 5,
+            SnapshotCatchUpEntries = 1,
+            AddsStandbyLearners = true,
+        });
+        await LeadAsync("a");
+        var removed = Assert.IsType<MembershipResult.Done>(await AddLearnerAsync("x")).Member.Id;
+        await _cluster.TickUntilDoneAsync(_cluster["a"].Changes.RemoveAsync(removed, isForced: true, CancellationToken.None).AsTask());
+        await _cluster.StopAsync("c");
+        Assert.IsType<MembershipResult.Done>(await AddLearnerAsync("y"));
+        for (var number = 0; number < 20; number++)
+        {
+            await V3ReplicationTests.PutAsync(_cluster, _cluster["a"], "k", $"{number}");
+            await _cluster.SnapshotsSavedAsync(_cluster["a"]);
+        }
+
+        _cluster.Network.OmitsV2Data = true;
+        for (var start = 0; start < 2; start++)
+        {
+            var member = await _cluster.RestartAsync("c");
+            await _cluster.TickUntilAsync(() => V3ReplicationTests.Read(member, "k") == "19", "the key");
+            await _cluster.TickUntilAsync(() => member.Published.IsCompletedSuccessfully, "c to publish itself");
+
+            Assert.Equal(1, _cluster.Network.SnapshotCount);
+            Assert.Equal(Describe(_cluster["a"].Cluster), Describe(member.Cluster));
+            await _cluster.StopAsync("c");
+        }
+
+        await _cluster.RestartAsync("c");
+        await VerifyFilesAsync(minor: 7);
+
+        static string Describe(ClusterView view) => $"{view.Version} {string.Join(',', view.Removed)} "
+            + string.Concat(view.Members.Values.Select(static member => Convert.ToHexString(MemberJson.WriteContext(member))));
+    }
+
+    [Fact]
     public async Task Further_learners_enter_with_their_flag_whatever_the_limit_of_the_other_netcds()
     {
         await BootstrapAsync("3.7");

@@ -57,7 +57,7 @@ public sealed class ClusterStateTests
             state.Apply(new ClusterCommand.SetAttributes(Second, MemberJson.WriteAttributes("b", ["http://b:2379"])), nowNs: 0);
         }
 
-        var ofEtcd = state.CreateV2Store();
+        var ofEtcd = ClusterState.CreateV2Store(state.View);
         var (before, record) = (_store.CurrentIndex, V2WayBack.RequestAlignment(ofEtcd));
         Assert.NotEqual(before, ofEtcd.CurrentIndex);
 

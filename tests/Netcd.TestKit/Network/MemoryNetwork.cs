@@ -43,6 +43,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     /// <summary>Takes the content of each snapshot in place of its recipient. The transfer then never ends. Default: null.</summary>
     public Action<ISnapshotContent>? InterceptSnapshot { get; set; }
 
+    /// <summary>Whether snapshots arrive without their v2 store, as those of etcd 3.8 do.</summary>
+    public bool OmitsV2Data { get; set; }
+
     /// <summary>Selects the messages to drop silently. Default: none.</summary>
     public Func<Message, bool> ShouldDrop
     {

@@ -120,6 +120,11 @@ internal sealed class MemoryTransport(
             throw new InvalidOperationException($"{data.WrittenCount} bytes of a snapshot instead of {content.LengthBytes}.");
         }
 
+        if (network.OmitsV2Data)
+        {
+            data.Clear();
+        }
+
         var isComplete = data.WrittenCount <= network.SnapshotBytesMax;
         using var stream = new MemoryStream((isComplete ? data.WrittenSpan : data.WrittenSpan[..network.SnapshotBytesMax]).ToArray());
         var file = new ArrayBufferWriter<byte>();

@@ -112,6 +112,24 @@ public sealed class FrameTests
             bytes => ReadAllAsync(DecoderOf(stream), bytes));
     }
 
+    /// <summary>As etcd 3.8 encodes it: no field that is not set.</summary>
+    [Fact]
+    public async Task A_snapshot_message_without_the_data_field_is_delivered()
+    {
+        var bytes = Convert.FromHexString("0807" + "100b" + "180a" + "2002" + "4a0c" + "120a" + "0a04080a080b" + "1009" + "1802");
+        using var stream = new MemoryStream(bytes);
+        using var input = new FrameReader(stream, TimeProvider.System, TimeSpan.FromSeconds(60), CancellationToken.None);
+        var receiver = new RecordingReceiver();
+
+        await (await SnapshotMessageReader.BeginAsync(input, bytes.Length)).DeliverAsync(receiver, CancellationToken.None);
+
+        var (message, data) = Assert.Single(receiver.Snapshots);
+        Assert.Equal((From, To, new EntryId(2, 9)), (message.From, message.To, message.Snapshot!.Id));
+        Assert.Equal([From, To], message.Snapshot.Voters.ToArray());
+        Assert.Empty(data);
+        Assert.Null(SnapshotMessageCodec.ReadHead(bytes.AsSpan(..^1), bytes.Length)); // The data may still come.
+    }
+
     [Theory]
     [InlineData(Dialect.Etcd23)]
     [InlineData(Dialect.Etcd34)]

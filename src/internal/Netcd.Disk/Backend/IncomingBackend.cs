@@ -40,6 +40,14 @@ public sealed class IncomingBackend : IDisposable
     /// <inheritdoc cref="DataDirectoryOptions.Timed"/>
     internal Action<DiskOperation, TimeSpan>? Timed { get; init; }
 
+    /// <summary>Reads the members and the cluster version, once the file is fully received.</summary>
+    /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
+    public BackendMembership ReadMembership()
+    {
+        _data.Flush();
+        return BackendMembership.Read(new BoltReader(_file));
+    }
+
     /// <summary>Syncs the file once it is fully received, and reads its v3 data.</summary>
     /// <param name="buckets">The buckets to read, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>

@@ -77,31 +77,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>
     /// <exception cref="DataDirectoryException">There is no WAL, or a repair is not finished.</exception>
     /// <exception cref="UnknownFormatException">A newer program wrote the directory.</exception>
-    public StoredMember Read()
-    {
-        RequireNoRepair();
-        RequireKnownVersion();
-        long? tornAt = null;
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                var stored = ReadOnce();
-                RequireNoRepair(); // A running member may have begun one.
-                if (stored.Torn?.Offset == tornAt || attempt == AttemptsMax)
-                {
-                    return stored;
-                }
-
-                // Read again: a running member completes its write, so only a crash leaves the same torn tail.
-                tornAt = stored.Torn?.Offset;
-            }
-            catch (IOException) when (attempt < AttemptsMax)
-            {
-                // A running member was writing at that position, or has purged a file. Retry.
-            }
-        }
-    }
+    public StoredMember Read() => Read(BackendSnapshot.List(fileSystem, _layout.Snapshots));
 
     /// <summary>Like <see cref="Read()"/>, but also opens the stored v3 data, which the caller must dispose of.</summary>
     /// <returns>The member and its v3 data. That is null if there is no <c>db</c>, and no sign that it had any.</returns>
@@ -111,11 +87,12 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     {
         for (var (path, previous) = (Backend, default((ulong?, ulong)?)); ;)
         {
-            // Open this first, because the log holds what follows it.
+            // In this order: a start must not be ahead of the v3 data, and the log holds what follows both.
+            var backends = BackendSnapshot.List(fileSystem, _layout.Snapshots);
             var revisions = fileSystem.FileExists(path) ? StoredV3Data.Open(fileSystem, path) : null;
             try
             {
-                var member = Read();
+                var member = Read(backends);
                 var (index, start, last) = (revisions?.Index, member.Content.Snapshot?.Id.Index ?? 0, member.Content.LastIndex);
                 var isAhead = revisions is { Buckets.Count: > 0 } && index > last;
                 var isBehind = (index ?? 0) < start;
@@ -229,7 +206,34 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         return read(file);
     }
 
-    private StoredMember ReadOnce()
+    /// <param name="backends">Read before the log, which then has their last entries.</param>
+    private StoredMember Read(List<BackendSnapshot> backends)
+    {
+        RequireNoRepair();
+        RequireKnownVersion();
+        long? tornAt = null;
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var stored = ReadOnce(backends);
+                RequireNoRepair(); // A running member may have begun one.
+                if (stored.Torn?.Offset == tornAt || attempt == AttemptsMax)
+                {
+                    return stored;
+                }
+
+                // Read again: a running member completes its write, so only a crash leaves the same torn tail.
+                tornAt = stored.Torn?.Offset;
+            }
+            catch (IOException) when (attempt < AttemptsMax)
+            {
+                // A running member was writing at that position, or has purged a file. Retry.
+            }
+        }
+    }
+
+    private StoredMember ReadOnce(List<BackendSnapshot> backends)
     {
         LockedSegment[] segments =
         [
@@ -246,21 +250,14 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             }
 
             var reader = new RecoveryReader(fileSystem, _layout.Snapshots, segments, NullLogger.Instance) { RenamesBroken = false };
-            var (snapshot, contents) = reader.Read();
+            var start = reader.Read(() => backends);
+            var contents = start.Contents;
             var tail = segments[^1].File.Path;
             var repair = contents.TornTail is { } torn ? new StoredRecord(tail, contents.TailOffset) { Problem = torn }
                 : contents.LostHeaders is [var (offset, _), ..]
                     ? new StoredRecord(tail, offset) { Problem = "the length field of a whole record is missing" }
                 : null;
-            var recovery = new RecoveredState(
-                contents.Metadata!, // The reader throws if this is missing.
-                snapshot?.Metadata,
-                snapshot is null ? null : () => snapshot.ReadData(fileSystem),
-                contents.State,
-                contents.Entries)
-            {
-                RestoredIndex = contents.RestoredIndex,
-            };
+            var recovery = start.ToState(fileSystem) with { RestoredIndex = contents.RestoredIndex };
             return new StoredMember(recovery, repair) { IsFromEtcd = contents.IsFromEtcd };
         }
         finally

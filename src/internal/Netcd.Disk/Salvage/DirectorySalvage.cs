@@ -66,6 +66,13 @@ public static class DirectorySalvage
                 folded = included is [] ? null : fold(log with { Entries = included, State = log.State with { Commit = index } });
             }
 
+            if ((backend is not null || wal is not null) && log is { Membership: not null })
+            {
+                // Only the files of an etcd do without the snapshot's file.
+                wal ??= new WalSalvage(fileSystem, layout);
+                folded ??= fold(log with { Entries = [] });
+            }
+
             if (backend is not null)
             {
                 BackendCheckpoint.Write(fileSystem, reader.Backend + NewSuffix, backend.Buckets, backend.Index);

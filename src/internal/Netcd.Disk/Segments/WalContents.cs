@@ -15,6 +15,12 @@ internal sealed class WalContents
     /// <summary>Whether the snapshot's marker was found.</summary>
     public bool HasMarker { get; set; }
 
+    /// <summary>The term of the entry at the snapshot's index, if the log has one.</summary>
+    public ulong? TermAtStart { get; set; }
+
+    /// <summary>The highest index of any marker that was read.</summary>
+    public ulong LastMarkerIndex { get; set; }
+
     /// <inheritdoc cref="RecoveredState.RestoredIndex"/>
     public ulong RestoredIndex { get; set; }
 

@@ -12,7 +12,6 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
     private const int LargeObjectBytesMin = 84_000; // A little below the runtime's threshold, which includes the header.
 
     private readonly WalContents _contents = new();
-    private ulong? _termAtStart; // The term of the entry at the snapshot's index, if the log has one.
 
     /// <summary>Whether the read has failed at missing entries, which a later snapshot may cover.</summary>
     public bool HasGap { get; private set; }
@@ -165,7 +164,7 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
         if (entry.Index <= start.Index)
         {
             entries.Clear(); // A new leader overwrote the log from here on (Raft §5.3).
-            _termAtStart = entry.Index == start.Index ? entry.Term : null;
+            _contents.TermAtStart = entry.Index == start.Index ? entry.Term : null;
             return;
         }
 
@@ -195,6 +194,7 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
     private void AcceptMarker(EntryId id)
     {
         _contents.LastIndex = Math.Max(_contents.LastIndex, id.Index);
+        _contents.LastMarkerIndex = Math.Max(_contents.LastMarkerIndex, id.Index);
         if (start == EntryId.Zero && id.Term == 1 && id.Index <= _contents.State.Commit)
         {
             _contents.RestoredIndex = id.Index; // Term 1 has no leader, so a restore wrote this snapshot.
@@ -206,7 +206,7 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
         }
 
         _contents.HasMarker = true;
-        if (_termAtStart is { } term && term != start.Term)
+        if (_contents.TermAtStart is { } term && term != start.Term)
         {
             _contents.Entries.Clear(); // The snapshot came from a leader and replaced a log that had diverged.
         }

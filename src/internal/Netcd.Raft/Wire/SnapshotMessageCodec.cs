@@ -49,10 +49,18 @@ public static class SnapshotMessageCodec
     public static SnapshotMessageHead? ReadHead(ReadOnlySpan<byte> start, long messageBytes)
     {
         start = start[..(int)Math.Min(start.Length, messageBytes)];
-        if (FieldOffsets.Find(start, from: 0, end: messageBytes, MessageFields.Snapshot) is { } snapshot
-            && FieldOffsets.Find(start, snapshot.ContentStart, snapshot.End, MessageFields.SnapshotData) is { } data)
+        if (FieldOffsets.Find(start, from: 0, end: messageBytes, MessageFields.Snapshot) is { } snapshot)
         {
-            return new SnapshotMessageHead(start, snapshot, data, messageBytes);
+            if (FieldOffsets.Find(start, snapshot.ContentStart, snapshot.End, MessageFields.SnapshotData) is { } data)
+            {
+                return new SnapshotMessageHead(start, snapshot, data, messageBytes);
+            }
+
+            if (snapshot.End <= start.Length) // etcd 3.8 leaves the field out.
+            {
+                var none = new FieldOffsets(snapshot.ContentStart, snapshot.ContentStart, snapshot.ContentStart);
+                return new SnapshotMessageHead(start, snapshot, none, messageBytes);
+            }
         }
 
         return start.Length < Math.Min(messageBytes, HeadBytesMax)

@@ -65,7 +65,7 @@ public sealed class LogReplay : IDisposable
     private static AppliedState RunWithoutV3(RecoveredState content, long nowNs)
     {
         using var replay = new LogReplay(
-            AppliedState.Load(content.OpenSnapshotData?.Invoke(), readBackend: null), file: null, scratchPath: null, leaseTtlSecondsMin: 0);
+            AppliedState.Load(SnapshotData.Open(content), readBackend: null), file: null, scratchPath: null, leaseTtlSecondsMin: 0);
         foreach (var entry in content.Entries)
         {
             replay.Apply(entry, ApplyRules.None, nowNs);

@@ -101,11 +101,11 @@ internal sealed class ClusterState(V2Store store)
         return (View with { Members = View.Members.SetItems(unnamed) }).ToBackend(term);
     }
 
-    /// <summary>Builds a v2 store that has only the copy of this state. It is the same on every member.</summary>
-    public V2Store CreateV2Store()
+    /// <summary>Builds a v2 store that has only the copy of a state. It is the same on every member.</summary>
+    public static V2Store CreateV2Store(ClusterView view)
     {
         var created = new V2Store();
-        foreach (var member in View.Members.Values)
+        foreach (var member in view.Members.Values)
         {
             Set(created, ClusterKeys.RaftAttributes(member.Id), MemberJson.WriteRaftAttributes(member), nowNs: 0);
             if (member.HasPublished)
@@ -114,12 +114,12 @@ internal sealed class ClusterState(V2Store store)
             }
         }
 
-        foreach (var removed in View.Removed)
+        foreach (var removed in view.Removed)
         {
             Set(created, ClusterKeys.Removed(removed), [], nowNs: 0);
         }
 
-        if (View.Version is { } version)
+        if (view.Version is { } version)
         {
             Set(created, ClusterKeys.Version, Encoding.UTF8.GetBytes(version), nowNs: 0);
         }

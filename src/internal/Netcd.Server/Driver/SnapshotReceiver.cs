@@ -74,10 +74,9 @@ internal sealed class SnapshotReceiver(
             message = readMessage();
             var metadata = message.Snapshot ?? throw new IOException("the message has no snapshot");
             MemberLog.ReceivesSnapshot(logger, metadata.Id.Index, message.From);
-            file.Finish(metadata);
             var backendBytes = backend is null ? 0 : await CopyAsync(readBackend, backend.Data);
             await new LongWork(estimateNs: backendBytes);
-            return new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata.Id, bytes, backendBytes));
+            return new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata, bytes, backendBytes));
         }
         catch (Exception failure)
         {
@@ -127,10 +126,17 @@ internal sealed class SnapshotReceiver(
         }
     }
 
-    private AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, EntryId snapshot, long bytes, long backendBytes)
+    private AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, SnapshotMetadata metadata, long bytes, long backendBytes)
     {
+        var snapshot = metadata.Id;
         try
         {
+            if (bytes == 0 && backend?.ReadMembership() is { Features.LacksV2: true, Members.Count: > 0 } stored)
+            {
+                file.Data.Write(SnapshotData.Encode(stored).Span);
+            }
+
+            file.Finish(metadata);
             var state = AppliedState.Load(file.ReadData(), backend is null ? null : backend.Finish, backendBytes <= memory.ValueCacheBytes);
             if (backend is not null && state.ConsistentIndex != snapshot.Index)
             {

@@ -8,7 +8,7 @@ namespace Netcd.Server.Startup;
 /// <summary>Turns a log into a snapshot without a member, for a salvage.</summary>
 public static class LogFolding
 {
-    /// <param name="log">At least one entry. All are committed.</param>
+    /// <param name="log">A snapshot, or at least one entry. All are committed.</param>
     /// <param name="now">The time, for the TTLs shown in the event history.</param>
     public static SalvageSnapshot Fold(RecoveredState log, DateTimeOffset now)
     {
@@ -16,7 +16,7 @@ public static class LogFolding
         var members = view.Members.Values.OrderBy(static member => member.Id).ToLookup(static member => member.IsLearner);
         var metadata = new SnapshotMetadata
         {
-            Id = log.Entries[^1].Id,
+            Id = log.Entries is [.., var last] ? last.Id : log.Snapshot!.Id, // See above.
             Voters = [.. members[false].Select(static member => member.Id)],
             Learners = [.. members[true].Select(static member => member.Id)],
         };

@@ -56,7 +56,7 @@ internal static class MemberRecovery
         try
         {
             return (usesIndex ? TryLoadIndexed(directory, recovery) : null) ?? AppliedState.Load(
-                recovery.OpenSnapshotData?.Invoke(),
+                SnapshotData.Open(recovery),
                 (buckets, visit) => directory.ReadV3Data(buckets, visit, visitHeader: null),
                 keepsValues);
         }
@@ -78,7 +78,7 @@ internal static class MemberRecovery
     {
         try
         {
-            return AppliedState.LoadIndexed(recovery.OpenSnapshotData?.Invoke(), directory);
+            return AppliedState.LoadIndexed(SnapshotData.Open(recovery), directory);
         }
         catch (Exception failure) when (failure is DataDirectoryException or MvccFormatException)
         {

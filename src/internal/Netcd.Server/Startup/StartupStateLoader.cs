@@ -44,6 +44,7 @@ internal sealed class StartupStateLoader(
         {
             (_, state, applied) = MemberRecovery.Recover(directory, options, logger);
             directory.BeginWriting();
+            directory.CompleteSnapshot(SnapshotData.Encode);
         }
 
         if (new EtcdReleaseHistory(directory.EtcdReleases).Latest is null)
@@ -139,6 +140,7 @@ internal sealed class StartupStateLoader(
             MemberLog.TookOver(logger, applied.V3Store.CurrentRevision);
         }
 
+        directory.CompleteSnapshot(SnapshotData.Encode); // After this, the log no longer looks like an etcd's.
         if (applied.HasInactiveUsers)
         {
             MemberLog.HasInactiveUsers(logger, directory.BackendPath);

@@ -26,7 +26,7 @@ public sealed record StoredMembership(WalMetadata Identity, ClusterView View)
 
     public static StoredMembership Of(RecoveredState log)
     {
-        var cluster = AppliedState.Load(log.OpenSnapshotData?.Invoke(), readBackend: null).Cluster;
+        var cluster = AppliedState.Load(SnapshotData.Open(log), readBackend: null).Cluster;
         cluster.LearnersMax = int.MaxValue;
         var recovered = new RecoveredMembership(cluster.View, Configuration.Empty);
         foreach (var entry in log.Entries.Where(entry => entry.Type == EntryType.ConfChange && entry.Index <= log.State.Commit))

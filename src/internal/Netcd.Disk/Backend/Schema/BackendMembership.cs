@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Raft;
 using Netcd.Wire.Buckets;
@@ -39,6 +41,40 @@ public sealed record BackendMembership(
 
     /// <summary>The names of the buckets that store the membership.</summary>
     internal static readonly IReadOnlyList<string> Buckets = [MembersBucket, RemovedBucket, ClusterBucket];
+
+    /// <exception cref="DataDirectoryException">The file is corrupt, or a member in it is malformed.</exception>
+    internal static BackendMembership Read(BoltReader reader)
+    {
+        var members = reader.ReadBucket(MembersBucket).Pairs.ToDictionary(pair => IdOf(pair.Key), static pair => pair.Value);
+        var version = reader.ReadValue(ClusterBucket, BackendSchema.ClusterVersionKey);
+        var term = reader.ReadValue(BackendSchema.MetaBucket, Encoding.ASCII.GetString(TermKey));
+        return new BackendMembership(
+            members,
+            [.. reader.ReadBucket(RemovedBucket).Pairs.Select(pair => IdOf(pair.Key))],
+            version is null ? null : Encoding.UTF8.GetString(version))
+        {
+            Learners = [.. members.Keys.Where(IsLearner).Order()],
+            Term = BinaryPrimitives.TryReadUInt64BigEndian(term, out var number) ? number : 0,
+            Downgrade = reader.ReadValue(ClusterBucket, Encoding.ASCII.GetString(DowngradeKey)),
+        };
+
+        MemberId IdOf(byte[] key) => ulong.TryParse(key, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
+            ? new MemberId(id)
+            : throw reader.Malformed(offset: null, "a member's key is no ID");
+
+        bool IsLearner(MemberId id)
+        {
+            try
+            {
+                using var json = JsonDocument.Parse(members[id]);
+                return json.RootElement.TryGetProperty("isLearner", out var flag) && flag.GetBoolean();
+            }
+            catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
+            {
+                throw reader.Malformed(offset: null, $"member {id} has invalid JSON");
+            }
+        }
+    }
 
     internal IReadOnlyList<BackendBucket> ToBuckets() =>
     [

@@ -47,7 +47,7 @@ public static class V2WayBack
             return;
         }
 
-        var aligned = cluster.CreateV2Store();
+        var aligned = ClusterState.CreateV2Store(cluster.View);
         if (isUnused == "1")
         {
             aligned.Set(ClusterKeys.V2Unused, directory: false, [], Expiration.None, nowNs: 0);

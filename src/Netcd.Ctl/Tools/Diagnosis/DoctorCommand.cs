@@ -15,6 +15,7 @@ internal static class DoctorCommand
     {
         Arguments = "[key]",
         Description = "The key is one that the user of --username should be able to read.",
+        Flags = [new(FlagKind.Switch, "production", "also check the checklist of production.md; an unmet item is a fault")],
         IsEtcdctlCommand = false,
         Run = RunAsync,
     };
@@ -40,7 +41,8 @@ internal static class DoctorCommand
             findings.AddRange(seeds.Skip(1).Where(seed => !seed.IsSameClusterAs(seeds[0])).Select(ForeignClusterFinding));
             findings.AddRange(DuplicateDiagnosis.CheckEndpoints(seeds));
             findings.AddRange(await LoginCheck.CheckAsync(options, seeds[0].Url, key));
-            await CheckMembersAsync(options, seeds, findings);
+            var members = await CheckMembersAsync(options, seeds, findings);
+            findings.AddRange(call.Flags.Switch("production") ? ProductionDiagnosis.Check(members) : []);
         }
 
         return DoctorReport.Print(
@@ -79,7 +81,8 @@ internal static class DoctorCommand
         "Give endpoints of one cluster. If it should be one, a member was started with --initial-cluster-state new by "
             + "mistake: move its data directory away, run member add for it, and start it with the values that this prints.");
 
-    private static async Task CheckMembersAsync(NetcdClientOptions options, List<SeedEndpoint> seeds, List<Finding> findings)
+    private static async Task<List<ExaminedMember>> CheckMembersAsync(
+        NetcdClientOptions options, List<SeedEndpoint> seeds, List<Finding> findings)
     {
         var members = seeds[0].Members;
         var examined = await Task.WhenAll(members.Select(member => CheckMemberAsync(options, member, seeds)));
@@ -111,6 +114,7 @@ internal static class DoctorCommand
         findings.AddRange(await V3Diagnosis.CheckAsync(options, [.. named.Where(member => member.Probe.ServesV3)]));
         findings.AddRange(PrefixDiagnosis.CheckQuotas(reached.Select(member => member.Metrics)));
         findings.AddRange(await PrefixDiagnosis.NameLargestAsync(options, reached));
+        return [.. members.Zip(examined, (member, result) => new ExaminedMember(member, IsVoter(member, seeds[0]), result.Response))];
     }
 
     private static async Task<(MemberProbeResult? Response, List<Finding> Findings)> CheckMemberAsync(

@@ -1,0 +1,75 @@
+using Netcd.Ctl.Output;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>Checks the items of <c>production.md</c> that members report. An item is fine only if every member has confirmed it.</summary>
+internal static class ProductionDiagnosis
+{
+    private const int VotersMin = 3;
+
+    private static readonly Item[] Items =
+    [
+        new("Every advertised client URL has TLS", "See tls.md.", static member => HaveTls(member.Entry.ClientUrls)),
+        new(
+            "Peers need TLS and a certificate", "The peer port asks for no password. See tls.md.",
+            static member => HaveTls(member.Entry.PeerUrls) & member.HasOtherThan("peer-client-cert-auth", "false")),
+        new(
+            "v3 has authentication, or is off", "See users.md.",
+            static member => !member.HasOtherThan("enable-v3", "false") | AuthenticatesV3(member)),
+        new(
+            "v2 has authentication, or is off", "Give every member --enable-v2=false, or see users.md.",
+            static member => !member.HasOtherThan("enable-v2", "false") | AuthenticatesV2(member)),
+        new(
+            "There is a continuous backup with a key", "Give every member --backup-url and --backup-key-file.",
+            static member => member.HasOtherThan("backup-url", "none") & member.HasOtherThan("backup-key-file", "none")),
+        new(
+            "v3 history is compacted automatically, or has been by a client", "Give every member --auto-compaction-retention.",
+            static member => !member.HasOtherThan("enable-v3", "false") | member.HasOtherThan("auto-compaction-retention", "none")
+                | member.Probe?.Metrics.CompactedRevision > 0),
+    ];
+
+    public static IEnumerable<Finding> Check(IReadOnlyList<ExaminedMember> members) =>
+    [
+        CheckVoters([.. members.Where(static member => member.IsVoter)]),
+        .. Items.Select(item => Check(item, members)),
+        new(FindingLevel.Good, "Production: doctor has not checked the items under \"By hand\" in production.md"),
+    ];
+
+    private static Finding CheckVoters(IReadOnlyList<ExaminedMember> voters)
+    {
+        var hosts = voters.SelectMany(static voter => voter.Entry.PeerUrls.Select(HostOf).Distinct()).ToList();
+        return voters.Count < VotersMin || voters.Count % 2 == 0
+            ? new(FindingLevel.Fault, $"Production: the number of voters is {voters.Count}", "Run three or five.")
+            : hosts.Distinct().Count() < hosts.Count
+                ? new(FindingLevel.Fault, "Production: some voters have the same peer host", "Give each a machine of its own.")
+                : new(FindingLevel.Good, $"Production: {voters.Count} voters have different peer hosts");
+    }
+
+    private static Finding Check(Item item, IReadOnlyList<ExaminedMember> members)
+    {
+        var (unmet, unknown) = (NamesWith(result: false), NamesWith(result: null));
+        return unmet.Length > 0 ? new(FindingLevel.Fault, $"Production: not met at {unmet}: {item.Text}", item.Advice)
+            : unknown.Length > 0 ? new(
+                FindingLevel.Warning,
+                $"Production: not checked at {unknown}: {item.Text}",
+                "A member that is down, an etcd and a netcd up to 0.3.0 report no settings. Check it by hand.")
+            : new(FindingLevel.Good, $"Production: {item.Text}");
+
+        string NamesWith(bool? result) => SingleLine.Escape(string.Join(
+            ", ", members.Where(member => item.IsMetBy(member) == result).Select(static member => MemberDiagnosis.NameOf(member.Entry))));
+    }
+
+    private static string HostOf(string url) => new Uri(url) is { IsLoopback: false } remote ? remote.Host : "localhost";
+
+    private static bool? HaveTls(IReadOnlyList<string> urls) =>
+        urls.Count == 0 ? null : urls.All(static url => url.Split(':')[0] is "https" or "unixs");
+
+    private static bool? AuthenticatesV3(ExaminedMember member) => member.Probe?.Netcd?.IsV3AuthEnabled;
+
+    private static bool? AuthenticatesV2(ExaminedMember member) => member.Probe?.HasV2Auth;
+
+    /// <param name="Text">What holds if the item is met.</param>
+    /// <param name="Advice">How to meet it.</param>
+    /// <param name="IsMetBy">Returns null if the member has not told. The operators of <c>bool?</c> pass that on.</param>
+    private sealed record Item(string Text, string Advice, Func<ExaminedMember, bool?> IsMetBy);
+}

@@ -1,0 +1,85 @@
+using System.Text.Json;
+using Netcd.Client.Members;
+using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Ctl.Tests.Diagnosis;
+
+/// <summary>Tests <c>doctor --production</c>.</summary>
+public sealed class ProductionTests
+{
+    private static readonly ServerProgram Server = ServerProgram.Netcd(typeof(ProductionTests).Assembly);
+
+    [Theory]
+    [InlineData("a b c", "Good Production: 3 voters have different peer hosts")]
+    [InlineData("a b c learner", "Good Production: 3 voters have different peer hosts")]
+    [InlineData("a b learner", "Fault Production: the number of voters is 2")]
+    [InlineData("a b c d", "Fault Production: the number of voters is 4")]
+    [InlineData("a b b", "Fault Production: some voters have the same peer host")]
+    [InlineData("a 127.0.0.1 127.0.0.2", "Fault Production: some voters have the same peer host")]
+    public void Voters_are_counted_by_their_hosts(string hosts, string expected)
+    {
+        var finding = ProductionDiagnosis.Check(SilentMembers(hosts)).First();
+
+        Assert.Equal(expected, $"{finding.Level} {finding.Text}");
+    }
+
+    [Fact]
+    public void What_a_member_has_not_told_is_not_fine() => Assert.All(
+        ProductionDiagnosis.Check(SilentMembers("a b c")).Skip(2).SkipLast(1),
+        static finding => Assert.StartsWith("Warning Production: not checked at a, b, c: ", $"{finding.Level} {finding.Text}"));
+
+    [Fact]
+    [Trait("Takes", "Long")]
+    public async Task A_member_with_the_defaults_meets_no_item_and_is_healthy_without_the_flag()
+    {
+        using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(Server, members: 1));
+        await cluster.WaitUntilPublishedAsync();
+        var url = cluster.Members[0].Options.ClientUrl;
+
+        var plain = await Netcdctl.RunAtAsync(url, "doctor");
+        var strict = await Netcdctl.RunAtAsync(url, "--output", "json", "doctor", "--production");
+
+        Assert.Equal((0, 5), (plain.ExitCode, strict.ExitCode));
+        Assert.DoesNotContain("Production", plain.Output, StringComparison.Ordinal);
+        Assert.Equal("fault fault fault fault fault fault fault ok", LevelsOf(strict.Output));
+    }
+
+    [Fact]
+    [Trait("Takes", "Long")]
+    public async Task A_member_that_follows_the_advice_meets_each_item_but_the_voters()
+    {
+        using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(Server, members: 1) with
+        {
+            CertificatesBy = NetcdctlProcess.Program,
+            HasUsers = true,
+            UsesV2 = false,
+            BackupUrl = "backup",
+            ExtraFlags = ["--bcrypt-cost=4", "--enable-v2=false", "--auto-compaction-retention=1h"],
+        });
+        var (certificate, key) = cluster.Certificates!.FilesOf("root");
+
+        var result = await Netcdctl.RunAtAsync(
+            cluster.Members[0].Options.ClientUrl, "--cacert", cluster.Certificates.ClientAuthorityFile, "--cert", certificate, "--key", key,
+            "--output", "json", "doctor", "--production");
+
+        Assert.Equal("fault ok ok ok ok ok ok ok", LevelsOf(result.Output));
+    }
+
+    private static ExaminedMember[] SilentMembers(string hosts) =>
+    [
+        .. hosts.Split(' ').Select(static host => new ExaminedMember(
+            new ClusterMember(host, host, [$"https://{host}:2380"], [$"https://{host}:2379"]), IsVoter: host != "learner", Probe: null)),
+    ];
+
+    private static string LevelsOf(string output)
+    {
+        using var json = JsonDocument.Parse(output);
+        return string.Join(
+            ' ',
+            from finding in json.RootElement.GetProperty("findings").EnumerateArray()
+            where $"{finding.GetProperty("text")}".StartsWith("Production", StringComparison.Ordinal)
+            select finding.GetProperty("level"));
+    }
+}

@@ -29,6 +29,9 @@ public sealed record NetcdV3ClientOptions
     /// <summary>The password of <see cref="UserName"/>.</summary>
     public string? Password { get; init; }
 
+    /// <summary>A token to send instead of logging in, for netcdctl. A refusal of it is final.</summary>
+    internal string? Token { get; init; }
+
     /// <summary>The CAs that are trusted to sign member certificates; null to use the system trust store.</summary>
     public X509Certificate2Collection? Authorities { get; init; }
 

@@ -132,7 +132,7 @@ internal sealed class FailoverInvoker : IDisposable
     {
         var (logins, failures, learners) = (0, 0, 0);
         var token = policy.IsLogin || Options.UserName is null
-            ? ""
+            ? Options.Token ?? ""
             : _token ?? await RenewTokenAsync(refused: null, policy, history, cancellationToken).ConfigureAwait(false);
         while (true)
         {
@@ -169,7 +169,7 @@ internal sealed class FailoverInvoker : IDisposable
             }
 
             // A user that is named by its certificate has no token, but its request can still race with a change of users or roles.
-            if (Options.UserName is null && detail == V3Errors.OldAuthRevision && logins++ < LoginsPerRequestMax)
+            if (Options is { UserName: null, Token: null } && detail == V3Errors.OldAuthRevision && logins++ < LoginsPerRequestMax)
             {
                 continue;
             }

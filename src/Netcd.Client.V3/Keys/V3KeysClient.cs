@@ -17,8 +17,7 @@ public sealed class V3KeysClient
 
     /// <summary>Reads a key or a range in one response.</summary>
     public Task<RangeResponse> RangeAsync(RangeRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<RangeResponse>(
-            Service, "Range", request, request.Serializable ? RpcPolicy.Read : PolicyOf(isIdempotent: true), cancellationToken);
+        _invoker.UnaryAsync<RangeResponse>(Service, "Range", request, PolicyOf(request), cancellationToken);
 
     /// <summary>Writes a key.</summary>
     public Task<PutResponse> PutAsync(PutRequest request, CancellationToken cancellationToken = default) =>
@@ -73,6 +72,26 @@ public sealed class V3KeysClient
             }
         }
     }
+
+    /// <summary>Reads a range over <c>RangeStream</c>, and merges the chunks. The request timeout covers all of them.</summary>
+    internal Task<RangeResponse> RangeByStreamAsync(RangeRequest request, CancellationToken cancellationToken) => _invoker.InvokeAsync(
+        "RangeStream",
+        async (attempt, token) =>
+        {
+            using var chunks =
+                await attempt.DownloadAsync<RangeStreamResponse>(Service, "RangeStream", request, token).ConfigureAwait(false);
+            var merged = new RangeResponse();
+            do
+            {
+                merged.MergeFrom(chunks.Current.RangeResponse);
+            }
+            while (await chunks.MoveNextAsync(token).ConfigureAwait(false));
+            return merged;
+        },
+        PolicyOf(request),
+        cancellationToken);
+
+    private RpcPolicy PolicyOf(RangeRequest request) => request.Serializable ? RpcPolicy.Read : PolicyOf(isIdempotent: true);
 
     private RpcPolicy PolicyOf(bool isIdempotent) => new(isIdempotent) { RequiresLeader = _requiresLeader };
 

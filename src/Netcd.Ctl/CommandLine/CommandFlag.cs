@@ -15,7 +15,7 @@ internal sealed record CommandFlag(FlagKind Kind, string Names, string Usage, st
     /// <summary>Whether the command refuses to run without it. Only etcdutl has such flags.</summary>
     public bool IsRequired { get; init; }
 
-    /// <summary>Whether etcd 3.6 added it. The help of etcdctl and etcdutl, which is that of 3.5, omits it.</summary>
+    /// <summary>Whether etcd 3.6 or later added it. The help of etcdctl and etcdutl, which is that of 3.5, omits it.</summary>
     public bool IsOfEtcd36 { get; init; }
 
     public IReadOnlyList<string> AllNames { get; } = Names.Split(", ");

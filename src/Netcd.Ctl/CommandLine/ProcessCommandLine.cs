@@ -8,7 +8,7 @@ internal static class ProcessCommandLine
 {
     private static readonly byte[]? Line = SystemProcess.Current.ReadCommandLine();
     private static readonly string[] FlagsWithPassword = ["username", "u", "to-username", "user", "dest-user"];
-    private static readonly string[] PasswordFlags = ["password", "dest-password", "new-user-password"];
+    private static readonly string[] PasswordFlags = ["password", "dest-password", "new-user-password", "auth-jwt-token"];
 
     /// <summary>Returns the name that the program was invoked as, with its path.</summary>
     public static string InvokedAs() => Line is null ? Environment.GetCommandLineArgs()[0] : Encoding.UTF8.GetString(Line).Split('\0')[0];

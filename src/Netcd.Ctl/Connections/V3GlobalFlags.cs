@@ -32,6 +32,7 @@ internal static class V3GlobalFlags
         new(FlagKind.Text, "cacert", "verify certificates of TLS-enabled secure servers using this CA bundle"),
         new(FlagKind.Text, "user", "username[:password] for authentication (prompt if password is not supplied)"),
         new(FlagKind.Text, "password", "password for authentication (if this option is used, --user option shouldn't include password)"),
+        new(FlagKind.Text, "auth-jwt-token", "token for authentication, instead of --user and --password") { IsOfEtcd36 = true },
         new(FlagKind.Text, "discovery-srv, d", "domain name to query for SRV records describing cluster endpoints"),
         new(FlagKind.Text, "discovery-srv-name", "service name to query when using DNS discovery"),
         new(FlagKind.Number, "max-request-bytes", "largest request to send, in bytes (0: no limit)") { IsOfEtcd36 = true },

@@ -50,7 +50,10 @@ internal sealed record V3Target(IReadOnlyList<string> Endpoints, NetcdV3ClientOp
     /// <summary>Reads certificates and credentials from the flags with a prefix, such as <c>dest-</c>.</summary>
     public static V3Target Of(Invocation call, IReadOnlyList<string> endpoints, ParsedFlags flags, string prefix, TimeSpan requestTimeout)
     {
-        var (user, password) = (flags.Text($"{prefix}user"), flags.Text($"{prefix}password"));
+        // As in etcdctl, a token beats a user. It is not for the destination of make-mirror.
+        var token = prefix.Length == 0 ? flags.Text("auth-jwt-token") : "";
+        V3Exit.Require(token.All(static character => character is >= ' ' and <= '~'), "--auth-jwt-token is not printable ASCII");
+        var (user, password) = token.Length > 0 ? ("", "") : (flags.Text($"{prefix}user"), flags.Text($"{prefix}password"));
         if (user.Length > 0 && password.Length == 0)
         {
             (user, password) = prefix.Length == 0
@@ -77,6 +80,7 @@ internal sealed record V3Target(IReadOnlyList<string> Endpoints, NetcdV3ClientOp
         {
             UserName = user.Length > 0 && password.Length > 0 ? Credentials.RequireUtf8(user, "The user name") : null,
             Password = Credentials.RequireUtf8(password, "The password"),
+            Token = token.Length > 0 ? token : null,
             ConnectTimeout = call.Global.Duration("dial-timeout") is { Ticks: > 0 } dial ? Clamp(dial, TimeSpan.Zero) : TimeoutMax,
             RequestTimeout = requestTimeout,
             KeepAliveTime = keepAlive > TimeSpan.Zero ? Clamp(keepAlive, KeepAliveTimeMin) : Timeout.InfiniteTimeSpan,

@@ -53,7 +53,7 @@ internal static class V3Variables
 
     private static string Redact(CommandFlag flag, string value) => flag.Name switch
     {
-        "password" when value.Length > 0 => "***",
+        "password" or "auth-jwt-token" when value.Length > 0 => "***",
         "user" when value.Split(':') is [var name, _, ..] => $"{name}:***",
         _ => value,
     };

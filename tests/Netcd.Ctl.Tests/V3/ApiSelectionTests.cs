@@ -273,6 +273,12 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
         Assert.Equal(["one", "t:wo", "three", "four"], ProcessCommandLine.PasswordsIn(Encoding.UTF8.GetBytes(Line)).Select(at => Line[at]));
     }
 
+    [Theory]
+    [InlineData("etcdctl\0--auth-jwt-token\0a.b.c\0get\0k\0")]
+    [InlineData("etcdctl\0get\0--auth-jwt-token=a.b.c\0k\0")]
+    public void A_token_is_hidden_from_process_listings(string line) =>
+        Assert.Equal(["a.b.c"], ProcessCommandLine.PasswordsIn(Encoding.UTF8.GetBytes(line)).Select(at => line[at]));
+
     private static string WriteCa(TemporaryDirectory directory)
     {
         using var key = ECDsa.Create();

@@ -1,10 +1,13 @@
+using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Tests.Differential;
 using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Ctl.Tests.V3;
 
-/// <summary>Tests the flags and commands that etcdctl 3.6 and etcdutl 3.6 added and that work in any cluster.</summary>
+/// <summary>Tests the flags and commands that etcdctl and etcdutl added in 3.6 and 3.7, and that work in any cluster.</summary>
 [Trait("Takes", "Long")]
 public sealed class Etcdctl36FlagTests(V3CtlServer server) : IClassFixture<V3CtlServer>
 {
@@ -22,6 +25,62 @@ public sealed class Etcdctl36FlagTests(V3CtlServer server) : IClassFixture<V3Ctl
             await server.RunAsync("netcdctl get f --min-mod-rev 3 --max-mod-rev 2"));
 
         async Task<string> KeysAsync(string filter) => (await server.RunAsync($"netcdctl get f/ --prefix --keys-only {filter}")).Output;
+    }
+
+    [Theory]
+    [InlineData("s/ --prefix")]
+    [InlineData("s/ --prefix --limit 15 --write-out json")]
+    [InlineData("s/ --prefix --count-only --write-out fields")]
+    [InlineData("s/ --prefix --keys-only --order ASCEND --consistency s")]
+    [InlineData("s/none --write-out json")]
+    [InlineData("s/1 --rev 99999")]
+    public async Task A_stream_prints_what_a_range_does(string arguments)
+    {
+        var value = ByteString.CopyFrom(new byte[100_000]); // Several chunks.
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(
+            number => server.Client.Keys.PutAsync(new() { Key = Bytes($"s/{number}"), Value = value })));
+
+        Assert.Equal(
+            await server.RunAsync($"ETCDCTL_API=3 netcdctl get {arguments}"), await server.RunAsync($"netcdctl get --stream {arguments}"));
+    }
+
+    [Fact]
+    public async Task A_stream_cannot_sort() => Assert.Equal(
+        new(1, "", "Error: rpc error: code = Unimplemented desc = RangeStream does not support custom sort orders\n"),
+        await server.RunAsync("netcdctl get --stream s/ --prefix --sort-by MODIFY"));
+
+    [Fact]
+    public async Task A_token_replaces_the_login_and_is_never_shown()
+    {
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory.Child("key"), new string('k', 32));
+        await File.WriteAllTextAsync(directory.Child("password"), "p");
+        using var secured = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(V3CtlServer).Assembly), new ServerOptions
+        {
+            DataDir = directory.Child("data"),
+            Extra =
+            [
+                "--bcrypt-cost=4", $"--root-password-file={directory.Child("password")}",
+                $"--auth-token=jwt,sign-method=HS256,priv-key={directory.Child("key")}",
+            ],
+        });
+        var login = await secured.SendAsync(RawRequest.WithForm("POST", "/v3/auth/authenticate", """{"name":"root","password":"p"}"""));
+        var token = $"{JsonNode.Parse(login.Body)!["token"]}";
+
+        var debug = await RunAsync(token, "--debug", "put", "k", "v");
+
+        Assert.Equal("OK\n", debug.Output);
+        Assert.Contains("ETCDCTL_AUTH_JWT_TOKEN=***\n", debug.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain(token, debug.Errors, StringComparison.Ordinal);
+        Assert.Equal("k\nv\n", (await RunAsync(variable: null, "--auth-jwt-token", token, "--user", "nobody", "get", "k")).Output);
+        Assert.Equal(0, (await RunAsync(token, "snapshot", "save", directory.Child("db"))).ExitCode);
+        Assert.Equal(new(1, "", "Error: etcdserver: invalid auth token\n"), await RunAsync("a.b.c", "--user=root:p", "get", "k"));
+        Assert.Equal(new(128, "", "Error: --auth-jwt-token is not printable ASCII\n"), await RunAsync($"{token}\n", "get", "k"));
+        Assert.StartsWith("Error: conflicting environment", (await RunAsync(token, "--auth-jwt-token", token, "get", "k")).Errors);
+
+        Task<CtlResult> RunAsync(string? variable, params string[] arguments) => Netcdctl.RunAsync(
+            "etcdctl", ["--endpoints", secured.Options.ClientUrl, .. Netcdctl.TimeoutFlags, .. arguments], input: "",
+            variable is null ? new Dictionary<string, string>() : new() { ["ETCDCTL_API"] = "3", ["ETCDCTL_AUTH_JWT_TOKEN"] = variable });
     }
 
     [Fact]

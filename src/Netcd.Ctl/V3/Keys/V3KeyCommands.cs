@@ -39,6 +39,7 @@ internal static class V3KeyCommands
             new(FlagKind.Number, "max-create-rev", "Maximum create revision") { IsOfEtcd36 = true },
             new(FlagKind.Number, "min-mod-rev", "Minimum modification revision") { IsOfEtcd36 = true },
             new(FlagKind.Number, "max-mod-rev", "Maximum modification revision") { IsOfEtcd36 = true },
+            new(FlagKind.Switch, "stream", "Use the RangeStream RPC") { IsOfEtcd36 = true },
         ],
         Run = GetAsync,
     };
@@ -245,7 +246,9 @@ internal static class V3KeyCommands
 
         async Task<RangeResponse> ReadAsync(NetcdV3Client client)
         {
-            var response = await client.Keys.RangeAsync(request);
+            var response = await (call.Flags.Switch("stream")
+                ? client.Keys.RangeByStreamAsync(request, CancellationToken.None)
+                : client.Keys.RangeAsync(request));
             if (request.Revision == 0)
             {
                 await NoteMissAsync(call, client, response.Count);

@@ -13,6 +13,7 @@ VALUES = {
     "etcd": {
         "enabled": True,
         "replicas": 0,
+        "avoidLeadership": [0, 2],
         "podLabels": {"team": "gateway"},
         "priorityClassName": "system-cluster-critical",
         "podSecurityContext": {"runAsNonRoot": True, "runAsUser": 2000},
@@ -48,5 +49,7 @@ def check_as_dependency(shell: Callable[[str], str]) -> None:
     require(pod["securityContext"]["runAsUser"] == 2000 and "seccompProfile" in pod["securityContext"], "the security context is wrong")
     require([pod["volumes"][-1]["name"], container["volumeMounts"][-1]["name"]] == ["limits"] * 2, "the pod lacks its extra volume")
     require(container["env"][-1]["name"] == "TZ", "the pod lacks its extra variable")
+    require("--avoid-leadership-pods=app-etcd-0,app-etcd-2" in container["args"], "no pod avoids the leadership")
+    require(shell("helm get manifest app").count("--avoid-leadership") == 1, "pods avoid the leadership by default")
     require(shell("helm get manifest app").count("runAsNonRoot:") == len(sets), "a key is rendered twice")
     report("the chart works as a dependency, twice")

@@ -76,6 +76,9 @@ v2: false
 # Unset it when all pods are ready.
 survivor: ""
 
+# The ordinals of pods that lead only while no other can, such as [2] for the pod whose volume is at a distant site.
+avoidLeadership: []
+
 # Keeps all but the members from the peer port, which asks for no password. Policies add up: this one opens 2379 and 2381.
 networkPolicy:
   enabled: false

@@ -109,6 +109,9 @@ spec:
             {{- with .Values.survivor }}
             - --force-new-cluster-pod={{ . }}
             {{- end }}
+            {{- with .Values.avoidLeadership }}
+            - --avoid-leadership-pods={{ range $index, $ordinal := . }}{{ if $index }},{{ end }}{{ $name }}-{{ $ordinal }}{{ end }}
+            {{- end }}
             {{- if .Values.console }}
             - --console-urls={{ ternary "https" "http" .Values.tls.requireClientCertificate }}://127.0.0.1:2378
             {{- end }}

@@ -28,9 +28,12 @@ internal static class StatefulSetFlags
     public static readonly Flag<string> Survivor = new(
         "force-new-cluster-pod", "", FlagReaders.Text, "With --statefulset: --force-new-cluster for the pod of this name alone.");
 
+    public static readonly Flag<string> Followers = new(
+        "avoid-leadership-pods", "", FlagReaders.Text, "With --statefulset: --avoid-leadership for these pods, separated by commas.");
+
     private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
 
-    public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt, RestoreDeleted, RestoreSnapshot, Survivor];
+    public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt, RestoreDeleted, RestoreSnapshot, Survivor, Followers];
 
     /// <summary>Returns null if the member is not in a StatefulSet, or if its name and URL do not say which pod it is.</summary>
     public static StatefulSetPod? ReadPod(FlagValues flags) =>
@@ -39,6 +42,8 @@ internal static class StatefulSetFlags
             : null;
 
     public static bool IsSurvivor(FlagValues flags) => ReadPod(flags)?.Name == flags.Get(Survivor);
+
+    public static bool AvoidsLeadership(FlagValues flags) => ReadPod(flags) is { } pod && ListFollowers(flags).Contains(pod.Name);
 
     /// <summary>Returns null if no restore is requested, or if the time is invalid.</summary>
     public static ArchiveMoment? ReadMoment(FlagValues flags) => flags.Get(RestoreAt).Trim().ToUpperInvariant() switch
@@ -87,6 +92,11 @@ internal static class StatefulSetFlags
                 yield return $"{flags.NameOf(Survivor)} needs {Enabled} (elsewhere, use {EtcdFlags.ForceNewCluster})";
             }
 
+            if (flags.Get(Followers).Length > 0)
+            {
+                yield return $"{flags.NameOf(Followers)} needs {Enabled} (elsewhere, use {EtcdFlags.AvoidLeadership})";
+            }
+
             yield break;
         }
 
@@ -102,6 +112,10 @@ internal static class StatefulSetFlags
         else if (flags.Get(Survivor) is { Length: > 0 } survivor && StatefulSetPod.OrdinalAfter($"{pod.Set}-", survivor) is null)
         {
             yield return $"{flags.NameOf(Survivor)} names no pod of this StatefulSet (give one such as {pod.Name})";
+        }
+        else if (ListFollowers(flags).Any(follower => StatefulSetPod.OrdinalAfter($"{pod.Set}-", follower) is null))
+        {
+            yield return $"{flags.NameOf(Followers)} names no pod of this StatefulSet (give one such as {pod.Name})";
         }
 
         Flag[] replaced =
@@ -119,4 +133,7 @@ internal static class StatefulSetFlags
             yield return $"{name} needs the v3 API, through which pods join";
         }
     }
+
+    private static string[] ListFollowers(FlagValues flags) =>
+        flags.Get(Followers).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

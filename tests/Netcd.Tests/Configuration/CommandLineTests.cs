@@ -65,6 +65,11 @@ public sealed class CommandLineTests
             "--statefulset --name s-1 --initial-advertise-peer-urls http://s-1.d:2380 --backup-url /b --restore-at 2026-03-01T12:00:00", 1,
             "--restore-at must be latest or a time with its zone, such as 2026-03-01T12:00:00Z"
         },
+        { "--avoid-leadership-pods s-1", 1, "--avoid-leadership-pods needs --statefulset (elsewhere, use --avoid-leadership)" },
+        {
+            "--statefulset --name s-1 --initial-advertise-peer-urls http://s-1.d:2380 --avoid-leadership-pods s-0,2", 1,
+            "--avoid-leadership-pods names no pod of this StatefulSet (give one such as s-1)"
+        },
         { "--restore-snapshot a.db", 1, "--restore-snapshot needs --statefulset (elsewhere, use netcdctl snapshot restore)" },
         { "--restore-include-deleted", 1, "--restore-include-deleted needs --restore-at, and an s3:// or azblob:// URL in --backup-url" },
         { "--restore-at latest", 1, "--restore-at needs --statefulset and --backup-url (elsewhere, use netcdctl restore)" },

@@ -42,6 +42,17 @@ public sealed class MemberOptionsFactoryTests
     }
 
     [Theory]
+    [InlineData("s-1", true)]
+    [InlineData("s-0,s-1", true)]
+    [InlineData("s-0,s-11", false)]
+    public void Only_the_named_pods_avoid_the_leadership(string pods, bool avoids)
+    {
+        var settings = Settings($"--statefulset --name s-1 --initial-advertise-peer-urls http://s-1.d:2380 --avoid-leadership-pods {pods}");
+
+        Assert.Equal(avoids, MemberOptionsFactory.Create(settings).AvoidsLeadership);
+    }
+
+    [Theory]
     [InlineData("{0}/data/wal/", "{0}/data/wal")]
     [InlineData("{0}/data/../data/a/wal", "{0}/data/a/wal")]
     [InlineData("{0}/link/wal", "{0}/data/wal")]

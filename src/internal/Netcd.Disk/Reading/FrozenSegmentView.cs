@@ -20,6 +20,11 @@ internal sealed class FrozenSegmentView : IFile
         _file = file;
         Length = file.Length;
         _end = FindEnd();
+        if (file.Length > Length) // The write that has extended the file may begin before the old length.
+        {
+            Length = file.Length;
+            _end = FindEnd();
+        }
     }
 
     public string Path

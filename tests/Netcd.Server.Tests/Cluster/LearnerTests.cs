@@ -146,6 +146,19 @@ public class LearnerTests
         Assert.Equal("http://a:2379 is where member a serves clients; give a peer URL", refused.Explanation);
     }
 
+    /// <summary>etcd-operator adds a learner before its pod, and so its name, exists.</summary>
+    [Fact]
+    public async Task A_learner_is_added_before_its_host_name_resolves()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a");
+        await cluster.TickUntilAsync(() => cluster["a"].Published.IsCompletedSuccessfully, "it to publish its client URL");
+
+        var added = AssertDone(await cluster.TickUntilDoneAsync(
+            cluster["a"].Changes.AddLearnerAsync(["http://b.invalid:2380"], CancellationToken.None).AsTask()));
+
+        Assert.True(added.IsLearner);
+    }
+
     [Fact]
     public async Task A_forced_addition_adds_a_voter_immediately_as_in_etcd()
     {

@@ -18,5 +18,8 @@ internal sealed record CommandFlag(FlagKind Kind, string Names, string Usage, st
     /// <summary>Whether etcd 3.6 or later added it. The help of etcdctl and etcdutl, which is that of 3.5, omits it.</summary>
     public bool IsOfEtcd36 { get; init; }
 
+    /// <summary>Whether shells do not offer it, so that a prefix still completes to an older flag.</summary>
+    public bool SkipsCompletion { get; init; }
+
     public IReadOnlyList<string> AllNames { get; } = Names.Split(", ");
 }

@@ -96,7 +96,8 @@ internal static class CompletionCommand
         return table;
     }
 
-    private static IEnumerable<CommandFlag> FlagsOf(Command command) => command.Flags.Concat(command.ExtraFlags);
+    private static IEnumerable<CommandFlag> FlagsOf(Command command) =>
+        command.Flags.Concat(command.ExtraFlags).Where(flag => !flag.SkipsCompletion);
 
     private static string Names(IEnumerable<CommandFlag> flags) => string.Join(' ', flags.Select(WithDashes));
 

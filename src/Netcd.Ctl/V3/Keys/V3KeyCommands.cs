@@ -39,7 +39,7 @@ internal static class V3KeyCommands
             new(FlagKind.Number, "max-create-rev", "Maximum create revision") { IsOfEtcd36 = true },
             new(FlagKind.Number, "min-mod-rev", "Minimum modification revision") { IsOfEtcd36 = true },
             new(FlagKind.Number, "max-mod-rev", "Maximum modification revision") { IsOfEtcd36 = true },
-            new(FlagKind.Switch, "stream", "Use the RangeStream RPC") { IsOfEtcd36 = true },
+            new(FlagKind.Switch, "stream", "Use the RangeStream RPC") { IsOfEtcd36 = true, SkipsCompletion = true },
         ],
         Run = GetAsync,
     };

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes all files of a release in artifacts/packages: the packages of every target, both images, the chart, a bill of materials
+# Makes all files of a release in artifacts/packages: the packages of every target, the images, the chart, a bill of materials
 # and SHA256SUMS. It publishes nothing. Needs Debian and helm; as root, it installs the rest.
 #   eng/release.sh [TARGET...]      the targets of eng/package.sh; default: all, and the images
 set -eu

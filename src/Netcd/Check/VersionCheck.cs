@@ -74,8 +74,7 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
             yield break;
         }
 
-        var packaged = StandsFor is { } release && release.Cluster > _cluster && _cluster >= Etcd30 && DowngradeTarget is null
-            && !(UsesV2 && release.Features.LacksV2) ? release.Cluster : null;
+        var packaged = DowngradeTarget is null && StandsFor is { } release && release.WouldRaise(_cluster, UsesV2) ? release.Cluster : null;
         yield return requested is not null ? WayBackAfterRaise(_cluster, requested)
             : packaged is not null ? CheckFinding.Warning(
                 $"this package stands for etcd {packaged.ToString(2)}: the cluster rises to that version once all members report it, and "

@@ -171,7 +171,8 @@ internal static class EtcdFlags
 
     public static readonly Flag<string> Dialect = new(
         "dialect", "", FlagReaders.OneOf("", "3.7", "3.6", "3.5", "3.4", "2.3"),
-        "The etcd version of a new cluster: 3.7, 3.6, 3.5, 3.4 or 2.3. It also raises an existing one. Default: keep it, or 3.4.");
+        "The etcd version of a new cluster: 3.7, 3.6, 3.5, 3.4 or 2.3. It also raises an existing one. Default: keep it, or 3.4. "
+        + "A package that stands for etcd defaults to its release.");
 
     public static readonly Flag<bool> AllowV3Keys = new(
         "allow-v3-keys", "false", FlagReaders.Boolean,

@@ -62,6 +62,10 @@ public sealed record AnnouncedVersion
     /// <summary>Drops the patch level: <c>3.4.23</c> becomes <c>3.4.0</c>.</summary>
     public static Version ClusterVersionOf(Version member) => new(member.Major, member.Minor, 0);
 
+    /// <summary>Whether this etcd release would raise a cluster: by one minor version, and from 3.6 on only without v2 data.</summary>
+    public bool WouldRaise(Version cluster, bool hasV2Data) =>
+        cluster.Major == Server.Major && cluster.Minor + 1 == Server.Minor && !(hasV2Data && Features.LacksV2);
+
     /// <summary>Whether a member may join a running cluster of this version.</summary>
     public bool CanJoin(Version cluster) => cluster >= MinCluster && ClusterVersionOf(cluster) <= MaxCluster;
 }

@@ -25,15 +25,14 @@ public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
     public void Dispose() => _log.Dispose();
 
     [Theory]
-    [InlineData(null, 6)]
     [InlineData(5, 6)]
     [InlineData(6, 7)]
-    public async Task The_cluster_rises_once_all_members_have_the_newer_package(int? before, int after)
+    public async Task The_cluster_rises_once_all_members_have_the_newer_package(int before, int after)
     {
         await BootstrapAsync(before, Three);
 
         await SwapAsync(after, "a", "b");
-        await AssertStaysAtAsync(before ?? 4);
+        await AssertStaysAtAsync(before);
         await SwapAsync(after, "c");
 
         await _cluster.TickUntilAsync(
@@ -41,6 +40,20 @@ public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
         await _cluster.SettleAsync();
         await _cluster.StopAsync("a");
         new HandOverChecker(after) { IgnoresHistory = true }.Verify(_cluster.DiskOf("a"), "/data");
+    }
+
+    [Fact]
+    public async Task A_cluster_of_3_4_rises_through_each_package_in_turn()
+    {
+        await BootstrapAsync(minor: null, Three);
+
+        foreach (var minor in (int[])[5, 6, 7])
+        {
+            await SwapAsync(minor, Three);
+            await WaitForAsync(minor);
+        }
+
+        Assert.False(_log.Has("this package stands for"));
     }
 
     [Fact]
@@ -56,14 +69,16 @@ public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
         Assert.Same(AnnouncedVersion.Etcd35, _cluster["a"].Version);
     }
 
-    [Fact]
-    public async Task V2_data_holds_the_cluster_back_until_the_flag_raises_it()
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData(5, true)]
+    public async Task A_cluster_that_this_etcd_would_not_raise_stays_until_the_flag_raises_it(int? before, bool hasV2Data)
     {
-        await BootstrapAsync(5, Three);
-        await _cluster.PutAsync(_cluster["a"], "/k", "v");
+        await BootstrapAsync(before, Three);
+        await (hasV2Data ? _cluster.PutAsync(_cluster["a"], "/k", "v") : Task.CompletedTask);
 
         await SwapAsync(6, Three);
-        await AssertStaysAtAsync(5);
+        await AssertStaysAtAsync(before ?? 4);
         Assert.True(_log.Has("To raise it anyway, start all members with --dialect 3.6"));
         foreach (var name in Three)
         {
@@ -71,7 +86,7 @@ public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
         }
 
         await WaitForAsync(6);
-        Assert.Equal("v", RunningCluster.Read(_cluster["c"], "/k"));
+        Assert.Equal(hasV2Data ? "v" : null, RunningCluster.Read(_cluster["c"], "/k"));
     }
 
     [Fact]

@@ -78,6 +78,7 @@ public sealed class SwapRuleTests
     [InlineData("3.5", false, "the cluster stays at 3.5")]
     [InlineData("3.6", false, "this package stands for etcd 3.6: the cluster rises")]
     [InlineData("3.6", true, "the cluster stays at 3.5")]
+    [InlineData("3.7", false, "the cluster stays at 3.5")]
     public void A_package_that_stands_for_etcd_raises_the_cluster_where_that_etcd_would(string release, bool usesV2, string text)
     {
         var check = new VersionCheck([.. "3.5 3.6 3.6".Split(' ').Select(Member)], new Version(3, 5, 0))

@@ -167,8 +167,9 @@ internal static class RpcErrors
 
     public static RpcException InvalidDowngradeTarget() => New(StatusCode.InvalidArgument, "invalid downgrade target version");
 
-    public static RpcException DowngradeNotSupported() =>
-        New(StatusCode.Unimplemented, "netcd does not lower the cluster version; restore a snapshot into a new cluster, which is at 3.4");
+    public static RpcException DowngradeNotSupported() => New(
+        StatusCode.Unimplemented,
+        "netcd does not lower the cluster version; restore a snapshot into a new cluster, which is at 3.4 with --dialect 3.4");
 
     public static RpcException RangeStreamSorts() =>
         new(new Status(StatusCode.Unimplemented, "RangeStream does not support custom sort orders"));

@@ -622,7 +622,7 @@ internal static partial class MemberLog
     public static partial void PackageIsOlder(ILogger logger, Version release, Version reported);
 
     [LoggerMessage(EventId = 6681, Level = LogLevel.Warning,
-        Message = "this package stands for etcd {Release}, which could not start on this cluster's v2 data, so the cluster keeps its "
+        Message = "this package stands for etcd {Release}, which skips no minor version and keeps no v2 data, so the cluster keeps its "
             + "version. To raise it anyway, start all members with --dialect {Version}")]
     public static partial void PackageIsHeldBack(ILogger logger, Version release, string version);
 

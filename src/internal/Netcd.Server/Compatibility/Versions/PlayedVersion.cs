@@ -54,10 +54,10 @@ internal sealed class PlayedVersion(
 
     private static Version? Max(Version? left, Version? right) => left > right ? left : right;
 
-    /// <summary>etcd 3.6 does not start on v2 data, so it would not raise a cluster that has some.</summary>
+    /// <summary>Returns the package's release, or null in an older cluster which that etcd would not raise.</summary>
     private Version? Packaged(AnnouncedVersion release) =>
-        Cluster is var cluster && cluster < release.Cluster && EtcdFeatures.Of(cluster).IsDecided && release.Features.LacksV2
-            && V2WayBack.HasData(v2) ? null : release.Server;
+        Cluster is { } cluster && cluster < release.Cluster && EtcdFeatures.Of(cluster).IsDecided
+            && !release.WouldRaise(cluster, V2WayBack.HasData(v2)) ? null : release.Server;
 
     private void LogIfNotAsPackaged()
     {

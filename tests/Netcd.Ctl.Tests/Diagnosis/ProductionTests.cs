@@ -20,14 +20,14 @@ public sealed class ProductionTests
     [InlineData("a 127.0.0.1 127.0.0.2", "Fault Production: some voters have the same peer host")]
     public void Voters_are_counted_by_their_hosts(string hosts, string expected)
     {
-        var finding = ProductionDiagnosis.Check(SilentMembers(hosts)).First();
+        var finding = ProductionDiagnosis.Check(SilentMembers(hosts), isGuestRevoked: null).First();
 
         Assert.Equal(expected, $"{finding.Level} {finding.Text}");
     }
 
     [Fact]
     public void What_a_member_has_not_told_is_not_fine() => Assert.All(
-        ProductionDiagnosis.Check(SilentMembers("a b c")).Skip(2).SkipLast(1),
+        ProductionDiagnosis.Check(SilentMembers("a b c"), isGuestRevoked: null).Skip(2).SkipLast(1),
         static finding => Assert.StartsWith("Warning Production: not checked at a, b, c: ", $"{finding.Level} {finding.Text}"));
 
     [Fact]
@@ -65,6 +65,26 @@ public sealed class ProductionTests
             "--output", "json", "doctor", "--production");
 
         Assert.Equal("fault ok ok ok ok ok ok ok", LevelsOf(result.Output));
+    }
+
+    [Fact]
+    [Trait("Takes", "Long")]
+    public async Task V2_authentication_is_fine_only_once_the_guest_has_lost_its_rights()
+    {
+        using var cluster = await ProcessCluster.StartAsync(
+            ProcessClusterOptions.Of(Server, members: 1) with { ExtraFlags = ["--bcrypt-cost=4"] });
+        await cluster.WaitUntilPublishedAsync();
+        var url = cluster.Members[0].Options.ClientUrl;
+        await Netcdctl.RunAtAsync(url, "user", "add", "root:secret");
+        await Netcdctl.RunAtAsync(url, "auth", "enable");
+
+        Assert.Equal("fault", await LevelAsync("--username", "root:secret"));
+        await Netcdctl.RunAtAsync(url, "--username", "root:secret", "role", "revoke", "guest", "--path", "/*", "--readwrite");
+
+        Assert.Equal(("warning", "ok"), (await LevelAsync(), await LevelAsync("--username", "root:secret")));
+
+        async Task<string> LevelAsync(params string[] login) =>
+            LevelsOf((await Netcdctl.RunAtAsync(url, [.. login, "--output", "json", "doctor", "--production"])).Output).Split(' ')[4];
     }
 
     private static ExaminedMember[] SilentMembers(string hosts) =>

@@ -42,7 +42,7 @@ internal static class DoctorCommand
             findings.AddRange(DuplicateDiagnosis.CheckEndpoints(seeds));
             findings.AddRange(await LoginCheck.CheckAsync(options, seeds[0].Url, key));
             var members = await CheckMembersAsync(options, seeds, findings);
-            findings.AddRange(call.Flags.Switch("production") ? ProductionDiagnosis.Check(members) : []);
+            findings.AddRange(call.Flags.Switch("production") ? await ProductionDiagnosis.CheckAsync(options, members) : []);
         }
 
         return DoctorReport.Print(

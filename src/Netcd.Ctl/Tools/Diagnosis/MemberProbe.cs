@@ -50,12 +50,13 @@ internal static class MemberProbe
         var metrics = MemberHealthMetrics.Parse(await OptionalAsync(client.Statistics.GetMetricsAsync()) ?? "");
         var program = client.Statistics.GetNetcdInfoAsync();
         var netcd = await OptionalAsync(program);
-        var hasV2Auth = await OptionalAsync(client.Auth.IsEnabledAsync());
+        var v2Auth = client.Auth.IsEnabledAsync();
+        var hasV2Auth = await OptionalAsync(v2Auth);
         return new MemberProbeResult(url, version, isHealthy, hasSpaceAlarm, clock?.Skew, metrics)
         {
             Netcd = netcd,
             IsProgramKnown = program.IsCompletedSuccessfully,
-            HasV2Auth = hasV2Auth,
+            HasV2Auth = v2Auth.IsCompletedSuccessfully ? hasV2Auth : null,
         };
     }
 

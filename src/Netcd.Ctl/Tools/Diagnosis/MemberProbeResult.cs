@@ -18,8 +18,8 @@ internal sealed record MemberProbeResult(
     /// <summary>Whether it has said which netcd it is, or that it is none. gRPC does not tell.</summary>
     public bool IsProgramKnown { get; init; }
 
-    /// <summary>Whether v2 authentication is on.</summary>
-    public bool HasV2Auth { get; init; }
+    /// <summary>Whether v2 authentication is on; null if that is not known.</summary>
+    public bool? HasV2Auth { get; init; }
 
     /// <summary>Whether it was reached only over gRPC, which tells less.</summary>
     public bool IsGrpcOnly { get; init; }

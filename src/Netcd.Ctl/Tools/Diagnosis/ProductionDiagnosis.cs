@@ -1,3 +1,4 @@
+using Netcd.Client;
 using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
@@ -7,7 +8,19 @@ internal static class ProductionDiagnosis
 {
     private const int VotersMin = 3;
 
-    private static readonly Item[] Items =
+    public static async Task<IEnumerable<Finding>> CheckAsync(NetcdClientOptions options, IReadOnlyList<ExaminedMember> members) =>
+        Check(members, members.FirstOrDefault(static member => member.Probe?.HasV2Auth == true) is { Probe.Url: { } url }
+            ? await IsGuestRevokedAsync(options with { Endpoints = [url] })
+            : null);
+
+    public static IEnumerable<Finding> Check(IReadOnlyList<ExaminedMember> members, bool? isGuestRevoked) =>
+    [
+        CheckVoters([.. members.Where(static member => member.IsVoter)]),
+        .. ItemsWith(isGuestRevoked).Select(item => Check(item, members)),
+        new(FindingLevel.Good, "Production: doctor has not checked the items under \"By hand\" in production.md"),
+    ];
+
+    private static Item[] ItemsWith(bool? isGuestRevoked) =>
     [
         new("Every advertised client URL has TLS", "See tls.md.", static member => HaveTls(member.Entry.ClientUrls)),
         new(
@@ -17,8 +30,8 @@ internal static class ProductionDiagnosis
             "v3 has authentication, or is off", "See users.md.",
             static member => !member.HasOtherThan("enable-v3", "false") | AuthenticatesV3(member)),
         new(
-            "v2 has authentication, or is off", "Give every member --enable-v2=false, or see users.md.",
-            static member => !member.HasOtherThan("enable-v2", "false") | AuthenticatesV2(member)),
+            "v2 has authentication and no rights for guests, or is off", "Give every member --enable-v2=false, or see users.md.",
+            member => !member.HasOtherThan("enable-v2", "false") | (member.Probe?.HasV2Auth & isGuestRevoked)),
         new(
             "There is a continuous backup with a key", "Give every member --backup-url and --backup-key-file.",
             static member => member.HasOtherThan("backup-url", "none") & member.HasOtherThan("backup-key-file", "none")),
@@ -28,12 +41,19 @@ internal static class ProductionDiagnosis
                 | member.Probe?.Metrics.CompactedRevision > 0),
     ];
 
-    public static IEnumerable<Finding> Check(IReadOnlyList<ExaminedMember> members) =>
-    [
-        CheckVoters([.. members.Where(static member => member.IsVoter)]),
-        .. Items.Select(item => Check(item, members)),
-        new(FindingLevel.Good, "Production: doctor has not checked the items under \"By hand\" in production.md"),
-    ];
+    /// <summary>v2 gives the role <c>guest</c> all keys at first. Returns null without the password of v2's root.</summary>
+    private static async Task<bool?> IsGuestRevokedAsync(NetcdClientOptions options)
+    {
+        try
+        {
+            using var client = new NetcdClient(options);
+            return (await client.Auth.ListRolesAsync()).All(static role => role is { Name: not "guest" } or { Read: [], Write: [] });
+        }
+        catch (NetcdException)
+        {
+            return null;
+        }
+    }
 
     private static Finding CheckVoters(IReadOnlyList<ExaminedMember> voters)
     {
@@ -52,7 +72,7 @@ internal static class ProductionDiagnosis
             : unknown.Length > 0 ? new(
                 FindingLevel.Warning,
                 $"Production: not checked at {unknown}: {item.Text}",
-                "A member that is down, an etcd and a netcd up to 0.3.0 report no settings. Check it by hand.")
+                "A member that is down, an etcd and a netcd up to 0.3.0 report no settings, and v2's roles need its root. Check it by hand.")
             : new(FindingLevel.Good, $"Production: {item.Text}");
 
         string NamesWith(bool? result) => SingleLine.Escape(string.Join(
@@ -65,8 +85,6 @@ internal static class ProductionDiagnosis
         urls.Count == 0 ? null : urls.All(static url => url.Split(':')[0] is "https" or "unixs");
 
     private static bool? AuthenticatesV3(ExaminedMember member) => member.Probe?.Netcd?.IsV3AuthEnabled;
-
-    private static bool? AuthenticatesV2(ExaminedMember member) => member.Probe?.HasV2Auth;
 
     /// <param name="Text">What holds if the item is met.</param>
     /// <param name="Advice">How to meet it.</param>

@@ -111,7 +111,7 @@ internal static class V3Diagnosis
 
             // A certificate may be root's, and only netcd says whether authentication is on. AuthStatus would crash an etcd 3.4.
             var isOpen = cluster.Certificate is null || probe.Netcd is { IsV3AuthEnabled: false };
-            return isOpen && probe.HasV2Auth
+            return isOpen && probe.HasV2Auth == true
                 ? new(FindingLevel.Warning, OpenV3Warning.Problem, OpenV3Warning.Remedy)
                 : new(
                     FindingLevel.Good,
@@ -136,7 +136,7 @@ internal static class V3Diagnosis
         {
             // If v2 has users, the name may be one of them.
             return new(
-                probe.HasV2Auth ? FindingLevel.Warning : FindingLevel.Fault,
+                probe.HasV2Auth == true ? FindingLevel.Warning : FindingLevel.Fault,
                 $"v3 refuses user {cluster.UserName}: the name or the password is wrong",
                 "Give those of v3's root, to check the alarms and hashes too.");
         }

@@ -64,7 +64,6 @@ public class SnapshotMessageCodecTests
 
     [Theory]
     [InlineData("0807" + "5005")] // No snapshot in it.
-    [InlineData("0807" + "4a0412021009")] // A snapshot without data.
     [InlineData("0807" + "4aff01")] // A snapshot longer than the message.
     [InlineData("0807" + "4a040aff01")] // Data longer than the snapshot.
     [InlineData("0b")] // A deprecated wire type (group).

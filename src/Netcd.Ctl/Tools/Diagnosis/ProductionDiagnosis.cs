@@ -72,7 +72,8 @@ internal static class ProductionDiagnosis
             : unknown.Length > 0 ? new(
                 FindingLevel.Warning,
                 $"Production: not checked at {unknown}: {item.Text}",
-                "A member that is down, an etcd and a netcd up to 0.3.0 report no settings, and v2's roles need its root. Check it by hand.")
+                "A member that is down, an etcd and a netcd up to 0.3.0 report no settings, and v2's roles need its root. "
+                    + "Check it by hand.")
             : new(FindingLevel.Good, $"Production: {item.Text}");
 
         string NamesWith(bool? result) => SingleLine.Escape(string.Join(

@@ -18,8 +18,9 @@ grep --recursive --include '*.md' --only-matching --perl-regexp '\]\(\K(?![a-z]+
         packaging/monitoring*) sed -i "s|]($link)|](${link/packaging\//})|g" "$page" ;;
         *)
             # The repository's README is another page than this one.
-            [ -e "$path" ] && [ "$path" != README.md ] ||
+            if [ ! -e "$path" ] || [ "$path" = README.md ]; then
                 sed -i --null-data -E "s|!?\[([^][]*)\]\($link\)|\1 (\`$path\` in the repository)|g" "$page"
+            fi
             ;;
         esac
     done

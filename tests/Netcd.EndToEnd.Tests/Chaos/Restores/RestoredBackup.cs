@@ -13,12 +13,15 @@ internal static class RestoredBackup
     public static async Task<int> CompareAsync(ProcessCluster cluster, ChaosOptions options, ulong revision, TimeSpan timeout)
     {
         var (netcds, flags, variables) = (cluster.Netcds(), cluster.Backup!.Flags, new Dictionary<string, string>());
-        await Poll.UntilAsync(
+        var last = await Poll.UntilAsync(
             $"the backup has revision {revision}",
             async () => (await ChildProcess.RunAsync(TestServers.Netcdctl, ["-o", "json", "archive", "list", .. flags], variables))
                 .Output.Split('\n')[..^1].FirstOrDefault(span => V3Json.Number(V3Json.Parse(span)["to"]?["revision"]) >= revision),
             cluster.LogTails,
             timeout);
+
+        // If the only netcd was replaced, nobody could tell it the timeline, and it has begun another (decision 60).
+        flags = netcds.Count == 1 ? [.. flags, "--history", $"{V3Json.Parse(last)["history"]}"] : flags;
         var gaps = ChildProcess.Succeed(TestServers.Netcdctl, ["archive", "verify", .. flags]).AsSpan().Count('\n') - 1;
         var member = new ServerOptions { DataDir = $"{cluster.Folder}/restored/n1" };
         ChildProcess.Succeed(

@@ -48,7 +48,7 @@ public sealed class V3ReplacementTests
         await writer.AssertNothingLostAsync(await cluster.Members[0].AsAsync("root"));
     }
 
-    /// <summary><c>eng/upgrade-check.sh</c> names a released netcd, to which it then rolls back. Otherwise one build restarts.</summary>
+    /// <summary><c>eng/upgrade-check.sh</c> names a released netcd, to which it also rolls back. Otherwise one build restarts.</summary>
     [Fact]
     public async Task A_netcd_cluster_upgrades_member_by_member()
     {
@@ -58,7 +58,8 @@ public sealed class V3ReplacementTests
         await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(older, members: 3) with { SnapshotCount = 50 });
         await using var v2 = RecordedLoad.Start(cluster);
         await using var v3 = new V3Writer(cluster, user: null);
-        foreach (var (program, member) in new[] { TestServers.Netcd, older }.Distinct().SelectMany(_ => cluster.Members, ValueTuple.Create))
+        ServerProgram[] programs = older == TestServers.Netcd ? [older] : [TestServers.Netcd, older, TestServers.Netcd];
+        foreach (var (program, member) in programs.SelectMany(_ => cluster.Members, ValueTuple.Create))
         {
             await Task.WhenAll(v2.WaitForWritesAsync(WritesBetweenSteps), v3.WaitForWritesAsync(WritesBetweenSteps));
             await member.StopAsync();

@@ -43,14 +43,14 @@ public abstract class ReplacementAdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.ProvokeAsync("n3", "has started with another data directory.*start it with that one, or move this one away");
         await RejoinEmptyAsync();
 
-        _cluster.MoveAway(_cluster.WalOf("n3"));
-        await _cluster.ProvokeAsync("n3", "--rejoin: .* holds no log.*move the data directory away and start again");
-        await RejoinEmptyAsync();
-
         _cluster.MoveAway(Data);
         var foreign = await _cluster.SucceedAsync("n1", $"restore --data-dir {own} --output-dir {_cluster.NewPath()}");
         Directory.Move(Read(foreign, @"--data-dir (\S+)")[0], Data);
         await _cluster.ProvokeAsync("n3", "belongs to cluster .*move the directory away and start again");
+        await RejoinEmptyAsync();
+
+        _cluster.Set("n3", $"--wal-dir={Directory.CreateDirectory(_cluster.NewPath())}");
+        await _cluster.ProvokeAsync("n3", "--rejoin: .* holds no log.*move the data directory away and start again");
         await RejoinEmptyAsync();
     }
 

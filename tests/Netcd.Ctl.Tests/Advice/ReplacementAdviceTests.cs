@@ -71,7 +71,7 @@ public abstract class ReplacementAdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AssertStoredAsync("n3");
 
         await Poll.UntilAsync(
-            "it has a snapshot", () => Directory.GetFiles(Path.Combine(Data, "member", "snap"), "*.snap").Length > 0);
+            "it has a snapshot", () => Directory.GetFiles(Path.Combine(Data, "member", "snap"), "0*.snap").Length > 0);
         _cluster.Kill("n3");
         File.Delete(_cluster.DbOf("n3"));
         await _cluster.ProvokeAsync("n3", "would then differ from the others: move its data directory away, and start it with --rejoin");

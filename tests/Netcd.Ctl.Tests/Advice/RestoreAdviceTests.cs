@@ -227,7 +227,7 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
         _cluster.Start("n1");
         await _cluster.AssertStoredAsync("n1");
 
-        string[] ListSnapshots() => Directory.GetFiles(Path.Combine(Data, "member", "snap"), "*.snap");
+        string[] ListSnapshots() => Directory.GetFiles(Path.Combine(Data, "member", "snap"), "0*.snap");
     }
 
     private static string StoreWithMember(string id)

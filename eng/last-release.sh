@@ -8,8 +8,10 @@ cd "$(dirname "$0")/.."
 release=e55fc8d4
 projects=(EndToEnd Ctl Conformance.V2 Conformance.V3 Console Client Client.V3)
 
-# The old tests that expect a wrong result which is now corrected, each with its reason in a comment.
-corrected=()
+# The old tests that expect their own version, or a wrong result which is now corrected, each with its reason in a comment.
+corrected=(
+    A_killed_leader_and_a_lost_quorum_are_reported # It reads netcd's version in the console.
+)
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-15}
 export NETCD_PROGRAM=${NETCD_PROGRAM:-$PWD/artifacts/native/linux-x64/netcd}

@@ -8,9 +8,10 @@ cd "$(dirname "$0")/.."
 release=e55fc8d4
 projects=(EndToEnd Ctl Conformance.V2 Conformance.V3 Console Client Client.V3)
 
-# The old tests that expect their own version, or a wrong result which is now corrected, each with its reason in a comment.
+# The old tests that no longer hold although nothing broke, such as those of a corrected wrong result. Each has its reason.
 corrected=(
     A_killed_leader_and_a_lost_quorum_are_reported # It reads netcd's version in the console.
+    A_full_store_is_analyzed_and_repaired_on_a_member_without_v2 # Its selector also finds the new table of the largest prefixes.
 )
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-15}

@@ -230,7 +230,12 @@ public class SnapshotTransferTests
             await cluster.TickUntilDoneAsync(Task.WhenAll(puts));
         }
 
-        await cluster.SnapshotsSavedAsync(leader);
+        // Without pre-vote, a member that returns deposes the leader. The next one must have compacted its log too.
+        foreach (var member in cluster.Members)
+        {
+            await cluster.SnapshotsSavedAsync(member);
+        }
+
         await cluster.PutAsync(leader, "/last", "x");
         await cluster.TickAsync(2);
     }

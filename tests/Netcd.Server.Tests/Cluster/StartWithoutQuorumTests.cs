@@ -1,6 +1,7 @@
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Proposals;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -29,11 +30,13 @@ public class StartWithoutQuorumTests
         Assert.True(cluster.Clock.GetUtcNow() - start >= survivor.RequestTimeout);
         Assert.False(survivor.Published.IsCompleted);
         Assert.Equal("x", RunningCluster.Read(survivor, "/k"));
-        start = cluster.Clock.GetUtcNow();
         var read = survivor.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask();
-        Assert.Equal(ProposalResult.TimedOut, await cluster.DoAsync(survivor, RunningMember.Put("/k", "y")));
-        Assert.Equal(ProposalResult.TimedOut, await cluster.TickUntilDoneAsync(read));
-        Assert.True(cluster.Clock.GetUtcNow() - start <= survivor.RequestTimeout + TimeSpan.FromMilliseconds(100));
+        var write = survivor.Proposals.ProposeAsync(RunningMember.Put("/k", "y"), CancellationToken.None).AsTask();
+        await cluster.TickAsync((int)(survivor.RequestTimeout.TotalMilliseconds / 100) + 1);
+
+        // The clock stands still from here: the results may have to wait for a thread.
+        Assert.Equal(ProposalResult.TimedOut, await write.WaitAsync(Poll.Deadline));
+        Assert.Equal(ProposalResult.TimedOut, await read.WaitAsync(Poll.Deadline));
 
         await cluster.RestartAsync("b");
         await cluster.PublishedAsync();

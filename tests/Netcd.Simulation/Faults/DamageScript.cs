@@ -21,6 +21,7 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
     private readonly SimulationRandom _random = new(seed ^ 0xDA3A6E);
     private readonly List<Harm> _harms = [];
     private readonly Dictionary<Member, int> _scrubs = []; // How many harms there were when its last scrub was requested.
+    private readonly HashSet<Host> _abstainers = [];
 
     /// <summary>Describes each place that was damaged.</summary>
     public List<string> Notes { get; } = [];
@@ -58,6 +59,11 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
                 var isReadAtStart = harm.Member != member && !(harm.Path == Backend && member.Scrubber.HasUncheckedData);
                 harm.IsHealed = isReadAtStart || (i < _scrubs.GetValueOrDefault(member) && IsScrubbedClean(member));
             }
+        }
+
+        if (host.Process?.Driver?.Node.Abstains == true && _abstainers.Add(host) && _random.Percent(50))
+        {
+            simulation.Timeline.After(_random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(500)), () => InterruptRepair(host));
         }
     }
 
@@ -136,6 +142,15 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
         message.Type is MessageType.Append or MessageType.Heartbeat && at.Process.Driver?.Node is { AwaitsState: true } node
             ? message with { Commit = Math.Min(message.Commit, node.CommitIndex) }
             : message;
+
+    /// <summary>A member abstains only for a moment, which the other faults hardly ever hit.</summary>
+    private void InterruptRepair(Host host)
+    {
+        if (!simulation.IsQuiet && host.CutPower(_random.Percent(50) ? CrashKind.LoseUnsynced : CrashKind.TearSectors))
+        {
+            host.Start();
+        }
+    }
 
     /// <summary>Restarts a member, since it keeps its newest values in memory. Then hits one that entries compare.</summary>
     private void PrepareColdValue(Host host)

@@ -100,6 +100,11 @@ internal static class Program
         }
 
         var isOwn = command is { IsEtcdctlCommand: false };
+        if (isOwn)
+        {
+            Credentials.RejectToken(arguments);
+        }
+
         if (isOwn && variables.TryGetValue("ETCDCTL_USER", out var user) && !variables.ContainsKey("ETCDCTL_USERNAME"))
         {
             variables = new Dictionary<string, string>(variables) { ["ETCDCTL_USERNAME"] = user };

@@ -27,6 +27,9 @@ public sealed class NetcdInfo
     /// <summary>The ID of the history that the cluster writes in its continuous backup; null if it reports none.</summary>
     public string? BackupHistory { get; internal init; }
 
+    /// <summary>How many of the leader's entries the member lacks; null if no netcd leader has reported it.</summary>
+    public ulong? Lag { get; internal init; }
+
     /// <summary>The member's values of the settings that all members should agree on, by flag; empty up to netcd 0.3.0.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; internal init; } = new Dictionary<string, string>();
 }

@@ -49,6 +49,7 @@ public sealed class StatisticsClient
                     IsWayBackClosed = root.TryGetProperty("wayBackClosed", out var isClosed) && isClosed.GetBoolean(),
                     V2Refusal = root.TryGetProperty("v2Refusal", out var refusal) ? refusal.GetString() : null,
                     BackupHistory = root.TryGetProperty("backup", out var backup) && $"{backup}".Split('-') is [var id, _, ..] ? id : null,
+                    Lag = FindLag(root, self),
                     Settings = self.TryGetProperty("settings", out var settings)
                         ? settings.EnumerateObject().ToDictionary(setting => setting.Name, setting => $"{setting.Value}")
                         : [],
@@ -157,6 +158,12 @@ public sealed class StatisticsClient
             return false;
         }
     }
+
+    private static ulong? FindLag(JsonElement status, JsonElement self) =>
+        (from member in status.GetProperty("members").EnumerateArray()
+         where JsonRequests.Text(member, "id") == JsonRequests.Text(self, "id")
+         select member.TryGetProperty("lag", out var lag) && lag.ValueKind == JsonValueKind.Number ? lag.GetUInt64() : (ulong?)null)
+        .FirstOrDefault();
 
     private static bool HasHttpStatus(EndpointFailure failure) => failure.Exception is HttpRequestException { StatusCode: not null };
 

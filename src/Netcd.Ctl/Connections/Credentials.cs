@@ -8,10 +8,27 @@ namespace Netcd.Ctl.Connections;
 /// </summary>
 internal static class Credentials
 {
+    private const string NoToken = "netcdctl's own commands take no token. Give --user, or a client certificate.";
+
+    /// <summary>Refuses a token for one of netcdctl's own commands, before a usage error could print it.</summary>
+    /// <exception cref="CommandException">The arguments have <c>--auth-jwt-token</c>.</exception>
+    public static void RejectToken(IEnumerable<string> arguments)
+    {
+        if (arguments.TakeWhile(static word => word != "--").Any(static word => word.Split('=')[0] == "--auth-jwt-token"))
+        {
+            throw new CommandException(ExitCode.BadArguments, $"--auth-jwt-token: {NoToken}");
+        }
+    }
+
     /// <summary>Returns the credentials of the command, or null to run it as a guest.</summary>
     public static (string Name, string Password)? OfCommand(Invocation call)
     {
         var user = call.Global.Text("username") is { Length: > 0 } flag ? flag : ReadVariable(call, "ETCDCTL_USERNAME");
+        if (user.Length == 0 && !call.IsEtcdctlCommand && call.Variable("ETCDCTL_AUTH_JWT_TOKEN").Length > 0)
+        {
+            call.Console.Errors.WriteLine($"Note: ETCDCTL_AUTH_JWT_TOKEN is ignored: {NoToken}");
+        }
+
         return user.Length == 0 ? null
             : call.Global.Text("password") is { Length: > 0 } password ? (user, RequireUtf8(password, "The password"))
             : OfLogin(call, user, call.Global.Text("password-file"), "ETCDCTL_PASSWORD", "Password: ");

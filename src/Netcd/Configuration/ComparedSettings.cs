@@ -20,6 +20,8 @@ internal static class ComparedSettings
             [EtcdFlags.EnableV2.Name] = SharedSettings.Format(settings.ServesV2),
             [EtcdFlags.AuditLog.Name] = SharedSettings.FormatPresence(settings.AuditLog),
             [SharedSettings.LimitsFile] = Format(limits),
+            [EtcdFlags.ListenPeerUrls.Name] = settings.ListenPeerUrls.All(static url => url.IsSecure) ? "TLS" : "plain",
+            [settings.PeerTls.Flags.TrustedCaFile.Name] = SharedSettings.FormatPresence(settings.PeerTls.CaFiles.FirstOrDefault()),
         };
         foreach (var tls in (TlsSettings[])[settings.ClientTls, settings.PeerTls])
         {

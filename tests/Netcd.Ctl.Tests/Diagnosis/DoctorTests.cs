@@ -309,6 +309,22 @@ public sealed class DoctorTests
         Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitUnhealthy, level, text);
     }
 
+    [Theory]
+    [InlineData("3", "ok", "Member one is a learner, and lacks 3 of the leader's entries")]
+    [InlineData("1001", "warning", "Member one still catches up")]
+    [InlineData("null", "warning", "Member one still catches up")]
+    public async Task A_learner_is_fine_once_the_leader_reports_it_close_behind(string lag, string level, string text)
+    {
+        using var member = new MockMember
+        {
+            IsHealthy = false,
+            Metrics = "etcd_server_has_leader 1\netcd_server_is_learner 1",
+            Status = $$$"""{"members":[{"id":"a","lag":0},{"id":"b","lag":{{{lag}}}}],"self":{"id":"b","servesV3":false}}""",
+        };
+
+        Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitUnhealthy, level, text); // The mock has no healthy voter.
+    }
+
     [Fact]
     public async Task A_scrub_that_never_ends_is_a_fault()
     {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Netcd.Client.Members;
 using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
@@ -65,6 +66,29 @@ public sealed class ProductionTests
             "--output", "json", "doctor", "--production");
 
         Assert.Equal("fault ok ok ok ok ok ok ok", LevelsOf(result.Output));
+    }
+
+    [Theory]
+    [InlineData(true, false, "ok")]
+    [InlineData(false, false, "fault")] // The system's CAs would count.
+    [InlineData(true, true, "fault")]
+    [Trait("Takes", "Long")]
+    public async Task Peers_are_fine_only_with_a_CA_and_TLS_at_every_listener(bool hasCa, bool hasPlainListener, string level)
+    {
+        using var files = new CertificateFolder();
+        var options = new ServerOptions { DataDir = files.Child("data") };
+        var peer = $"https://127.0.0.1:{FreePorts.Take()}";
+        string[] flags =
+        [
+            $"--listen-peer-urls={peer}{(hasPlainListener ? $",{options.PeerUrl}" : "")}", $"--initial-advertise-peer-urls={peer}",
+            $"--initial-cluster=n1={peer}", $"--peer-cert-file={files.Good.CertFile}", $"--peer-key-file={files.Good.KeyFile}",
+            "--peer-client-cert-auth", $"--peer-trusted-ca-file={(hasCa ? files.Authority.File : "")}",
+        ];
+        using var server = await ServerProcess.StartAsync(Server, options with { Extra = [.. flags] });
+
+        var result = await Netcdctl.RunAtAsync(options.ClientUrl, "--output", "json", "doctor", "--production");
+
+        Assert.Equal(level, LevelsOf(result.Output).Split(' ')[2]);
     }
 
     [Fact]

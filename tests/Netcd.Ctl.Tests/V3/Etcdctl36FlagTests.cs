@@ -78,6 +78,12 @@ public sealed class Etcdctl36FlagTests(V3CtlServer server) : IClassFixture<V3Ctl
         Assert.Equal(new(128, "", "Error: --auth-jwt-token is not printable ASCII\n"), await RunAsync($"{token}\n", "get", "k"));
         Assert.StartsWith("Error: conflicting environment", (await RunAsync(token, "--auth-jwt-token", token, "get", "k")).Errors);
 
+        const string NoToken = "netcdctl's own commands take no token. Give --user, or a client certificate.\n";
+        Assert.Equal(new(1, "", $"--auth-jwt-token: {NoToken}"), await RunAsync(variable: null, "export", "k", "--auth-jwt-token", token));
+        Assert.Equal(new(1, "", $"--auth-jwt-token: {NoToken}"), await RunAsync(variable: null, $"--auth-jwt-token={token}", "doctor"));
+        Assert.StartsWith($"Note: ETCDCTL_AUTH_JWT_TOKEN is ignored: {NoToken}", (await RunAsync(token, "export", "--api=3", "k")).Errors);
+        Assert.StartsWith("Note: Skipping 1 key", (await RunAsync(token, "--user=root:p", "export", "--api=3", "k")).Errors);
+
         Task<CtlResult> RunAsync(string? variable, params string[] arguments) => Netcdctl.RunAsync(
             "etcdctl", ["--endpoints", secured.Options.ClientUrl, .. Netcdctl.TimeoutFlags, .. arguments], input: "",
             variable is null ? new Dictionary<string, string>() : new() { ["ETCDCTL_API"] = "3", ["ETCDCTL_AUTH_JWT_TOKEN"] = variable });

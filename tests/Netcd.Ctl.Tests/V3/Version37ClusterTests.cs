@@ -93,6 +93,31 @@ public sealed class Version37ClusterTests : IDisposable
     }
 
     [Fact]
+    public async Task Doctor_reports_a_downgrade_until_the_package_is_replaced()
+    {
+        const string Warning = "The downgrade to 3.6.0 is not finished";
+        using var newer = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.7");
+        using var older = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.6");
+        var options = OptionsOf("data");
+        using (var server = await ServerProcess.StartAsync(newer.Server, options))
+        {
+            await WaitForStorageAsync(server, "3.7.0");
+            Assert.DoesNotContain(Warning, await RunAsync(server, "doctor"), StringComparison.Ordinal);
+            await RunAsync(server, "downgrade enable 3.6");
+            await WaitForStorageAsync(server, "3.6.0");
+
+            Assert.Contains(Warning, await RunAsync(server, "doctor"), StringComparison.Ordinal);
+            await server.StopAsync();
+        }
+
+        using var replaced = await ServerProcess.StartAsync(older.Server, options);
+        await Poll.UntilAsync(
+            "the downgrade has ended",
+            async () => (await RunAsync(replaced, "doctor")).Contains(Warning, StringComparison.Ordinal) ? null : "yes",
+            () => replaced.Log);
+    }
+
+    [Fact]
     public async Task The_tools_work_while_v2_writes_are_refused()
     {
         const string Refusal = "not capable: after a downgrade";
@@ -146,16 +171,18 @@ public sealed class Version37ClusterTests : IDisposable
         return result.Output;
     }
 
+    private static Task<string> WaitForStorageAsync(ServerProcess server, string version) => Poll.UntilAsync(
+        $"the storage version is {version}",
+        async () => (await server.GetAsync("/version")).Body.Contains($"\"storage\":\"{version}", StringComparison.Ordinal) ? "yes" : null,
+        () => server.Log);
+
     private ServerOptions OptionsOf(string name, params string[] flags) =>
         new() { DataDir = _directory.Child(name), Extra = ["--quota-backend-bytes=9000000", .. flags] };
 
     private async Task<ServerProcess> StartAsync(string name, params string[] flags)
     {
         var server = await ServerProcess.StartAsync(Program, OptionsOf(name, flags));
-        await Poll.UntilAsync(
-            "the version is decided",
-            async () => (await server.GetAsync("/version")).Body.Contains("\"storage\":\"3.7.0\"", StringComparison.Ordinal) ? "yes" : null,
-            () => server.Log);
+        await WaitForStorageAsync(server, "3.7.0");
         return server;
     }
 }

@@ -9,6 +9,7 @@ internal static class MemberDiagnosis
     private const double SlowSyncSeconds = 0.05;
     private const double DiskUsageWarning = 0.8;
     private const double V2MemoryWarning = 0.8;
+    private const ulong StandbyLagMax = 1000;
 
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromSeconds(1);
 
@@ -50,7 +51,7 @@ internal static class MemberDiagnosis
     {
         yield return probe.IsHealthy
             ? new(FindingLevel.Good, $"Member {NameOf(member)} responds at {probe.Url.OriginalString}, version {probe.VersionText}")
-            : ExplainUnhealthy(NameOf(member), probe.Metrics);
+            : ExplainUnhealthy(NameOf(member), probe.Metrics, probe.Netcd?.Lag);
         if (probe.IsGrpcOnly)
         {
             yield return new(
@@ -174,7 +175,7 @@ internal static class MemberDiagnosis
     };
 
     /// <summary>Explains why a member responds but accepts no writes.</summary>
-    private static Finding ExplainUnhealthy(string name, MemberHealthMetrics metrics) => metrics switch
+    private static Finding ExplainUnhealthy(string name, MemberHealthMetrics metrics, ulong? lag) => metrics switch
     {
         { IsDiskFull: true } => new(
             FindingLevel.Fault,
@@ -196,6 +197,8 @@ internal static class MemberDiagnosis
             $"Member {name} takes no writes: it has no leader",
             "Start the members that are down. If a majority is running, check that they can reach each other at their peer URLs.",
             Alert.NetcdNoLeader),
+        { IsLearner: true } when lag <= StandbyLagMax =>
+            new(FindingLevel.Good, $"Member {name} is a learner, and lacks {lag} of the leader's entries"),
         { IsLearner: true } => new(
             FindingLevel.Warning,
             $"Member {name} still catches up with the others",

@@ -24,8 +24,9 @@ internal static class ProductionDiagnosis
     [
         new("Every advertised client URL has TLS", "See tls.md.", static member => HaveTls(member.Entry.ClientUrls)),
         new(
-            "Peers need TLS and a certificate", "The peer port asks for no password. See tls.md.",
-            static member => HaveTls(member.Entry.PeerUrls) & member.HasOtherThan("peer-client-cert-auth", "false")),
+            "Peers need TLS and a certificate of --peer-trusted-ca-file", "The peer port asks for no password. See tls.md.",
+            static member => HaveTls(member.Entry.PeerUrls) & member.HasOtherThan("listen-peer-urls", "plain")
+                & member.HasOtherThan("peer-client-cert-auth", "false") & member.HasOtherThan("peer-trusted-ca-file", "none")),
         new(
             "v3 has authentication, or is off", "See users.md.",
             static member => !member.HasOtherThan("enable-v3", "false") | AuthenticatesV3(member)),

@@ -5,10 +5,11 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.V2.Users;
+using Netcd.Raft;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 
-/// <summary>Checks the v3 store: its quota, compaction and alarms, whether the members agree, and whether it is open.</summary>
+/// <summary>Checks the v3 store: its quota, compaction and alarms, whether the members agree, whether it is open, and downgrades.</summary>
 internal static class V3Diagnosis
 {
     private const double QuotaWarning = 0.8;
@@ -45,6 +46,7 @@ internal static class V3Diagnosis
             }
 
             findings.AddRange(await CheckHashesAsync(options, members));
+            findings.AddRange(await CheckDowngradeAsync(options, members.Select(member => member.Probe)));
         }
         catch (NetcdV3Exception problem)
         {
@@ -140,6 +142,24 @@ internal static class V3Diagnosis
                 $"v3 refuses user {cluster.UserName}: the name or the password is wrong",
                 "Give those of v3's root, to check the alarms and hashes too.");
         }
+    }
+
+    /// <summary>Members report a downgrade from 3.6 on. It lasts until the last of those is replaced.</summary>
+    private static async Task<IEnumerable<Finding>> CheckDowngradeAsync(NetcdClientOptions options, IEnumerable<MemberProbeResult> members)
+    {
+        var newer = members.FirstOrDefault(
+            member => Version.TryParse(member.Version.Server, out var version) && EtcdFeatures.Of(version).HasStorageVersion);
+        var status = newer is null ? null : await V3Probe.SendAsync(
+            options with { Endpoints = [newer.Url] }, (client, stop) => client.Maintenance.StatusAsync(stop));
+        return status?.DowngradeInfo is { Enabled: true, TargetVersion: var target }
+            ?
+            [
+                new(
+                    FindingLevel.Warning,
+                    $"The downgrade to {SingleLine.Escape(target)} is not finished",
+                    "It ends when every member reports that version. See \"Downgrade\" in dialects.md."),
+            ]
+            : [];
     }
 
     /// <summary>Compares the hashes at a revision that all members have. They must be compacted alike.</summary>

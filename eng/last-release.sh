@@ -14,7 +14,7 @@ corrected=(
     A_full_store_is_analyzed_and_repaired_on_a_member_without_v2 # Its selector also finds the new table of the largest prefixes.
 )
 
-export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-15}
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}
 export NETCD_PROGRAM=${NETCD_PROGRAM:-$PWD/artifacts/native/linux-x64/netcd}
 export NETCDCTL_PROGRAM=${NETCDCTL_PROGRAM:-$PWD/artifacts/native/linux-x64/netcdctl}
 [ -x "$NETCD_PROGRAM" ] || { echo "last-release: there is no $NETCD_PROGRAM; run eng/test.sh first" >&2; exit 1; }

@@ -7,6 +7,7 @@
 #   eng/package.sh dotnet                      (only what is for machines with .NET)
 #   eng/package.sh Netcd.Client                (only this library, or another one)
 #   eng/package.sh --without-nuget TARGET...   (after a Release build: all but what is for machines with .NET)
+#   eng/package.sh [--without-nuget] --without-etcd TARGET...      (no packages that stand for etcd)
 #   eng/package.sh --publish-only TARGET       (only the programs, into artifacts/native/TARGET)
 # linux-x64 needs a processor with AVX2, BMI2 and FMA; linux-x64-baseline does without. The version is the tag vX.Y.Z of the
 # commit, or else that of Directory.Build.props. Needs gcc or clang, dpkg-deb and, for Arm on another machine, gcc-aarch64-linux-gnu,
@@ -22,6 +23,8 @@ fail() {
 
 without_nuget=
 [ "${1:-}" != --without-nuget ] || { without_nuget=1; shift; }
+etcd_releases="3.5.33 3.6.14 3.7.1" # Those of AnnouncedVersion.
+[ "${1:-}" != --without-etcd ] || { etcd_releases=; shift; }
 publish_only=
 [ "${1:-}" != --publish-only ] || { publish_only=1; shift; }
 [ $# -gt 0 ] || set -- linux-x64 linux-x64-baseline linux-arm64 win-x64 osx-arm64
@@ -51,7 +54,6 @@ version=$(git describe --tags --exact-match --match 'v[0-9]*' 2>/dev/null | cut 
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || date +%s)
 export SOURCE_DATE_EPOCH
 
-etcd_releases="3.5.33 3.6.14 3.7.1" # Those of AnnouncedVersion.
 work=artifacts/native
 packages=artifacts/packages
 

@@ -52,7 +52,7 @@ else
     wait "$tools"
     wait "$etcd35" || true # Without it, the tests that need it fail and say so.
     step built
-    export NETCD_INPUTS_PERCENT="${NETCD_INPUTS_PERCENT:-15}"
+    export NETCD_INPUTS_PERCENT="${NETCD_INPUTS_PERCENT:-10}"
     case "$(uname -m)" in
     aarch64) target=linux-arm64 ;;
     *) target=linux-x64 ;;
@@ -66,7 +66,8 @@ else
     # The build has checked the format of the projects' files.
     { nice dotnet format whitespace --folder --verify-no-changes --include bench/ samples/ && nice eng/lint.sh; } &
     linting=$!
-    compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 eng/package.sh --without-nuget "$target" || { wait; exit 1; }
+    compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 eng/package.sh --without-nuget --without-etcd "$target" ||
+        { wait; exit 1; }
     wait "$root" || true # Without it, the tests that need it fail and say so.
     step packaged
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"

@@ -13,6 +13,7 @@ public sealed partial class PackageFileTests
     private static readonly string Packages = ServerProgram.InRepository("artifacts/packages");
 
     [Theory]
+    [Trait("Runs", "Release")]
     [InlineData(5)]
     [InlineData(6)]
     [InlineData(7)]
@@ -69,23 +70,14 @@ public sealed partial class PackageFileTests
         }
     }
 
-    [Theory]
-    [InlineData("netcd-*-linux-x64.tar.gz", "netcd-*-linux-arm64.tar.gz")]
-    [InlineData("etcd-v3.6.*-linux-amd64.tar.gz", "etcd-v3.6.*-linux-arm64.tar.gz")]
-    public async Task A_tarball_has_a_README_that_lists_the_manual_and_no_dead_link(params string[] patterns)
-    {
-        using var directory = new TemporaryDirectory();
-        var tarball = patterns.SelectMany(pattern => Directory.GetFiles(Packages, pattern)).First();
-        await SucceedAsync("tar -xf $1 -C $2 --strip-components 1", tarball, directory.Path);
+    [Fact]
+    public Task The_tarball_has_a_README_that_lists_the_manual_and_no_dead_link() =>
+        CheckManualAsync("netcd-*-linux-x64.tar.gz", "netcd-*-linux-arm64.tar.gz");
 
-        var targets = Directory.GetFiles(directory.Path, "*.md", SearchOption.AllDirectories).ToDictionary(
-            page => page,
-            page => Link().Matches(File.ReadAllText(page))
-                .Select(link => Path.GetFullPath(link.Groups[1].Value, Path.GetDirectoryName(page)!)).ToList());
-
-        Assert.All(targets, page => Assert.All(page.Value, target => Assert.True(Path.Exists(target), $"{page.Key}: {target}")));
-        Assert.Empty(Directory.GetFiles(directory.Child("docs"), "*.md").Except(targets[directory.Child("README.md")]));
-    }
+    [Fact]
+    [Trait("Runs", "Release")]
+    public Task A_tarball_that_stands_for_etcd_has_that_manual_too() =>
+        CheckManualAsync("etcd-v3.6.*-linux-amd64.tar.gz", "etcd-v3.6.*-linux-arm64.tar.gz");
 
     /// <summary><c>docker cp</c> copies a link as a link.</summary>
     [Theory]
@@ -107,6 +99,21 @@ public sealed partial class PackageFileTests
             done
             """,
             directory.Path, Packages, release);
+    }
+
+    private static async Task CheckManualAsync(params string[] patterns)
+    {
+        using var directory = new TemporaryDirectory();
+        var tarball = patterns.SelectMany(pattern => Directory.GetFiles(Packages, pattern)).First();
+        await SucceedAsync("tar -xf $1 -C $2 --strip-components 1", tarball, directory.Path);
+
+        var targets = Directory.GetFiles(directory.Path, "*.md", SearchOption.AllDirectories).ToDictionary(
+            page => page,
+            page => Link().Matches(File.ReadAllText(page))
+                .Select(link => Path.GetFullPath(link.Groups[1].Value, Path.GetDirectoryName(page)!)).ToList());
+
+        Assert.All(targets, page => Assert.All(page.Value, target => Assert.True(Path.Exists(target), $"{page.Key}: {target}")));
+        Assert.Empty(Directory.GetFiles(directory.Child("docs"), "*.md").Except(targets[directory.Child("README.md")]));
     }
 
     private static async Task SucceedAsync(string command, params string[] arguments)

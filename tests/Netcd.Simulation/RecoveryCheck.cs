@@ -19,11 +19,14 @@ internal sealed class RecoveryCheck(Simulation simulation)
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
 
+    /// <summary>A repair that has met a full disk is tried again after 60 election timeouts.</summary>
+    private static readonly TimeSpan TimeMaxWithDamage = TimeSpan.FromSeconds(90);
+
     private readonly HashSet<string> _probed = [];
 
     public void Run()
     {
-        var deadline = simulation.Timeline.Now + TimeMax;
+        var deadline = simulation.Timeline.Now + (simulation.Damage is null ? TimeMax : TimeMaxWithDamage);
         Probe();
         simulation.RunUntil(IsRecovered, deadline, Rule.Recovery, () => $"all members to take writes and to hold the same:{Describe()}");
         simulation.RunUntil(

@@ -157,6 +157,7 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
         await Target.PutAsync("live/stale", "1");
         using var copy = NetcdctlProcess.Start("--endpoints", Source.Url, "copy", "--api", "3", "live", "--to", relay.Url);
         await Target.WaitForAsync("live/", "a=1");
+        await Poll.UntilLoggedAsync("which has 1 key now", () => copy.Errors); // A cut before that response ends the command.
 
         await relay.CutAsync();
         await Source.DeleteAsync("live/a");

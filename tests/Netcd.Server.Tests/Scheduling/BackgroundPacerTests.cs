@@ -13,14 +13,45 @@ public sealed class BackgroundPacerTests
     private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
     private readonly BackgroundPacer _pacer;
 
-    public BackgroundPacerTests() => _pacer = new BackgroundPacer(Timeout.InfiniteTimeSpan, _clock);
+    public BackgroundPacerTests() =>
+        _pacer = new BackgroundPacer(TimeSpan.FromMilliseconds(100), _clock) { StreamWaitMax = Timeout.InfiniteTimeSpan };
+
+    [Theory]
+    [InlineData(10, 1)]
+    [InlineData(10, 30)] // Each step outlasts many ticks.
+    [InlineData(100, 1)]
+    [InlineData(500, 1)]
+    [InlineData(5000, 1)]
+    public void A_job_keeps_the_lowest_rate_whatever_the_heartbeat_and_the_stalls(int tickMs, int ticksPerStep)
+    {
+        var pacer = new BackgroundPacer(TimeSpan.FromMilliseconds(tickMs), _clock);
+        long? startedAt = null;
+        for (var step = 0; step < 200; step++)
+        {
+            var bytes = pacer.BeginStep(startedAt);
+            startedAt = _clock.GetTimestamp();
+            for (var tick = 0; tick < ticksPerStep; tick++)
+            {
+                if (step % 5 == 0 && tick == 0)
+                {
+                    pacer.OnSyncStarted();
+                }
+
+                _clock.Advance(TimeSpan.FromMilliseconds(tickMs));
+                pacer.Tick();
+            }
+
+            pacer.OnSyncEnded();
+            Assert.InRange(bytes * 1000.0 / tickMs / ticksPerStep, 7.99 * MiB, double.MaxValue);
+        }
+    }
 
     [Fact]
     public void A_fast_disk_gets_full_steps_from_the_start()
     {
         Write(ticks: 50, syncMs: 0.5);
 
-        Assert.All(Work(ticks: 50, static _ => 3), static step => Assert.Equal(BackgroundPacer.StepBytesMax, step));
+        Assert.All(Work(ticks: 50, static _ => 3), static step => Assert.Equal(BackgroundPacer.FullStepBytes, step));
     }
 
     [Fact]
@@ -28,7 +59,7 @@ public sealed class BackgroundPacerTests
     {
         Write(ticks: 50, syncMs: 40);
 
-        Assert.Equal(BackgroundPacer.StepBytesMax, Work(ticks: 10, static _ => 60)[^1]);
+        Assert.Equal(BackgroundPacer.FullStepBytes, Work(ticks: 10, static _ => 60)[^1]);
     }
 
     [Fact]
@@ -38,11 +69,11 @@ public sealed class BackgroundPacerTests
 
         for (var tick = 0; tick < 50; tick++)
         {
-            _pacer.BeginStep(bytesMax: MiB);
+            _pacer.BeginStep(behindSince: null, bytesMax: MiB);
             Write(ticks: 1, syncMs: 3);
         }
 
-        Assert.Equal(MiB, _pacer.BeginStep());
+        Assert.Equal(2 * _pacer.StepBytesMin, _pacer.BeginStep(behindSince: null));
     }
 
     [Fact]
@@ -52,10 +83,10 @@ public sealed class BackgroundPacerTests
 
         var steps = Work(ticks: 300, SyncMs)[10..];
 
-        Assert.InRange(steps.Average(), 0.7 * MiB, 1.2 * MiB);
+        Assert.InRange(steps.Average(), 2.8 * MiB, 4.8 * MiB);
         Assert.InRange(steps.Max(SyncMs), 0, 25);
 
-        static double SyncMs(long step) => 3 + (Math.Max(step - MiB, 0) * 100.0 / MiB); // It serves 1 MiB in a tick.
+        static double SyncMs(long step) => 3 + (Math.Max(step - (4 * MiB), 0) * 25.0 / MiB); // It serves 4 MiB in a tick.
     }
 
     [Fact]
@@ -65,7 +96,7 @@ public sealed class BackgroundPacerTests
 
         var steps = Work(ticks: 100, static _ => 200);
 
-        Assert.Equal((BackgroundPacer.StepBytesMin, BackgroundPacer.StepBytesMax), (steps.Min(), steps[^1]));
+        Assert.Equal((_pacer.StepBytesMin, BackgroundPacer.FullStepBytes), (steps.Min(), steps[^1]));
     }
 
     [Fact]
@@ -76,18 +107,18 @@ public sealed class BackgroundPacerTests
 
         for (var tick = 0; tick < 10; tick++)
         {
-            _pacer.BeginStep();
+            _pacer.BeginStep(behindSince: null);
             _pacer.Tick();
         }
 
-        Assert.Equal(BackgroundPacer.StepBytesMax, _pacer.BeginStep());
+        Assert.Equal(BackgroundPacer.FullStepBytes, _pacer.BeginStep(behindSince: null));
     }
 
     [Fact]
     public async Task A_stream_reads_one_step_in_a_tick_until_it_is_urgent()
     {
         Write(ticks: 50, syncMs: 3);
-        var value = new byte[_pacer.BeginStep()];
+        var value = new byte[_pacer.BeginStep(behindSince: null)];
         var (count, isUrgent) = (0, false);
         var source = new BucketSource("key", visit => Enumerable.Range(0, 100).ToList().ForEach(_ => visit([], value)));
         var paced = _pacer.Pace([source], () => Volatile.Read(ref isUrgent))[0];
@@ -121,7 +152,7 @@ public sealed class BackgroundPacerTests
         List<long> steps = [];
         while (steps.Count < ticks)
         {
-            steps.Add(_pacer.BeginStep());
+            steps.Add(_pacer.BeginStep(behindSince: null));
             Write(ticks: 1, syncMsOf(steps[^1]));
         }
 

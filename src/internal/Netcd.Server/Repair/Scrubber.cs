@@ -11,7 +11,7 @@ namespace Netcd.Server.Repair;
 /// <remarks>The driver's ticks start one small job at a time. The public members are thread-safe.</remarks>
 public sealed class Scrubber
 {
-    private const long JobBytesMax = 1 << 20;
+    private const long BytesPerSecondMax = 10 << 20;
     private const int DamageMax = 64;
 
     /// <summary>The first pass after a start, and one after a failure, waits for at least this part of the interval.</summary>
@@ -20,7 +20,7 @@ public sealed class Scrubber
     /// <summary>The check of what a start has skipped waits for so many election timeouts, in which the member catches up.</summary>
     private const int CheckDelayTimeouts = 10;
 
-    /// <summary>With <see cref="JobBytesMax"/>, at most 10 MiB per second.</summary>
+    /// <summary>Each job costs a thread, so a short heartbeat interval starts no more of them.</summary>
     private static readonly TimeSpan JobInterval = TimeSpan.FromMilliseconds(95);
 
     private readonly DataDirectory _directory;
@@ -114,8 +114,7 @@ public sealed class Scrubber
 
         if (_pass is { } pass && _time.GetElapsedTime(_jobStart) >= JobInterval)
         {
-            _jobStart = _time.GetTimestamp();
-            var bytesMax = _isUrgent ? JobBytesMax : _pacer.BeginStep(JobBytesMax);
+            var bytesMax = BeginStep();
             _job = _options.Threads.Run(() => RunJob(pass, bytesMax));
         }
     }
@@ -126,6 +125,16 @@ public sealed class Scrubber
         _isStopped = true;
         _ = _job.ContinueWith(
             _ => _pass?.Dispose(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+    }
+
+    private long BeginStep()
+    {
+        long? behindSince = _status.ReadBytes > 0 ? _jobStart : null;
+        var tickSeconds = Math.Max(_options.HeartbeatInterval.TotalSeconds, JobInterval.TotalSeconds);
+        var lateSeconds = behindSince is null ? 0 : Math.Min(_time.GetElapsedTime(_jobStart).TotalSeconds, 1);
+        var bytesMax = (long)(BytesPerSecondMax * Math.Max(tickSeconds, lateSeconds));
+        _jobStart = _time.GetTimestamp();
+        return _isUrgent ? bytesMax : _pacer.BeginStep(behindSince, bytesMax);
     }
 
     /// <summary>Defers the call, which may wait for the disk, from the driver to the first job.</summary>

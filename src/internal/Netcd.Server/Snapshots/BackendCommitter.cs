@@ -123,7 +123,7 @@ internal sealed class BackendCommitter
         _state.V3Store.TrimValues();
         _collector?.Tick(size.Bytes + size.MemoryBytes);
         CloseReplaced();
-        _shrinking.Tick(_file, _state.V3Store.CompactedRevision);
+        _shrinking.Tick(_file, _state.V3Store.CompactedRevision, HasUpkeep);
         var isWanted = (_dirtySince is { } since && _time.GetElapsedTime(since) >= Delay) || HasUpkeep;
         return isWanted && _time.GetElapsedTime(_startedAt) >= DelayPerLease * _state.V3Store.Leases.Count;
     }
@@ -156,8 +156,8 @@ internal sealed class BackendCommitter
         {
             Compaction = IsUpkeepPaused ? null : _compactions.Poll(),
             MayTidy = !IsUpkeepPaused && !isFinal,
-            StepBytesMax = HasUpkeep ? _shrinking.BeginStep() : BackgroundPacer.StepBytesMin, // The commit before it may leave some.
         };
+        commit = _shrinking.BeginStep(commit, HasUpkeep);
         var (file, neededIndex, isQuiet) = (_file, isFinal ? _lastV3Index : ulong.MaxValue, IsUpkeepPaused);
         var markSaved = _state.V3Store.PrepareToMarkSaved();
         (_dirtySince, _isRetrying, _startedAt) = (null, false, _time.GetTimestamp());

@@ -20,6 +20,7 @@ internal sealed class IndexSaver(
     private BackendStore? _file;
     private Task _job = Task.CompletedTask;
     private long _savedBytes; // The file's WrittenBytes as of the last step.
+    private long _stepStartedAt;
     private bool _hasMore; // The job sets this and the next, and the driver reads them only after it.
     private long? _failedAt;
 
@@ -48,7 +49,9 @@ internal sealed class IndexSaver(
         else if (file.HasSums && (_hasMore || file.WrittenBytes - _savedBytes > options.Memory.UnindexedBytesMax))
         {
             _savedBytes = file.WrittenBytes;
-            _job = RunAsync(index.PrepareStep(file, store.FreezeHeaders(), pacer.BeginStep(_hasMore ? long.MaxValue : UsualStepBytesMax)));
+            var stepBytes = _hasMore ? pacer.BeginStep(_stepStartedAt) : pacer.BeginStep(behindSince: null, UsualStepBytesMax);
+            _stepStartedAt = time.GetTimestamp();
+            _job = RunAsync(index.PrepareStep(file, store.FreezeHeaders(), stepBytes));
         }
     }
 

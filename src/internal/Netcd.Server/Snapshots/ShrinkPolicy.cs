@@ -9,6 +9,9 @@ namespace Netcd.Server.Snapshots;
 /// <param name="time">Measures the rate of writes.</param>
 internal sealed class ShrinkPolicy(BackgroundPacer pacer, Func<bool> needsRoom, TimeProvider time)
 {
+    /// <summary>For upkeep that the commit before this one may leave.</summary>
+    private const long UnplannedStepBytes = 128 << 10;
+
     /// <summary>Kubernetes compacts every five minutes. The rest allows for the error of the forecast.</summary>
     private static readonly TimeSpan Horizon = TimeSpan.FromMinutes(6);
 
@@ -16,6 +19,7 @@ internal sealed class ShrinkPolicy(BackgroundPacer pacer, Func<bool> needsRoom, 
     private static readonly TimeSpan RateWindow = TimeSpan.FromSeconds(5);
 
     private readonly Queue<(long At, long AppendedBytes)> _samples = [];
+    private long? _stepStartedAt; // Null while there is no upkeep.
     private volatile bool _isShrinkRequested;
 
     private bool IsUrgent => _isShrinkRequested || needsRoom();
@@ -23,17 +27,30 @@ internal sealed class ShrinkPolicy(BackgroundPacer pacer, Func<bool> needsRoom, 
     /// <summary>Asks to shrink the file fully, and at full speed. Any thread.</summary>
     public void RequestShrink() => _isShrinkRequested = true;
 
-    /// <summary>Returns how many bytes the step of the next commit may read.</summary>
-    public long BeginStep() => IsUrgent ? long.MaxValue : pacer.BeginStep();
+    /// <summary>Sizes the step of a commit that begins now.</summary>
+    public BackendCommit BeginStep(BackendCommit commit, bool hasUpkeep)
+    {
+        var behindSince = _stepStartedAt;
+        _stepStartedAt = hasUpkeep ? time.GetTimestamp() : null;
+        return hasUpkeep
+            ? commit with { StepBytesMin = pacer.StepBytesMin, StepBytesMax = IsUrgent ? long.MaxValue : pacer.BeginStep(behindSince) }
+            : commit with { StepBytesMax = UnplannedStepBytes };
+    }
 
     /// <summary>Lets the file keep the free pages that writes at the present rate will fill. Call it on ticks between commits.</summary>
     /// <param name="file">The file.</param>
     /// <param name="compacted">The compacted revision of the store.</param>
-    public void Tick(BackendStore file, long compacted)
+    /// <param name="hasUpkeep">Whether a step is due.</param>
+    public void Tick(BackendStore file, long compacted, bool hasUpkeep)
     {
         if (file.CompactedRevision >= compacted && !file.IsOversized)
         {
             _isShrinkRequested = false;
+        }
+
+        if (!hasUpkeep)
+        {
+            _stepStartedAt = null;
         }
 
         var now = (At: time.GetTimestamp(), file.AppendedBytes);

@@ -6,25 +6,27 @@ namespace Netcd.Server.Storage;
 /// <summary>Sizes the steps of background work, so that it does not slow the WAL's syncs (decision 66). Thread-safe.</summary>
 /// <remarks>
 /// Each job takes a step per tick. As with TCP's congestion window, steps start small and double. They halve in a tick whose slowest
-/// sync took much longer than usual, and grow slowly afterwards.
+/// sync took much longer than usual, and grow slowly afterwards. The disk may stall for other reasons, so each job keeps
+/// a lowest rate.
 /// </remarks>
-/// <param name="tickInterval">The longest that a stream waits for its next step.</param>
+/// <param name="tickInterval">The heartbeat interval.</param>
 /// <param name="time">Times the syncs.</param>
 internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
 {
-    /// <summary>So all work finishes, however slow the disk is.</summary>
-    internal const long StepBytesMin = 128 << 10;
+    /// <summary>The lowest rate of each job: a gibibyte in about two minutes.</summary>
+    internal const long BytesPerSecondMin = 8 << 20;
 
     /// <summary>At this size a stream does not wait.</summary>
-    internal const long StepBytesMax = 16 << 20;
-
-    private const long FirstStepBytes = 2 * StepBytesMin;
-
-    /// <summary>After a slow sync, steps grow by one part in this many.</summary>
-    private const int GrowthParts = 16;
+    internal const long FullStepBytes = 16 << 20;
 
     /// <summary>After so many ticks without a sync the member is idle, and after so many without a step the work is over.</summary>
     private const int QuietTicks = 10;
+
+    /// <summary>After a slow sync, steps grow by the share of this time that a tick takes.</summary>
+    private static readonly TimeSpan GrowthTime = TimeSpan.FromSeconds(1.6);
+
+    /// <summary>A job makes up for at most this much time in one step.</summary>
+    private static readonly TimeSpan CatchUpTimeMax = TimeSpan.FromSeconds(1);
 
     /// <summary>A sync is slow if it takes this much more than twice the usual time.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(10);
@@ -33,7 +35,8 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     private static readonly TimeSpan FastSyncTime = TimeSpan.FromMilliseconds(1);
 
     private readonly object _gate = new(); // Streams wait on it.
-    private long _stepBytes = StepBytesMax;
+    private readonly double _growth = Math.Min(tickInterval / GrowthTime, 1);
+    private long _stepBytes = Math.Max(FullStepBytes, BytesMinIn(tickInterval));
     private bool _isSlowStart = true;
     private long? _syncStartedAt;
     private TimeSpan? _slowestInTick;
@@ -42,6 +45,14 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     private long _lastSyncTick;
     private long _lastStepTick;
     private long _lastFullStepTick;
+
+    /// <summary>The longest that a stream waits for a tick, in real time. None comes while the driver is busy or has stopped.</summary>
+    public TimeSpan StreamWaitMax { get; init; } = tickInterval;
+
+    /// <summary>One tick at the lowest rate.</summary>
+    public long StepBytesMin { get; } = BytesMinIn(tickInterval);
+
+    private long StepBytesMax => Math.Max(FullStepBytes, StepBytesMin);
 
     public void OnSyncStarted()
     {
@@ -61,14 +72,16 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     }
 
     /// <summary>Returns how many bytes a job may read or write in the step that it begins now.</summary>
+    /// <param name="behindSince">When the job's last step began, if that left work. A step may outlast many ticks.</param>
     /// <param name="bytesMax">The job's own limit. Steps grow only while a job fills them, as in RFC 7661.</param>
-    public long BeginStep(long bytesMax = long.MaxValue)
+    public long BeginStep(long? behindSince, long bytesMax = long.MaxValue)
     {
+        var owedBytes = behindSince is { } since ? Math.Min(BytesMinIn(time.GetElapsedTime(since)), BytesMinIn(CatchUpTimeMax)) : 0;
         lock (_gate)
         {
             _lastStepTick = _tick;
             _lastFullStepTick = bytesMax > _stepBytes ? _tick : _lastFullStepTick;
-            return Math.Min(_stepBytes, bytesMax);
+            return Math.Min(Math.Max(_stepBytes, owedBytes), bytesMax);
         }
     }
 
@@ -122,6 +135,8 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
         }
     }
 
+    private static long BytesMinIn(TimeSpan span) => (long)(BytesPerSecondMin * span.TotalSeconds);
+
     private void ObserveSync()
     {
         if (_syncStartedAt is { } startedAt)
@@ -143,7 +158,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
 
         if (isIdle || !isWorking)
         {
-            _stepBytes = isIdle || _usual < FastSyncTime ? StepBytesMax : FirstStepBytes;
+            _stepBytes = isIdle || _usual < FastSyncTime ? StepBytesMax : StepBytesMin;
             _isSlowStart = true;
         }
         else if (slowest > (2 * _usual) + Tolerance)
@@ -153,7 +168,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
         }
         else if (_lastFullStepTick == _tick)
         {
-            _stepBytes = Math.Min(_stepBytes + (_isSlowStart ? _stepBytes : _stepBytes / GrowthParts), StepBytesMax);
+            _stepBytes = Math.Min(_stepBytes + (_isSlowStart ? _stepBytes : (long)(_stepBytes * _growth)), StepBytesMax);
         }
     }
 
@@ -163,11 +178,11 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
         {
             if (stepTick == _tick && _stepBytes < StepBytesMax)
             {
-                Monitor.Wait(_gate, tickInterval); // No tick comes while the driver is busy or has stopped.
+                Monitor.Wait(_gate, StreamWaitMax);
             }
 
             stepTick = _tick;
-            return BeginStep();
+            return BeginStep(behindSince: null);
         }
     }
 }

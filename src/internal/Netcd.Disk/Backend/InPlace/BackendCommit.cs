@@ -16,4 +16,7 @@ public sealed record BackendCommit(ulong Index, BackendMembership Cluster, IRead
 
     /// <summary>Limits what that step reads or truncates. It may read as much again as the commit appends, and so keeps up.</summary>
     public long StepBytesMax { get; init; } = long.MaxValue;
+
+    /// <summary>Raises the file's own limit for a step, where commits are rare.</summary>
+    public long StepBytesMin { get; init; }
 }

@@ -223,7 +223,7 @@ public sealed class BackendStore : IDisposable
         MakeMetaDurable();
         using var batch = new PageBatch(_file, _allocator, _current.Meta.PageBytes) { OnProgress = CountProgress };
         var sparePages = SparePages;
-        var stepBytes = Math.Min(_current.StepBytes, commit.StepBytesMax);
+        var stepBytes = Math.Min(Math.Max(_current.StepBytes, commit.StepBytesMin), commit.StepBytesMax);
         var isDone = false;
         try
         {

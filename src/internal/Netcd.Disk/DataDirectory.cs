@@ -109,6 +109,9 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Called on the thread of a read or a commit that meets damage in <see cref="Backend"/> or the WAL.</summary>
     public Action<Damage>? OnDamage { get; set; }
 
+    /// <summary>Serves a read that meets a damaged value in <see cref="Backend"/>.</summary>
+    public CopyReader? CopyReader { get; set; }
+
     /// <summary>The etcd releases with which this member has shared its log.</summary>
     public EtcdReleaseMarkers EtcdReleases { get; }
 
@@ -363,6 +366,7 @@ public sealed class DataDirectory : IDisposable
         if (backend?.HandOver(_backend.FilePath) is { } received && received != _store)
         {
             received.OnDamage = ReportDamage;
+            received.ReadCopy = ReadCopy;
             _store?.OnDamage = null; // The member no longer needs it.
             _replacedStore?.Dispose();
             (_replacedStore, _store) = (_store, received);
@@ -594,12 +598,14 @@ public sealed class DataDirectory : IDisposable
 
     private void ReportDamage(Damage damage) => OnDamage?.Invoke(damage);
 
+    private ValueRead? ReadCopy(DamagedValue wanted, Span<byte> value, bool mayBlock) => CopyReader?.Invoke(wanted, value, mayBlock);
+
     private BackendStore OpenBackend(IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index)
     {
         var file = _fileSystem.Open(_backend.FilePath, FileOpenMode.Edit);
         try
         {
-            return new BackendStore(file, buckets, visit, index) { OnDamage = ReportDamage };
+            return new BackendStore(file, buckets, visit, index) { OnDamage = ReportDamage, ReadCopy = ReadCopy };
         }
         catch
         {

@@ -6,6 +6,7 @@ using Netcd.Server.Driver;
 using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
 using Netcd.Server.Repair;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
 using Netcd.Server.Storage;
@@ -47,8 +48,13 @@ internal sealed class DriverComponents
         Installer = installer;
 
         var values = new ValueFetcher(node.Id, directory, membership, shared.Inquiry, options);
+        if (options.Threads is DedicatedThreads) // A simulator has no thread that could wait.
+        {
+            directory.CopyReader = new PeerValues(values, options.RequestTimeout).Read;
+        }
+
         var repairer = new Repairer(
-            node, directory, shared.Wal, state.V3Store, membership, shared.Damage, shared.Repair, values,
+            node, directory, shared.Wal, state.V3Store, shared.Damage, shared.Repair, values,
             new StateFetcher(
                 node, membership, peers, shared.Successors, () => shared.Receiver.IsReceivingSnapshot, options.ElectionTicks, logger),
             Snapshots, shared.Mixed.Prober, options, shared.Time, logger);

@@ -7,6 +7,7 @@ using Netcd.Mvcc.Requests;
 using Netcd.Raft.Roles;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Tests.Repair;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Logging;
@@ -121,6 +122,43 @@ public sealed class RepairTests
         Assert.Single(cluster.Members.Select(static member => member.V3.Store.Hash(revision: 0, out _)).Distinct());
         Assert.Equal(term, cluster["a"].Progress.Term);
         Assert.False(cluster.DiskOf("a").FileExists($"{Backend}.damaged"));
+    }
+
+    [Fact]
+    public async Task Members_with_many_damaged_leaves_fail_no_read_and_heal_each_other_in_one_attempt()
+    {
+        const int LeavesEach = 70; // More than a member lists.
+        string[] names = ["a", "b", "c"];
+        var keys = Enumerable.Range(0, names.Length * LeavesEach).Select(static number => $"{number:D4}").ToList();
+        await using var cluster = await BootstrapAsync(static options => options);
+        var leader = await cluster.LeaderAsync();
+        await cluster.TickUntilDoneAsync(Task.WhenAll(keys.Select(key => leader.Proposals
+            .ProposeRequestAsync(EntryKind.Put, V3ReplicationTests.Put(key, ValueOf(key)), int.MaxValue, default).AsTask())));
+        await PutMoreAsync(cluster);
+        foreach (var name in names)
+        {
+            await RestartColdAsync(cluster, name);
+        }
+
+        foreach (var (number, key) in keys.Index())
+        {
+            Flip(cluster.DiskOf(names[number % names.Length]), Backend, ValueOf(key));
+        }
+
+        await Task.Factory.StartNew(
+            () => BlockingThread.Run(() => AssertValues(cluster["a"])),
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Array.ForEach(names, name => cluster[name].Scrubber.Request());
+        await cluster.TickUntilAsync(
+            () => cluster.Members.All(static member => !member.Scrubber.Status.IsRunning && !member.IsDamaged), "the repairs");
+
+        Assert.All(cluster.Members, AssertValues);
+        Assert.All(cluster.Members, static member => Assert.Equal((1, false), (member.Repair.RecentCount, member.IsDamaged)));
+        Assert.All(names, name => Assert.False(cluster.DiskOf(name).FileExists($"{Backend}.damaged")));
+
+        static string ValueOf(string key) => $"<{key}>".PadRight(12_000);
+
+        void AssertValues(Member member) => Assert.All(keys, key => Assert.Equal(ValueOf(key), V3ReplicationTests.Read(member, key)));
     }
 
     [Fact]

@@ -4,7 +4,9 @@ using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
+using Netcd.Mvcc.Records;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Server.V3.Leases;
 using Member = Netcd.Server.Member;
 
@@ -13,6 +15,19 @@ namespace Netcd.Api.V3.Concurrency;
 /// <summary>The steps that locks and elections share. Each is a transaction of the caller. Thread-safe.</summary>
 internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leases, CallAuthorizer authorizer, ContenderQueues queues)
 {
+    /// <summary>Reads a key with its value, on a thread that may wait if that takes the disk or a peer.</summary>
+    public static async ValueTask<KeyValue> ReadAsync(KeyRecord record)
+    {
+        var stored = new byte[record.StoredBytes];
+        if (!record.TryCopyTo(stored, mayBlock: false))
+        {
+            await LongWork.ForDisk;
+            record.TryCopyTo(stored, mayBlock: true);
+        }
+
+        return KeyValue.Parser.ParseFrom(stored);
+    }
+
     private const long DefaultTtlSeconds = 60;
 
     /// <summary>How often a leaving waiter compares only the first key, before it compares them all.</summary>
@@ -57,7 +72,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         var create = IfCreatedAt(new Contender(key, CreateRevision: 0), Put(key, value ?? ByteString.Empty, lease));
         create.Failure.Add(Get(key));
         var created = await RunToCompletionAsync(create, call);
-        var existing = created.Succeeded ? null : KeyValue.Parser.ParseFrom(((V3Result.Found)created.Results[0]).Keys[0].ReadStored());
+        var existing = created.Succeeded ? null : await ReadAsync(((V3Result.Found)created.Results[0]).Keys[0]);
         var waiter = new QueueWaiter(new Contender(key, existing?.CreateRevision ?? created.Revision));
         if (value is not null && existing is not null && existing.Value != value)
         {

@@ -13,10 +13,14 @@ public sealed class DamageReports
     /// <summary>Beyond this many places, damage is neither listed nor announced until some is forgotten.</summary>
     private const int PlacesMax = 64;
 
+    /// <summary>So many further leaves wait for their repair. The next scrub finds the rest.</summary>
+    private const int QueuedMax = 16_384;
+
     private readonly MvccStore _store;
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private readonly List<Damage> _places = [];
+    private readonly Queue<Damage> _queued = [];
     private long _count;
 
     internal DamageReports(MvccStore store, ILogger logger)
@@ -62,6 +66,27 @@ public sealed class DamageReports
         Found?.Invoke(damage);
     }
 
+    /// <summary>Reports a damaged leaf once there is room. A read reports its damage each time, but the scrub passes only once.</summary>
+    internal void Enqueue(Damage leaf)
+    {
+        lock (_gate)
+        {
+            if (_queued.Count < QueuedMax)
+            {
+                _queued.Enqueue(leaf with { Keys = [] });
+            }
+        }
+
+        ReportQueued();
+    }
+
+    /// <summary>Drops the queued leaves, which a new scrub will find again.</summary>
+    internal void ClearQueue()
+    {
+        using var scope = _gate.EnterScope();
+        _queued.Clear();
+    }
+
     /// <summary>Takes the keys from the index in memory, which knows them better than a damaged page.</summary>
     internal Damage WithKeys(Damage damage) => damage.Revisions is var (first, last)
         ? damage with { Keys = _store.ListKeysChanged(new(first.Main, first.Sub), new(last.Main, last.Sub), Damage.KeysMax) }
@@ -70,8 +95,12 @@ public sealed class DamageReports
     /// <summary>Forgets one place that was repaired, or that can be read again.</summary>
     internal void Forget(Damage place)
     {
-        using var scope = _gate.EnterScope();
-        _places.Remove(place);
+        lock (_gate)
+        {
+            _places.Remove(place);
+        }
+
+        ReportQueued();
     }
 
     /// <summary>Forgets the damage in files that were repaired or replaced, so that new damage there is announced.</summary>
@@ -79,5 +108,24 @@ public sealed class DamageReports
     {
         using var scope = _gate.EnterScope();
         _places.RemoveAll(known => known.Part == part);
+        if (part == DamagedPart.Backend)
+        {
+            _queued.Clear();
+        }
+    }
+
+    /// <summary>Leaves half of the places to damage that a request waits for.</summary>
+    private void ReportQueued()
+    {
+        while (Take() is { } next)
+        {
+            Report(next);
+        }
+
+        Damage? Take()
+        {
+            using var scope = _gate.EnterScope();
+            return _places.Count < PlacesMax / 2 && _queued.TryDequeue(out var first) ? first : null;
+        }
     }
 }

@@ -10,7 +10,7 @@ namespace Netcd.Server.Repair;
 internal sealed class PieceSource(SoundPieces pieces, ClusterId cluster, Func<MemberId, bool> isAdmitted, IMemberThreads threads)
 {
     /// <summary>Further requests are refused while so many are being served. Their senders repeat them.</summary>
-    private const int RequestsMax = 4;
+    private const int RequestsMax = 8;
 
     private int _requests;
 

@@ -1,11 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
-using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Repair;
 using Netcd.Mvcc;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
-using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
@@ -21,7 +19,6 @@ internal sealed class Repairer(
     DataDirectory directory,
     WalQueue wal,
     MvccStore store,
-    ClusterMembership membership,
     DamageReports damage,
     RepairStatus status,
     ValueFetcher values,
@@ -38,23 +35,28 @@ internal sealed class Repairer(
     /// <summary>After so many election timeouts, a step that has failed is tried again.</summary>
     private const int RetryTimeouts = 60;
 
-    /// <summary>So many mended leaves count as one attempt. Then the whole file is replaced.</summary>
-    private const int LeavesPerAttempt = 32;
+    /// <summary>Once repaired places have failed again so often, their blocks are bad, and the whole file is replaced.</summary>
+    private const int RelapsesMax = 32;
+
+    /// <summary>With more repaired places than these, the older ones are forgotten.</summary>
+    private const int PatchedMax = 1 << 16;
 
     /// <summary>How often it looks for damaged files that have been kept long enough.</summary>
     private static readonly TimeSpan ExpiryInterval = TimeSpan.FromMinutes(10);
 
     private readonly OutvotingAlarm _alarm = new(node.Id, directory, wal, store, damage);
+    private readonly HashSet<long?> _patchedOffsets = [];
+    private readonly List<Damage> _unpatched = []; // In the order of their last failures.
     private RepairStep _step = node.AwaitsState ? RepairStep.FetchState : status.IsRepairing ? RepairStep.FetchLog : RepairStep.None;
     private bool _lacksState = node.AwaitsState;
     private bool _hasAttempt = status.IsRepairing;
     private Task _job = Task.CompletedTask; // What the step waits for on the disk.
     private Task _recheck = Task.CompletedTask;
-    private (Damage Leaf, Task<IReadOnlyList<RevisionId>?> Missing)? _mending;
+    private Task<ValueFetcher.Round>? _patching;
     private List<Damage> _renewed = [];
     private bool _hasNewSegment;
     private bool _hasPatchFailed;
-    private int _leavesLeft = LeavesPerAttempt;
+    private int _relapseCount;
     private long _recheckedCount;
     private long _ticks; // Since the repair began.
     private long _retryTick;
@@ -66,7 +68,7 @@ internal sealed class Repairer(
     /// <summary>Whether an entry that needs a damaged value can wait for it.</summary>
     public bool WillFetch => CanFetch && damage.List().Any(IsInBackend) && _step != RepairStep.Refuse;
 
-    private bool CanFetch => options.Repairs && !membership.IsAlone;
+    private bool CanFetch => values.CanFetch;
 
     public void Tick()
     {
@@ -88,7 +90,8 @@ internal sealed class Repairer(
         damage.Forget(DamagedPart.Backend);
         damage.Forget(DamagedPart.Snapshot);
         _alarm.OnSnapshotInstalled();
-        _leavesLeft = LeavesPerAttempt;
+        _relapseCount = 0;
+        _patchedOffsets.Clear();
         _lacksState = false;
         if (_step is RepairStep.Patch or RepairStep.Wait or RepairStep.FetchState)
         {
@@ -127,7 +130,8 @@ internal sealed class Repairer(
 
         var places = options.Repairs ? damage.List() : [];
         var inBackend = places.Where(place => CanFetch && IsInBackend(place)).ToList();
-        var hasLeaves = inBackend.Count > 0 && _leavesLeft > 0 && inBackend.TrueForAll(static place => place.Revisions is not null);
+        var hasLeaves = inBackend.Count > 0 && _relapseCount < RelapsesMax
+            && inBackend.TrueForAll(static place => place.Revisions is not null);
         var ticks = _step == RepairStep.None ? 0 : _ticks;
         var needsAttempt = _step is RepairStep.None or RepairStep.Refuse && (!_hasAttempt || status.RecentCount == 0);
         var (step, reason) = RepairTable.Choose(new RepairFindings
@@ -168,7 +172,7 @@ internal sealed class Repairer(
 
         if (status.IsRepairing && hasLeaves && !_lacksState)
         {
-            Mend(inBackend[0]); // Also beside other steps: a peer that has no snapshot to send, or was down, may have the values.
+            Patch(inBackend); // Also beside other steps: a peer that has no snapshot to send, or was down, may have the values.
         }
     }
 
@@ -184,7 +188,7 @@ internal sealed class Repairer(
         if (_step is RepairStep.None or RepairStep.Refuse || step == RepairStep.None)
         {
             _ticks = _retryTick = 0;
-            _mending = null;
+            _patching = null;
             _hasPatchFailed = false;
         }
 
@@ -213,7 +217,6 @@ internal sealed class Repairer(
     private Task CountAttemptAsync()
     {
         _retryTick = _ticks + (RetryTimeouts * options.ElectionTicks);
-        _leavesLeft = _leavesLeft > 0 ? LeavesPerAttempt : 0;
         return TryRunAsync(
             () =>
             {
@@ -225,24 +228,49 @@ internal sealed class Repairer(
             static (log, reason) => MemberLog.RepairGivesUp(log, $"{reason} It will try again"));
     }
 
-    private void Mend(Damage first)
+    private void Patch(List<Damage> places)
     {
-        if (_mending is not var (leaf, missing))
+        if (_patching is { IsCompleted: false })
         {
-            _mending = (first, values.MendAsync(first, searchesLog: true));
+            return;
         }
-        else if (missing.IsCompleted && missing.GetAwaiter().GetResult() is [])
+
+        var round = _patching?.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
+        _patching = null;
+        if (round?.Failed is { } failed)
         {
-            damage.Forget(leaf);
-            Finish();
-            _hasAttempt = --_leavesLeft > 0;
+            _unpatched.RemoveAll(place => place == failed || !places.Contains(place));
+            _unpatched.Add(failed);
+            _hasPatchFailed |= round.NeedsSnapshot || _ticks > 2 * options.ElectionTicks;
         }
-        else if (missing.IsCompleted)
+
+        if (round is { Repaired.Count: > 0 })
         {
-            _hasPatchFailed |= missing.Result is null || _ticks > 2 * options.ElectionTicks;
-            var isDue = !_hasPatchFailed || _ticks % options.ElectionTicks == 0;
-            _mending = isDue ? (first, values.MendAsync(first, searchesLog: false)) : _mending;
+            OnPatched(round.Repaired);
         }
+        else if (!_hasPatchFailed || _ticks % options.ElectionTicks == 0)
+        {
+            _patching = values.RepairAsync(places, [.. _unpatched]);
+        }
+    }
+
+    private void OnPatched(List<Damage> places)
+    {
+        if (_patchedOffsets.Count > PatchedMax)
+        {
+            _patchedOffsets.Clear();
+        }
+
+        // A read that has raced with a round reports its places once more, so a round counts once.
+        if (places.Exists(place => _patchedOffsets.Contains(place.Offset)))
+        {
+            _relapseCount++;
+        }
+
+        _patchedOffsets.UnionWith(places.Select(static place => place.Offset));
+        places.ForEach(damage.Forget);
+        Finish();
+        _hasAttempt = _relapseCount < RelapsesMax; // Any number of leaves is one attempt.
     }
 
     /// <summary>etcds send a snapshot only to a member without a log. A start drops that, if it meets the damage too.</summary>

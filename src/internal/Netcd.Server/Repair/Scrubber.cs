@@ -107,6 +107,7 @@ public sealed class Scrubber
                 _isRequested = false;
                 _status = _status with { IsRunning = true, ReadBytes = 0 };
                 _found.Clear();
+                _reports.ClearQueue();
                 _pass?.Dispose();
                 _pass = Steps().GetEnumerator();
             }
@@ -173,10 +174,23 @@ public sealed class Scrubber
 
     private void Report(Damage damage)
     {
-        if (!_isStopped && _found.Count < DamageMax && !_found.Exists(known => known.File == damage.File && known.Offset == damage.Offset))
+        if (_isStopped || _found.Exists(known => known.File == damage.File && known.Offset == damage.Offset))
+        {
+            return;
+        }
+
+        if (_found.Count < DamageMax)
         {
             _found.Add(_reports.WithKeys(damage));
+        }
+
+        if (damage.Revisions is null)
+        {
             _reports.Report(damage);
+        }
+        else
+        {
+            _reports.Enqueue(damage);
         }
     }
 

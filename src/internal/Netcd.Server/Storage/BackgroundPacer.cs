@@ -1,4 +1,5 @@
 using Netcd.Disk.Backend;
+using Netcd.Server.Scheduling;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Server.Storage;
@@ -92,7 +93,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     {
         var leftBytes = 0L;
         var stepTick = 0L;
-        return [.. buckets.Select(bucket => bucket with { Read = visit => bucket.Read(Paced(visit)) })];
+        return [.. buckets.Select(bucket => bucket with { Read = visit => BlockingThread.Run(() => bucket.Read(Paced(visit))) })];
 
         PairVisitor Paced(PairVisitor visit) => (key, value) =>
         {

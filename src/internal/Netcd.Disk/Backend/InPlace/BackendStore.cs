@@ -111,6 +111,9 @@ public sealed class BackendStore : IDisposable
     /// <summary>Called on the thread of a read or a commit that meets a damaged value.</summary>
     internal Action<Damage>? OnDamage { get; set; }
 
+    /// <summary>Called after that, for a read.</summary>
+    internal CopyReader? ReadCopy { get; set; }
+
     /// <summary>The last commit. Its pages are whole until the next one has ended.</summary>
     internal BoltMeta Meta => _current.Meta;
 
@@ -133,7 +136,7 @@ public sealed class BackendStore : IDisposable
     /// <param name="id">The revision.</param>
     /// <param name="value">The destination, which has the value's length.</param>
     /// <param name="mayBlock">Whether to wait for the disk.</param>
-    /// <exception cref="IOException">The value is damaged or cannot be read.</exception>
+    /// <exception cref="IOException">The value is damaged or cannot be read, and there is no copy.</exception>
     public ValueRead Read(RevisionId id, Span<byte> value, bool mayBlock)
     {
         try
@@ -171,6 +174,11 @@ public sealed class BackendStore : IDisposable
         catch (IOException failure) when (Damage.Of(failure) is { } damage)
         {
             OnDamage?.Invoke(damage with { Revisions = (id, id) });
+            if (DescribeValue(id) is { } wanted && ReadCopy?.Invoke(wanted, value, mayBlock) is { } read)
+            {
+                return read;
+            }
+
             throw;
         }
 
@@ -263,6 +271,14 @@ public sealed class BackendStore : IDisposable
         using var scope = _gate.EnterScope();
         _isClosed = true;
         _file.Dispose();
+    }
+
+    private DamagedValue? DescribeValue(RevisionId id)
+    {
+        var keys = _current.Keys;
+        return keys.TryFind(id, ref ReadAhead.OfThisThread.Position, out var stored, out _) && keys.FindLeaf(id) is { } leaf
+            ? new DamagedValue(id, stored.Crc, (leaf.Values[0].Id, leaf.Last))
+            : null;
     }
 
     private void Write(BackendCommit commit, PageBatch batch, long stepBytes, long sparePages)

@@ -45,6 +45,10 @@ internal sealed class KeyTree(LeafGroup[] groups)
         return value.Id == id;
     }
 
+    /// <summary>Returns the first leaf that does not end before a revision.</summary>
+    public StoredLeaf? FindLeaf(RevisionId id) =>
+        Array.Find(groups, group => !group.Values[^1].Id.IsBefore(id))?.ListLeaves().First(leaf => !leaf.Last.IsBefore(id));
+
     /// <summary>Returns the first value that is not before a revision, or else the last.</summary>
     private static int Search(ReadOnlySpan<StoredValue> values, RevisionId id)
     {

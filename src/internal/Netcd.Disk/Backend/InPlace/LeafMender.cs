@@ -12,7 +12,7 @@ internal sealed class LeafMender(IFile file, KeyTree keys, int pageBytes)
     /// <inheritdoc cref="BackendStore.Mend"/>
     public IReadOnlyList<RevisionId>? Mend(Damage damage, IReadOnlyDictionary<RevisionId, byte[]> copies, Action<long, byte[]> keep)
     {
-        if (damage.Revisions is not var (first, _) || FindLeaf(first) is not { HasChecksum: true, Pages: > 0 } leaf)
+        if (damage.Revisions is not var (first, _) || keys.FindLeaf(first) is not { HasChecksum: true, Pages: > 0 } leaf)
         {
             return null;
         }
@@ -43,7 +43,7 @@ internal sealed class LeafMender(IFile file, KeyTree keys, int pageBytes)
         var isMovedHere = hasLostValues && damage.Revisions == (first, first);
         if (!isHere && !isMovedHere)
         {
-            return null; // It is in a branch.
+            return damage.Revisions == (first, first) ? [] : null; // A value was moved intact or compacted since, or a branch is damaged.
         }
 
         var rebuilt = missing.Count > 0 ? null : RebuiltLeaf.Of(node, leaf.Offset, leaf.Sum, pageBytes);
@@ -53,8 +53,4 @@ internal sealed class LeafMender(IFile file, KeyTree keys, int pageBytes)
 
     private static bool IsContentOf(StoredValue value, ReadOnlySpan<byte> bytes) =>
         bytes.Length == value.Bytes && Crc32C.Update(0, bytes) == value.Crc;
-
-    /// <summary>Returns the first leaf that does not end before a revision.</summary>
-    private StoredLeaf? FindLeaf(RevisionId id) =>
-        Array.Find(keys.Groups, group => !group.Values[^1].Id.IsBefore(id))?.ListLeaves().First(leaf => !leaf.Last.IsBefore(id));
 }

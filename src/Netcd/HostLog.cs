@@ -162,6 +162,10 @@ internal static partial class HostLog
     [LoggerMessage(EventId = 5034, Level = LogLevel.Warning, Message = "--rejoin: waiting, since {Reason}")]
     public static partial void RejoinWaits(ILogger logger, string reason);
 
+    [LoggerMessage(EventId = 5035, Level = LogLevel.Warning,
+        Message = "--rejoin: this member starts from its own data, since the cluster cannot be asked: {Reason}")]
+    public static partial void StartsWithoutRejoin(ILogger logger, string reason);
+
     [LoggerMessage(EventId = 5050, Level = LogLevel.Information, Message = "found self {Member} in the cluster")]
     public static partial void FoundSelf(ILogger logger, string member);
 

@@ -51,6 +51,7 @@ internal sealed class NetcdProcess : IDisposable
     private AuditFile? _audit;
     private LimitsFileReloader? _limits;
     private TelemetryExport? _telemetry;
+    private bool _hasSkippedRejoin;
 
     /// <param name="settings">The server's settings.</param>
     /// <param name="arguments">The command-line arguments.</param>
@@ -71,8 +72,11 @@ internal sealed class NetcdProcess : IDisposable
         BugReport.WriteOnUnhandledException(_logger, _log);
     }
 
-    /// <summary>Whether the member has stopped at damage, which it repairs when it is started again.</summary>
+    /// <summary>Whether the member must be started again, to repair itself or to rejoin.</summary>
     public bool MustRestart { get; private set; }
+
+    /// <summary>Whether a start that skipped --rejoin has found the member removed. The next one waits for the cluster.</summary>
+    public bool MustRejoin { get; set; }
 
     /// <summary>Runs until a signal or a failure. After a signal it does not return, but terminates the process with that signal.</summary>
     public async Task<int> RunAsync(IEnumerable<StartupNote> notes)
@@ -245,9 +249,9 @@ internal sealed class NetcdProcess : IDisposable
         }
         else if (_settings.Rejoin is [var running, ..])
         {
-            using var cluster = new RejoinClient(running, rejoining, ReadRejoinLogin());
-            options = await new MemberRejoiner(cluster, options, dependencies.Files, TimeProvider.System, _serverLogger)
-                .PrepareAsync(CancellationToken.None);
+            var prepared = await RejoinAsync(running, rejoining, options, dependencies.Files);
+            _hasSkippedRejoin = prepared is null;
+            options = prepared ?? options;
         }
 
         if (!MemberOptionsFactory.MemberExists(_settings))
@@ -269,6 +273,25 @@ internal sealed class NetcdProcess : IDisposable
             PeerTls = dialing,
         };
         return await MemberHost.StartAsync(hostOptions, dependencies, CreateServer(ports), _meters, _loggers, CancellationToken.None);
+    }
+
+    /// <summary>Returns null if the member starts from its data without having asked the cluster.</summary>
+    private async Task<MemberOptions?> RejoinAsync(HostUrl running, RejoinTls tls, MemberOptions options, IFileSystem files)
+    {
+        LoginFile? login;
+        try
+        {
+            login = ReadRejoinLogin();
+        }
+        catch (TlsFileException failure) when (!MustRejoin && MemberRejoiner.HasMember(options, files))
+        {
+            HostLog.StartsWithoutRejoin(_serverLogger, failure.Message);
+            return null;
+        }
+
+        using var cluster = new RejoinClient(running, tls, login);
+        var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, _serverLogger);
+        return MustRejoin ? await rejoiner.PrepareAsync(CancellationToken.None) : await rejoiner.TryPrepareAsync(CancellationToken.None);
     }
 
     private LoginFile? ReadRejoinLogin() => _settings.RejoinLoginFile.Length > 0
@@ -309,7 +332,12 @@ internal sealed class NetcdProcess : IDisposable
         await stop.CancelAsync();
         await Task.WhenAll(serving, reconciling);
         StartupLog.WriteClosed(_settings, _serverLogger);
-        return ExitCodeOf(member.Completion);
+
+        // A member that has served was removed on purpose, and stays out.
+        MustRejoin = _hasSkippedRejoin && !isSignaled && !member.Published.IsCompletedSuccessfully
+            && member.Completion is { IsCompletedSuccessfully: true, Result: MemberStopReason.Removed };
+        MustRestart |= MustRejoin;
+        return MustRejoin ? Failure : ExitCodeOf(member.Completion);
     }
 
     private ClusterDiscovery CreateDiscovery() => new(_settings.Discovery, _loggers.CreateLogger("discovery"));

@@ -59,9 +59,10 @@ internal static class Program
                 return await ReportAsync(refused);
             case CommandLine.RunServer run:
                 int? exitCode;
+                var mustRejoin = false;
                 do
                 {
-                    exitCode = await RunAsync(run, args);
+                    (exitCode, mustRejoin) = await RunAsync(run, args, mustRejoin);
                 }
                 while (exitCode is null);
 
@@ -72,8 +73,8 @@ internal static class Program
         }
     }
 
-    /// <summary>Returns null if the server must start again, to repair itself.</summary>
-    private static async Task<int?> RunAsync(CommandLine.RunServer run, string[] args)
+    /// <summary>Returns no exit code if the server must start again, to repair itself or to rejoin.</summary>
+    private static async Task<(int? ExitCode, bool MustRejoin)> RunAsync(CommandLine.RunServer run, string[] args, bool mustRejoin)
     {
         LogOutputs log;
         try
@@ -85,12 +86,12 @@ internal static class Program
         {
             await using var stderr = RawStandardStream.CreateWriter(RawStandardStream.Error());
             CommandLineErrorWriter.Write(new CommandLine.Invalid(Syntax: [], [failure.Message]), stderr, TimeProvider.System);
-            return 1;
+            return (1, MustRejoin: false);
         }
 
-        using var server = new NetcdProcess(run.Settings, args, log);
+        using var server = new NetcdProcess(run.Settings, args, log) { MustRejoin = mustRejoin };
         var exitCode = await server.RunAsync(run.Notes);
-        return server.MustRestart ? null : exitCode;
+        return (server.MustRestart ? null : exitCode, server.MustRejoin);
     }
 
     /// <summary>Writes errors and warnings to stderr and returns the exit code.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
 
@@ -21,18 +22,21 @@ internal sealed class MemberRejoiner(
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(2);
 
+    /// <summary>How long a member with data waits for a peer that starts together with it, and for a response.</summary>
+    private static readonly TimeSpan ShortRetryTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ShortRequestTimeout = TimeSpan.FromSeconds(10);
+
     private readonly ImmutableArray<string> _peerUrls = options.AdvertisePeerUrls ?? [];
-    private readonly OfflineDataDirectory _directory = new(files, new DataDirectoryOptions
-    {
-        Path = options.DataDirectory,
-        WalPath = options.WalDirectory,
-    });
+    private readonly OfflineDataDirectory _directory = DirectoryOf(options, files);
 
     /// <summary>Logs why a step has to be repeated.</summary>
     public Action<ILogger, string> LogWait { get; init; } = HostLog.RejoinWaits;
 
     /// <summary>Whether a missing log is certainly lost. A pod does not start before its volumes are mounted.</summary>
     public bool AreDisksMounted { get; init; }
+
+    /// <inheritdoc cref="OfflineDataDirectory.HasMember"/>
+    public static bool HasMember(MemberOptions options, IFileSystem files) => DirectoryOf(options, files).HasMember();
 
     /// <summary>Returns the options with which a member joins a cluster that lists it.</summary>
     public static MemberOptions JoinOptionsOf(MemberOptions options, IEnumerable<ListedMember> members) => options with
@@ -45,6 +49,39 @@ internal sealed class MemberRejoiner(
         ],
     };
 
+    /// <summary>Like <see cref="PrepareAsync"/>, but returns null if the member has data and the cluster cannot be asked.</summary>
+    /// <remarks>The cluster may need this very member to respond. If it was removed, its peers will say so.</remarks>
+    public async Task<MemberOptions?> TryPrepareAsync(CancellationToken cancellationToken)
+    {
+        if (!_directory.HasMember())
+        {
+            return await PrepareAsync(cancellationToken);
+        }
+
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ShortRequestTimeout);
+        (ClusterId Id, ImmutableArray<ListedMember> Members) listed = default;
+        string? reason;
+        try
+        {
+            reason = await TryForAsync(ShortRetryTimeout, () => cluster.PingAsync(timeout.Token), timeout.Token);
+            listed = reason is null ? await cluster.ListAsync(timeout.Token) : default;
+        }
+        catch (Exception failure) when (failure is MemberStartException or IOException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            reason = timeout.IsCancellationRequested ? $"no member list within {ShortRequestTimeout.TotalSeconds} s" : failure.Message;
+        }
+
+        if (reason is not null)
+        {
+            HostLog.StartsWithoutRejoin(logger, reason);
+            return null;
+        }
+
+        return await RejoinAsync(listed.Id, listed.Members, cancellationToken);
+    }
+
     /// <summary>Prepares the rejoin and returns the options to start with.</summary>
     /// <exception cref="MemberStartException">Rejoining is not possible. No data was moved in that case.</exception>
     public async Task<MemberOptions> PrepareAsync(CancellationToken cancellationToken)
@@ -52,6 +89,14 @@ internal sealed class MemberRejoiner(
         // After a power failure the cluster may start later than this member.
         await RetryAsync(() => cluster.PingAsync(cancellationToken), cancellationToken);
         var (id, members) = await cluster.ListAsync(cancellationToken);
+        return await RejoinAsync(id, members, cancellationToken);
+    }
+
+    private static OfflineDataDirectory DirectoryOf(MemberOptions options, IFileSystem files) =>
+        new(files, new DataDirectoryOptions { Path = options.DataDirectory, WalPath = options.WalDirectory });
+
+    private async Task<MemberOptions> RejoinAsync(ClusterId id, ImmutableArray<ListedMember> members, CancellationToken cancellationToken)
+    {
         var identity = _directory.ReadIdentity();
         if (identity is not null && identity.Cluster != id)
         {
@@ -118,12 +163,21 @@ internal sealed class MemberRejoiner(
     /// </summary>
     private async Task RetryAsync(Func<Task<string?>> attempt, CancellationToken cancellationToken)
     {
+        if (await TryForAsync(RetryTimeout, attempt, cancellationToken) is { } reason)
+        {
+            throw new MemberStartException($"--rejoin: {reason}, for {RetryTimeout.TotalMinutes} minutes; nothing was changed here");
+        }
+    }
+
+    /// <summary>Returns null once an attempt succeeds, or else why the last has failed.</summary>
+    private async Task<string?> TryForAsync(TimeSpan timeout, Func<Task<string?>> attempt, CancellationToken cancellationToken)
+    {
         var start = time.GetTimestamp();
         for (var isFirst = true; await attempt() is { } reason; isFirst = false)
         {
-            if (time.GetElapsedTime(start) > RetryTimeout)
+            if (time.GetElapsedTime(start) > timeout)
             {
-                throw new MemberStartException($"--rejoin: {reason}, for {RetryTimeout.TotalMinutes} minutes; nothing was changed here");
+                return reason;
             }
 
             if (isFirst)
@@ -133,5 +187,7 @@ internal sealed class MemberRejoiner(
 
             await Task.Delay(RetryInterval, time, cancellationToken);
         }
+
+        return null;
     }
 }

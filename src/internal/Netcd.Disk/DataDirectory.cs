@@ -536,7 +536,11 @@ public sealed class DataDirectory : IDisposable
         return Backend.BetweenCommits(() => read(Backend));
     }
 
-    private void Start(WalContents contents) => _wal = new Wal(_segments, Dialect, _options, contents, _logger);
+    private void Start(WalContents contents)
+    {
+        _wal = new Wal(_segments, Dialect, _options, contents, _logger);
+        new WalDisk(_fileSystem, _options, _layout).Record();
+    }
 
     private void Inspect()
     {

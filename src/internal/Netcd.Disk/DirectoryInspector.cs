@@ -23,14 +23,13 @@ internal sealed class DirectoryInspector(
     /// Returns whether the directory holds a member's WAL. A first segment with only its header is left over from an interrupted
     /// creation: the first save includes a hard state, and nothing is promised to peers before it.
     /// </summary>
-    public bool HasMember()
-    {
-        if (segments.Locked.Count != 1 || segments.Newest.Name != default(SegmentName))
-        {
-            return segments.Locked.Count != 0;
-        }
+    public bool HasMember() => segments.Locked.Count != 1 || segments.Newest.Name != default(SegmentName)
+        ? segments.Locked.Count != 0
+        : HasMember(segments.Newest.File);
 
-        var file = segments.Newest.File;
+    /// <summary>Returns the same for a WAL that has only its first segment.</summary>
+    public static bool HasMember(IFile file)
+    {
         var reader = new SegmentReader(file, crc: 0);
         try
         {

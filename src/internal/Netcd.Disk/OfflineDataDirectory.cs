@@ -33,11 +33,27 @@ public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOp
         }
     }
 
+    /// <summary>Whether a start would continue a member. A log without a hard state is that of an interrupted first start.</summary>
+    public bool HasMember()
+    {
+        var segments = ListSegments();
+        if (segments is not [var only])
+        {
+            return segments.Count > 0 || new RepairFiles(fileSystem, options).IsUnfinished;
+        }
+
+        using var file = fileSystem.Open(Path.Combine(_layout.Wal, only), FileOpenMode.Observe);
+        return SegmentName.Parse(only) != default(SegmentName) || DirectoryInspector.HasMember(file);
+    }
+
     /// <summary>Returns the WAL's directory if that has no log although the member has a state, as when it is not mounted.</summary>
-    /// <remarks>If <c>member/wal</c> itself is gone, it was neither a mount point nor a link, and the log is lost.</remarks>
+    /// <remarks>
+    /// Null if the log is lost: its own disk is mounted, or <c>member/wal</c> itself is gone, and so was neither a mount point nor a link.
+    /// </remarks>
     public string? FindMissingLog() =>
         (options.WalPath is not null || List(_layout.Member).Contains(Path.GetFileName(_layout.Wal)))
         && ListSegments().Count == 0 && List(_layout.Snapshots).Count > 0
+        && (List(Path.Combine(_layout.Member, "wal")).Count > 0 || !new WalDisk(fileSystem, options, _layout).IsMounted)
             ? _layout.Wal
             : null;
 

@@ -188,6 +188,12 @@ public sealed class MemoryFileSystem : IFileSystem
         }
     }
 
+    /// <summary>Outermost first.</summary>
+    public IReadOnlyList<string> MountPoints { get; set; } = [];
+
+    public IReadOnlyList<string> ListMountPoints(string path) =>
+        [.. MountPoints.Where(mount => path.StartsWith(mount, StringComparison.Ordinal))];
+
     public bool FileExists(string path) => Exists(path, isDirectory: false);
 
     public long FreeBytes(string directory) => ReportedFreeBytes;

@@ -4,9 +4,11 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Rejoining;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using Netcd.TestKit.Files;
 
 namespace Netcd.Tests.Rejoining;
 
@@ -204,6 +206,50 @@ public sealed class MemberRejoinerTests : IDisposable
         Assert.Equal([$"add {OwnUrl}"], _cluster.Changes);
     }
 
+    [Theory]
+    [InlineData(true, int.MaxValue, false, false)] // The peer is down.
+    [InlineData(true, 0, true, false)] // The login is refused.
+    [InlineData(true, 2, false, true)] // The peer starts together with it.
+    [InlineData(false, 100, false, true)] // An interrupted join is nothing to start from.
+    public async Task A_member_with_data_needs_no_peer_and_no_login(bool hasState, int connectFailures, bool isDenied, bool rejoins)
+    {
+        using (var directory = CreateDataDirectory(Cluster, Old, keepOpen: true))
+        {
+            if (hasState)
+            {
+                directory.Wal.Save(new HardState(Term: 1, Old, Commit: 0), []);
+            }
+        }
+
+        _cluster.ConnectFailuresLeft = connectFailures;
+        _cluster.IsDenied = isDenied;
+
+        var options = await CreateRejoiner().TryPrepareAsync(CancellationToken.None);
+
+        Assert.Equal((rejoins, rejoins), (options is not null, _cluster.Changes.Count > 0));
+    }
+
+    [Theory]
+    [InlineData("/ /var/fast", "/ /var/fast", true)]
+    [InlineData("", "/ /var/fast", true)] // An older release has recorded nothing.
+    [InlineData("/ /var/fast", "/", false)]
+    [InlineData("", "/ /data", false)] // The root is not the WAL's own disk.
+    [InlineData("/ /var /var/fast", "/ /var", false)] // Nor is the disk around its mount point.
+    public void An_empty_WAL_directory_means_a_lost_log_only_on_its_own_mounted_disk(string before, string after, bool isLost)
+    {
+        var files = new MemoryFileSystem { MountPoints = before.Split(' ', StringSplitOptions.RemoveEmptyEntries) };
+        var options = new DataDirectoryOptions { Path = "/data", WalPath = "/var/fast/wal" };
+        using (var directory = DataDirectory.Open(files, options, NullLogger.Instance))
+        {
+            directory.Create(new WalMetadata(Old, Cluster));
+        }
+
+        files.List(options.WalPath).ToList().ForEach(name => files.DeleteFile($"{options.WalPath}/{name}"));
+        files.MountPoints = after.Split(' ');
+
+        Assert.Equal(isLost, new OfflineDataDirectory(files, options).FindMissingLog() is null);
+    }
+
     [Fact]
     public async Task A_cluster_that_never_starts_is_reported()
     {
@@ -249,12 +295,13 @@ public sealed class MemberRejoinerTests : IDisposable
 
     private IEnumerable<string?> NamesInDataDirectory() => Directory.GetFileSystemEntries(DataDir).Select(Path.GetFileName);
 
-    private Task<MemberOptions> PrepareAsync()
+    private Task<MemberOptions> PrepareAsync() => CreateRejoiner().PrepareAsync(CancellationToken.None);
+
+    private MemberRejoiner CreateRejoiner()
     {
         var options = new MemberOptions { Name = "own", DataDirectory = DataDir, WalDirectory = _walPath, AdvertisePeerUrls = [OwnUrl] };
         return new MemberRejoiner(
-            _cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), NullLogger.Instance)
-            .PrepareAsync(CancellationToken.None);
+            _cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), NullLogger.Instance);
     }
 
     private sealed class FakeCluster : IRejoinClient
@@ -262,6 +309,8 @@ public sealed class MemberRejoinerTests : IDisposable
         public List<ListedMember> Members { get; } = [];
 
         public List<string> Changes { get; } = [];
+
+        public bool IsDenied { get; set; }
 
         public int RejectionsLeft { get; set; }
 
@@ -272,7 +321,8 @@ public sealed class MemberRejoinerTests : IDisposable
             Task.FromResult(ConnectFailuresLeft-- > 0 ? "connection refused" : null);
 
         public Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(
-            CancellationToken cancellationToken) => Task.FromResult((Cluster, Members.ToImmutableArray()));
+            CancellationToken cancellationToken) =>
+            IsDenied ? throw new MemberStartException("denied") : Task.FromResult((Cluster, Members.ToImmutableArray()));
 
         public Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken)
         {

@@ -49,6 +49,9 @@ public interface IFileSystem
     /// <summary>Returns the space that this user can still fill on a directory's disk.</summary>
     long FreeBytes(string directory) => long.MaxValue;
 
+    /// <summary>Returns where the disks above a path are mounted, outermost first. The path need not exist.</summary>
+    IReadOnlyList<string> ListMountPoints(string path) => [];
+
     /// <summary>Returns how much of this process's files the system can cache; null if it does not tell.</summary>
     long? MeasurePageCache() => null;
 

@@ -65,6 +65,15 @@ public sealed class PhysicalFileSystem : IFileSystem
 
     public long FreeBytes(string directory) => SystemErrors.Guard(directory, "measure", () => Files.FreeBytes(directory));
 
+    public IReadOnlyList<string> ListMountPoints(string path) => SystemErrors.Guard(path, "find", () =>
+    {
+        var real = Files.RealPath(path) + Path.DirectorySeparatorChar;
+        return Directory.GetLogicalDrives()
+            .Where(mount => real.StartsWith(mount.TrimEnd('/', '\\') + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+            .OrderBy(static mount => mount.Length)
+            .ToList();
+    });
+
     public long? MeasurePageCache() => Files.MeasurePageCache();
 
     public void SyncDirectory(string path) => SystemErrors.Guard(path, "sync", Files.SyncDirectory);

@@ -113,7 +113,7 @@ public sealed class BackendCommitTests
 
     [Theory]
     [InlineData(0, 1, 2)]
-    [InlineData(20, 4, 40)]
+    [InlineData(20, 3, 6)] // Steps begin at 0.8 MiB, the lowest rate.
     public async Task A_compaction_starts_with_small_steps_beside_a_slow_WAL(int syncMs, int ticksMin, int ticksMax)
     {
         await using var running = await RunningMember.StartAsync(_files, Options);

@@ -15,6 +15,14 @@ namespace Netcd.Api.V3.Concurrency;
 /// <summary>The steps that locks and elections share. Each is a transaction of the caller. Thread-safe.</summary>
 internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leases, CallAuthorizer authorizer, ContenderQueues queues)
 {
+    private const long DefaultTtlSeconds = 60;
+
+    /// <summary>How often a leaving waiter compares only the first key, before it compares them all.</summary>
+    private const int ShortLeavesMax = 2;
+
+    /// <summary>etcd looks for expired leases every 500 ms. A lease of one second that outlives this has been renewed.</summary>
+    private static readonly TimeSpan EtcdRevokesWithin = TimeSpan.FromSeconds(2);
+
     /// <summary>Reads a key with its value, on a thread that may wait if that takes the disk or a peer.</summary>
     public static async ValueTask<KeyValue> ReadAsync(KeyRecord record)
     {
@@ -27,14 +35,6 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
 
         return KeyValue.Parser.ParseFrom(stored);
     }
-
-    private const long DefaultTtlSeconds = 60;
-
-    /// <summary>How often a leaving waiter compares only the first key, before it compares them all.</summary>
-    private const int ShortLeavesMax = 2;
-
-    /// <summary>etcd looks for expired leases every 500 ms. A lease of one second that outlives this has been renewed.</summary>
-    private static readonly TimeSpan EtcdRevokesWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the lease of a request. For 0, grants one that nobody renews, as etcd does.</summary>
     public async ValueTask<long> EnsureLeaseAsync(long lease, V3Call call)

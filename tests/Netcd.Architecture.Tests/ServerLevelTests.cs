@@ -11,7 +11,8 @@ public sealed partial class ServerLevelTests
 
     private static readonly string[][] Levels =
     [
-        ["Counters", "Lifecycle", "Logging", "Memory", "Scheduling", "Time"],
+        ["Logging"],
+        ["Counters", "Lifecycle", "Memory", "Scheduling", "Time"],
         ["Options", "Storage"],
         ["Admission", "Cluster"],
         ["Entries", "Leadership", "State"],

@@ -19,6 +19,7 @@ using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Quotas;
 using Netcd.Server.Repair;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
 using Netcd.Server.V2.Auth;
@@ -435,7 +436,7 @@ public sealed class Member : IAsyncDisposable
         _parts.Lifetime.Fail(new InvalidOperationException("a test killed the member"));
         await Task.WhenAny(Completion);
         await Task.WhenAny(_housekeeping.Saving); // A restart must not meet a thread that still writes.
-        ObserveException(Completion);
+        _ = Completion.Exception; // Nobody else need observe it.
     }
 
     /// <summary>Returns whether a v2 key that expires by the given time is still stored, for tests. True after a stop.</summary>
@@ -511,16 +512,19 @@ public sealed class Member : IAsyncDisposable
         }
 
         Published = AfterRepairAsync(publisher.RunAsync);
-        ObserveException(Published);
-        ObserveException(WarnIfV3IsOpenAsync());
-        ObserveException(monitor.RunAsync());
+        RunInBackground("publication", () => Published);
+        RunInBackground("check of v3 access", WarnIfV3IsOpenAsync);
+        RunInBackground("cluster version", monitor.RunAsync);
         if (Settings.MayChange)
         {
-            var poll = new SettingsPoll(_parts.Membership, _parts.Settings, _parts.Inquiry, _parts.Time);
-            ObserveException(poll.RunAsync(_parts.Lifetime.Stopping));
+            var poll = new SettingsPoll(_parts.Membership, _parts.Settings, _parts.PeerStatuses, _parts.Time);
+            RunInBackground("poll of settings", () => poll.RunAsync(_parts.Lifetime.Stopping));
         }
 
-        ObserveException(_archive is { } archive ? AfterRepairAsync(() => archive.RunAsync(Published)) : Task.CompletedTask);
+        if (_archive is { } archive)
+        {
+            RunInBackground("backup", () => AfterRepairAsync(() => archive.RunAsync(Published)));
+        }
     }
 
     /// <summary>Neither clients nor a backup may see the state of a member that has yet to get it back.</summary>
@@ -543,17 +547,18 @@ public sealed class Member : IAsyncDisposable
         }
     }
 
-    /// <summary>Logs the failure of a task that nobody need await, unless that only follows from the member's end.</summary>
-    private void ObserveException(Task task) => task.ContinueWith(
-        completed =>
+    private void RunInBackground(string name, Func<Task> work) =>
+        new BackgroundJob(name, JobFailure.IsLogged, _parts.Time, _parts.Logger).Start(async () =>
         {
-            if (completed.Exception?.InnerException is { } failure and not MemberStartException
-                && !_parts.Lifetime.Stopping.IsCancellationRequested)
+            try
             {
-                MemberLog.BackgroundTaskFailed(_parts.Logger, failure);
+                await work();
             }
-        },
-        CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            catch (Exception failure) when (failure is MemberStartException || _parts.Lifetime.Stopping.IsCancellationRequested)
+            {
+                // It only follows from the member's end.
+            }
+        });
 
     private void OnStopped(MemberStopReason end)
     {

@@ -13,7 +13,7 @@ internal sealed class MembershipComponents
         Status = new ClusterStatusReader(
             shared.Id, shared.StartTime, shared.Node, shared.Progress, membership, shared.Peers,
             shared.Directory.KeepsV3Data ? v3.Store : null, v3.MvccCounters, shared.Mixed.Releases, shared.Mixed.V2Gate, shared.Inbox,
-            inquiry, shared.Time, shared.Lifetime.Completion);
+            shared.PeerStatuses, shared.Time, shared.Lifetime.Completion);
         var etcds = new EtcdLearnerCheck(options.LearnersMax, membership, inquiry, shared.Mixed.Prober.IsEtcd);
         Changes = new MembershipChanges(
             shared.Id, shared.Version, membership, shared.Peers, new PeerUrlCheck(membership.ClusterId, inquiry),
@@ -23,7 +23,8 @@ internal sealed class MembershipComponents
         Learners = new LearnerPromotion(
             options, membership, Changes, shared.Progress, v3.Store, shared.Peers, inquiry, shared.Proposals, shared.Time, shared.Logger);
         Promoter = new AutoPromoter(
-            options.ElectionTicks, membership, Changes, Learners, shared.Proposals, shared.Peers, shared.Lifetime.Stopping);
+            options.ElectionTicks, membership, Changes, Learners, shared.Proposals, shared.Peers, shared.Time, shared.Logger,
+            shared.Lifetime.Stopping);
     }
 
     public ClusterStatusReader Status { get; }

@@ -4,6 +4,7 @@ using Netcd.Raft;
 using Netcd.Server.Admission;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Driver;
@@ -88,6 +89,7 @@ internal sealed class SharedComponents
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
         SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);
         Settings = new PeerSettings(Membership, shared, logger);
+        PeerStatuses = new PeerStatusReader(Membership, Settings, inquiry, time, Lifetime.Stopping);
         Mixed.Prober.Probed += program => Settings.Record(program.Id, program.Status?.Settings);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, Membership, logger);
         Clients = new ClientTable(options.ElectionTicks, time, logger);
@@ -113,6 +115,8 @@ internal sealed class SharedComponents
     public MixedCluster Mixed { get; }
 
     public PeerSettings Settings { get; }
+
+    public PeerStatusReader PeerStatuses { get; }
 
     public ILogger Logger { get; }
 

@@ -67,7 +67,8 @@ public sealed class V3Components
             : null;
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock);
-        Quota = new StorageQuota(shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.Logger)
+        Quota = new StorageQuota(
+            shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, _time, shared.Logger)
         {
             DescribePrefixesAsync = shared.LargestPrefixes.DescribeAsync,
         };
@@ -86,7 +87,7 @@ public sealed class V3Components
         LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
         AutoCompaction = new AutoCompaction(shared.Node, Store, options.CompactionRule, shared.Settings, shared.RequestIds, clock);
         AutoDisarm = new AutoDisarm(
-            options.DisarmsNoSpace, shared.Membership, Store, Quota, shared.Inquiry, shared.Proposals, shared.Time, shared.Logger,
+            options.DisarmsNoSpace, shared.Membership, Store, Quota, shared.PeerStatuses, shared.Proposals, shared.Time, shared.Logger,
             shared.Lifetime.Stopping);
     }
 

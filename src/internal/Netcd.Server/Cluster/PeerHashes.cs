@@ -29,16 +29,6 @@ internal sealed class PeerHashes(MemberId self, ClusterId cluster, Func<ClusterV
     }
 
     /// <summary>Queries one member. Returns null if it is unreachable, or has not reached the revision, or has compacted it.</summary>
-    public async Task<RemoteHash?> FetchAsync(MemberRecord other, long revision, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        foreach (var url in other.PeerUrls)
-        {
-            if (await inquiry.GetHashAsync(url, cluster, revision, timeout, cancellationToken) is { } hash)
-            {
-                return hash;
-            }
-        }
-
-        return null;
-    }
+    public Task<RemoteHash?> FetchAsync(MemberRecord other, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>
+        inquiry.GetHashAsync(other, cluster, revision, timeout, cancellationToken);
 }

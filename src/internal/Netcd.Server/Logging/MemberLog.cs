@@ -599,8 +599,8 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3977, Level = LogLevel.Information, Message = "{File} can be read again at byte {Offset}")]
     public static partial void ReadErrorHasPassed(ILogger logger, string file, long? offset);
 
-    [LoggerMessage(EventId = 3976, Level = LogLevel.Error, Message = "a background task has failed; restart this member")]
-    public static partial void BackgroundTaskFailed(ILogger logger, Exception failure);
+    [LoggerMessage(EventId = 3976, Level = LogLevel.Error, Message = "a background task has failed; restart this member. Task: {Job}")]
+    public static partial void BackgroundTaskFailed(ILogger logger, string job, Exception failure);
 
     [LoggerMessage(EventId = 3979, Level = LogLevel.Warning,
         Message = "repair: {File} is whole again, with pieces from other members or the WAL. What was damaged is kept as *.damaged")]

@@ -1,7 +1,9 @@
+using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Transport;
 
 namespace Netcd.Server.Membership;
@@ -17,10 +19,12 @@ internal sealed class AutoPromoter(
     LearnerPromotion promotion,
     Proposer proposals,
     IPeerTransport peers,
+    TimeProvider time,
+    ILogger logger,
     CancellationToken stopping)
 {
+    private readonly BackgroundJob _requests = new("promotion of learners", JobFailure.IsLogged, time, logger);
     private int _ticksToWait; // The delay after an attempt, until it has a result or can be retried.
-    private Task _requests = Task.CompletedTask;
     private Task<ProposalResult.Failed?>? _readIndex;
 
     /// <summary>Call it on each tick.</summary>
@@ -52,11 +56,11 @@ internal sealed class AutoPromoter(
             _ticksToWait = 2 * electionTicks; // Another change may be pending. The promotion is then proposed again.
             _ = promotion.ProposeAsync(ready);
         }
-        else if (node.Role != RaftRole.Leader && _requests.IsCompleted
+        else if (node.Role != RaftRole.Leader && _requests.CanStart()
             && learners.Where(learner => learner == membership.Id || peers.ActiveSince(learner) is not null).ToArray() is [_, ..] reachable)
         {
             _ticksToWait = electionTicks;
-            _requests = RequestPromotionsAsync(reachable);
+            _requests.Start(() => RequestPromotionsAsync(reachable));
         }
     }
 
@@ -80,16 +84,9 @@ internal sealed class AutoPromoter(
 
     private async Task RequestPromotionsAsync(MemberId[] learners)
     {
-        try
+        foreach (var learner in learners)
         {
-            foreach (var learner in learners)
-            {
-                await promotion.PromoteAsync(learner, isForwarded: false, stopping);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // This member is stopping.
+            await promotion.PromoteAsync(learner, isForwarded: false, stopping);
         }
     }
 }

@@ -3,13 +3,13 @@ using Netcd.Raft;
 using Netcd.Raft.Progress;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Compatibility.Proposing;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Leadership;
 using Netcd.Server.Proposals;
 using Netcd.Transport;
-using Netcd.Transport.Inquiry;
 using Netcd.Wire;
 
 namespace Netcd.Server.Membership;
@@ -27,7 +27,7 @@ internal sealed class ClusterStatusReader(
     EtcdReleaseHistory etcdReleases,
     V2Gate v2,
     DriverInbox inbox,
-    IClusterInquiry inquiry,
+    PeerStatusReader statuses,
     TimeProvider time,
     Task completion)
 {
@@ -90,15 +90,14 @@ internal sealed class ClusterStatusReader(
             return null;
         }
 
-        foreach (var url in record.PeerUrls)
+        try
         {
-            if (await inquiry.GetStatusAsync(url, PeerTimeout, CancellationToken.None) is { } response)
-            {
-                return response is [] ? null : response;
-            }
+            return await statuses.ReadAsync(record, ageMax: TimeSpan.Zero, PeerTimeout) is { Json: [_, ..] json } ? json : null;
         }
-
-        return null;
+        catch (OperationCanceledException)
+        {
+            return null; // This member stops, and still has its own status.
+        }
     }
 
     /// <summary>Callers share a read that has not begun, so they cannot fill the inbox of a stalled driver.</summary>

@@ -141,13 +141,10 @@ internal sealed class ClusterVersionMonitor(
 
     private async Task<Version?> FetchVersionAsync(MemberRecord other)
     {
-        foreach (var url in other.PeerUrls)
+        if (await inquiry.GetVersionAsync(other, PeerTimeout, life.Stopping) is { } response
+            && EtcdVersion.TryParse(response.Server, out var version))
         {
-            if (await inquiry.GetVersionAsync(url, PeerTimeout, life.Stopping) is { } response
-                && EtcdVersion.TryParse(response.Server, out var version))
-            {
-                return version;
-            }
+            return version;
         }
 
         MemberLog.NoVersion(logger, other.Id);

@@ -146,17 +146,14 @@ public sealed class LearnerPromotion
             return NotReady;
         }
 
-        foreach (var url in leader.PeerUrls)
+        switch (await _inquiry.RequestPromotionAsync(leader, learner.Id, Timeout, cancellationToken))
         {
-            switch (await _inquiry.RequestPromotionAsync(url, learner.Id, Timeout, cancellationToken))
-            {
-                case true:
-                    MemberLog.PromotedOnRequest(_logger, leader.Id, learner.Id);
-                    await _proposals.ConfirmLeadershipAsync(cancellationToken); // The response lists this member's view.
-                    return new MembershipResult.Done(learner with { IsLearner = false });
-                case false:
-                    return NotReady;
-            }
+            case true:
+                MemberLog.PromotedOnRequest(_logger, leader.Id, learner.Id);
+                await _proposals.ConfirmLeadershipAsync(cancellationToken); // The response lists this member's view.
+                return new MembershipResult.Done(learner with { IsLearner = false });
+            case false:
+                return NotReady;
         }
 
         return await HasCaughtUpAsync(learner, cancellationToken) ? await ProposeAsync(learner.Id).WaitAsync(cancellationToken) : NotReady;
@@ -176,17 +173,10 @@ public sealed class LearnerPromotion
         }
 
         var (clusterId, revision) = (_membership.ClusterId, _v3Store.CurrentRevision);
-        foreach (var url in learner.PeerUrls.Where(_ => _peers.ActiveSince(learner.Id) is not null))
-        {
-            if (await _inquiry.GetMembersAsync(url, Timeout, cancellationToken) is { } view
-                && view.Members.Any(member => member.Id == learner.Id && !member.ClientUrls.IsEmpty)
-                && await _inquiry.GetHashAsync(url, clusterId, revision: 0, Timeout, cancellationToken) is { } hash
-                && hash.Revision >= revision)
-            {
-                return true;
-            }
-        }
-
-        return false;
+        return _peers.ActiveSince(learner.Id) is not null
+            && await _inquiry.GetMembersAsync(learner, Timeout, cancellationToken) is { } view
+            && view.Members.Any(member => member.Id == learner.Id && !member.ClientUrls.IsEmpty)
+            && await _inquiry.GetHashAsync(learner, clusterId, revision: 0, Timeout, cancellationToken) is { } hash
+            && hash.Revision >= revision;
     }
 }

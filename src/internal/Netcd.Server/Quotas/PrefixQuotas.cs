@@ -6,6 +6,7 @@ using Netcd.Server.Entries;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Store.V2;
 
 namespace Netcd.Server.Quotas;
@@ -25,8 +26,8 @@ public sealed class PrefixQuotas
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
+    private readonly BackgroundJob _counting;
     private volatile QuotaTable? _table;
-    private Task _counting = Task.CompletedTask;
 
     internal PrefixQuotas(
         MvccStore v3, V2StoreReader v2, Proposer proposals, DriverInbox inbox, MemberLifetime lifetime, MemberOptions options,
@@ -35,6 +36,7 @@ public sealed class PrefixQuotas
         (_v3, _v2) = (v3, v2);
         (_proposals, _inbox, _lifetime) = (proposals, inbox, lifetime);
         (_options, _time, _logger) = (options, time, logger);
+        _counting = new BackgroundJob("count of prefixes", JobFailure.IsLogged, time, logger);
     }
 
     /// <summary>Whether a client without a certificate can read the metrics, but no keys. Set it before the first limits.</summary>
@@ -82,7 +84,7 @@ public sealed class PrefixQuotas
     /// <summary>Starts the count that a new prefix, a compaction or a snapshot needs. Driver thread.</summary>
     internal void Tick()
     {
-        if (_v3.Prefixes.IsCountDue)
+        if (_v3.Prefixes.IsCountDue && _counting.CanStart())
         {
             _ = JoinCountAsync();
         }
@@ -197,7 +199,7 @@ public sealed class PrefixQuotas
     {
         lock (_gate)
         {
-            return _counting.IsCompleted ? _counting = CountAsync() : _counting;
+            return _counting.JoinAsync(CountAsync);
         }
     }
 

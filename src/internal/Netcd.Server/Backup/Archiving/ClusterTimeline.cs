@@ -3,14 +3,13 @@ using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Scheduling;
-using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>The timeline that this member's cluster writes. The member keeps its tag on disk, and the members tell it each other.</summary>
 /// <remarks>A forced or restored cluster has no tag, and no peer that could tell it the original's.</remarks>
 internal sealed class ClusterTimeline(
-    BackupHistoryMarkers markers, ClusterMembership membership, PeerSettings settings, IClusterInquiry inquiry, IMemberThreads threads,
+    BackupHistoryMarkers markers, ClusterMembership membership, PeerStatusReader statuses, IMemberThreads threads,
     CancellationToken stopping)
 {
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(1);
@@ -53,18 +52,14 @@ internal sealed class ClusterTimeline(
     public async Task<TimelineSurvey> AskPeersAsync()
     {
         var cluster = membership.Current;
-        var peers = cluster.Members.Remove(membership.Id).Values.Where(static peer => peer.PeerUrls.Length > 0).ToList();
-        var calls = peers.ConvertAll(peer => inquiry.GetStatusAsync(peer.PeerUrls[0], PeerTimeout, stopping));
+        var peers = cluster.Members.Remove(membership.Id).Values.ToList();
+        var calls = peers.ConvertAll(peer => statuses.ReadAsync(peer, ageMax: TimeSpan.Zero, PeerTimeout));
         var responses = new Dictionary<MemberId, (TimelineTag? Tag, uint Writer)?>();
         foreach (var (peer, call) in peers.Zip(calls))
         {
             if (await call is { } status)
             {
-                responses.Add(peer.Id, TimelineTag.ReadStatus(status, peer.Id));
-                if (NetcdPeerStatus.Parse(status) is { } netcd)
-                {
-                    settings.Record(peer.Id, netcd.Settings);
-                }
+                responses.Add(peer.Id, TimelineTag.ReadStatus(status.Netcd, peer.Id));
             }
         }
 

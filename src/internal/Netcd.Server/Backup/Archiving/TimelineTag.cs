@@ -1,6 +1,6 @@
-using System.Text.Json;
 using Netcd.Raft;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Compatibility.Peers;
 
 namespace Netcd.Server.Backup.Archiving;
 
@@ -18,29 +18,10 @@ internal readonly record struct TimelineTag(uint History, ulong Term, ulong Inde
 
     /// <summary>Reads what a peer says of the backup in its status.</summary>
     /// <returns>Null if it says nothing, as an etcd. Otherwise its tag, if it has one, and its claim's writer or 0.</returns>
-    public static (TimelineTag? Tag, uint Writer)? ReadStatus(byte[] status, MemberId peer)
-    {
-        try
-        {
-            using var json = JsonDocument.Parse(status);
-            if (TextOf("answeredBy") != $"{peer}" || TextOf("backup") is not { } text)
-            {
-                return null;
-            }
-
-            return (Parse(text), ChainName.ReadNumbers(text) is [_, _, _, var writer] ? (uint)writer : 0);
-
-            string? TextOf(string name) =>
-                json.RootElement is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty(name, out var value)
-                    && value.ValueKind == JsonValueKind.String
-                    ? value.GetString()
-                    : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    public static (TimelineTag? Tag, uint Writer)? ReadStatus(NetcdPeerStatus? status, MemberId peer) =>
+        status is { Backup: { } text } && status.ReportedBy == $"{peer}"
+            ? (Parse(text), ChainName.ReadNumbers(text) is [_, _, _, var writer] ? (uint)writer : 0)
+            : null;
 
     public bool Replaces(TimelineTag? other) =>
         other is not { } old || (Term, Index, History).CompareTo((old.Term, old.Index, old.History)) > 0;

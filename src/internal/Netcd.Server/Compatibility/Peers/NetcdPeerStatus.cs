@@ -28,6 +28,12 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>Null up to netcd 0.3.0.</summary>
     public SharedSettings? Settings { get; init; }
 
+    /// <summary>The ID of the member that has responded, as text.</summary>
+    public string? ReportedBy { get; init; }
+
+    /// <summary>Its tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
+    public string? Backup { get; init; }
+
     /// <summary>Returns null if the response is not such a status.</summary>
     public static NetcdPeerStatus? Parse(byte[] json)
     {
@@ -42,6 +48,8 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     root.TryGetProperty("wayBackClosed", out _))
                 {
                     SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
+                    ReportedBy = TextOf(root, "answeredBy"),
+                    Backup = TextOf(root, "backup"),
                     Settings = SharedSettings.Read(root),
                     IsStateDamaged = root.TryGetProperty("stateDamaged", out _),
                     HasHadRoom = root.TryGetProperty("v3Room", out var room) ? room.ValueKind == JsonValueKind.True : null,
@@ -55,4 +63,7 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
             return null;
         }
     }
+
+    private static string? TextOf(JsonElement root, string name) =>
+        root.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
 }

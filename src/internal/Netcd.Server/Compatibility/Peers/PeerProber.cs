@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
+using Netcd.Server.Scheduling;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
@@ -111,7 +112,7 @@ internal sealed class PeerProber(
             }
 
             var peer = _peers[id];
-            return known.IsBeingProbed ? peer.Probe : peer.Probe = RunProbeAsync(peer, known);
+            return peer.Probe.JoinAsync(() => RunProbeAsync(peer, known));
         }
     }
 
@@ -124,11 +125,16 @@ internal sealed class PeerProber(
     {
         if (!_peers.TryGetValue(record.Id, out var peer))
         {
-            peer = new Peer { Known = new KnownPeer(record) { Support = marks.Read(record.Id) }, HadPublished = record.HasPublished };
+            peer = new Peer
+            {
+                Known = new KnownPeer(record) { Support = marks.Read(record.Id) },
+                HadPublished = record.HasPublished,
+                Probe = new BackgroundJob($"probe of member {record.Id}", JobFailure.IsLogged, time, logger),
+            };
             _peers.Add(record.Id, peer);
         }
 
-        return peer.Known with { Record = record, Connection = transport.ActiveSince(record.Id), IsBeingProbed = !peer.Probe.IsCompleted };
+        return peer.Known with { Record = record, Connection = transport.ActiveSince(record.Id), IsBeingProbed = peer.Probe.IsRunning };
     }
 
     private async Task RunProbeAsync(Peer peer, KnownPeer before)
@@ -140,10 +146,11 @@ internal sealed class PeerProber(
             ProbedConnection = before.Connection,
             FailedProbes = before.HasReconnected ? 0 : before.FailedProbes,
         };
-        var program = await QueryAsync(before);
+        var program = await PeerProgram.QueryAsync(before.Record, inquiry, ProbeTimeout, stopping);
         lock (_gate)
         {
-            if (program is null)
+            // An etcd has a version but no status. So may a netcd that is still starting, and has not connected yet.
+            if (program is null || (program.Status is null && before.IsAbsent))
             {
                 peer.Known = peer.Known with { FailedProbes = peer.Known.FailedProbes + 1 };
                 return;
@@ -168,22 +175,6 @@ internal sealed class PeerProber(
         }
     }
 
-    private async Task<PeerProgram?> QueryAsync(KnownPeer peer)
-    {
-        try
-        {
-            // An etcd has a version but no status. So may a netcd that is still starting, and has not connected yet.
-            return await PeerProgram.QueryAsync(peer.Record, inquiry, ProbeTimeout, stopping) is { } program
-                && (program.Status is not null || !peer.IsAbsent)
-                ? program
-                : null;
-        }
-        catch (OperationCanceledException)
-        {
-            return null;
-        }
-    }
-
     private sealed class Peer
     {
         public required KnownPeer Known { get; set; }
@@ -192,6 +183,6 @@ internal sealed class PeerProber(
 
         public long ProbedAt { get; set; }
 
-        public Task Probe { get; set; } = Task.CompletedTask;
+        public required BackgroundJob Probe { get; init; }
     }
 }

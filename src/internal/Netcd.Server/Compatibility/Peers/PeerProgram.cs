@@ -32,19 +32,17 @@ internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster,
     public static async Task<PeerProgram?> QueryAsync(
         MemberRecord member, IClusterInquiry inquiry, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        foreach (var url in member.PeerUrls)
+        if (await inquiry.GetVersionAsync(member, timeout, cancellationToken) is not { } version
+            || !EtcdVersion.TryParse(version.Server, out var release))
         {
-            if (await inquiry.GetVersionAsync(url, timeout, cancellationToken) is { } version
-                && EtcdVersion.TryParse(version.Server, out var release))
-            {
-                // Only a response tells an etcd from a netcd. A timeout tells nothing.
-                if ((release.Major >= 3 ? await inquiry.GetStatusAsync(url, timeout, cancellationToken) : []) is { } status)
-                {
-                    return new PeerProgram(member.Id, release, version.Cluster, status is [] ? null : NetcdPeerStatus.Parse(status));
-                }
-            }
+            return null;
         }
 
-        return null;
+        // Only a response tells an etcd from a netcd. A timeout tells nothing.
+        var program = new PeerProgram(member.Id, release, version.Cluster, Status: null);
+        return release.Major < 3 ? program
+            : await PeerStatusReader.FetchAsync(member, inquiry, timeout, cancellationToken) is { } status
+                ? program with { Status = status.Netcd }
+            : null;
     }
 }

@@ -1,10 +1,9 @@
 using Netcd.Server.Cluster;
-using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Compatibility.Peers;
 
 /// <summary>Reads the peers' settings again and again, since a reloaded file changes them without a new connection.</summary>
-internal sealed class SettingsPoll(ClusterMembership membership, PeerSettings settings, IClusterInquiry inquiry, TimeProvider time)
+internal sealed class SettingsPoll(ClusterMembership membership, PeerSettings settings, PeerStatusReader statuses, TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
@@ -17,19 +16,10 @@ internal sealed class SettingsPoll(ClusterMembership membership, PeerSettings se
             await Task.Delay(Interval, time, cancellationToken);
             foreach (var peer in membership.Current.Members.Remove(membership.Id).Values)
             {
-                await AskAsync(peer, cancellationToken);
-            }
-        }
-    }
-
-    private async Task AskAsync(MemberRecord peer, CancellationToken cancellationToken)
-    {
-        foreach (var url in settings.Of(peer.Id) is { MayChange: true } ? peer.PeerUrls : [])
-        {
-            if (await inquiry.GetStatusAsync(url, PeerTimeout, cancellationToken) is { } json && NetcdPeerStatus.Parse(json) is { } status)
-            {
-                settings.Record(peer.Id, status.Settings);
-                return;
+                if (settings.Of(peer.Id) is { MayChange: true })
+                {
+                    await statuses.ReadAsync(peer, ageMax: Interval / 10, PeerTimeout);
+                }
             }
         }
     }

@@ -42,17 +42,14 @@ internal sealed class EtcdLearnerCheck(int learnersMax, ClusterMembership member
     {
         foreach (var etcd in membership.Current.Members.Values.Where(member => isEtcd(member.Id)))
         {
-            foreach (var url in etcd.PeerUrls)
+            if (await inquiry.GetMembersAsync(etcd, ProbeTimeout, cancellationToken) is { } view
+                && view.Members.Any(member => member.Id == learner && !member.IsLearner))
             {
-                if (await inquiry.GetMembersAsync(url, ProbeTimeout, cancellationToken) is { } view
-                    && view.Members.Any(member => member.Id == learner && !member.IsLearner))
+                return new MembershipResult.Failed(MembershipFailure.LearnerNotReady)
                 {
-                    return new MembershipResult.Failed(MembershipFailure.LearnerNotReady)
-                    {
-                        Explanation = $"member {etcd.Id} is an etcd that lists {learner} as a voter, and would reject its promotion; if "
-                            + "that lasts, remove the learner and add it again as the only one",
-                    };
-                }
+                    Explanation = $"member {etcd.Id} is an etcd that lists {learner} as a voter, and would reject its promotion; if "
+                        + "that lasts, remove the learner and add it again as the only one",
+                };
             }
         }
 

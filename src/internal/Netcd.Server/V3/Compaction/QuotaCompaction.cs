@@ -4,19 +4,20 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Wire;
 
 namespace Netcd.Server.V3.Compaction;
 
 /// <summary>Makes room in a full v3 store by compacting the older half of its history, one compaction at a time. Thread-safe.</summary>
 /// <remarks>The newer half, and at least <c>revisionsMin</c>, stay for watches that lag and for reads in pages.</remarks>
-internal sealed class QuotaCompaction(MvccStore store, long revisionsMin, Proposer proposals, ILogger logger)
+internal sealed class QuotaCompaction(MvccStore store, long revisionsMin, Proposer proposals, TimeProvider time, ILogger logger)
 {
     private const int RevisionField = 1;
     private const int RestTicks = 10;
 
     private readonly Lock _gate = new();
-    private Task _proposing = Task.CompletedTask;
+    private readonly BackgroundJob _proposing = new("compaction near the quota", JobFailure.IsLogged, time, logger);
     private long _sweptRevision;
     private int _restTicksLeft;
 
@@ -47,7 +48,7 @@ internal sealed class QuotaCompaction(MvccStore store, long revisionsMin, Propos
     {
         lock (_gate)
         {
-            if (!_proposing.IsCompleted || !isNeeded())
+            if (_proposing.IsRunning || !isNeeded())
             {
                 return true;
             }
@@ -60,7 +61,7 @@ internal sealed class QuotaCompaction(MvccStore store, long revisionsMin, Propos
             }
 
             Volatile.Write(ref _restTicksLeft, RestTicks);
-            _proposing = ProposeAsync(revision);
+            _proposing.Start(() => ProposeAsync(revision));
             return true;
         }
     }

@@ -6,6 +6,7 @@ using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.V3.Corruption;
 
@@ -45,15 +46,20 @@ internal sealed class CorruptionMonitor
             return;
         }
 
-        Add(Etcds.RunAsync, () => PauseForEtcd(store.ReadSize().Bytes), needsLeadership: false);
-        Add(checks.CheckNewestAsync, () => settings.Safer.PeriodicCheckInterval ?? options.PeriodicInterval, needsLeadership: true);
+        Add("comparison with etcds", Etcds.RunAsync, () => PauseForEtcd(store.ReadSize().Bytes), needsLeadership: false);
         Add(
-            checks.CheckCompactionsAsync, () => settings.Safer.CompactionCheckInterval ?? options.CompactionInterval,
+            "corruption check", checks.CheckNewestAsync, () => settings.Safer.PeriodicCheckInterval ?? options.PeriodicInterval,
+            needsLeadership: true);
+        Add(
+            "compaction check", checks.CheckCompactionsAsync, () => settings.Safer.CompactionCheckInterval ?? options.CompactionInterval,
             needsLeadership: true);
         if (options.PeriodicInterval is not null)
         {
             MemberLog.PeriodicCheckEnabled(logger);
         }
+
+        void Add(string name, Func<CancellationToken, Task> check, Func<TimeSpan?> pause, bool needsLeadership) => _jobs.Add(
+            new Job(new(name, JobFailure.IsLogged, time, logger), check, pause, needsLeadership) { FinishedAt = time.GetTimestamp() });
     }
 
     public EtcdHashComparison Etcds { get; }
@@ -63,10 +69,10 @@ internal sealed class CorruptionMonitor
     {
         foreach (var job in _jobs)
         {
-            if (job.Run.IsCompleted && _time.GetElapsedTime(job.FinishedAt) >= job.Pause()
+            if (job.Run.CanStart() && _time.GetElapsedTime(job.FinishedAt) >= job.Pause()
                 && (!job.NeedsLeadership || _progress.Role == RaftRole.Leader))
             {
-                job.Run = RunAsync(job);
+                job.Run.Start(() => RunAsync(job));
             }
         }
     }
@@ -74,18 +80,11 @@ internal sealed class CorruptionMonitor
     /// <summary>A second per MiB, since etcd reads all its data for a hash and delays its commits meanwhile.</summary>
     private static TimeSpan PauseForEtcd(long dataBytes) => TimeSpan.FromSeconds(Math.Max(dataBytes >> 20, EtcdPauseSecondsMin));
 
-    private void Add(Func<CancellationToken, Task> check, Func<TimeSpan?> pause, bool needsLeadership) =>
-        _jobs.Add(new Job(check, pause, needsLeadership) { FinishedAt = _time.GetTimestamp() });
-
     private async Task RunAsync(Job job)
     {
         try
         {
             await job.Check(_stopping);
-        }
-        catch (OperationCanceledException)
-        {
-            // This member is stopping.
         }
         finally
         {
@@ -94,10 +93,8 @@ internal sealed class CorruptionMonitor
     }
 
     /// <summary>A check, which is off while its pause is null.</summary>
-    private sealed record Job(Func<CancellationToken, Task> Check, Func<TimeSpan?> Pause, bool NeedsLeadership)
+    private sealed record Job(BackgroundJob Run, Func<CancellationToken, Task> Check, Func<TimeSpan?> Pause, bool NeedsLeadership)
     {
-        public Task Run { get; set; } = Task.CompletedTask;
-
         public long FinishedAt { get; set; }
     }
 }

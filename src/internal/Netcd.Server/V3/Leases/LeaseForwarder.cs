@@ -48,19 +48,8 @@ internal sealed class LeaseForwarder(RaftProgress progress, ClusterMembership me
         return response is [] ? LeaseTtl.NotFound : LeaseMessages.ReadTtlResponse(response);
     }
 
-    private async Task<byte[]?> SendAsync(string path, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
-    {
-        if (membership.Current.Members.TryGetValue(progress.Leader, out var leader) && leader.Id != membership.Id)
-        {
-            foreach (var url in leader.PeerUrls)
-            {
-                if (await inquiry.SendLeaseRequestAsync(url, path, request, PeerTimeout, cancellationToken) is { } response)
-                {
-                    return response;
-                }
-            }
-        }
-
-        return null;
-    }
+    private Task<byte[]?> SendAsync(string path, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
+        membership.Current.Members.TryGetValue(progress.Leader, out var leader) && leader.Id != membership.Id
+            ? inquiry.SendLeaseRequestAsync(leader, path, request, PeerTimeout, cancellationToken)
+            : Task.FromResult<byte[]?>(null);
 }

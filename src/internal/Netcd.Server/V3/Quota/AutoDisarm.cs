@@ -7,7 +7,7 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
-using Netcd.Transport.Inquiry;
+using Netcd.Server.Scheduling;
 using Netcd.Wire;
 
 namespace Netcd.Server.V3.Quota;
@@ -19,7 +19,7 @@ internal sealed class AutoDisarm(
     ClusterMembership membership,
     MvccReader store,
     StorageQuota quota,
-    IClusterInquiry inquiry,
+    PeerStatusReader statuses,
     Proposer proposals,
     TimeProvider time,
     ILogger logger,
@@ -32,11 +32,10 @@ internal sealed class AutoDisarm(
     /// <summary>Longer than the peers' hold times differ.</summary>
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(30);
 
+    private readonly BackgroundJob _attempt = new("ending NOSPACE", JobFailure.IsLogged, time, logger) { RetryDelay = PollInterval };
     private long? _roomSince;
-    private long _polledAt;
     private volatile bool _hasHadRoom;
     private volatile bool _hasWarned;
-    private Task _attempt = Task.CompletedTask;
 
     /// <summary>What this member reports to its peers: null without a NOSPACE alarm. Any thread.</summary>
     public bool? HasHadRoom => quota.IsAlarmActive ? _hasHadRoom : null;
@@ -55,38 +54,30 @@ internal sealed class AutoDisarm(
         _roomSince ??= time.GetTimestamp();
         var roomTime = time.GetElapsedTime(_roomSince.Value);
         _hasHadRoom = roomTime >= HoldTime;
-        if (isEnabled && _hasHadRoom && _attempt.IsCompleted && time.GetElapsedTime(_polledAt) >= PollInterval
-            && store.Alarms.ListShortages() is [_, ..] alarms)
+        if (isEnabled && _hasHadRoom && _attempt.CanStart() && store.Alarms.ListShortages() is [_, ..] alarms)
         {
-            _polledAt = time.GetTimestamp();
-            _attempt = AttemptAsync(alarms, isOverdue: roomTime >= WarningDelay);
+            _attempt.RetryLater();
+            _attempt.Start(() => AttemptAsync(alarms, isOverdue: roomTime >= WarningDelay));
         }
     }
 
     private async Task AttemptAsync(IReadOnlyList<(Alarm Alarm, SpaceShortage Shortage)> alarms, bool isOverdue)
     {
-        try
+        var peers = membership.Current.Members.Remove(membership.Id).Values.ToArray();
+        var reports = await Task.WhenAll(peers.Select(AskAsync));
+        MemberId[] full = [.. peers.Where((peer, number) => !(reports[number] ?? MayHaveRoom(peer.Id))).Select(static peer => peer.Id)];
+        if (full is [var first, ..])
         {
-            var peers = membership.Current.Members.Remove(membership.Id).Values.ToArray();
-            var reports = await Task.WhenAll(peers.Select(AskAsync));
-            MemberId[] full = [.. peers.Where((peer, number) => !(reports[number] ?? MayHaveRoom(peer.Id))).Select(static peer => peer.Id)];
-            if (full is [var first, ..])
+            if (isOverdue && !_hasWarned)
             {
-                if (isOverdue && !_hasWarned)
-                {
-                    _hasWarned = true;
-                    MemberLog.NoSpaceStays(logger, first);
-                }
-            }
-            else if (await proposals.ConfirmLeadershipAsync(stopping) is null // This member may have missed an operator's alarm.
-                && _hasHadRoom && store.Alarms.ListShortages().SequenceEqual(alarms))
-            {
-                await Task.WhenAll(alarms.Select(raised => DisarmAsync(raised.Alarm)));
+                _hasWarned = true;
+                MemberLog.NoSpaceStays(logger, first);
             }
         }
-        catch (OperationCanceledException)
+        else if (await proposals.ConfirmLeadershipAsync(stopping) is null // This member may have missed an operator's alarm.
+            && _hasHadRoom && store.Alarms.ListShortages().SequenceEqual(alarms))
         {
-            // The member stops.
+            await Task.WhenAll(alarms.Select(raised => DisarmAsync(raised.Alarm)));
         }
 
         // A peer that does not report is judged by the limits in its alarm. Without one, it can still raise its own.
@@ -94,18 +85,8 @@ internal sealed class AutoDisarm(
     }
 
     /// <summary>Returns null for a peer that is absent, has not applied the alarm, or is an etcd or an older netcd.</summary>
-    private async Task<bool?> AskAsync(MemberRecord peer)
-    {
-        foreach (var url in peer.PeerUrls)
-        {
-            if (await inquiry.GetStatusAsync(url, PeerTimeout, stopping) is { } json)
-            {
-                return json is [] ? null : NetcdPeerStatus.Parse(json)?.HasHadRoom;
-            }
-        }
-
-        return null;
-    }
+    private async Task<bool?> AskAsync(MemberRecord peer) =>
+        (await statuses.ReadAsync(peer, ageMax: PollInterval, PeerTimeout))?.Netcd?.HasHadRoom;
 
     private async Task DisarmAsync(Alarm alarm)
     {

@@ -32,18 +32,21 @@ public sealed class StorageQuota
     private readonly bool _isServed;
     private readonly bool _disarms;
     private readonly Lock _gate = new();
-    private Task _raising = Task.CompletedTask;
+    private readonly BackgroundJob _raising;
+    private readonly BackgroundJob _logging;
     private long _reservedBytes;
     private long _writesSeen;
     private bool _hasRaisedForOversize;
 
     internal StorageQuota(
         ClusterMembership membership, MemberOptions options, MvccStore store, V2Store v2, MvccCounters counts, Proposer proposals,
-        ILogger logger)
+        TimeProvider time, ILogger logger)
     {
         (_membership, _store, _v2, _counts, _proposals, _logger) = (membership, store, v2, counts, proposals, logger);
         (Bytes, _memory) = (options.EffectiveQuotaBytes, options.Memory);
-        _compaction = options.CompactsNearQuota ? new QuotaCompaction(store, options.RevisionsKeptNearQuota, proposals, logger) : null;
+        _compaction = options.CompactsNearQuota ? new(store, options.RevisionsKeptNearQuota, proposals, time, logger) : null;
+        _raising = new BackgroundJob("raising NOSPACE", JobFailure.IsLogged, time, logger);
+        _logging = new BackgroundJob("report of NOSPACE", JobFailure.IsLogged, time, logger);
         _isServed = options.ServesV3;
         _disarms = options.DisarmsNoSpace;
         Waiters = new TurnQueue(options.Threads.CompletionOptions);
@@ -109,9 +112,9 @@ public sealed class StorageQuota
     {
         lock (_gate)
         {
-            if (!_raising.IsCompleted)
+            if (_raising.IsRunning)
             {
-                return _raising;
+                return _raising.Completion;
             }
 
             // No cause ends for such a write, so each of its retries would stop all other writes again.
@@ -125,8 +128,8 @@ public sealed class StorageQuota
                 _hasRaisedForOversize = true;
             }
 
-            _ = LogAlarmAsync(bytes); // It walks all keys, which the refused write must not wait for.
-            return _raising = ProposeAlarmAsync(bytes);
+            _logging.Start(() => LogAlarmAsync(bytes)); // It walks all keys, which the refused write must not wait for.
+            return _raising.JoinAsync(() => ProposeAlarmAsync(bytes));
         }
     }
 

@@ -14,7 +14,7 @@ public sealed class UnspecifiedAddressTests
     [InlineData("https://[::]:2380", "[::]:2380")]
     public async Task It_resolves_to_itself(string url, string expected)
     {
-        using var inquiry = new ClusterInquiry(TimeProvider.System, NullLoggerFactory.Instance);
+        using var inquiry = new ClusterInquiry(electionTimeout: TimeSpan.FromSeconds(1), TimeProvider.System, NullLoggerFactory.Instance);
 
         Assert.Equal([expected], await inquiry.ResolveAsync(url, CancellationToken.None));
     }
@@ -25,7 +25,7 @@ public sealed class UnspecifiedAddressTests
         var port = FreePorts.Take();
         using var listener = new TcpListener(IPAddress.Loopback, port);
         listener.Start();
-        using var inquiry = new ClusterInquiry(TimeProvider.System, NullLoggerFactory.Instance);
+        using var inquiry = new ClusterInquiry(electionTimeout: TimeSpan.FromSeconds(1), TimeProvider.System, NullLoggerFactory.Instance);
 
         var query = inquiry.GetVersionAsync($"http://0.0.0.0:{port}", Poll.Deadline, CancellationToken.None);
 

@@ -113,7 +113,8 @@ internal static class CheckCommand
             return;
         }
 
-        var members = await new MemberSurvey(directory.Identity, new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true)), time)
+        var peerTls = new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true));
+        var members = await new MemberSurvey(directory.Identity, peerTls, settings.Member.ElectionTimeout, time)
             .RunAsync(StoredMembers(settings, directory));
         var stored = directory.Backend is { } backend ? backend.Version : AnnouncedVersion.Etcd2.Cluster;
         var versions = new VersionCheck(members, stored)

@@ -5,7 +5,7 @@ using Netcd.Transport.Inquiry;
 namespace Netcd.Check;
 
 /// <summary>Asks the peer ports for the membership and the versions.</summary>
-internal sealed class MemberSurvey(WalMetadata identity, IPeerTls tls, TimeProvider time)
+internal sealed class MemberSurvey(WalMetadata identity, IPeerTls tls, TimeSpan electionTimeout, TimeProvider time)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -13,7 +13,7 @@ internal sealed class MemberSurvey(WalMetadata identity, IPeerTls tls, TimeProvi
     public async Task<SurveyedMember[]> RunAsync(IReadOnlyList<SurveyedMember> stored)
     {
         using var failures = new InquiryFailures();
-        using var inquiry = new ClusterInquiry(time, failures, tls);
+        using var inquiry = new ClusterInquiry(electionTimeout, time, failures, tls);
         var urls = stored.SelectMany(static member => member.PeerUrls).Distinct().ToArray();
         var lists = await Task.WhenAll(urls.Select(url => inquiry.GetMembersAsync(url, Timeout, CancellationToken.None)));
         var strangers = urls.Where((_, position) => lists[position] is { } list && list.Id != identity.Cluster).ToArray();

@@ -30,7 +30,7 @@ internal sealed class ProxyServer : IDisposable
         var endpoints = new ProxyEndpoints(settings.Proxy.FailureWait, TimeProvider.System, logger);
         var metrics = new ProxyMetrics(meters);
         var peerUrls = LoadPeerUrls(settings, file, main);
-        _inquiry = new ClusterInquiry(TimeProvider.System, loggers, peerTls);
+        _inquiry = new ClusterInquiry(settings.Member.ElectionTimeout, TimeProvider.System, loggers, peerTls);
         _members = new PeerHttp(settings.Proxy.DialTimeout, TimeProvider.System, clientTls) { CompletesInline = true };
         Refresher = new EndpointRefresher(
             peerUrls, _inquiry, endpoints, file, settings.Proxy.RefreshInterval, TimeProvider.System, main);

@@ -14,9 +14,6 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     public const int ResponseBytesMax = 1024 * 1024;
     public const string UrlAdvice = "give the client URL of a running member, such as http://10.0.0.1:2379";
 
-    /// <summary>Longer than a member's own request timeout.</summary>
-    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
-
     private readonly HostUrl _url;
     private readonly LoginFile? _login;
     private readonly V2RejoinClient _v2;
@@ -25,8 +22,17 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     /// <param name="url">A member's client URL.</param>
     /// <param name="tls">The TLS settings for an https URL.</param>
     /// <param name="login">The credentials; null for none.</param>
-    public RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login) =>
-        (_url, _login, _v2, _api) = (url, login, new V2RejoinClient(url, tls, login), new V3RejoinClient(url, tls, login));
+    /// <param name="electionTimeout">The timeout of a request follows it.</param>
+    public RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login, TimeSpan electionTimeout)
+    {
+        _url = url;
+        _login = login;
+        _v2 = new V2RejoinClient(url, tls, login, TimeoutFor(electionTimeout));
+        _api = new V3RejoinClient(url, tls, login, TimeoutFor(electionTimeout));
+    }
+
+    /// <summary>At least 15 s: enough to connect, and for a member's own request timeout, which has two election timeouts.</summary>
+    public static TimeSpan TimeoutFor(TimeSpan electionTimeout) => 3 * PeerTimeouts.Extend(TimeSpan.FromSeconds(5), electionTimeout);
 
     public Task<string?> PingAsync(CancellationToken cancellationToken) => _v2.PingAsync(cancellationToken);
 

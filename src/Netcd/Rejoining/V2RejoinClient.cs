@@ -24,7 +24,8 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
     /// <param name="url">A member's client URL.</param>
     /// <param name="tls">The TLS settings for an https URL.</param>
     /// <param name="login">The credentials; null for none.</param>
-    public V2RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login)
+    /// <param name="timeout">That of each request.</param>
+    public V2RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login, TimeSpan timeout)
     {
         (_url, _login) = (url, login);
         _handshake = tls.Begin(url.Host);
@@ -36,7 +37,7 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         })
         {
             BaseAddress = new Uri(url.ToString()),
-            Timeout = RequestTimeout,
+            Timeout = timeout,
             MaxResponseContentBufferSize = ResponseBytesMax,
         };
         if (login is not null)
@@ -60,7 +61,7 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"{_url} does not respond within {RequestTimeout.TotalSeconds} s ({UrlAdvice})";
+            return $"{_url} does not respond within {_http.Timeout.TotalSeconds} s ({UrlAdvice})";
         }
     }
 
@@ -125,7 +126,7 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw RejoinError($"does not respond within {RequestTimeout.TotalSeconds} s", UrlAdvice);
+            throw RejoinError($"does not respond within {_http.Timeout.TotalSeconds} s", UrlAdvice);
         }
     }
 

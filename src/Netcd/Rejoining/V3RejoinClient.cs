@@ -10,7 +10,7 @@ namespace Netcd.Rejoining;
 
 /// <summary>Reads and changes a running cluster's membership through one member's v3 API.</summary>
 /// <remarks>Throws a <see cref="NetcdV3Exception"/> if the members cannot be listed, or if the caller may not change them.</remarks>
-internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login) : IRejoinClient
+internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login, TimeSpan timeout) : IRejoinClient
 {
     /// <summary>Whether lists need a quorum. Not by default: the cluster may need the rejoining member for one.</summary>
     public bool IsLinearizable { get; init; }
@@ -69,8 +69,8 @@ internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login
             Endpoints = [new Uri(url.ToString())],
             UserName = login?.Decode().User,
             Password = login?.Decode().Password,
-            ConnectTimeout = RejoinClient.RequestTimeout,
-            RequestTimeout = RejoinClient.RequestTimeout,
+            ConnectTimeout = timeout,
+            RequestTimeout = timeout,
             ResponseBytesMax = RejoinClient.ResponseBytesMax,
             Wrap = UseOwnTls,
             OnTransientFailure = failure =>

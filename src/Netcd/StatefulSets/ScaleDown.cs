@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Server.Cluster;
+using Netcd.Transport;
 
 namespace Netcd.StatefulSets;
 
@@ -28,7 +29,7 @@ internal sealed class ScaleDown(StatefulSetPod self, Member member, IStatefulSet
             return;
         }
 
-        using var timeout = new CancellationTokenSource(LeaveTimeout, member.Clock);
+        using var timeout = new CancellationTokenSource(PeerTimeouts.Extend(LeaveTimeout, member.ElectionTimeout), member.Clock);
         var reason = "the removal timed out";
         try
         {

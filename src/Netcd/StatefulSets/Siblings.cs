@@ -17,9 +17,6 @@ internal sealed class Siblings(
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>After this, the next attempt may go through another pod.</summary>
-    private static readonly TimeSpan RegisterTimeout = TimeSpan.FromSeconds(30);
-
     public async Task<SiblingState> ProbeAsync(StatefulSetPod pod, string peerUrl, CancellationToken cancellationToken) =>
         await inquiry.GetPageAsync(peerUrl, WaitingPodApi.Path, ProbeTimeout, cancellationToken) switch
         {
@@ -36,11 +33,12 @@ internal sealed class Siblings(
         }
 
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(RegisterTimeout);
+        var requestTimeout = RejoinClient.TimeoutFor(options.ElectionTimeout);
+        timeout.CancelAfter(2 * requestTimeout); // The next attempt may go through another pod.
         try
         {
             // An outdated list could show this pod's former self as never started, and the pod would take its ID without its votes.
-            var cluster = new V3RejoinClient(url, clientTls, login) { IsLinearizable = true };
+            var cluster = new V3RejoinClient(url, clientTls, login, requestTimeout) { IsLinearizable = true };
             var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, logger)
             {
                 LogWait = HostLog.PodQueues,

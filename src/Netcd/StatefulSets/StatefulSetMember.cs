@@ -38,7 +38,7 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
     public async Task<MemberOptions> PlaceAsync(
         MemberOptions options, (IPeerTls Peers, IPeerTls Clients) tls, LoginFile? login, Func<PortServer> createServer)
     {
-        _inquiry = new ClusterInquiry(TimeProvider.System, loggers, tls.Peers);
+        _inquiry = new ClusterInquiry(options.ElectionTimeout, TimeProvider.System, loggers, tls.Peers);
         _siblings = new Siblings(_inquiry, tls.Clients, login, options, _files, _logger);
         var volume = MemberOptionsFactory.MemberExists(settings) ? VolumeContent.Member
             : DirectoryOf(options).IsEmpty() ? VolumeContent.Empty

@@ -63,7 +63,7 @@ public sealed class MemberHost : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(dependencies);
         ArgumentNullException.ThrowIfNull(meters);
         ArgumentNullException.ThrowIfNull(loggers);
-        var inquiry = new ClusterInquiry(dependencies.Time, loggers, options.PeerTls);
+        var inquiry = new ClusterInquiry(options.Member.ElectionTimeout, dependencies.Time, loggers, options.PeerTls);
         PeerEndpoints? raft = null;
         Member? member = null;
         try

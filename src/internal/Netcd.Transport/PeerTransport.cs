@@ -29,7 +29,7 @@ public sealed class PeerTransport : IPeerTransport
         IPeerTls? tls = null)
     {
         ArgumentNullException.ThrowIfNull(options);
-        _http = new PeerHttp(options.DialTimeout, time, tls) { CompletesInline = true };
+        _http = new PeerHttp(options.DialTimeout, time, tls) { CompletesInline = true, ElectionTimeout = options.ElectionTimeout };
         Statistics = new PeerStatistics(time);
         var local = new LocalMember
         {

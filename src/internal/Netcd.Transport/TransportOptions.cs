@@ -22,7 +22,7 @@ public sealed record TransportOptions
     /// <summary>The release that this member announces now.</summary>
     public Version ServerVersion => ReadServerVersion?.Invoke() ?? Version.Server;
 
-    /// <summary>Raft's election timeout. The dial timeout is 1 s plus a fifth of it.</summary>
+    /// <summary>Raft's election timeout. All timeouts follow it.</summary>
     public required TimeSpan ElectionTimeout { get; init; }
 
     /// <summary>Receives the round-trip time of each successful probe.</summary>
@@ -34,6 +34,9 @@ public sealed record TransportOptions
     /// <summary>The format of messages and snapshots.</summary>
     public Dialect Dialect => Version.Dialect;
 
-    /// <summary>The timeout for connecting to a peer.</summary>
+    /// <summary>The timeout for connecting to a peer, as in etcd.</summary>
     public TimeSpan DialTimeout => TimeSpan.FromSeconds(1) + (ElectionTimeout / 5);
+
+    /// <inheritdoc cref="PeerTimeouts.Extend"/>
+    internal TimeSpan Extend(TimeSpan timeout) => PeerTimeouts.Extend(timeout, ElectionTimeout);
 }

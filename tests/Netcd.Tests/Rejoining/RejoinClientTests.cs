@@ -97,7 +97,7 @@ public sealed class RejoinClientTests : IDisposable
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
         using var client = new V2RejoinClient(
-            new HostUrl("http", "127.0.0.1", port), TlsOf([]), LoginFile.Read("--rejoin-login-file", file));
+            new HostUrl("http", "127.0.0.1", port), TlsOf([]), LoginFile.Read("--rejoin-login-file", file), TimeSpan.FromSeconds(15));
 
         var reading = client.ListAsync(CancellationToken.None);
         using var connection = await listener.AcceptTcpClientAsync();

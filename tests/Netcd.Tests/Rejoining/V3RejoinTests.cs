@@ -60,6 +60,7 @@ public sealed class V3RejoinTests : IDisposable
         return new RejoinClient(
             new HostUrl("http", "127.0.0.1", port),
             new RejoinTls(tls, tls, TimeProvider.System),
-            login is null ? null : LoginFile.Read("--rejoin-login-file", file));
+            login is null ? null : LoginFile.Read("--rejoin-login-file", file),
+            electionTimeout: TimeSpan.FromSeconds(1));
     }
 }

@@ -6,6 +6,7 @@ using Netcd.Http.Responses;
 using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Store.V2;
+using Netcd.Transport;
 
 namespace Netcd.Api.Health;
 
@@ -66,7 +67,7 @@ internal sealed class HealthEndpoint
         var isHealthy = alarm is null
             && (query.IsSerializable
                 ? !_member.Completion.IsCompleted
-                : await _member.IsHealthyAsync(CheckTimeout, CancellationToken.None));
+                : await _member.IsHealthyAsync(PeerTimeouts.Extend(CheckTimeout, _member.ElectionTimeout), CancellationToken.None));
         if (isHealthy)
         {
             _member.V2Store.Get(KeyPath.Root); // etcd checks by reading the root, and its statistics count that read.

@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
+using Netcd.Transport;
 
 namespace Netcd.Api.Health;
 
@@ -100,7 +101,7 @@ internal sealed class ProbeEndpoint
         try
         {
             var failed = await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask().WaitAsync(
-                CheckTimeout, member.Clock);
+                PeerTimeouts.Extend(CheckTimeout, member.ElectionTimeout), member.Clock);
             return failed?.Cause;
         }
         catch (TimeoutException)

@@ -89,7 +89,7 @@ internal sealed class DuplicateGuard(PeerContext contact, CancellationToken stop
     /// <summary>Returns the peer's process that responds at the URL now; null if there is none, or it does not identify itself.</summary>
     private async Task<string?> FindOwnerAsync(Uri url)
     {
-        using var deadline = new CancellationTokenSource(ProbeTimeout, Local.Time);
+        using var deadline = new CancellationTokenSource(Local.Options.Extend(ProbeTimeout), Local.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
         using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, "/raft/probing");
         request.Headers.TryAddWithoutValidation(ProcessIdentity.Header, Local.Identity);

@@ -25,7 +25,7 @@ internal sealed class MessageEndpoint(LocalMember local, PeerAdmission admission
         }
 
         peers.AddSenderAsRemote(exchange);
-        using var input = PeerRequestBody.Open(exchange, local.Time);
+        using var input = PeerRequestBody.Open(exchange, local);
         try
         {
             var start = await input.PeekAsync(seenBytes: 0);

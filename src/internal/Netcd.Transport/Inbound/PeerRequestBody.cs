@@ -9,6 +9,6 @@ internal static class PeerRequestBody
     /// <summary>The read timeout, as on etcd's peer listener.</summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
-    public static FrameReader Open(HttpExchange exchange, TimeProvider time) =>
-        new(new RequestBodyStream(exchange), time, ReadTimeout, CancellationToken.None);
+    public static FrameReader Open(HttpExchange exchange, LocalMember local) =>
+        new(new RequestBodyStream(exchange), local.Time, local.Options.Extend(ReadTimeout), CancellationToken.None);
 }

@@ -21,7 +21,7 @@ internal sealed class SnapshotEndpoint(LocalMember local, PeerAdmission admissio
         }
 
         peers.AddSenderAsRemote(exchange);
-        using var input = PeerRequestBody.Open(exchange, local.Time);
+        using var input = PeerRequestBody.Open(exchange, local);
         try
         {
             await ReceiveAsync(exchange, input);

@@ -13,7 +13,8 @@ using Netcd.Transport.Outbound;
 namespace Netcd.Transport.Inquiry;
 
 /// <summary>Queries other members over HTTP. Thread-safe.</summary>
-public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IPeerTls? tls = null) : IClusterInquiry, IDisposable
+public sealed class ClusterInquiry(TimeSpan electionTimeout, TimeProvider time, ILoggerFactory loggers, IPeerTls? tls = null)
+    : IClusterInquiry, IDisposable
 {
     private const int ResponseBytesMax = 1024 * 1024;
 
@@ -28,7 +29,11 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
 
     private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly PeerHttp _http = new(DialTimeout, time, tls);
+    private readonly PeerHttp _http = new(PeerTimeouts.Extend(DialTimeout, electionTimeout), time, tls)
+    {
+        ElectionTimeout = electionTimeout,
+    };
+
     private readonly LogThrottle _throttle = new(time);
     private readonly ILogger _logger = loggers.CreateLogger<ClusterInquiry>();
 
@@ -159,6 +164,7 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
         int responseBytesMax = ResponseBytesMax)
         where T : class
     {
+        timeout = PeerTimeouts.Extend(timeout, electionTimeout);
         using var deadline = new CancellationTokenSource(timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try

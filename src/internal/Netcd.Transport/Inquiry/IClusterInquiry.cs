@@ -3,7 +3,10 @@ using Netcd.Raft;
 namespace Netcd.Transport.Inquiry;
 
 /// <summary>Queries other members through their peer URLs for information that Raft does not carry.</summary>
-/// <remarks>All methods are thread-safe. A query that fails for any reason logs the reason and returns null.</remarks>
+/// <remarks>
+/// All methods are thread-safe. A query that fails for any reason logs the reason and returns null.
+/// A caller names the timeout for members that are close, and <see cref="PeerTimeouts"/> extends it.
+/// </remarks>
 public interface IClusterInquiry
 {
     /// <summary>Gets the membership as the member at <paramref name="peerUrl"/> knows it (<c>GET /members</c>).</summary>

@@ -139,7 +139,7 @@ internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
         var flush = _exchange.FlushAsync();
         if (!flush.IsCompleted)
         {
-            _writeTimeoutTimer!.Change(WriteTimeout, Timeout.InfiniteTimeSpan);
+            _writeTimeoutTimer!.Change(contact.Local.Options.Extend(WriteTimeout), Timeout.InfiniteTimeSpan);
             await flush;
             _writeTimeoutTimer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }

@@ -40,6 +40,9 @@ public sealed class PeerHttp : IDisposable
     /// <summary>Whether callers resume on a socket thread, where they must not block. Default: on the thread pool.</summary>
     public bool CompletesInline { get; init; }
 
+    /// <summary>The timeout of a handshake follows it.</summary>
+    public TimeSpan ElectionTimeout { get; init; }
+
     /// <summary>
     /// Whether a request failed for a reason outside this process. If so, returns etcd's text for it. Anything else is a bug.
     /// </summary>
@@ -101,7 +104,7 @@ public sealed class PeerHttp : IDisposable
     private async ValueTask<Stream> HandshakeAsync(
         Stream stream, DnsEndPoint endPoint, IPeerTls tls, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(HandshakeTimeout, _time);
+        using var deadline = new CancellationTokenSource(PeerTimeouts.Extend(HandshakeTimeout, ElectionTimeout), _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         var handshake = tls.Begin(endPoint.Host);
         var secure = new SslStream(stream, leaveInnerStreamOpen: false);

@@ -79,7 +79,7 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
 
     private async Task<HttpResponseMessage> DialAsync(Uri url, CancellationToken stopped)
     {
-        using var deadline = new CancellationTokenSource(Local.Options.DialTimeout + ReadTimeout, Local.Time);
+        using var deadline = new CancellationTokenSource(Local.Options.DialTimeout + Local.Options.Extend(ReadTimeout), Local.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
         var path = $"/raft/stream/{StreamKinds.PathOf(kind)}/{Local.Options.Id}";
         using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, path);
@@ -122,7 +122,7 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
     private async Task ReadAsync(HttpResponseMessage response, CancellationToken stopped)
     {
         await using var body = await response.Content.ReadAsStreamAsync(stopped);
-        using var input = new FrameReader(body, Local.Time, ReadTimeout, stopped);
+        using var input = new FrameReader(body, Local.Time, Local.Options.Extend(ReadTimeout), stopped);
         var decoder = StreamKinds.CreateDecoder(kind, contact.Member, Local.Options.Id);
         var countedBytes = 0L;
         while (!contact.IsExcluded)

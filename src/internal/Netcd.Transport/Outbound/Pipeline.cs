@@ -72,7 +72,7 @@ internal sealed class Pipeline(PeerContext contact)
     {
         var encoded = new ArrayBufferWriter<byte>();
         MessageCodec.Encode(encoded, message, Local.Options.Dialect);
-        using var deadline = new CancellationTokenSource(PostTimeout, Local.Time);
+        using var deadline = new CancellationTokenSource(Local.Options.Extend(PostTimeout), Local.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
         using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, "/raft");
         PeerHeaders.Add(request, Local);

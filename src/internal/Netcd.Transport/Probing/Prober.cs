@@ -40,7 +40,7 @@ internal sealed class Prober(PeerContext contact)
 
     private async Task<DateTimeOffset> SendProbeAsync(Uri url, CancellationToken stopped)
     {
-        using var deadline = new CancellationTokenSource(ProbeTimeout, Local.Time);
+        using var deadline = new CancellationTokenSource(Local.Options.Extend(ProbeTimeout), Local.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
         using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, "/raft/probing");
         try

@@ -39,7 +39,7 @@ internal sealed class PartitionedTransport(MemberId self, NetworkPartition parti
         }
     }
 
-    public DateTimeOffset? ActiveSince(MemberId member) => partition.AreSeparated(self, member) ? null : inner.ActiveSince(member);
+    public ConnectionStart? ActiveSince(MemberId member) => partition.AreSeparated(self, member) ? null : inner.ActiveSince(member);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 }

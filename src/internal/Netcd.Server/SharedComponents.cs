@@ -50,8 +50,8 @@ internal sealed class SharedComponents
     {
         (Options, Directory, Time, Inquiry, Logger) = (options, directory, time, inquiry, logger);
         Clock = new SteadyClock(time);
-        StartTime = Clock.GetUtcNow();
-        LeaderClock = new LeaderTenureTracker(Clock);
+        StartTime = time.GetUtcNow();
+        LeaderClock = new LeaderTenureTracker(time);
         Ticker = new Ticker(Inbox, time);
         Delays = new DelayCounters { ApplyTimeMax = options.WarningApplyDuration };
         Lifetime = new MemberLifetime(Inbox, options.Threads.CompletionOptions);
@@ -75,7 +75,7 @@ internal sealed class SharedComponents
             options.ForTransport(instruments, Version, start.Identity) with { ReadServerVersion = () => Version.Server }, Receiver);
         Node = new RaftNode(options.ForRaft(directory.Dialect, Id), start.State);
 
-        var cause = new TimeoutCause(Id, Membership, Peers, Progress, LeaderClock, options.ElectionTimeout);
+        var cause = new TimeoutCause(Id, Membership, Peers, Progress, LeaderClock, options.ElectionTimeout, time);
         Pending = new PendingProposals(time, options.RequestTimeout, cause.Find, options.Threads.CompletionOptions);
         RequestIds = new RequestIdSequence(Id, StartTime);
         var waits = new WaitClock(time);

@@ -32,5 +32,5 @@ public interface IPeerTransport : IAsyncDisposable
     void SendSnapshot(Message message, ISnapshotContent content);
 
     /// <summary>Returns the time since which the peer has been continuously reachable, or null if it is unreachable.</summary>
-    DateTimeOffset? ActiveSince(MemberId member);
+    ConnectionStart? ActiveSince(MemberId member);
 }

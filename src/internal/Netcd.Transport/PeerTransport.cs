@@ -85,7 +85,7 @@ public sealed class PeerTransport : IPeerTransport
         _peers.Find(message.To)?.SendSnapshot(message, content);
     }
 
-    public DateTimeOffset? ActiveSince(MemberId member) => _peers.Find(member)?.ActiveSince;
+    public ConnectionStart? ActiveSince(MemberId member) => _peers.Find(member)?.ActiveSince;
 
     public async ValueTask DisposeAsync()
     {

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
+using Netcd.Server.Cluster;
 using Netcd.Server.Proposals;
 using Netcd.Server.Time;
 using Netcd.TestKit.Files;
@@ -179,6 +180,19 @@ public class ClockTests
         Assert.Equal("x", RunningCluster.Read(leader, "/k"));
         await cluster.TickAsync(15);
         Assert.Null(RunningCluster.Read(leader, "/k"));
+    }
+
+    [Fact]
+    public async Task A_member_can_be_removed_after_the_clocks_were_set_back()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(Names);
+        var leader = await cluster.LeaderAsync();
+        await cluster.PublishedAsync();
+        cluster.Clock.StepWallClock(TimeSpan.FromHours(-2));
+
+        var removing = leader.Changes.RemoveAsync(cluster.Members.First(member => member != leader).Id, CancellationToken.None);
+
+        Assert.IsType<MembershipResult.Done>(await cluster.TickUntilDoneAsync(removing.AsTask()));
     }
 
     private async Task PutAsync(RunningCluster cluster, Member member, string key, int seconds)

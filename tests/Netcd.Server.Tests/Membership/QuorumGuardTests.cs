@@ -6,7 +6,6 @@ namespace Netcd.Server.Tests.Membership;
 /// <summary>The rules of etcd 3.4 for --strict-reconfig-check.</summary>
 public class QuorumGuardTests
 {
-    private static readonly DateTimeOffset Now = new(2026, 11, 20, 12, 0, 0, TimeSpan.Zero);
     private static readonly MemberId Self = new(1);
 
     [Theory]
@@ -20,7 +19,7 @@ public class QuorumGuardTests
     {
         var cluster = new Cluster(members);
 
-        Assert.Equal(expected, QuorumGuard.ValidateAddVoter(cluster.View, Self, cluster.ActiveSince, Now)?.Failure);
+        Assert.Equal(expected, QuorumGuard.ValidateAddVoter(cluster.View, Self, cluster.ConnectedFor)?.Failure);
     }
 
     [Theory]
@@ -33,7 +32,7 @@ public class QuorumGuardTests
     {
         var cluster = new Cluster(members);
 
-        var obstacle = QuorumGuard.ValidateAddLearner(cluster.View, Self, cluster.ActiveSince);
+        var obstacle = QuorumGuard.ValidateAddLearner(cluster.View, Self, cluster.ConnectedFor);
 
         Assert.Equal(expected, obstacle?.Failure);
         Assert.NotEqual("", obstacle?.Explanation);
@@ -53,7 +52,7 @@ public class QuorumGuardTests
         var cluster = new Cluster(members);
 
         Assert.Equal(expected, QuorumGuard.ValidateRemove(
-            new MemberId(target), cluster.View, Self, cluster.ActiveSince, Now)?.Failure);
+            new MemberId(target), cluster.View, Self, cluster.ConnectedFor)?.Failure);
     }
 
     /// <summary>
@@ -61,7 +60,7 @@ public class QuorumGuardTests
     /// </summary>
     private sealed class Cluster
     {
-        private readonly Dictionary<MemberId, DateTimeOffset?> _activeSince = [];
+        private readonly Dictionary<MemberId, TimeSpan?> _connectedFor = [];
 
         public Cluster(string members)
         {
@@ -78,12 +77,12 @@ public class QuorumGuardTests
                         IsLearner = text.EndsWith('~'),
                     }),
                 };
-                _activeSince[id] = text.EndsWith('-') ? null : Now - TimeSpan.FromSeconds(text.EndsWith('!') ? 1 : 60);
+                _connectedFor[id] = text.EndsWith('-') ? null : TimeSpan.FromSeconds(text.EndsWith('!') ? 1 : 60);
             }
         }
 
         public ClusterView View { get; private set; } = ClusterView.Empty;
 
-        public DateTimeOffset? ActiveSince(MemberId member) => _activeSince[member];
+        public TimeSpan? ConnectedFor(MemberId member) => _connectedFor[member];
     }
 }

@@ -108,7 +108,7 @@ internal sealed class SimulatedTransport(
         network.Timeline.After(arrival, () => ArriveAt(to, message, new InFlightSnapshot(network, data, content.WriteBackend)));
     }
 
-    public DateTimeOffset? ActiveSince(MemberId member)
+    public ConnectionStart? ActiveSince(MemberId member)
     {
         if (!_peers.TryGetValue(member, out var peer) || network.FindHost(peer.Urls) is not { } to
             || network.FindReachable(host, to) is not { } other || other.Options.Id != member)
@@ -117,7 +117,7 @@ internal sealed class SimulatedTransport(
         }
 
         var since = new[] { peer.Since, other._openedAt, network[host, to].UpSince, network[to, host].UpSince }.Max();
-        return clock.UtcAt(since);
+        return new ConnectionStart(clock.TimestampAt(since), clock.UtcAt(since));
     }
 
     public ValueTask DisposeAsync()

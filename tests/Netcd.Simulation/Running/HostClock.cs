@@ -28,5 +28,5 @@ internal sealed class HostClock(Timeline timeline, TimeSpan skew, int driftPpm)
     /// <summary>Makes even the monotonic time jump, which no real clock does. For planted bugs.</summary>
     public void Jump(TimeSpan jump) => _jump += jump;
 
-    private long TimestampAt(TimeSpan trueTime) => trueTime.Ticks + (trueTime.Ticks * driftPpm / Million) + _jump.Ticks;
+    public long TimestampAt(TimeSpan trueTime) => trueTime.Ticks + (trueTime.Ticks * driftPpm / Million) + _jump.Ticks;
 }

@@ -11,8 +11,8 @@ namespace Netcd.TestKit.Network;
 internal sealed class MemoryTransport(
     MemoryNetwork network, TransportOptions options, IPeerReceiver receiver, TimeProvider time) : IPeerTransport
 {
-    private readonly ConcurrentDictionary<MemberId, (IReadOnlyList<string> Urls, DateTimeOffset Since)> _peers = new();
-    private readonly DateTimeOffset _startedAt = time.GetUtcNow();
+    private readonly ConcurrentDictionary<MemberId, (IReadOnlyList<string> Urls, ConnectionStart Since)> _peers = new();
+    private readonly ConnectionStart _startedAt = ConnectionStart.Now(time);
     private volatile bool _isClosed;
 
     public TransportOptions Options => options;
@@ -20,7 +20,7 @@ internal sealed class MemoryTransport(
     public PeerStatistics Statistics { get; } = new(time);
 
     public void AddPeer(MemberId member, IReadOnlyList<string> peerUrls) =>
-        _peers.TryAdd(member, (peerUrls, time.GetUtcNow()));
+        _peers.TryAdd(member, (peerUrls, ConnectionStart.Now(time)));
 
     public void UpdatePeer(MemberId member, IReadOnlyList<string> peerUrls)
     {
@@ -66,9 +66,9 @@ internal sealed class MemoryTransport(
         });
     }
 
-    public DateTimeOffset? ActiveSince(MemberId member) =>
+    public ConnectionStart? ActiveSince(MemberId member) =>
         _peers.TryGetValue(member, out var peer) && FindReachable(member, peer.Urls) is { } other
-            ? (other._startedAt > peer.Since ? other._startedAt : peer.Since)
+            ? (other._startedAt.Timestamp > peer.Since.Timestamp ? other._startedAt : peer.Since)
             : null;
 
     public ValueTask DisposeAsync()

@@ -9,7 +9,7 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 
 /// <summary>A sample of one member's counters. Those of v2 are null if it does not serve v2; those of v3 are in its metrics.</summary>
 internal sealed record MemberSample(
-    DateTimeOffset At, string? Leader, double? Writes, double? Reads, double? Watchers, TimeSpan Latency, MemberHealthMetrics Metrics)
+    TimeSpan At, string? Leader, double? Writes, double? Reads, double? Watchers, TimeSpan Latency, MemberHealthMetrics Metrics)
 {
     private static readonly string[] WriteCounters =
     [
@@ -21,6 +21,8 @@ internal sealed record MemberSample(
 
     /// <summary>Whether the member shows its clients only to root, which the caller is not.</summary>
     public bool HidesClients { get; private init; }
+
+    private static TimeSpan MonotonicNow => Stopwatch.GetElapsedTime(startingTimestamp: 0);
 
     /// <summary>Takes a sample. Returns null if the member does not respond.</summary>
     public static async Task<MemberSample?> ReadAsync(NetcdClientOptions options, ClusterMember member)
@@ -60,7 +62,7 @@ internal sealed record MemberSample(
             }
 
             var metrics = MemberHealthMetrics.Of(port.Status);
-            return new(DateTimeOffset.UtcNow, LeaderOf(member, metrics), Writes: null, Reads: null, Watchers: null, clock.Elapsed, metrics);
+            return new(MonotonicNow, LeaderOf(member, metrics), Writes: null, Reads: null, Watchers: null, clock.Elapsed, metrics);
         }
     }
 
@@ -79,7 +81,7 @@ internal sealed record MemberSample(
 
         var clients = await ReadClientsAsync(client);
         return new MemberSample(
-            DateTimeOffset.UtcNow,
+            MonotonicNow,
             counters is not null ? await LeaderAsync(client) : LeaderOf(member, metrics),
             Sum(WriteCounters), Sum("getsSuccess", "getsFail"), Sum("watchers"), time, metrics)
         {

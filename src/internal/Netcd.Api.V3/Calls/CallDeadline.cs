@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Grpc.Core;
 
@@ -8,10 +9,13 @@ internal static class CallDeadline
 {
     public static readonly Status Exceeded = new(StatusCode.DeadlineExceeded, "context deadline exceeded");
 
-    /// <summary>Parses a timeout such as <c>300m</c> into a UTC deadline. An empty one is <see cref="DateTime.MaxValue"/>.</summary>
-    public static bool TryParse(ReadOnlySpan<char> timeout, out DateTime deadline)
+    /// <summary>The monotonic clock that deadlines refer to.</summary>
+    public static TimeSpan Now => Stopwatch.GetElapsedTime(startingTimestamp: 0);
+
+    /// <summary>Parses a timeout such as <c>300m</c> into a deadline. An empty one is <see cref="TimeSpan.MaxValue"/>.</summary>
+    public static bool TryParse(ReadOnlySpan<char> timeout, out TimeSpan deadline)
     {
-        deadline = DateTime.MaxValue;
+        deadline = TimeSpan.MaxValue;
         if (timeout.IsEmpty)
         {
             return true;
@@ -23,10 +27,10 @@ internal static class CallDeadline
             return false;
         }
 
-        var (now, ticks) = (DateTime.UtcNow, Math.Max(count * unit, 0));
-        if (ticks < (DateTime.MaxValue - now).Ticks / 2)
+        var (now, ticks) = (Now, Math.Max(count * unit, 0));
+        if (ticks < (TimeSpan.MaxValue - now).Ticks / 2)
         {
-            deadline = now.AddTicks((long)ticks);
+            deadline = now + TimeSpan.FromTicks((long)ticks);
         }
 
         return true;
@@ -35,7 +39,7 @@ internal static class CallDeadline
     /// <summary>Links <paramref name="aborted"/> to a timer for the deadline. Returns null if there is no deadline.</summary>
     public static CancellationTokenSource? StartTimer(CallMetadata origin, CancellationToken aborted)
     {
-        var left = origin.Deadline - DateTime.UtcNow;
+        var left = origin.Deadline - Now;
         if (left.TotalMilliseconds >= int.MaxValue)
         {
             return null;

@@ -12,10 +12,10 @@ internal sealed record CallMetadata
     /// <summary>Whether the call should fail instead of waiting when there is no leader.</summary>
     public bool RequiresLeader { get; init; }
 
-    /// <summary>The client's deadline, in UTC.</summary>
-    public DateTime Deadline { get; init; } = DateTime.MaxValue;
+    /// <summary>The client's deadline, by <see cref="CallDeadline.Now"/>.</summary>
+    public TimeSpan Deadline { get; init; } = TimeSpan.MaxValue;
 
-    public bool IsPastDeadline => Deadline != DateTime.MaxValue && Deadline <= DateTime.UtcNow;
+    public bool IsPastDeadline => Deadline != TimeSpan.MaxValue && Deadline <= CallDeadline.Now;
 
     /// <summary>The client's address.</summary>
     public EndPoint? Remote { get; init; }

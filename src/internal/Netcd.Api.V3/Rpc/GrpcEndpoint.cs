@@ -79,7 +79,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
         SetStatus(context.Response, status);
     }
 
-    private static CallMetadata OriginOf(HttpContext context, DateTime deadline)
+    private static CallMetadata OriginOf(HttpContext context, TimeSpan deadline)
     {
         var (headers, connection) = (context.Request.Headers, context.Connection);
         var commonNames = (context.Features[typeof(TlsPeer)] as TlsPeer)?.CommonNames ?? [];

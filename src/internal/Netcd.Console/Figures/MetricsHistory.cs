@@ -17,6 +17,7 @@ public sealed class MetricsHistory : IDisposable
     private readonly TimeProvider _time;
     private readonly Action<IBufferWriter<byte>> _writeMetrics;
     private readonly ITimer _timer;
+    private (long Time, long Timestamp) _last;
 
     /// <param name="time">The clock that schedules the samples.</param>
     /// <param name="writeMetrics">Writes the body of <c>/metrics</c>.</param>
@@ -81,12 +82,25 @@ public sealed class MetricsHistory : IDisposable
         var sample = new Sample(_time.GetUtcNow().ToUnixTimeSeconds(), Parse(Encoding.UTF8.GetString(metrics.WrittenSpan)));
         lock (_gate)
         {
+            FollowClockStep(sample.Time);
             if (_samples.Count == SamplesMax)
             {
                 _samples.Dequeue();
             }
 
             _samples.Enqueue(sample);
+        }
+    }
+
+    /// <summary>Moves the earlier samples with the system clock, since the charts compute rates from their distances.</summary>
+    private void FollowClockStep(long now)
+    {
+        var stepSeconds = now - _last.Time - (long)_time.GetElapsedTime(_last.Timestamp).TotalSeconds;
+        _last = (now, _time.GetTimestamp());
+        for (var left = Math.Abs(stepSeconds) > 2 ? _samples.Count : 0; left > 0; left--) // Rounding explains less.
+        {
+            var earlier = _samples.Dequeue();
+            _samples.Enqueue(earlier with { Time = earlier.Time + stepSeconds });
         }
     }
 

@@ -14,10 +14,9 @@ internal static class QuorumGuard
     /// <summary>Returns why a voter cannot be added now, or null if it can.</summary>
     /// <param name="view">The membership.</param>
     /// <param name="self">The member that handles the request.</param>
-    /// <param name="activeSince">Returns when another member connected, or null if it is not connected.</param>
-    /// <param name="now">The current time.</param>
+    /// <param name="connectedFor">Returns how long another member has been connected, or null if it is not connected.</param>
     public static MembershipResult.Failed? ValidateAddVoter(
-        ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince, DateTimeOffset now)
+        ClusterView view, MemberId self, Func<MemberId, TimeSpan?> connectedFor)
     {
         var voters = VotersOf(view);
         var started = voters.Count(voter => voter.IsStarted);
@@ -30,38 +29,38 @@ internal static class QuorumGuard
                 + "members that were added before, or remove them");
         }
 
-        return ConnectedCount(voters, self, activeSince, now - ConnectedTimeMin) == voters.Length
+        return ConnectedCount(voters, self, connectedFor, ConnectedTimeMin) == voters.Length
             ? null
             : Rejected(
                 MembershipFailure.Unhealthy,
                 "not all members have been connected for 5 s; wait, or repair "
-                + FormatNames(voters.Where(voter => voter.Id != self && !(activeSince(voter.Id) < now - ConnectedTimeMin))));
+                + FormatNames(voters.Where(voter => voter.Id != self && !(connectedFor(voter.Id) >= ConnectedTimeMin))));
     }
 
     /// <summary>Returns why a learner cannot be added now, or null. It has no vote, so this needs only a connected quorum.</summary>
     public static MembershipResult.Failed? ValidateAddLearner(
-        ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince)
+        ClusterView view, MemberId self, Func<MemberId, TimeSpan?> connectedFor)
     {
-        if (HasQuorum(view, self, activeSince))
+        if (HasQuorum(view, self, connectedFor))
         {
             return null;
         }
 
         var voters = VotersOf(view);
-        var connected = ConnectedCount(voters, self, activeSince, DateTimeOffset.MaxValue);
+        var connected = ConnectedCount(voters, self, connectedFor, TimeSpan.Zero);
         return Rejected(
             MembershipFailure.Unhealthy,
             $"{connected} of {voters.Length} voters are connected and {Majority.Of(voters.Length)} are needed; start or "
-            + $"repair {FormatNames(voters.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
+            + $"repair {FormatNames(voters.Where(voter => voter.Id != self && connectedFor(voter.Id) is null))}");
     }
 
     /// <summary>Whether a quorum of the voters is connected.</summary>
-    public static bool HasQuorum(ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince) =>
-        view.IsQuorum(voter => voter == self || activeSince(voter) is not null);
+    public static bool HasQuorum(ClusterView view, MemberId self, Func<MemberId, TimeSpan?> connectedFor) =>
+        view.IsQuorum(voter => voter == self || connectedFor(voter) is not null);
 
     /// <summary>Returns why <paramref name="target"/> cannot be removed now, or null if it can.</summary>
     public static MembershipResult.Failed? ValidateRemove(
-        MemberId target, ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince, DateTimeOffset now)
+        MemberId target, ClusterView view, MemberId self, Func<MemberId, TimeSpan?> connectedFor)
     {
         if (view.Members.TryGetValue(target, out var known) && known.IsLearner)
         {
@@ -81,18 +80,18 @@ internal static class QuorumGuard
                         + $"{started} ever started; start or remove those that did not");
         }
 
-        if (target != self && activeSince(target) is null)
+        if (target != self && connectedFor(target) is null)
         {
             return null; // It is already down, so the quorum does not depend on it.
         }
 
-        var remaining = ConnectedCount(voters, self, activeSince, now) - 1;
+        var remaining = ConnectedCount(voters, self, connectedFor, TimeSpan.Zero) - 1;
         return remaining >= Majority.Of(voters.Length - 1)
             ? null
             : Rejected(
                 MembershipFailure.Unhealthy,
                 $"of the {others.Length} voters that would be left {Majority.Of(others.Length)} must run, but {remaining} are "
-                + $"connected; start or repair {FormatNames(others.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
+                + $"connected; start or repair {FormatNames(others.Where(voter => voter.Id != self && connectedFor(voter.Id) is null))}");
     }
 
     /// <summary>
@@ -116,8 +115,8 @@ internal static class QuorumGuard
         [.. view.Members.Values.Where(member => !member.IsLearner)];
 
     private static int ConnectedCount(
-        MemberRecord[] voters, MemberId self, Func<MemberId, DateTimeOffset?> activeSince, DateTimeOffset since) =>
-        voters.Count(voter => voter.Id == self || activeSince(voter.Id) < since);
+        MemberRecord[] voters, MemberId self, Func<MemberId, TimeSpan?> connectedFor, TimeSpan timeMin) =>
+        voters.Count(voter => voter.Id == self || connectedFor(voter.Id) >= timeMin);
 
     private static string FormatNames(IEnumerable<MemberRecord> members) => string.Join(
         ", ", members.Select(member => member.IsStarted ? $"{member.Name} ({member.Id})" : member.Id.ToString()));

@@ -5,7 +5,7 @@ namespace Netcd.Server.Leadership;
 /// <summary>Tracks when the current leader was first seen. The driver thread writes; any thread reads.</summary>
 internal sealed class LeaderTenureTracker(TimeProvider time)
 {
-    private volatile Tenure _current = new(MemberId.None, time.GetUtcNow());
+    private volatile Tenure _current = new(MemberId.None, time.GetUtcNow(), time.GetTimestamp());
 
     public Tenure Current => _current;
 
@@ -19,9 +19,9 @@ internal sealed class LeaderTenureTracker(TimeProvider time)
             return false;
         }
 
-        _current = new Tenure(leader, time.GetUtcNow());
+        _current = new Tenure(leader, time.GetUtcNow(), time.GetTimestamp());
         return true;
     }
 
-    internal sealed record Tenure(MemberId Leader, DateTimeOffset Since);
+    internal sealed record Tenure(MemberId Leader, DateTimeOffset Since, long Timestamp);
 }

@@ -30,7 +30,7 @@ internal sealed class SuccessorChoice(RaftNode node, IPeerTransport peers, int e
             .ThenBy(static follower => follower.AvoidsLeadership)
             .ThenBy(follower => follower.Match < node.CommitIndex)
             .ThenBy(follower => _lastTransfers.GetValueOrDefault(follower.Id).Number) // In turn, since one may hand it back.
-            .ThenBy(follower => peers.ActiveSince(follower.Id)) // As in etcd: one that has just connected may be restarting.
+            .ThenBy(follower => peers.ActiveSince(follower.Id)?.Timestamp) // As in etcd: one that has just connected may be restarting.
             .FirstOrDefault();
         if (successor is not null)
         {

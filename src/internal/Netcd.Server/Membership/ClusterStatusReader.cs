@@ -151,7 +151,7 @@ internal sealed class ClusterStatusReader(
             {
                 Member = member,
                 IsLeader = member.Id == leader,
-                ReachableSince = member.Id == self ? startTime : peers.ActiveSince(member.Id),
+                ReachableSince = member.Id == self ? startTime : peers.ActiveSince(member.Id)?.Time,
             })],
         };
     }

@@ -45,7 +45,7 @@ internal sealed class MembershipChanges(
         Explanation = $"a member has at most {PeerUrlsMax} peer URLs",
     };
 
-    public bool IsQuorumConnected => QuorumGuard.HasQuorum(membership.Current, self, peers.ActiveSince);
+    public bool IsQuorumConnected => QuorumGuard.HasQuorum(membership.Current, self, ConnectedFor);
 
     public async ValueTask<MembershipResult> AddAsync(IReadOnlyList<string> peerUrls, bool isForced, CancellationToken cancellationToken)
     {
@@ -143,7 +143,7 @@ internal sealed class MembershipChanges(
     {
         var rejection = isStrict && !isForced
             ? QuorumGuard.ValidateRemove(
-                member, membership.Current, self, peers.ActiveSince, time.GetUtcNow())
+                member, membership.Current, self, ConnectedFor)
             : null;
         if (rejection is null)
         {
@@ -208,12 +208,12 @@ internal sealed class MembershipChanges(
         if (isLearner)
         {
             // Do not probe the URL, since a learner cannot cost the quorum. But a wrong port would block the next learner.
-            return QuorumGuard.ValidateAddLearner(view, self, peers.ActiveSince)
+            return QuorumGuard.ValidateAddLearner(view, self, ConnectedFor)
                 ?? ToBadUrlFailure(
                     peerUrls.Select(url => PeerUrlCheck.ValidateNotClientUrl(url, view)).FirstOrDefault(problem => problem is not null));
         }
 
-        if (QuorumGuard.ValidateAddVoter(view, self, peers.ActiveSince, time.GetUtcNow()) is { } rejection)
+        if (QuorumGuard.ValidateAddVoter(view, self, ConnectedFor) is { } rejection)
         {
             return rejection;
         }
@@ -235,7 +235,7 @@ internal sealed class MembershipChanges(
     {
         var others = view.Members.Values.Where(other => other.Id != moving).ToArray();
         if (!view.Members.TryGetValue(moving, out var known) || others.Any(other => other.PeerUrls.Any(peerUrls.Contains))
-            || others.Length == 0 || !QuorumGuard.HasQuorum(view, self, peers.ActiveSince))
+            || others.Length == 0 || !QuorumGuard.HasQuorum(view, self, ConnectedFor))
         {
             return null; // Either the proposal itself fails with etcd's error, or no other member needs to reach it.
         }
@@ -286,4 +286,6 @@ internal sealed class MembershipChanges(
 
     private static ImmutableArray<string> Sorted(IReadOnlyList<string> urls) =>
         [.. urls.Order(StringComparer.Ordinal)];
+
+    private TimeSpan? ConnectedFor(MemberId peer) => peers.ActiveSince(peer) is { } since ? time.GetElapsedTime(since.Timestamp) : null;
 }

@@ -17,11 +17,11 @@ internal static class ArchiveInstruments
         AddGauge(
             "netcd_backup_lag_seconds",
             "On the writer, the age of the oldest write that the backup lacks; 0 if it has all.",
-            status => status.IsWriter ? AgeOf(status, status.BehindSince) ?? 0 : null);
+            status => status.IsWriter ? status.Lag?.TotalSeconds ?? 0 : null);
         AddGauge(
             "netcd_backup_last_write_age_seconds",
             "On the writer, the age of the last write in the backup.",
-            status => status.IsWriter ? AgeOf(status, status.LastWrite) : null);
+            status => status.IsWriter ? status.LastWriteAge?.TotalSeconds : null);
         AddGauge(
             "netcd_backup_is_apart",
             "Whether the backup that another member writes is missing at this member's --backup-url.",
@@ -32,9 +32,6 @@ internal static class ArchiveInstruments
             static status => status.IsUnreachable ? 1 : 0);
         meter.CreateObservableCounter(
             "netcd_backup_gaps_total", () => member.ArchiveStatus?.Gaps ?? 0, unit: null, "Spans of time that the backup has missed.");
-
-        static double? AgeOf(ArchiveStatus status, DateTimeOffset? time) =>
-            time is { } then ? Math.Max(0, (status.Now - then).TotalSeconds) : null;
 
         void AddGauge(string name, string help, Func<ArchiveStatus, double?> read) => meter.CreateObservableGauge(
             name,

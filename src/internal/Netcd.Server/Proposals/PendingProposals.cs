@@ -17,7 +17,7 @@ internal sealed class PendingProposals : IDisposable
 
     private readonly TimeProvider _time;
     private readonly TimeSpan _timeout;
-    private readonly Func<DateTimeOffset, ProposalResult.Failed> _causeOfTimeout;
+    private readonly Func<long, ProposalResult.Failed> _causeOfTimeout;
     private readonly TaskCreationOptions _completionOptions;
     private readonly ITimer _sweeper;
     private readonly ConcurrentDictionary<ulong, Waiter> _waiters = new();
@@ -38,7 +38,7 @@ internal sealed class PendingProposals : IDisposable
     public PendingProposals(
         TimeProvider time,
         TimeSpan timeout,
-        Func<DateTimeOffset, ProposalResult.Failed> causeOfTimeout,
+        Func<long, ProposalResult.Failed> causeOfTimeout,
         TaskCreationOptions completionOptions = TaskCreationOptions.RunContinuationsAsynchronously)
     {
         _completionOptions = completionOptions;
@@ -182,8 +182,7 @@ internal sealed class PendingProposals : IDisposable
             _oldestFirst.TryDequeue(out _);
             if (IsWaiting(oldest.RequestId))
             {
-                var requestedAt = _time.GetUtcNow() - _time.GetElapsedTime(oldest.StartedAt);
-                Complete(oldest.RequestId, _causeOfTimeout(requestedAt));
+                Complete(oldest.RequestId, _causeOfTimeout(oldest.StartedAt));
             }
         }
     }

@@ -12,12 +12,13 @@ internal sealed class TimeoutCause(
     IPeerTransport peers,
     Server.Leadership.RaftProgress progress,
     LeaderTenureTracker leaderClock,
-    TimeSpan electionTimeout)
+    TimeSpan electionTimeout,
+    TimeProvider time)
 {
-    public ProposalResult.Failed Find(DateTimeOffset requestedAt)
+    public ProposalResult.Failed Find(long requestedAt)
     {
-        var elected = leaderClock.Current.Since;
-        if (requestedAt < elected && requestedAt > elected - (2 * electionTimeout))
+        var elected = leaderClock.Current.Timestamp;
+        if (requestedAt < elected && time.GetElapsedTime(requestedAt, elected) < 2 * electionTimeout)
         {
             return ProposalResult.TimedOutByLeaderFailure;
         }
@@ -28,8 +29,8 @@ internal sealed class TimeoutCause(
         return isConnected ? ProposalResult.TimedOut : ProposalResult.TimedOutByLostConnection;
     }
 
-    private bool IsConnectedToQuorum(DateTimeOffset since) =>
+    private bool IsConnectedToQuorum(long since) =>
         membership.Current.IsQuorum(voter => voter == self || IsConnected(voter, since));
 
-    private bool IsConnected(MemberId member, DateTimeOffset since) => peers.ActiveSince(member) < since;
+    private bool IsConnected(MemberId member, long since) => peers.ActiveSince(member)?.Timestamp < since;
 }

@@ -35,8 +35,7 @@ internal sealed class SnapshotTransfers(
     {
         get
         {
-            var now = time.GetUtcNow();
-            _transfers.RemoveAll(transfer => transfer.KeptUntil < now);
+            _transfers.RemoveAll(transfer => transfer.EndedAt is { } endedAt && time.GetElapsedTime(endedAt) > CatchUpTime);
             return _transfers.Count == 0 ? null : _transfers.Min(transfer => transfer.Index);
         }
     }
@@ -55,7 +54,7 @@ internal sealed class SnapshotTransfers(
         {
             transfer.Values.Dispose();
             transfer.Values = default;
-            transfer.KeptUntil = time.GetUtcNow() + CatchUpTime;
+            transfer.EndedAt = time.GetTimestamp();
         }
     }
 
@@ -128,10 +127,10 @@ internal sealed class SnapshotTransfers(
         /// <summary>The snapshot's index.</summary>
         public ulong Index => index;
 
-        /// <summary>The time until which the log after the snapshot is kept.</summary>
-        public DateTimeOffset KeptUntil { get; set; } = DateTimeOffset.MaxValue;
+        /// <summary>The log after the snapshot is kept for a while from this timestamp.</summary>
+        public long? EndedAt { get; set; }
 
-        public bool IsRunning => KeptUntil == DateTimeOffset.MaxValue;
+        public bool IsRunning => EndedAt is null;
 
         /// <summary>Keeps the snapshot's values readable until it is sent.</summary>
         public ValueHold Values { get; set; }

@@ -32,7 +32,7 @@ internal sealed class Peer : IAsyncDisposable
             Run("probing", new Prober(contact).RunAsync));
     }
 
-    public DateTimeOffset? ActiveSince => _contact.ActiveSince;
+    public ConnectionStart? ActiveSince => _contact.ActiveSince;
 
     public DuplicateGuard Duplicates { get; }
 

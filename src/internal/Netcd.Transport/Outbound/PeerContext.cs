@@ -14,7 +14,7 @@ internal sealed class PeerContext(MemberId member, UrlPicker urls, LocalMember l
 
     private readonly Lock _gate = new();
     private readonly LogThrottle _throttle = new(local.Time);
-    private DateTimeOffset? _activeSince;
+    private ConnectionStart? _activeSince;
 
     public MemberId Member => member;
 
@@ -30,7 +30,7 @@ internal sealed class PeerContext(MemberId member, UrlPicker urls, LocalMember l
     private ILogger Logger => local.Logger;
 
     /// <summary>When the peer became active; null if the last operation failed.</summary>
-    public DateTimeOffset? ActiveSince
+    public ConnectionStart? ActiveSince
     {
         get
         {
@@ -51,7 +51,7 @@ internal sealed class PeerContext(MemberId member, UrlPicker urls, LocalMember l
                 return;
             }
 
-            _activeSince = local.Time.GetUtcNow();
+            _activeSince = ConnectionStart.Now(local.Time);
         }
 
         LogStateChange("active", suppressed => TransportLog.BecameActive(Logger, member, suppressed));

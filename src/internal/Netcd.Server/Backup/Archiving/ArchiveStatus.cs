@@ -9,8 +9,11 @@ public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, Dat
 {
     public ArchiverState State { get; init; }
 
-    /// <summary>The time on the clock of the other two.</summary>
-    public DateTimeOffset Now { get; init; }
+    /// <summary>The time since <see cref="BehindSince"/>.</summary>
+    public TimeSpan? Lag { get; init; }
+
+    /// <summary>The time since <see cref="LastWrite"/>.</summary>
+    public TimeSpan? LastWriteAge { get; init; }
 
     /// <summary>Whether this member has found that the writer uses another directory or bucket.</summary>
     public bool IsApart { get; init; }

@@ -48,10 +48,12 @@ internal sealed class Archiver(
     private ulong _savedIndex;
     private Task? _stopWait;
     private volatile bool _stopsOnTrial;
+    private volatile WriteAge? _lag;
+    private volatile WriteAge? _last;
     private volatile ArchiveStatus _status = new(IsWriter: false, LastWrite: null, BehindSince: null, Gaps: 0);
 
     /// <summary>Any thread. It stays true while a call to the store hangs: what that call uploads counts as missing.</summary>
-    public ArchiveStatus Status => _status with { IsWriter = choice.IsChosen, Now = time.GetUtcNow() };
+    public ArchiveStatus Status => _status with { IsWriter = choice.IsChosen, Lag = _lag?.Read(time), LastWriteAge = _last?.Read(time) };
 
     /// <summary>What the member tells its peers: its tag, and its claim once that is confirmed. Any thread.</summary>
     public string Announcement => timeline.Tag is { } tag ? $"{tag}-{_status.Writer:x8}" : "";
@@ -368,12 +370,16 @@ internal sealed class Archiver(
         };
         if (State == ArchiverState.Appending && _session?.Chain.Head.Last is { } last && tail.HasAllAfter(last.Id.Index))
         {
-            _status = status with { LastWrite = last.Time, BehindSince = tail.FindFirstAfter(last.Id.Index)?.Time };
+            status = status with { LastWrite = last.Time, BehindSince = tail.FindFirstAfter(last.Id.Index)?.Time };
         }
         else
         {
-            _status = status with { BehindSince = choice.IsChosen ? status.BehindSince ?? time.GetUtcNow() : null };
+            status = status with { BehindSince = choice.IsChosen ? status.BehindSince ?? time.GetUtcNow() : null };
         }
+
+        _lag = WriteAge.Of(status.BehindSince, _lag, time);
+        _last = WriteAge.Of(status.LastWrite, _last, time);
+        _status = status;
     }
 
     private void Report(Exception failure)

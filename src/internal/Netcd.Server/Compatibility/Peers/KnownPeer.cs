@@ -1,5 +1,6 @@
 using Netcd.Raft;
 using Netcd.Server.Cluster;
+using Netcd.Transport;
 
 namespace Netcd.Server.Compatibility.Peers;
 
@@ -18,13 +19,13 @@ internal readonly record struct KnownPeer(MemberRecord Record)
     public V3Support Support { get; init; }
 
     /// <summary>When its present connection began; null if there is none.</summary>
-    public DateTimeOffset? Connection { get; init; }
+    public ConnectionStart? Connection { get; init; }
 
     /// <summary>The connection at the start of the last probe.</summary>
-    public DateTimeOffset? ProbedConnection { get; init; }
+    public ConnectionStart? ProbedConnection { get; init; }
 
     /// <summary>The connection on which it said <see cref="Program"/>.</summary>
-    public DateTimeOffset? SeenConnection { get; init; }
+    public ConnectionStart? SeenConnection { get; init; }
 
     public bool IsBeingProbed { get; init; }
 

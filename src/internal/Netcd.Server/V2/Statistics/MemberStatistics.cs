@@ -70,7 +70,7 @@ public sealed class MemberStatistics
                 StartTime = _startTime,
                 Leader = leadership.Leader,
                 LeaderStartTime = leadership.Since,
-                LeaderUptime = _time.GetUtcNow() - leadership.Since,
+                LeaderUptime = _time.GetElapsedTime(leadership.Timestamp),
                 Received = _peers.Received,
                 Sent = _peers.Sent,
             };

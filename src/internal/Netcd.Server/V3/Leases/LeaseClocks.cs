@@ -1,6 +1,5 @@
 using Netcd.Mvcc;
 using Netcd.Mvcc.Leases;
-using Netcd.Server.Time;
 
 namespace Netcd.Server.V3.Leases;
 
@@ -305,7 +304,7 @@ public sealed class LeaseClocks
     /// <summary>Advances lease time and returns it. Call it under the lock.</summary>
     private long NowNs()
     {
-        var clockNs = _clock.NowNs();
+        var clockNs = _clock.GetElapsedTime(startingTimestamp: 0).Ticks * TimeSpan.NanosecondsPerTick;
         if (_isRunning && _stopsAtNs > _advancedAtNs)
         {
             var elapsedNs = Math.Min(clockNs, _stopsAtNs) - _advancedAtNs;

@@ -26,11 +26,11 @@ public class JsonBenchmarks
     }
 
     [Benchmark]
-    public void Node() => V2ResponseJson.WriteGet(_output, _node, recursive: false, Samples.NowNs);
+    public void Node() => V2ResponseJson.WriteGet(_output, _node, recursive: false, Samples.NowNs, offsetNs: 0);
 
     [Benchmark]
-    public void Event() => V2ResponseJson.WriteEvent(_output, _event!); // Set by Fill, before anything is measured.
+    public void Event() => V2ResponseJson.WriteEvent(_output, _event!, offsetNs: 0); // Set by Fill, before anything is measured.
 
     [Benchmark]
-    public void Listing1000() => V2ResponseJson.WriteGet(_output, _directory, recursive: true, Samples.NowNs);
+    public void Listing1000() => V2ResponseJson.WriteGet(_output, _directory, recursive: true, Samples.NowNs, offsetNs: 0);
 }

@@ -34,7 +34,7 @@ public class WatcherBenchmarks
         foreach (var watcher in _watchers)
         {
             var next = watcher.NextAsync(CancellationToken.None);
-            bytes += GetQueuedEvent(next).SharedClientJson.Length;
+            bytes += GetQueuedEvent(next).ShareClientJson(offsetNs: 0).Length;
         }
 
         return bytes;

@@ -70,10 +70,25 @@ public class ClockStepTests
         Assert.Equal("x", running.Read("/long"));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(-1)]
+    public async Task A_single_member_without_TTLs_takes_the_new_time(int hours)
+    {
+        await using var running = await RunningMember.StartAsync();
+
+        running.Clock.StepWallClock(TimeSpan.FromHours(hours));
+        await running.Member.DrainInboxAsync();
+        running.Clock.Advance(running.Options.HeartbeatInterval);
+        await running.Member.DrainInboxAsync();
+
+        Assert.Equal(running.Clock.GetUtcNow(), running.Member.Clock.GetUtcNow());
+    }
+
     private static Task<StoreEvent> PutAsync(RunningMember running, string key, int ttlSeconds) =>
         running.ExecuteAsync(RunningMember.Put(key, "x") with
         {
-            ExpirationNs = running.Member.Clock.NowNs() + (ttlSeconds * SecondNs),
+            ExpirationNs = running.Member.Clock.BeginTtl().ToUnixNs() + (ttlSeconds * SecondNs),
         });
 
     /// <summary>Advances time tick by tick, and lets the driver process each tick before the next.</summary>

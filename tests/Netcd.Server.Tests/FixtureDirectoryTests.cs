@@ -127,7 +127,7 @@ public class FixtureDirectoryTests
     {
         var output = new ArrayBufferWriter<byte>();
         var root = Assert.IsType<V2GetResult.Found>(member.V2Store.Get(KeySpaces.Client));
-        V2ResponseJson.WriteGet(output, root.Node, recursive: true, TimeProvider.System.NowNs());
+        V2ResponseJson.WriteGet(output, root.Node, recursive: true, TimeProvider.System.NowNs(), offsetNs: 0);
         return JsonNode.Parse(output.WrittenSpan);
     }
 

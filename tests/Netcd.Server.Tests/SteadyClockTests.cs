@@ -11,7 +11,7 @@ public class SteadyClockTests
     public void It_matches_a_system_clock_that_is_never_stepped()
     {
         var system = new TestClock(Start);
-        var clock = new SteadyClock(system);
+        var clock = new SteadyClock(system, offset: TimeSpan.Zero);
 
         for (var i = 0; i < 1000; i++)
         {
@@ -26,7 +26,7 @@ public class SteadyClockTests
     public void A_step_of_an_hour_is_slewed_at_one_percent(int hours)
     {
         var system = new TestClock(Start);
-        var clock = new SteadyClock(system);
+        var clock = new SteadyClock(system, offset: TimeSpan.Zero);
         system.StepWallClock(TimeSpan.FromHours(hours));
         Assert.Equal(Start, clock.GetUtcNow());
         system.Advance(TimeSpan.FromSeconds(1));
@@ -44,7 +44,7 @@ public class SteadyClockTests
     public void After_a_step_it_converges_to_the_system_clock(int minutes)
     {
         var system = new TestClock(Start);
-        var clock = new SteadyClock(system);
+        var clock = new SteadyClock(system, offset: TimeSpan.Zero);
         system.StepWallClock(TimeSpan.FromMinutes(minutes));
 
         for (var i = 0; i < 6100; i++)
@@ -60,7 +60,7 @@ public class SteadyClockTests
     public void A_correction_never_overshoots_after_a_long_idle_period()
     {
         var system = new TestClock(Start);
-        var clock = new SteadyClock(system);
+        var clock = new SteadyClock(system, offset: TimeSpan.Zero);
         system.StepWallClock(TimeSpan.FromSeconds(2));
         system.Advance(TimeSpan.FromSeconds(1));
         clock.GetUtcNow();
@@ -76,7 +76,7 @@ public class SteadyClockTests
         const int Seed = 20261120;
         var random = new Random(Seed);
         var system = new TestClock(Start);
-        var clock = new SteadyClock(system);
+        var clock = new SteadyClock(system, offset: TimeSpan.Zero);
         var last = clock.GetUtcNow();
         for (var i = 0; i < 10_000; i++)
         {

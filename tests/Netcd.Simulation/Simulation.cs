@@ -252,11 +252,23 @@ internal sealed class Simulation : ISimulatedCluster
     public bool MayRefuse(Host host, MemberStartException refusal) =>
         host.Options.JoinsExisting && JoinErrors.Any(prefix => refusal.Message.StartsWith(prefix, StringComparison.Ordinal));
 
+    /// <summary>How far a single member has set the clock of the cluster.</summary>
+    public TimeSpan ClusterClockStep { get; set; }
+
     public void OnBoot(Host host)
     {
         Bug.OnBoot(host.Files);
         _indexDamage?.OnBoot(host);
-        host.Clock.ResetSteps(); // A member that gets no time from a leader would mistake a step for elapsed time.
+
+        // A member that gets no time from a leader would mistake a step while it was down for elapsed time.
+        host.Clock.ResetSteps();
+        host.Clock.Step(ClusterClockStep);
+        var folder = Path.Combine(host.Options.DataDirectory, "member");
+        var names = host.Files.DirectoryExists(folder) ? host.Files.List(folder) : [];
+        if (names.FirstOrDefault(static name => name.StartsWith("clock-offset", StringComparison.Ordinal)) is { } offset)
+        {
+            host.Files.DeleteFile(Path.Combine(folder, offset));
+        }
     }
 
     public void OnStart(Host host)

@@ -136,7 +136,7 @@ public class ListingTests
         var found = Assert.IsType<V2GetResult.Found>(_store.Store.Get(StoreDriver.Key("/d")));
         var whole = Show(found);
         var output = new ArrayBufferWriter<byte>();
-        var listing = new ListingJson(found.Node, recursive: true, StoreDriver.StartNs);
+        var listing = new ListingJson(found.Node, recursive: true, StoreDriver.StartNs, offsetNs: 0);
         var chunks = 1;
         while (!listing.Write(output, chunkBytes))
         {
@@ -151,7 +151,7 @@ public class ListingTests
     private static string Show(V2GetResult.Found found)
     {
         var output = new ArrayBufferWriter<byte>();
-        V2ResponseJson.WriteGet(output, found.Node, recursive: true, StoreDriver.StartNs);
+        V2ResponseJson.WriteGet(output, found.Node, recursive: true, StoreDriver.StartNs, offsetNs: 0);
         return Encoding.UTF8.GetString(output.WrittenSpan);
     }
 

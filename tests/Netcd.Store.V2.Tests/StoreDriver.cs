@@ -129,7 +129,7 @@ internal sealed class StoreDriver
         switch (result)
         {
             case V2WriteResult.Done done:
-                V2ResponseJson.WriteEvent(output, done.Event);
+                V2ResponseJson.WriteEvent(output, done.Event, offsetNs: 0);
                 break;
             case V2WriteResult.Refused refused:
                 V2ResponseJson.WriteError(output, refused.Error);
@@ -145,7 +145,7 @@ internal sealed class StoreDriver
         switch (result)
         {
             case V2GetResult.Found found:
-                V2ResponseJson.WriteGet(output, found.Node, recursive, NowNs);
+                V2ResponseJson.WriteGet(output, found.Node, recursive, NowNs, offsetNs: 0);
                 break;
             case V2GetResult.NotFound refused:
                 V2ResponseJson.WriteError(output, refused.Error);

@@ -63,7 +63,7 @@ public sealed class ClientApi : IHttpHandler
         _keys = new V2KeysEndpoint(member, access, guard, clusterId, keysMetrics);
         _members = new V2MembersEndpoint(member, guard, clusterId, logger);
         _auth = new V2AuthEndpoint(member, access, guard, clusterId, logger);
-        _audit = options.WriteAudit is { } write ? new AuditLog(member.Clock, write) : null;
+        _audit = options.WriteAudit is { } write ? new AuditLog(member.SystemClock, write) : null;
         _v3 = options.V3;
         _servesV2 = options.ServesV2;
         _routes =

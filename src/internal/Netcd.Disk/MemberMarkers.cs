@@ -8,6 +8,7 @@ namespace Netcd.Disk;
 public sealed class MemberMarkers
 {
     private const string ScrubPrefix = "scrubbed-";
+    private const string ClockPrefix = "clock-offset_";
 
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
@@ -62,6 +63,29 @@ public sealed class MemberMarkers
             Marker(older).Set(value: false);
         }
     }
+
+    /// <summary>Returns how far the system clock was ahead of the cluster's when the member last ran.</summary>
+    public TimeSpan ReadClockOffset() =>
+        long.TryParse(FindClockOffset()?[ClockPrefix.Length..], CultureInfo.InvariantCulture, out var ns)
+            ? TimeSpan.FromTicks(ns / TimeSpan.NanosecondsPerTick)
+            : TimeSpan.Zero;
+
+    public void SetClockOffset(TimeSpan offset)
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"{ClockPrefix}{offset.Ticks * TimeSpan.NanosecondsPerTick}");
+        var old = FindClockOffset() ?? name;
+        if (offset == TimeSpan.Zero || old == name)
+        {
+            Marker(old).Set(offset != TimeSpan.Zero);
+            return;
+        }
+
+        _fileSystem.Rename(Path.Combine(_directory, old), Path.Combine(_directory, name));
+        _fileSystem.SyncDirectory(_directory);
+    }
+
+    private string? FindClockOffset() =>
+        _fileSystem.List(_directory).FirstOrDefault(static name => name.StartsWith(ClockPrefix, StringComparison.Ordinal));
 
     private IEnumerable<string> ListScrubs() =>
         _fileSystem.List(_directory).Where(static name => name.StartsWith(ScrubPrefix, StringComparison.Ordinal));

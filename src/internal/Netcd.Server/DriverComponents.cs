@@ -21,6 +21,7 @@ internal sealed class DriverComponents
     private readonly StartupState _start;
     private readonly MembershipLogger _membershipLog;
     private readonly PeerRoster _roster;
+    private readonly ClockOffsetKeeper _clockOffset;
 
     public DriverComponents(SharedComponents shared, StartupState start, MembershipComponents members, V3Components v3)
     {
@@ -29,6 +30,8 @@ internal sealed class DriverComponents
         var (node, membership, peers, pending) = (shared.Node, shared.Membership, shared.Peers, shared.Pending);
         _membershipLog = new MembershipLogger(membership.ClusterId, start.LastLoggedIndex, logger);
         _roster = new PeerRoster(shared.Id, peers);
+        _clockOffset = new ClockOffsetKeeper(
+            shared.Clock, shared.ClockSync, node, membership, state, directory.Markers, options.RequestTimeout, shared.Time, logger);
 
         var transfers = new SnapshotTransfers(node, state, directory, peers, shared.Pacer, options.ElectionTicks, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
@@ -140,6 +143,7 @@ internal sealed class DriverComponents
     public void Recover()
     {
         Driver.ApplyRecovered();
+        _clockOffset.Start();
         _shared.Node.DiscardThrough(_shared.Directory.RestoredIndex); // A peer that replayed those entries would lack the restored keys.
         if (_start.LastLoggedIndex > 0) // Otherwise the members were just logged during replay.
         {
@@ -186,6 +190,7 @@ internal sealed class DriverComponents
         List<Action> jobs =
         [
             _shared.ClockSync.Tick,
+            _clockOffset.Tick,
             v3.Quota.Tick,
             v3.AutoDisarm.Tick,
             v3.LeaseClocks.Tick,

@@ -22,6 +22,7 @@ using Netcd.Server.Repair;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
+using Netcd.Server.Time;
 using Netcd.Server.V2.Auth;
 using Netcd.Server.V2.Statistics;
 using Netcd.Server.V3.Corruption;
@@ -159,7 +160,10 @@ public sealed class Member : IAsyncDisposable
     public bool IsWayBackClosed => _parts.Mixed.V2Gate.IsWayBackClosed;
 
     /// <summary>The clock that sets the expiration times of keys and expires them.</summary>
-    public TimeProvider Clock => _parts.Clock;
+    public SteadyClock Clock => _parts.Clock;
+
+    /// <summary>The clock for times that people or other programs read.</summary>
+    public TimeProvider SystemClock => _parts.Time;
 
     /// <summary>How long a leader may be silent before another is elected.</summary>
     public TimeSpan ElectionTimeout => _parts.Options.ElectionTimeout;

@@ -49,7 +49,7 @@ internal sealed class SharedComponents
         ILogger logger)
     {
         (Options, Directory, Time, Inquiry, Logger) = (options, directory, time, inquiry, logger);
-        Clock = new SteadyClock(time);
+        Clock = new SteadyClock(time, directory.Markers.ReadClockOffset());
         StartTime = time.GetUtcNow();
         LeaderClock = new LeaderTenureTracker(time);
         Ticker = new Ticker(Inbox, time);

@@ -1,4 +1,5 @@
 using Netcd.Api.Tests.Running;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.Tests.Keys;
 
@@ -55,6 +56,26 @@ public sealed class V2KeysEndpointTests
         ("PUT /body?value=query&dir=x value=body&dir=false", 201,
             """{"action":"set","node":{"key":"/body","value":"body","modifiedIndex":18,"createdIndex":18}}"""),
     ];
+
+    [Fact]
+    public async Task After_a_step_of_the_clock_expirations_and_the_audit_log_have_the_true_time()
+    {
+        const string InTenMinutes = "\"expiration\":\"2026-11-20T19:23:00";
+        await using var server = await ApiServer.StartAsync();
+        await server.SendAsync("PUT", "/v2/keys/d/before", "value=x&ttl=600");
+
+        server.Clock.StepWallClock(TimeSpan.FromHours(1));
+        server.Clock.Advance(TimeSpan.FromMilliseconds(100));
+        await Poll.UntilAsync("the member has seen the step", () => server.Member.Clock.OffsetNs != 0);
+
+        Assert.Contains(InTenMinutes, (await server.SendAsync("PUT", "/v2/keys/after", "value=x&ttl=600")).Body, StringComparison.Ordinal);
+        foreach (var target in (string[])["d", "d/before", "after?wait=true&waitIndex=1"])
+        {
+            Assert.Contains(InTenMinutes, (await server.GetAsync($"/v2/keys/{target}")).Body, StringComparison.Ordinal);
+        }
+
+        Assert.Contains(server.AuditLines, static line => line.Contains("2026-11-20T19:13:00", StringComparison.Ordinal));
+    }
 
     [Fact]
     public async Task Every_operation_responds_as_etcd_does()

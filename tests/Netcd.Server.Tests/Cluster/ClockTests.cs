@@ -190,9 +190,76 @@ public class ClockTests
         await cluster.PublishedAsync();
         cluster.Clock.StepWallClock(TimeSpan.FromHours(-2));
 
-        var removing = leader.Changes.RemoveAsync(cluster.Members.First(member => member != leader).Id, CancellationToken.None);
+        var removing = leader.Changes.RemoveAsync(cluster.Members.First(member => member != leader).Id, isForced: false, CancellationToken.None);
 
         Assert.IsType<MembershipResult.Done>(await cluster.TickUntilDoneAsync(removing.AsTask()));
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(3, 1)]
+    [InlineData(3, -1)]
+    public async Task Keys_from_before_and_after_a_step_live_their_TTL_across_a_crash_of_all_members(int members, int hours)
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(Names[..members]);
+        var leader = await cluster.LeaderAsync();
+        await cluster.TickAsync(1);
+        await PutAsync(cluster, leader, "/before", seconds: 10);
+        var startedAt = cluster.Clock.GetTimestamp();
+        cluster.Clock.StepWallClock(TimeSpan.FromHours(hours));
+        await cluster.TickAsync(2);
+        await PutAsync(cluster, leader, "/after", seconds: 10);
+
+        await CrashAllAsync();
+
+        await cluster.TickUntilAsync(() => cluster.Clock.GetElapsedTime(startedAt).TotalSeconds > 9.5, "the keys to be nearly due");
+        Assert.All(cluster.Members, static member => Assert.Equal("xx", ReadBoth(member)));
+        await cluster.TickAsync(20);
+        Assert.All(cluster.Members, static member => Assert.Equal("", ReadBoth(member)));
+
+        await CrashAllAsync(); // No TTL needs the offset any longer.
+        Assert.All(cluster.Members, member => Assert.Equal(cluster.Clock.GetUtcNow(), member.Clock.GetUtcNow()));
+
+        static string ReadBoth(Member member) => RunningCluster.Read(member, "/before") + RunningCluster.Read(member, "/after");
+
+        async Task CrashAllAsync()
+        {
+            foreach (var name in Names[..members])
+            {
+                await cluster.CrashAsync(name, CrashKind.KillProcess);
+            }
+
+            foreach (var name in Names[..members])
+            {
+                await cluster.RestartAsync(name);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_cluster_that_booted_in_1970_takes_the_true_time()
+    {
+        var error = TimeSpan.FromDays(56 * 365);
+        await using var cluster = await RunningCluster.BootstrapAsync(static options => options, _ => -error, Names);
+        await cluster.LeaderAsync();
+
+        cluster.Clock.StepWallClock(error);
+
+        await cluster.TickUntilAsync(() => cluster.Members.All(static member => member.Clock.GetUtcNow().Year == 2026), "the true time");
+    }
+
+    [Fact]
+    public async Task The_follower_of_an_etcd_takes_a_step_of_its_system_clock()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(Names);
+        var leader = await cluster.LeaderAsync();
+        var follower = cluster.Members.First(member => member != leader);
+        cluster.Network.Transform = static message => message.Type == MessageType.Heartbeat ? message with { Context = default } : message;
+        await cluster.TickAsync(5);
+
+        cluster.Clock.StepWallClock(TimeSpan.FromHours(-2));
+
+        await cluster.TickUntilAsync(() => follower.Clock.GetUtcNow() == cluster.Clock.GetUtcNow(), "the new time");
     }
 
     private async Task PutAsync(RunningCluster cluster, Member member, string key, int seconds)

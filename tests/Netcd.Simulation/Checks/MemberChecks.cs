@@ -85,6 +85,10 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
         if (node.Role == RaftRole.Leader)
         {
             CheckLeader(member, node, seen);
+            if (member.Cluster.Members.Count == 1)
+            {
+                simulation.ClusterClockStep = member.Clock.GetUtcNow() - host.Clock.UnsteppedNow;
+            }
         }
 
         if (node.Leader != seen.Leader)

@@ -70,7 +70,8 @@ internal sealed class SimulatedV2Client(
     }
 
     /// <summary>Computes the expiry time as the API does when a request arrives.</summary>
-    private static long ExpirationAfter(TimeSpan ttl, Member target) => target.Clock.NowNs() + ((long)ttl.TotalMilliseconds * 1_000_000);
+    private static long ExpirationAfter(TimeSpan ttl, Member target) =>
+        target.Clock.BeginTtl().ToUnixNs() + ((long)ttl.TotalMilliseconds * 1_000_000);
 
     private async Task<Action> ServeAsync(SimulatedProcess process, Member member, ClientOperation operation)
     {

@@ -14,6 +14,9 @@ internal sealed class HostClock(Timeline timeline, TimeSpan skew, int driftPpm)
 
     public DateTimeOffset UtcNow => UtcAt(timeline.Now);
 
+    /// <summary>The time that it would have without any step.</summary>
+    public DateTimeOffset UnsteppedNow => UtcNow - _step;
+
     public DateTimeOffset UtcAt(TimeSpan trueTime) => Start + TimeSpan.FromTicks(TimestampAt(trueTime)) + skew + _step;
 
     /// <summary>Converts a duration on this clock to true time.</summary>

@@ -156,8 +156,8 @@ public class LiveWatchTests
         Assert.NotNull(received);
         Assert.Equal(
             "{\"action\":\"set\",\"node\":{\"key\":\"/k\",\"value\":\"1\",\"modifiedIndex\":1,\"createdIndex\":1}}\n"u8,
-            received.SharedClientJson.Span);
-        Assert.True(received.SharedClientJson.Equals(receivedBySecond?.SharedClientJson));
+            received.ShareClientJson(offsetNs: 0).Span);
+        Assert.True(received.ShareClientJson(offsetNs: 0).Equals(receivedBySecond?.ShareClientJson(offsetNs: 0)));
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public class LiveWatchTests
         GC.Collect();
 
         Assert.False(text.IsAlive);
-        Assert.Equal(5000, received.SharedClientJson.Span.Count((byte)'z'));
+        Assert.Equal(5000, received.ShareClientJson(offsetNs: 0).Span.Count((byte)'z'));
     }
 
     [Fact]
@@ -187,7 +187,7 @@ public class LiveWatchTests
 
     [MethodImpl(MethodImplOptions.NoInlining)] // If inlined, the caller could keep the array alive.
     private static WeakReference WeakReferenceToJson(StoreEvent storeEvent) =>
-        MemoryMarshal.TryGetArray(storeEvent.SharedClientJson, out var text)
+        MemoryMarshal.TryGetArray(storeEvent.ShareClientJson(offsetNs: 0), out var text)
             ? new WeakReference(text.Array)
             : new WeakReference(storeEvent);
 }

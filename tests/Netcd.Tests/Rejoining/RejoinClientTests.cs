@@ -116,7 +116,7 @@ public sealed class RejoinClientTests : IDisposable
     }
 
     private static RejoinClient ClientOf(string host, int port, params string[] flags) =>
-        new(new HostUrl("https", host, port), TlsOf(flags), login: null);
+        new(new HostUrl("https", host, port), TlsOf(flags), login: null, electionTimeout: TimeSpan.FromSeconds(1));
 
     private static async Task<string> ProblemAsync(TlsHost host, params string[] flags)
     {

@@ -16,7 +16,7 @@ namespace Netcd.Api.V3.Auth;
 internal sealed class CallAuthenticator(Member member, V3Options options, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
 {
     private readonly SimpleTokens _tokens = new(member, options);
-    private readonly JwtTokens? _jwts = options.JwtKey is { } key ? new(key, member.Clock) : null;
+    private readonly JwtTokens? _jwts = options.JwtKey is { } key ? new(key, member.SystemClock) : null;
 
     /// <summary>Verifies a password and issues a token.</summary>
     /// <exception cref="Grpc.Core.RpcException">The login failed.</exception>

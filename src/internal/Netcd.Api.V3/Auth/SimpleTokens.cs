@@ -40,7 +40,8 @@ internal sealed class SimpleTokens(Member member, V3Options options)
     public async ValueTask<string> IssueAsync(UserAccount user, bool isV3User, CancellationToken cancellationToken)
     {
         var letters = RandomNumberGenerator.GetString(Alphabet, LetterCount);
-        var record = CreateRecord(letters, user.Name, user.PasswordHash, NowMs, isV3User ? V3TokenTtl : V2TokenTtl);
+        var nowMs = member.Clock.BeginTtl().ToUnixTimeMilliseconds();
+        var record = CreateRecord(letters, user.Name, user.PasswordHash, nowMs, isV3User ? V3TokenTtl : V2TokenTtl);
         var auth = member.V3.Store.Auth;
         var verifiedAt = isV3User && auth.Users.GetValueOrDefault(user.Name)?.PasswordHash == user.PasswordHash ? auth.Revision : 0;
         switch (await ProposeAsync(record.EncodeEntry(isV3User ? letters : null), verifiedAt, cancellationToken))

@@ -38,7 +38,7 @@ internal sealed class V3Handlers
         Methods = new MethodTable(this, member.V3.Store, headers, member.V3.CallCounters, options);
         Dispatcher = new CallDispatcher(
             member, authorizer, RequestMemory.For(member.Memory, options),
-            writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
+            writeAudit is null ? null : new V3AuditLog(member.SystemClock, writeAudit));
     }
 
     public CallAuthenticator Authenticator { get; }

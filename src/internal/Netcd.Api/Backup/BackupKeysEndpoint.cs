@@ -49,7 +49,7 @@ internal sealed class BackupKeysEndpoint(Member member, RootPageGuard guard)
         }
 
         return long.TryParse(fields.GetValueOrDefault("at"), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            && seconds <= member.Clock.GetUtcNow().AddMinutes(1).ToUnixTimeSeconds()
+            && seconds <= member.SystemClock.GetUtcNow().AddMinutes(1).ToUnixTimeSeconds()
             && Decode("key") is { } start && Decode("range_end") is { } end
             ? (DateTimeOffset.FromUnixTimeSeconds(seconds), start, end)
             : null;

@@ -29,6 +29,9 @@ public sealed class TokenTable
 
     public int Count => _byDigest.Count;
 
+    /// <summary>When the last token expires; null without any.</summary>
+    public long? LastExpiryMs => _byExpiry.Max?.ExpiresAtMs;
+
     /// <summary>All tokens, in the order of their digests.</summary>
     internal IEnumerable<TokenRecord> All => _byDigest.Values;
 

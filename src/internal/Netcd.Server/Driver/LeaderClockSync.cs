@@ -31,9 +31,13 @@ internal sealed class LeaderClockSync(RaftNode node, SteadyClock clock, TaskCrea
     private readonly TaskCompletionSource _synchronized = new(completionOptions);
     private long _synchronizedSince;
     private long _followedTicks;
+    private ulong? _etcdTerm;
 
     /// <summary>Completes once the clock is the cluster's rather than this system's time at startup. Any thread.</summary>
     public Task Synchronized => _synchronized.Task;
+
+    /// <summary>Whether the leader of this term sends no time.</summary>
+    public bool FollowsEtcd => _etcdTerm == node.Term;
 
     /// <summary>Adds the time to a leader's heartbeats, and to the vote responses of a synchronized member.</summary>
     public IReadOnlyList<Message> Stamp(IReadOnlyList<Message> messages)
@@ -83,6 +87,10 @@ internal sealed class LeaderClockSync(RaftNode node, SteadyClock clock, TaskCrea
         if (TimeOf(message) is { } sentTime)
         {
             clock.Follow(sentTime);
+        }
+        else
+        {
+            _etcdTerm = node.Term;
         }
 
         // A time far behind the system clock may have been queued while this member was down or paused, by a leader that is gone. A

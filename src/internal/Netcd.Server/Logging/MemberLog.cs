@@ -599,6 +599,11 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3977, Level = LogLevel.Information, Message = "{File} can be read again at byte {Offset}")]
     public static partial void ReadErrorHasPassed(ILogger logger, string file, long? offset);
 
+    [LoggerMessage(EventId = 6710, Level = LogLevel.Warning,
+        Message = "the system clock differs by {Seconds} s from the clock of the cluster's TTLs, after a step or by skew. Keys and tokens "
+            + "live their TTLs, but an etcd or a restored backup would misjudge those of v2 keys by that much")]
+    public static partial void ClockDiffers(ILogger logger, long seconds);
+
     [LoggerMessage(EventId = 3976, Level = LogLevel.Error, Message = "a background task has failed; restart this member. Task: {Job}")]
     public static partial void BackgroundTaskFailed(ILogger logger, string job, Exception failure);
 

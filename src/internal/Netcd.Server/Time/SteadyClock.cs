@@ -5,7 +5,7 @@ namespace Netcd.Server.Time;
 /// clock is set, it runs 1% faster or slower until both agree. While a leader sends its time, it follows that instead.
 /// </summary>
 /// <remarks>
-/// Key expiry is computed and checked with this clock, so setting the system clock expires nothing early. Thread-safe and lock-free.
+/// Key expiry is computed and checked with this clock, so setting the system clock expires nothing early. Thread-safe.
 /// Timers and timestamps come from the underlying provider.
 /// </remarks>
 public sealed class SteadyClock : TimeProvider
@@ -21,20 +21,34 @@ public sealed class SteadyClock : TimeProvider
     private static readonly TimeSpan MaxReadGap = TimeSpan.FromMilliseconds(1);
 
     private readonly TimeProvider _system;
+    private readonly Lock _gate = new();
+    private long? _ttlBeganAt;
+    private long _offsetNs;
     private Anchor _anchor;
     private long _steppedNs;
     private bool _hasFollowed;
 
-    public SteadyClock(TimeProvider system)
+    /// <param name="system">The system clock.</param>
+    /// <param name="offset">How far that is ahead of this one at first.</param>
+    public SteadyClock(TimeProvider system, TimeSpan offset)
     {
         ArgumentNullException.ThrowIfNull(system);
         _system = system;
-        _anchor = new Anchor(system.GetTimestamp(), system.GetUtcNow().UtcTicks, BehindTicks: 0);
+        _anchor = new Anchor(system.GetTimestamp(), (system.GetUtcNow() - offset).UtcTicks, BehindTicks: 0);
     }
 
     /// <summary>The sum of all forward and backward steps, in nanoseconds. Any thread.</summary>
     /// <remarks>To compare an earlier reading with the current time, shift it by the change in this value.</remarks>
     public long SteppedNs => Volatile.Read(ref _steppedNs);
+
+    /// <summary>What to add to a time of this clock to show it in the system's, to within a second. Normally 0.</summary>
+    public long OffsetNs
+    {
+        get => Volatile.Read(ref _offsetNs);
+        internal set => Volatile.Write(ref _offsetNs, value);
+    }
+
+    public DateTimeOffset SystemNow => _system.GetUtcNow();
 
     public override long TimestampFrequency => _system.TimestampFrequency;
 
@@ -88,10 +102,31 @@ public sealed class SteadyClock : TimeProvider
         }
     }
 
+    /// <summary>Returns the time from which a new TTL counts. <see cref="ResetIfUnused"/> leaves its request time to arrive.</summary>
+    public DateTimeOffset BeginTtl()
+    {
+        using var scope = _gate.EnterScope();
+        _ttlBeganAt = GetTimestamp();
+        return GetUtcNow();
+    }
+
     public override long GetTimestamp() => _system.GetTimestamp();
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         _system.CreateTimer(callback, state, dueTime, period);
+
+    /// <summary>Steps to the system clock. One thread only.</summary>
+    internal void Reset() => StepTo(_system.GetTimestamp(), _system.GetUtcNow(), GetUtcNow().UtcTicks);
+
+    /// <summary>The same, unless a TTL has begun within the given time.</summary>
+    internal void ResetIfUnused(TimeSpan time)
+    {
+        using var scope = _gate.EnterScope();
+        if (_ttlBeganAt is not { } beganAt || GetElapsedTime(beganAt) > time)
+        {
+            Reset();
+        }
+    }
 
     private void StepTo(long timestamp, DateTimeOffset to, long now)
     {

@@ -15,6 +15,7 @@ public static class UnixTime
     }
 
     /// <summary>Nanoseconds since the Unix epoch.</summary>
-    public static long NowNs(this TimeProvider time) =>
-        (time.GetUtcNow().UtcTicks - DateTime.UnixEpoch.Ticks) * NanosecondsPerTick;
+    public static long NowNs(this TimeProvider time) => time.GetUtcNow().ToUnixNs();
+
+    public static long ToUnixNs(this DateTimeOffset time) => (time.UtcTicks - DateTime.UnixEpoch.Ticks) * NanosecondsPerTick;
 }

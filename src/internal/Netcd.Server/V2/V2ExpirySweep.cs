@@ -36,11 +36,12 @@ internal sealed class V2ExpirySweep(V2ExpiryReader store, TimeSpan grace, TimeSp
     }
 
     /// <summary>Returns the time to propose now, or null if nothing should expire yet.</summary>
-    /// <param name="nowNs">The current time, from a clock that never goes back.</param>
+    /// <param name="nowNs">The current time. It goes back only while no key has a TTL.</param>
     public long? NextTime(long nowNs)
     {
         // A pause that begins in a grace period earns no other, or keys would never expire on a member that pauses all the time.
-        if (_calledNs > _graceEndNs && (nowNs - _calledNs) / TimeSpan.NanosecondsPerTick > gapMax.Ticks)
+        var wasPaused = _calledNs > _graceEndNs && (nowNs - _calledNs) / TimeSpan.NanosecondsPerTick > gapMax.Ticks;
+        if (wasPaused || nowNs < _calledNs - IntervalNs)
         {
             BeginTerm(nowNs);
         }
@@ -76,7 +77,7 @@ internal sealed class V2ExpirySweep(V2ExpiryReader store, TimeSpan grace, TimeSp
     /// </summary>
     private long? NextKeepAliveTime(long nowNs)
     {
-        if (!alwaysSyncs() || nowNs - _keepAliveNs < IntervalNs)
+        if (!alwaysSyncs() || Math.Abs(nowNs - _keepAliveNs) < IntervalNs)
         {
             return null;
         }

@@ -8,6 +8,7 @@ using Netcd.Server.Counters;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
+using Netcd.Server.Time;
 using Netcd.Server.V3.Corruption;
 using Netcd.Server.V3.Leases;
 using Netcd.Server.V3.Quota;
@@ -22,7 +23,7 @@ internal sealed class V3Applier(
     MvccCounters counts,
     StorageQuota quota,
     ApplyRuleChoice ruleChoice,
-    TimeProvider time,
+    SteadyClock time,
     TimeSpan electionTimeout,
     ILogger logger)
 {
@@ -78,7 +79,7 @@ internal sealed class V3Applier(
         else if (command is V3Command.Login { AtEtcd: var (name, letters) }
             && state.V3Store.Auth is { IsEnabled: true } auth && auth.Users.TryGetValue(name, out var user))
         {
-            EtcdLogins.Add(new EtcdLogin(name, letters, user.PasswordHash, time.GetUtcNow()));
+            EtcdLogins.Add(new EtcdLogin(name, letters, user.PasswordHash, time.BeginTtl()));
         }
         else if (result is V3Result.Compacted)
         {
@@ -111,7 +112,7 @@ internal sealed class V3Applier(
         if (!state.V3Store.IsCompacting)
         {
             _compactingSince = null;
-            counts.Times.RecordCompaction(time.GetElapsedTime(since), time.GetUtcNow());
+            counts.Times.RecordCompaction(time.GetElapsedTime(since), time.SystemNow);
             MemberLog.CompactionFinished(logger, state.V3Store.CompactedRevision);
         }
 

@@ -35,13 +35,13 @@ public sealed class StoreEvent
     /// The event as clients see it: one JSON document without the key space prefix, and a newline. Encoded once and shared by all
     /// watchers. Any thread. For a response to a single client, prefer <see cref="V2ResponseJson.WriteEvent"/>, which caches nothing.
     /// </summary>
-    public ReadOnlyMemory<byte> SharedClientJson =>
-        _clientJson ?? (_largeClientJson is { } shared && shared.TryGetTarget(out var json) ? json : EncodeForClients());
+    public ReadOnlyMemory<byte> ShareClientJson(long offsetNs) =>
+        _clientJson ?? (_largeClientJson is { } shared && shared.TryGetTarget(out var json) ? json : EncodeForClients(offsetNs));
 
-    private byte[] EncodeForClients()
+    private byte[] EncodeForClients(long offsetNs)
     {
         var output = new ArrayBufferWriter<byte>();
-        V2ResponseJson.WriteEvent(output, this);
+        V2ResponseJson.WriteEvent(output, this, offsetNs);
         var json = output.WrittenSpan.ToArray();
         if (json.Length > MaxCachedJsonBytes)
         {

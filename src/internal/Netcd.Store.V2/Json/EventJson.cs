@@ -9,16 +9,17 @@ internal static class EventJson
     /// <param name="json">Receives the object.</param>
     /// <param name="storeEvent">The event.</param>
     /// <param name="forClients">Omit the key space prefix and the refresh flag, which snapshots keep.</param>
-    public static void Write(ref GoJsonWriter json, StoreEvent storeEvent, bool forClients)
+    /// <param name="offsetNs">Is added to each expiration, to show it by the system clock.</param>
+    public static void Write(ref GoJsonWriter json, StoreEvent storeEvent, bool forClients, long offsetNs)
     {
         json.Raw("{\"action\":"u8);
         json.Text(StoreActionNames.NameOf(storeEvent.Action));
         json.Raw(",\"node\":"u8);
-        Write(ref json, storeEvent.Node, forClients);
+        Write(ref json, storeEvent.Node, forClients, offsetNs);
         if (storeEvent.PrevNode is not null)
         {
             json.Raw(",\"prevNode\":"u8);
-            Write(ref json, storeEvent.PrevNode, forClients);
+            Write(ref json, storeEvent.PrevNode, forClients, offsetNs);
         }
 
         if (storeEvent.Refresh && !forClients)
@@ -29,12 +30,12 @@ internal static class EventJson
         json.Raw("}"u8);
     }
 
-    private static void Write(ref GoJsonWriter json, NodeView node, bool forClients)
+    private static void Write(ref GoJsonWriter json, NodeView node, bool forClients, long offsetNs)
     {
         var hasKey = NodeFields.OpenWithKey(
             ref json, forClients ? V2ResponseJson.WithoutKeySpace(node.Key.Span) : node.Key.Span);
         NodeFields.WriteState(
-            ref json, first: !hasKey, node.Value, node.Directory, node.ExpirationNs, node.Ttl);
+            ref json, first: !hasKey, node.Value, node.Directory, node.ExpirationNs, offsetNs, node.Ttl);
         NodeFields.CloseWithIndexes(ref json, node.ModifiedIndex, node.CreatedIndex);
     }
 }

@@ -16,7 +16,8 @@ namespace Netcd.Store.V2.Json;
 /// <param name="found">The directory that was read.</param>
 /// <param name="recursive">Whether to list all descendants or only the children.</param>
 /// <param name="nowNs">The current time, for computing TTLs.</param>
-public sealed class ListingJson(StoreNode found, bool recursive, long nowNs)
+/// <param name="offsetNs">Is added to each expiration, to show it by the system clock.</param>
+public sealed class ListingJson(StoreNode found, bool recursive, long nowNs, long offsetNs)
 {
     private readonly TreeWalk _walk = new(found.Path, found.Node);
     private bool _started;
@@ -79,7 +80,7 @@ public sealed class ListingJson(StoreNode found, bool recursive, long nowNs)
             json.Raw(_opened ? ",\"nodes\":["u8 : ","u8);
         }
 
-        Open(ref json, _walk.Path, node, nowNs);
+        Open(ref json, _walk.Path, node, nowNs, offsetNs);
         if (!listed)
         {
             NodeFields.CloseWithIndexes(ref json, node.ModifiedIndex, node.CreatedIndex);
@@ -89,11 +90,11 @@ public sealed class ListingJson(StoreNode found, bool recursive, long nowNs)
     }
 
     /// <summary>Writes all fields of a node except its children and the two indexes, which come last.</summary>
-    internal static void Open(ref GoJsonWriter json, ReadOnlySpan<byte> path, Node node, long nowNs)
+    internal static void Open(ref GoJsonWriter json, ReadOnlySpan<byte> path, Node node, long nowNs, long offsetNs)
     {
         var hasKey = NodeFields.OpenWithKey(ref json, V2ResponseJson.WithoutKeySpace(path));
         NodeFields.WriteState(
             ref json, first: !hasKey, (node as FileNode)?.Value, node is DirectoryNode,
-            node.ExpirationNs, RemainingTtl.Seconds(node.ExpirationNs, nowNs));
+            node.ExpirationNs, offsetNs, RemainingTtl.Seconds(node.ExpirationNs, nowNs));
     }
 }

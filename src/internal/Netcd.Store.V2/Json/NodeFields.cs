@@ -21,7 +21,7 @@ internal static class NodeFields
 
     /// <summary>Writes the value or <c>dir</c>, and the expiration.</summary>
     public static void WriteState(
-        ref GoJsonWriter json, bool first, byte[]? value, bool directory, long expirationNs, long ttl)
+        ref GoJsonWriter json, bool first, byte[]? value, bool directory, long expirationNs, long offsetNs, long ttl)
     {
         if (value is not null)
         {
@@ -38,7 +38,7 @@ internal static class NodeFields
         if (expirationNs != 0)
         {
             json.Raw(",\"expiration\":"u8);
-            json.Time(expirationNs);
+            json.Time(expirationNs + offsetNs);
         }
 
         if (ttl != 0)

@@ -16,27 +16,28 @@ public static class V2ResponseJson
     /// <param name="found">The node that was read.</param>
     /// <param name="recursive">Whether to list all descendants or only the children.</param>
     /// <param name="nowNs">The current time, for computing TTLs.</param>
-    public static void WriteGet(IBufferWriter<byte> output, StoreNode found, bool recursive, long nowNs)
+    /// <param name="offsetNs">Is added to each expiration, to show it by the system clock.</param>
+    public static void WriteGet(IBufferWriter<byte> output, StoreNode found, bool recursive, long nowNs, long offsetNs)
     {
         if (found.IsDirectory)
         {
-            new ListingJson(found, recursive, nowNs).Write(output, bytesMax: int.MaxValue);
+            new ListingJson(found, recursive, nowNs, offsetNs).Write(output, bytesMax: int.MaxValue);
             return;
         }
 
         var json = new GoJsonWriter(output);
         json.Raw("{\"action\":\"get\",\"node\":"u8);
-        ListingJson.Open(ref json, found.Path.Span, found.Node, nowNs);
+        ListingJson.Open(ref json, found.Path.Span, found.Node, nowNs, offsetNs);
         NodeFields.CloseWithIndexes(ref json, found.ModifiedIndex, found.CreatedIndex);
         json.Raw("}\n"u8);
         json.Flush();
     }
 
     /// <summary>Writes an event, as the response to a write or as a watch notification.</summary>
-    public static void WriteEvent(IBufferWriter<byte> output, StoreEvent storeEvent)
+    public static void WriteEvent(IBufferWriter<byte> output, StoreEvent storeEvent, long offsetNs)
     {
         var json = new GoJsonWriter(output);
-        EventJson.Write(ref json, storeEvent, forClients: true);
+        EventJson.Write(ref json, storeEvent, forClients: true, offsetNs);
         json.Raw("\n"u8);
         json.Flush();
     }

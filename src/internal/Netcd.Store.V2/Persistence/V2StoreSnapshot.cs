@@ -106,7 +106,7 @@ public sealed class V2StoreSnapshot
             json.Raw(i == 0 ? ""u8 : ","u8);
             if (_history.Slots[i] is { } recorded)
             {
-                EventJson.Write(ref json, recorded, forClients: false);
+                EventJson.Write(ref json, recorded, forClients: false, offsetNs: 0);
             }
             else
             {

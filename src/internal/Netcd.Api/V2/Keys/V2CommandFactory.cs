@@ -9,7 +9,7 @@ namespace Netcd.Api.V2.Keys;
 internal static class V2CommandFactory
 {
     /// <summary>Creates the command. Reads the clock only to convert a TTL to an expiration time.</summary>
-    public static V2Command Of(V2RequestKind kind, KeyPath path, V2Request request, TimeProvider time) => new()
+    public static V2Command Of(V2RequestKind kind, KeyPath path, V2Request request, SteadyClock clock) => new()
     {
         Method = kind switch
         {
@@ -24,7 +24,7 @@ internal static class V2CommandFactory
         PrevValue = request.PrevValue,
         PrevIndex = request.PrevIndex,
         PrevExist = request.PrevExist,
-        ExpirationNs = request.TtlSeconds is { } ttl ? TtlArithmetic.ExpirationNs(ttl, time.NowNs()) : 0,
+        ExpirationNs = request.TtlSeconds is { } ttl ? TtlArithmetic.ExpirationNs(ttl, clock.BeginTtl().ToUnixNs()) : 0,
         Recursive = request.Recursive,
         Sorted = request.Sorted,
         Refresh = request.Refresh,

@@ -19,6 +19,9 @@ internal sealed class V2ResponseWriter(Member member)
     /// <summary>The size of the chunks in which a large response is sent.</summary>
     public const int ChunkBytes = 64 * 1024;
 
+    /// <inheritdoc cref="SteadyClock.OffsetNs"/>
+    public long ClockOffsetNs => member.Clock.OffsetNs;
+
     /// <summary>Adds the headers of a successful response. The index is the store index at the time of the read or write.</summary>
     public void AddSuccessHeaders(HttpExchange exchange, ulong storeIndex)
     {
@@ -39,12 +42,12 @@ internal sealed class V2ResponseWriter(Member member)
         AddSuccessHeaders(exchange, found.Index);
         if (!found.Node.IsDirectory)
         {
-            V2ResponseJson.WriteGet(exchange.Body, found.Node, recursive, nowNs);
+            V2ResponseJson.WriteGet(exchange.Body, found.Node, recursive, nowNs, ClockOffsetNs);
             return ValueTask.CompletedTask;
         }
 
         requester.Request?.Enter(RequestPhase.Response);
-        var listing = new ListingJson(found.Node, recursive, nowNs);
+        var listing = new ListingJson(found.Node, recursive, nowNs, ClockOffsetNs);
         return listing.Write(exchange.Body, ChunkBytes) ? ValueTask.CompletedTask : WriteRestAsync(exchange, listing, requester);
     }
 
@@ -60,7 +63,7 @@ internal sealed class V2ResponseWriter(Member member)
         }
         else
         {
-            V2ResponseJson.WriteEvent(exchange.Body, done);
+            V2ResponseJson.WriteEvent(exchange.Body, done, ClockOffsetNs);
         }
     }
 

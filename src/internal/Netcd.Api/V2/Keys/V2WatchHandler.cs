@@ -69,7 +69,7 @@ internal sealed class V2WatchHandler(V2StoreReader store, V2ResponseWriter respo
             }
 
             lastIndex = storeEvent.Index;
-            var json = storeEvent.SharedClientJson;
+            var json = storeEvent.ShareClientJson(responseWriter.ClockOffsetNs);
             if (json.Length > V2ResponseWriter.ChunkBytes)
             {
                 await SendInChunksAsync(exchange, json);

@@ -1,0 +1,125 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Raft.Roles;
+using Netcd.Server.Cluster;
+using Netcd.Server.Logging;
+using Netcd.Server.State;
+using Netcd.Server.Time;
+
+namespace Netcd.Server.Driver;
+
+/// <summary>
+/// Handles a system clock that differs from the cluster's (decision 10): it sets the cluster's where that harms no TTL, and otherwise
+/// publishes and saves the offset. Driver thread only.
+/// </summary>
+internal sealed class ClockOffsetKeeper(
+    SteadyClock clock, LeaderClockSync sync, RaftNode node, ClusterMembership membership, AppliedState state, MemberMarkers markers,
+    TimeSpan requestTimeout, TimeProvider system, ILogger logger)
+{
+    /// <summary>As in etcd, a key that would expire before this year is permanent.</summary>
+    private const int FirstYearOfTtls = 2000;
+
+    private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
+
+    private (long Timestamp, DateTimeOffset Time) _lastStep = (system.GetTimestamp(), system.GetUtcNow());
+    private TimeSpan _saved = markers.ReadClockOffset();
+    private TimeSpan _published;
+    private long? _failedAt;
+
+    private TimeSpan Offset => system.GetUtcNow() - clock.GetUtcNow();
+
+    private bool MayHaveTtls => state.V2Store.NextExpirationNs is not null || node.LastApplied != node.Last
+        || state.V3Store.Tokens.LastExpiryMs > clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Call it once the log has been replayed. A member that lacks a committed TTL cannot lead, so its time is replaced.</summary>
+    public void Start()
+    {
+        if (_saved != TimeSpan.Zero && !MayHaveTtls)
+        {
+            clock.Reset();
+        }
+        else
+        {
+            Publish(_saved);
+        }
+    }
+
+    public void Tick()
+    {
+        if (!sync.Synchronized.IsCompleted)
+        {
+            return;
+        }
+
+        var startedAt = system.GetTimestamp();
+        if (Offset.Duration() >= Tolerance)
+        {
+            ResetIfHarmless();
+        }
+
+        var offset = Offset;
+        if (system.GetElapsedTime(startedAt) < Tolerance / 100) // Otherwise this thread was paused between two readings.
+        {
+            Publish(offset);
+            Save();
+        }
+    }
+
+    private void ResetIfHarmless()
+    {
+        if (sync.FollowsEtcd)
+        {
+            // An etcd expires keys by its system clock, which was probably set together with this one.
+            if ((system.GetUtcNow() - _lastStep.Time - system.GetElapsedTime(_lastStep.Timestamp)).Duration() >= Tolerance)
+            {
+                _lastStep = (system.GetTimestamp(), system.GetUtcNow());
+                clock.Reset();
+            }
+        }
+        else if (node.Role == RaftRole.Leader && clock.GetUtcNow().Year < FirstYearOfTtls && Offset > TimeSpan.Zero)
+        {
+            clock.Reset();
+        }
+        else if (membership.IsAlone && !MayHaveTtls) // A peer may have a TTL in flight.
+        {
+            clock.ResetIfUnused(2 * requestTimeout); // A write may wait for a quota, and then for its turn.
+        }
+    }
+
+    /// <summary>Ignores small changes, so that a key's <c>expiration</c> stays the same from one read to the next.</summary>
+    private void Publish(TimeSpan offset)
+    {
+        var change = (offset - _published).Duration();
+        if (change < Tolerance)
+        {
+            return;
+        }
+
+        _published = offset.Duration() < Tolerance ? TimeSpan.Zero : offset;
+        clock.OffsetNs = _published.Ticks * TimeSpan.NanosecondsPerTick;
+        if (change > 2 * Tolerance && _published != TimeSpan.Zero) // Slewing is no news.
+        {
+            MemberLog.ClockDiffers(logger, (long)Math.Round(offset.TotalSeconds));
+        }
+    }
+
+    private void Save()
+    {
+        if (_saved == _published || (_failedAt is { } at && system.GetElapsedTime(at) < RetryInterval))
+        {
+            return;
+        }
+
+        try
+        {
+            markers.SetClockOffset(_published);
+            _saved = _published;
+        }
+        catch (IOException)
+        {
+            _failedAt = system.GetTimestamp(); // The log's own writes report a failing disk.
+        }
+    }
+}

@@ -289,7 +289,7 @@ internal sealed class NetcdProcess : IDisposable
             return null;
         }
 
-        using var cluster = new RejoinClient(running, tls, login);
+        using var cluster = new RejoinClient(running, tls, login, options.ElectionTimeout);
         var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, _serverLogger);
         return MustRejoin ? await rejoiner.PrepareAsync(CancellationToken.None) : await rejoiner.TryPrepareAsync(CancellationToken.None);
     }

@@ -14,6 +14,7 @@ using Netcd.Ctl.V2.Members;
 using Netcd.Ctl.V2.Users;
 using Netcd.Ctl.V2.Watching;
 using Netcd.Ctl.V3;
+using Netcd.Platform;
 using Netcd.Server.Lifecycle;
 
 namespace Netcd.Ctl;
@@ -37,6 +38,7 @@ internal static class Program
     {
         var arguments = ProcessCommandLine.WithRawBytes(args);
         ProcessCommandLine.HidePasswords();
+        SystemTls.EnsureHome();
         using var console = Terminal.OfProcess();
         var (isStamped, variables) = (ReleaseStamp.Read() is not null, Variables());
         var name = NameOf(Path.GetFileNameWithoutExtension(ProcessCommandLine.InvokedAs()), isStamped);

@@ -128,6 +128,9 @@ internal static partial class HostLog
         Message = "{Problem}; connections keep using the files as they were before they changed")]
     public static partial void CertificatesKept(ILogger logger, string problem);
 
+    [LoggerMessage(EventId = 5400, Level = LogLevel.Error, Message = "{Problem}; handshakes fail until then, and no restart is needed")]
+    public static partial void CertificateOutOfDate(ILogger logger, string problem);
+
     /// <summary>Logs settings and addresses in etcd's structured log. The plain log has separate lines for them.</summary>
     [LoggerMessage(EventId = ZapEvents.Structured, Level = LogLevel.Information, Message = "{Text}{Fields}")]
     public static partial void Structured(ILogger logger, string text, LogFields fields);

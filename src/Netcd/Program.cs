@@ -4,6 +4,7 @@ using Netcd.Check;
 using Netcd.Configuration;
 using Netcd.Gateway;
 using Netcd.Logging;
+using Netcd.Platform;
 using Netcd.Platform.Windows;
 
 namespace Netcd;
@@ -34,6 +35,7 @@ internal static class Program
 
     private static async Task<int> DispatchAsync(string[] args)
     {
+        SystemTls.EnsureHome();
         if (args is ["gateway", .. var rest])
         {
             return await GatewayCommand.RunAsync(rest);

@@ -97,7 +97,8 @@ public sealed class ReferenceTests
         var linked = Repository.Projects.Where(project => project.IsSource).SelectMany(project => project.LinkedFiles).ToArray();
 
         Assert.NotEmpty(linked);
-        Assert.All(linked, file => Assert.Equal(Repository.SharedSource, Path.GetDirectoryName(file)));
+        Assert.All(
+            linked, file => Assert.StartsWith(Repository.SharedSource + Path.DirectorySeparatorChar, file, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -7,7 +7,10 @@ namespace Netcd.Architecture.Tests;
 public sealed partial class SourceTests
 {
     private static readonly string[] Files =
-        [.. Repository.Projects.SelectMany(static project => project.SourceFiles), .. Directory.GetFiles(Repository.SharedSource, "*.cs")];
+    [
+        .. Repository.Projects.SelectMany(static project => project.SourceFiles),
+        .. Directory.GetFiles(Repository.SharedSource, "*.cs", SearchOption.AllDirectories),
+    ];
 
     /// <summary>Raw string literals are exempt: they hold exact bytes, which a line break would change.</summary>
     [Fact]

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Netcd.SharedSource;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Client.V3.Connections;
 
@@ -151,22 +151,12 @@ internal sealed class EndpointChannel : IDisposable
 
     private static SslClientAuthenticationOptions CreateTlsOptions(NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
     {
-        var tls = new SslClientAuthenticationOptions { ClientCertificateContext = certificate };
+        var tls = TrustedCas.OfServers(options.Authorities).CreateClientOptions(certificate);
         if (options.InsecureSkipTlsVerify)
         {
 #pragma warning disable CA5359 // The caller opted out of verification.
             tls.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
 #pragma warning restore CA5359
-        }
-
-        if (options.Authorities is { } authorities)
-        {
-            tls.CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            tls.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
         }
 
         return tls;

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Client.V3.Diagnostics;
 using Netcd.Client.V3.Messages;
-using Netcd.SharedSource;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Client.V3.Connections;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Netcd.SharedSource;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Client.Connections;
 

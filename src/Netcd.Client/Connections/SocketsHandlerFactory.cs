@@ -1,8 +1,7 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using Netcd.SharedSource;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Client.Connections;
 
@@ -21,7 +20,7 @@ internal static class SocketsHandlerFactory
         UseCookies = false,
         AllowAutoRedirect = false,
         ConnectTimeout = ConnectTimeoutOf(options),
-        SslOptions = CreateTlsOptions(options, certificate),
+        SslOptions = TrustedCas.OfServers(options.Authorities).CreateClientOptions(certificate?.Context),
         ConnectCallback = static (context, cancellationToken) =>
             context.InitialRequestMessage.Options.TryGetValue(NetcdClientOptions.SocketFile, out var file)
                 ? UnixSocketEndpoint.ConnectAsync(file, cancellationToken)
@@ -54,21 +53,5 @@ internal static class SocketsHandlerFactory
             socket.Dispose();
             throw;
         }
-    }
-
-    private static SslClientAuthenticationOptions CreateTlsOptions(NetcdClientOptions options, TlsClientCertificate? certificate)
-    {
-        var tls = new SslClientAuthenticationOptions { ClientCertificateContext = certificate?.Context };
-        if (options.Authorities is { } authorities)
-        {
-            tls.CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            tls.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
-        }
-
-        return tls;
     }
 }

@@ -50,7 +50,7 @@ internal static class FailureMessages
         IsConnectionRefused(failure) ? $"dial {AddressOf(failure.Endpoint)}: connect: connection refused"
         : IsConnectTimeout(failure) ? $"dial {AddressOf(failure.Endpoint)}: i/o timeout"
         : IsUnknownHost(failure) ? $"dial tcp: lookup {failure.Endpoint.Host}: no such host"
-        : TlsErrorMessages.ToGoMessage(failure.Exception, failure.Endpoint.Host) ?? failure.Reason;
+        : TlsErrorMessages.ToGoMessage(failure.Exception) ?? failure.Reason;
 
     private static string Summary(ClusterUnavailableException unavailable) =>
         $"client: etcd cluster is unavailable or "

@@ -17,7 +17,7 @@ internal sealed class V3FailureLog(Invocation call)
 
     public void Add(NetcdV3Exception failure)
     {
-        var reason = failure.InnerException is { } cause ? TlsErrorMessages.ToGoMessage(cause, failure.Endpoint?.Host ?? "") : null;
+        var reason = failure.InnerException is { } cause ? TlsErrorMessages.ToGoMessage(cause) : null;
         var text = $"{failure.Endpoint?.OriginalString}: {reason ?? failure.Message}";
         lock (_failures)
         {

@@ -1,5 +1,6 @@
 using Netcd.Host.Tls;
 using Netcd.Platform;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Embedded.Tls;
 
@@ -14,7 +15,8 @@ internal sealed class InMemoryTlsSource(EmbeddedTls tls) : ITlsSource
     };
 
     public TlsMaterial Current { get; } = new(
-        SystemTls.CreateContext(tls.Certificate, tls.Intermediates), tls.Authorities ?? [], Revoked: null)
+        SentChain.Complete(SystemTls.CreateContext(tls.Certificate, tls.Intermediates), tls.Intermediates), tls.Authorities ?? [],
+        Revoked: null)
     {
         TrustsSystem = tls.Authorities is null,
     };

@@ -27,6 +27,12 @@ internal static class CheckCommand
                 settings.NameOf(EtcdFlags.ClientLimitsFile), limits, settings.ClientTls.RequiresClientCertificate));
         }
 
+        if (command.Outcome is not CommandLine.Invalid
+            && await HandshakeCheck.RunAsync(command.Settings, TimeProvider.System) is { Length: > 0 } handshakes)
+        {
+            report.Add("TLS", handshakes);
+        }
+
         if (ReadDirectory(command.Settings, report) is { } directory)
         {
             await CheckClusterAsync(command.Settings, directory, report);

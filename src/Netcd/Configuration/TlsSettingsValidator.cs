@@ -127,7 +127,7 @@ internal static class TlsSettingsValidator
     {
         try
         {
-            _ = tls.UsesAutoTls ? TlsLoader.LoadForOthers(tls, now) : TlsLoader.Load(tls, now);
+            _ = TlsLoader.Load(tls with { AutoTlsRequested = false }, now);
             return null;
         }
         catch (TlsFileException failure)

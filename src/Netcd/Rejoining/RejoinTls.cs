@@ -1,8 +1,7 @@
 using System.Net.Security;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Netcd.Configuration;
 using Netcd.Host.Tls;
+using Netcd.SharedSource.X509;
 using Netcd.Tls;
 using Netcd.Transport;
 
@@ -18,8 +17,6 @@ namespace Netcd.Rejoining;
 /// </remarks>
 internal sealed class RejoinTls(TlsFileReloader clients, TlsFileReloader peers, TimeProvider time) : IPeerTls
 {
-    private const string AnyExtendedKeyUsageOid = "2.5.29.37.0";
-
     /// <summary>Whether this member has no CA with which to verify that a response comes from its cluster.</summary>
     public static bool SkipsVerification(TlsSettings clients, TlsSettings peers) =>
         clients.UsesAutoTls && !clients.CaFiles.Concat(peers.CaFiles).Any();
@@ -45,11 +42,6 @@ internal sealed class RejoinTls(TlsFileReloader clients, TlsFileReloader peers, 
             () => validator.Refusal);
     }
 
-    private static bool AllowsClientAuth(SslStreamCertificateContext? own)
-    {
-        var uses = own?.TargetCertificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault();
-        return own is not null
-            && (uses is null
-                || uses.EnhancedKeyUsages.Cast<Oid>().Any(use => use.Value is CertificateVerifier.ClientUse or AnyExtendedKeyUsageOid));
-    }
+    private static bool AllowsClientAuth(SslStreamCertificateContext? own) =>
+        own is not null && CertificateChecks.Allows(own.TargetCertificate, CertificateChecks.ClientUse);
 }

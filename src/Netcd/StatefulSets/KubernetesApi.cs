@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.StatefulSets;
 
@@ -115,10 +116,10 @@ internal sealed class KubernetesApi(string set, string? server, string account) 
 
     private HttpClient CreateClient()
     {
-        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        trust.CustomTrustStore.ImportFromPem(Read("ca.crt"));
-        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
-        handler.SslOptions.CertificateChainPolicy = trust;
+        var authorities = new X509Certificate2Collection();
+        authorities.ImportFromPem(Read("ca.crt"));
+        var tls = TrustedCas.OfServers(authorities).CreateClientOptions(own: null);
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, SslOptions = tls };
         return new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = ResponseBytesMax };
     }
 

@@ -4,6 +4,8 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.SharedSource;
+using Netcd.SharedSource.X509;
+using Netcd.Tls;
 
 namespace Netcd.Telemetry;
 
@@ -39,23 +41,18 @@ internal static class CollectorClient
     /// <summary>Trusts the authorities of a file besides the system's. The name must match in either case.</summary>
     private static RemoteCertificateValidationCallback AlsoTrust(string file)
     {
-        var authorities = new X509Certificate2Collection();
-        authorities.ImportFromPemFile(file);
-        if (authorities.Count == 0)
+        var trusted = TrustedCas.OfServers(CertificateFile.Read("the collector's CA", file));
+        return (sender, certificate, chain, errors) =>
         {
-            throw new CryptographicException($"{file} has no certificate in PEM format");
-        }
-
-        return (_, certificate, chain, errors) =>
-        {
-            if (errors != SslPolicyErrors.RemoteCertificateChainErrors || certificate is not X509Certificate2 presented || chain is null)
+            if (errors == SslPolicyErrors.None || certificate is not X509Certificate2 presented || chain is null)
             {
                 return errors == SslPolicyErrors.None;
             }
 
-            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
-            return chain.Build(presented);
+            using var own = new X509Chain { ChainPolicy = trusted.Policy };
+            own.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
+            own.Build(presented);
+            return trusted.FindServerProblem(((SslStream)sender).TargetHostName, presented, own, errors) is null;
         };
     }
 
@@ -63,9 +60,10 @@ internal static class CollectorClient
     {
         var chain = new X509Certificate2Collection();
         chain.ImportFromPemFile(file);
-        var certificate = chain.Count == 0 && keyFile is null
-            ? X509CertificateLoader.LoadPkcs12FromFile(file, password: null)
-            : X509Certificate2.CreateFromPemFile(file, keyFile);
-        return TlsClientCertificate.Of(certificate, chain, nameof(file))?.Context; // Used until the process ends.
+        const string Name = "the certificate for the collector";
+        var pair = chain.Count == 0 && keyFile is null
+            ? new KeyPair(X509CertificateLoader.LoadPkcs12FromFile(file, password: null), chain)
+            : KeyPair.Load(Name, file, Name, keyFile ?? file, DateTimeOffset.UtcNow);
+        return TlsClientCertificate.Of(pair.Certificate, pair.Intermediates, nameof(file))?.Context; // Used until the process ends.
     }
 }

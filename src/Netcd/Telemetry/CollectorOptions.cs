@@ -1,3 +1,4 @@
+using System.Globalization;
 using Netcd.Configuration;
 using Netcd.Flags;
 using Netcd.SharedSource;
@@ -18,8 +19,22 @@ internal static class CollectorOptions
         var prefix = $"{Prefix}{signal.ToUpperInvariant()}_";
         var options = new OtlpExporterOptions(); // Reads the variables that all signals share.
         options.Headers = Variable($"{prefix}HEADERS") ?? options.Headers;
+
+        // As with the shared variables, an invalid timeout or compression is ignored.
+        if (int.TryParse(Variable($"{prefix}TIMEOUT"), CultureInfo.InvariantCulture, out var timeoutMs) && timeoutMs > 0)
+        {
+            options.TimeoutMilliseconds = timeoutMs;
+        }
+
+        options.Compression = Variable($"{prefix}COMPRESSION")?.Trim().ToUpperInvariant() switch
+        {
+            "GZIP" => OtlpExportCompression.GZip,
+            "NONE" => OtlpExportCompression.None,
+            _ => options.Compression,
+        };
         options.HttpClientFactory = () => CollectorClient.Create(
-            TimeSpan.FromMilliseconds(options.TimeoutMilliseconds), static name => Variable(Prefix + name), HostAddresses.FindAsync);
+            TimeSpan.FromMilliseconds(options.TimeoutMilliseconds), name => Variable(prefix + name) ?? Variable(Prefix + name),
+            HostAddresses.FindAsync);
         if (given is not null)
         {
             (options.Endpoint, options.Protocol) = (given, OtlpExportProtocol.Grpc);

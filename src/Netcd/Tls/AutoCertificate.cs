@@ -3,15 +3,15 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Configuration;
 using Netcd.Host.Ports;
-using Netcd.Host.Tls;
 using Netcd.Platform;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Tls;
 
 /// <summary>The self-signed certificate of --auto-tls, stored at the same path as in etcd.</summary>
 internal static class AutoCertificate
 {
-    /// <summary>Generates a certificate for the hosts of <paramref name="urls"/>, unless a valid one exists.</summary>
+    /// <summary>Generates a certificate for the hosts of <paramref name="urls"/>, unless one exists that has not expired.</summary>
     /// <returns>Whether one was generated.</returns>
     /// <exception cref="TlsFileException">The existing certificate cannot be read.</exception>
     public static bool Ensure(TlsSettings settings, IEnumerable<HostUrl> urls, DateTimeOffset now)
@@ -20,7 +20,7 @@ internal static class AutoCertificate
         if (File.Exists(certFile) && File.Exists(keyFile))
         {
             var certificates = CertificateFile.Read(settings.NameOf(settings.Flags.AutoTls), certFile);
-            if (CertificateChecks.FindValidityProblem(certificates[0], now) is null)
+            if (now <= certificates[0].NotAfter) // If it is early, the clock is not set yet.
             {
                 return false;
             }
@@ -42,13 +42,6 @@ internal static class AutoCertificate
         }
 
         return true;
-    }
-
-    public static KeyPair Load(TlsSettings settings, DateTimeOffset now)
-    {
-        var (certFile, keyFile) = FilesOf(settings);
-        var flag = settings.NameOf(settings.Flags.AutoTls);
-        return KeyPair.Load(flag, certFile, flag, keyFile, now);
     }
 
     public static (string CertFile, string KeyFile) FilesOf(TlsSettings settings) =>
@@ -76,7 +69,7 @@ internal static class AutoCertificate
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
-            [new Oid(CertificateVerifier.ServerUse), new Oid(CertificateVerifier.ClientUse)], critical: false));
+            [new Oid(CertificateChecks.ServerUse), new Oid(CertificateChecks.ClientUse)], critical: false));
         return request.CreateSelfSigned(now.AddMinutes(-5), now + lifetime);
     }
 

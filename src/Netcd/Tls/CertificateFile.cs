@@ -1,7 +1,6 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Host.Tls;
 
 namespace Netcd.Tls;
 
@@ -35,18 +34,6 @@ internal static class CertificateFile
             : throw WrongFileDiagnosis.Diagnose(blocks, flag, file, "certificate") ?? new TlsFileException(
                 flag, file, "tls: failed to find any PEM data in certificate input",
                 TlsFile.Read(flag, file).Length == 0 ? "the file is empty: write the certificate to it" : "give certificates in PEM form");
-    }
-
-    /// <summary>Requires one valid certificate among several for the same purpose, unless there are none.</summary>
-    /// <exception cref="TlsFileException">There are some, and none is valid.</exception>
-    public static void RequireOneValid(
-        IEnumerable<X509Certificate2> certificates, string flag, string file, string purpose, DateTimeOffset now)
-    {
-        var problems = certificates.Select(certificate => CertificateChecks.FindValidityProblem(certificate, now)).ToArray();
-        if (problems.Length > 0 && Array.TrueForAll(problems, problem => problem is not null))
-        {
-            throw new TlsFileException(flag, file, $"{problems[0]}: {purpose}", "renew the certificate");
-        }
     }
 
     /// <summary>Ignores the trust settings that "openssl x509 -trustout" appends.</summary>

@@ -1,6 +1,6 @@
-using System.Collections.Frozen;
 using System.Formats.Asn1;
 using System.Numerics;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Tls;
 
@@ -8,9 +8,9 @@ namespace Netcd.Tls;
 /// <remarks>As in etcd, only the serial number is checked, not the CRL's signature. The operator is responsible for the file.</remarks>
 internal static class RevokedSerials
 {
-    /// <summary>Reads all CRLs in the file, because each CA has its own.</summary>
+    /// <summary>Reads all CRLs in the file, because each CA has its own. Returns the issuers by serial number.</summary>
     /// <exception cref="TlsFileException">The file has no CRL, or a malformed one.</exception>
-    public static FrozenSet<BigInteger> Read(string flag, string file)
+    public static ILookup<BigInteger, string> Read(string flag, string file)
     {
         var blocks = PemBlock.Read(flag, file);
         PemBlock[] lists = [.. blocks.Where(block => block.Label.EndsWith("CRL", StringComparison.Ordinal))];
@@ -22,7 +22,8 @@ internal static class RevokedSerials
         try
         {
             return lists.Length > 0
-                ? lists.SelectMany(list => Parse(list.Data ?? throw new AsnContentException())).ToFrozenSet()
+                ? lists.SelectMany(list => Parse(list.Data ?? throw new AsnContentException()))
+                    .ToLookup(static entry => entry.Serial, static entry => entry.Issuer)
                 : throw new AsnContentException();
         }
         catch (AsnContentException)
@@ -33,9 +34,9 @@ internal static class RevokedSerials
         }
     }
 
-    private static List<BigInteger> Parse(byte[] bytes)
+    private static List<(BigInteger Serial, string Issuer)> Parse(byte[] bytes)
     {
-        var serials = new List<BigInteger>();
+        var serials = new List<(BigInteger, string)>();
         var list = new AsnReader(bytes, AsnEncodingRules.DER).ReadSequence().ReadSequence();
         if (list.PeekTag() == Asn1Tag.Integer)
         {
@@ -43,7 +44,7 @@ internal static class RevokedSerials
         }
 
         list.ReadSequence(); // The signature algorithm.
-        list.ReadSequence(); // The issuer.
+        var issuer = new X500DistinguishedName(list.ReadEncodedValue().Span).Name;
         ReadTime(list);
         if (list.HasData && IsTime(list.PeekTag()))
         {
@@ -55,7 +56,7 @@ internal static class RevokedSerials
             var entries = list.ReadSequence();
             while (entries.HasData)
             {
-                serials.Add(entries.ReadSequence().ReadInteger());
+                serials.Add((entries.ReadSequence().ReadInteger(), issuer));
             }
         }
 

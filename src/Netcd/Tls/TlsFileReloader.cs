@@ -11,7 +11,7 @@ namespace Netcd.Tls;
 /// <summary>The TLS files of one kind of listener, reloaded when they change. Thread-safe.</summary>
 /// <remarks>
 /// A renewal writes several files one after another. While they are inconsistent or unreadable, the old content stays in use until the
-/// next change.
+/// next change. Valid certificates also stay while the new ones are early or expired.
 /// </remarks>
 internal sealed class TlsFileReloader : ITlsSource
 {
@@ -22,8 +22,7 @@ internal sealed class TlsFileReloader : ITlsSource
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private readonly string[] _files;
-    private volatile (long Ticks, long Bytes, ulong Hash)[] _stamps;
-    private volatile TlsMaterial? _current;
+    private volatile LastRead _last;
 
     /// <exception cref="TlsFileException">One of the files cannot be used.</exception>
     public TlsFileReloader(TlsSettings settings, TimeProvider time, ILogger logger)
@@ -31,11 +30,13 @@ internal sealed class TlsFileReloader : ITlsSource
         (_settings, _time, _logger) = (settings, time, logger);
         Policy = settings.ToPolicy();
         _files = [.. FilesOf(settings)];
-        _stamps = ReadStamps();
-        if (settings.HasFiles) // Otherwise startup would load libraries that it does not need.
-        {
-            _current = TlsLoader.Load(settings, time.GetUtcNow());
-        }
+        var now = time.GetUtcNow();
+        var stamps = ReadStamps();
+        var loaded = settings.HasFiles ? TlsLoader.Load(settings, now) : NoFiles(); // Startup loads no library that it does not need.
+        _last = new LastRead(loaded, loaded, stamps, now);
+        LogDateProblems();
+
+        static LoadedTls NoFiles() => new(new TlsMaterial(Own: null, Authorities: [], Revoked: null), Files: [], Dates: []);
     }
 
     public TlsSettings Settings => _settings;
@@ -47,35 +48,62 @@ internal sealed class TlsFileReloader : ITlsSource
     {
         get
         {
-            if (!ReadStamps().AsSpan().SequenceEqual(_stamps))
+            if (!_last.IsCurrent(ReadStamps(), _time.GetUtcNow()))
             {
-                lock (_gate)
+                lock (_gate) // Other handshakes wait for the new content.
                 {
-                    var stamps = ReadStamps(); // Check again: another thread may have reloaded.
-                    if (!stamps.AsSpan().SequenceEqual(_stamps))
-                    {
-                        Reload();
-                        _stamps = stamps; // Only now, so that other handshakes wait for the new content.
-                    }
+                    Reload();
                 }
             }
 
-            return _current ??= TlsLoader.Load(_settings, _time.GetUtcNow());
+            return _last.InUse.Material;
         }
     }
+
+    /// <summary>The files in use that have expired or are not yet valid, each with advice.</summary>
+    public IEnumerable<string> DateProblems => _last.InUse.FindDateProblems(_time.GetUtcNow());
 
     public string[] ListHostNames(IPAddress address) => ReverseLookup.ListNames(address);
 
     private void Reload()
     {
+        var last = _last;
+        var (stamps, now) = (ReadStamps(), _time.GetUtcNow());
+        if (last.IsCurrent(stamps, now))
+        {
+            return; // Another thread has reloaded.
+        }
+
         try
         {
-            _current = TlsLoader.Load(_settings, _time.GetUtcNow());
-            HostLog.CertificatesReloaded(_logger, _settings.IsForPeers ? "peers" : "clients");
+            var loaded = TlsLoader.Load(_settings, now);
+            if (loaded.FindDateProblems(now).FirstOrDefault() is { } problem && !DateProblems.Any())
+            {
+                _last = new LastRead(last.InUse, loaded, stamps, now);
+                HostLog.CertificatesKept(_logger, problem);
+                return;
+            }
+
+            _last = new LastRead(loaded, loaded, stamps, now);
+            if (!ReferenceEquals(last.InUse, last.Newest) || !stamps.AsSpan().SequenceEqual(last.Stamps))
+            {
+                HostLog.CertificatesReloaded(_logger, _settings.IsForPeers ? "peers" : "clients");
+            }
         }
         catch (TlsFileException failure)
         {
+            _last = last with { Stamps = stamps, At = now };
             HostLog.CertificatesKept(_logger, failure.Message);
+        }
+
+        LogDateProblems();
+    }
+
+    private void LogDateProblems()
+    {
+        foreach (var problem in DateProblems)
+        {
+            HostLog.CertificateOutOfDate(_logger, problem);
         }
     }
 
@@ -120,5 +148,13 @@ internal sealed class TlsFileReloader : ITlsSource
         {
             return (0, -1, 0);
         }
+    }
+
+    private sealed record LastRead(LoadedTls InUse, LoadedTls Newest, (long Ticks, long Bytes, ulong Hash)[] Stamps, DateTimeOffset At)
+    {
+        /// <summary>Whether no file has changed, and the clock has passed no certificate's date in either direction.</summary>
+        public bool IsCurrent((long, long, ulong)[] stamps, DateTimeOffset now) =>
+            stamps.AsSpan().SequenceEqual(Stamps)
+            && InUse.Dates.Concat(Newest.Dates).All(date => date.CompareTo(now) == date.CompareTo(At));
     }
 }

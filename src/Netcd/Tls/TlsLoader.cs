@@ -1,67 +1,76 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Configuration;
+using Netcd.Flags;
 using Netcd.Host.Tls;
 using Netcd.Platform;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Tls;
 
-/// <summary>Loads the certificates that the TLS flags name.</summary>
-internal static class TlsLoader
+/// <summary>The content of the TLS files at one time.</summary>
+/// <param name="Material">What handshakes use.</param>
+/// <param name="Files">The certificates that must be valid.</param>
+/// <param name="Dates">When a certificate in the files begins or ends. Only then can the same files give another result.</param>
+internal sealed record LoadedTls(TlsMaterial Material, IReadOnlyList<DatedFile> Files, IReadOnlyList<DateTimeOffset> Dates)
 {
+    public IEnumerable<string> FindDateProblems(DateTimeOffset now) => Files.Select(file => file.FindProblem(now)).OfType<string>();
+}
+
+/// <summary>Loads the certificates that the TLS flags name.</summary>
+internal sealed class TlsLoader(TlsSettings settings, DateTimeOffset now)
+{
+    private readonly X509Certificate2Collection _authorities = [];
+    private readonly X509Certificate2Collection _all = [];
+    private readonly List<DatedFile> _files = [];
+    private readonly List<(string File, KeyPair Pair)> _pairs = [];
+    private readonly List<(string, DateTimeOffset)> _caExpiries = [];
+
     /// <exception cref="TlsFileException">One of the files cannot be used.</exception>
-    public static TlsMaterial Load(TlsSettings settings, DateTimeOffset now)
+    public static LoadedTls Load(TlsSettings settings, DateTimeOffset now) => new TlsLoader(settings, now).Load();
+
+    private LoadedTls Load()
     {
         var flags = settings.Flags;
-        var expiries = new List<(string, DateTimeOffset)>();
-        SslStreamCertificateContext? own = null;
-        if (settings.UsesAutoTls || settings.HasCertificate)
+        var auto = AutoCertificate.FilesOf(settings);
+        var own = settings.UsesAutoTls ? LoadPair(flags.AutoTls, auto.CertFile, flags.AutoTls, auto.KeyFile)
+            : settings.HasCertificate ? LoadPair(flags.CertFile, settings.CertFile, flags.KeyFile, settings.KeyFile)
+            : null;
+        var dialing = settings.HasClientCertificate
+            ? LoadPair(flags.ClientCertFile, settings.ClientCertFile, flags.ClientKeyFile, settings.ClientKeyFile)
+            : null;
+        LoadAuthorities(flags.TrustedCaFile, settings.TrustedCaFile);
+        LoadAuthorities(flags.CaFile, settings.CaFile);
+        var revoked = settings.CrlFile.Length == 0 ? null : RevokedSerials.Read(settings.NameOf(flags.CrlFile), settings.CrlFile);
+        var material = new TlsMaterial(own, _authorities, revoked)
         {
-            var pair = settings.UsesAutoTls
-                ? AutoCertificate.Load(settings, now)
-                : KeyPair.Load(
-                    settings.NameOf(flags.CertFile), settings.CertFile, settings.NameOf(flags.KeyFile), settings.KeyFile, now);
-            expiries.Add((settings.UsesAutoTls ? AutoCertificate.FilesOf(settings).CertFile : settings.CertFile, pair.Expiry));
-            own = SystemTls.CreateContext(pair.Certificate, pair.Intermediates);
-        }
-
-        SslStreamCertificateContext? dialing = null;
-        if (settings.HasClientCertificate)
-        {
-            var pair = KeyPair.Load(
-                settings.NameOf(flags.ClientCertFile), settings.ClientCertFile,
-                settings.NameOf(flags.ClientKeyFile), settings.ClientKeyFile, now);
-            expiries.Add((settings.ClientCertFile, pair.Expiry));
-            dialing = SystemTls.CreateContext(pair.Certificate, pair.Intermediates);
-        }
-
-        var others = LoadForOthers(settings, now);
-        return others with { Own = own, ForDialing = dialing, Expiries = [.. expiries, .. others.Expiries] };
+            ForDialing = dialing,
+            Expiries = [.. _pairs.Select(one => (one.File, one.Pair.ExpiryBeside(_authorities))), .. _caExpiries],
+        };
+        return new LoadedTls(
+            material, _files,
+            [.. _all.SelectMany(static one => new DateTimeOffset[] { one.NotBefore.ToUniversalTime(), one.NotAfter.ToUniversalTime() })]);
     }
 
-    /// <summary>Loads only the CAs and revocation lists.</summary>
-    /// <inheritdoc cref="Load"/>
-    public static TlsMaterial LoadForOthers(TlsSettings settings, DateTimeOffset now)
+    private SslStreamCertificateContext LoadPair(Flag certFlag, string certFile, Flag keyFlag, string keyFile)
     {
-        var flags = settings.Flags;
-        var authorities = new X509Certificate2Collection();
-        var expiries = new List<(string, DateTimeOffset)>();
-        foreach (var (flag, file) in new[]
-        {
-            (flags.TrustedCaFile, settings.TrustedCaFile), (flags.CaFile, settings.CaFile),
-        })
-        {
-            if (file.Length > 0)
-            {
-                var name = settings.NameOf(flag);
-                var read = CertificateFile.Read(name, file);
-                CertificateFile.RequireOneValid(read, name, file, "it has no usable CA certificate", now);
-                authorities.AddRange(read);
-                expiries.Add((file, read.Max(static authority => authority.NotAfter))); // A bundle keeps an old CA beside its successor.
-            }
-        }
+        var pair = KeyPair.Load(settings.NameOf(certFlag), certFile, settings.NameOf(keyFlag), keyFile, now);
+        _pairs.Add((certFile, pair));
+        _files.Add(new DatedFile(settings.NameOf(certFlag), certFile, [pair.Certificate]));
+        _all.Add(pair.Certificate);
+        _all.AddRange(pair.Intermediates);
+        return SentChain.Complete(SystemTls.CreateContext(pair.Certificate, pair.Intermediates), pair.Intermediates);
+    }
 
-        var revoked = settings.CrlFile.Length == 0 ? null : RevokedSerials.Read(settings.NameOf(flags.CrlFile), settings.CrlFile);
-        return new TlsMaterial(Own: null, authorities, revoked) { Expiries = expiries };
+    private void LoadAuthorities(Flag flag, string file)
+    {
+        if (file.Length > 0)
+        {
+            var read = CertificateFile.Read(settings.NameOf(flag), file);
+            _authorities.AddRange(read);
+            _all.AddRange(read);
+            _files.Add(new DatedFile(settings.NameOf(flag), file, [.. read]));
+            _caExpiries.Add((file, read.Max(static authority => authority.NotAfter))); // A bundle keeps an old CA beside its successor.
+        }
     }
 }

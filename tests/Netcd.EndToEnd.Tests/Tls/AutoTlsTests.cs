@@ -40,6 +40,24 @@ public sealed class AutoTlsTests
         await ReplicationCheck.AssertAsync(cluster);
     }
 
+    /// <summary>In its own user namespace the process has an ID that passwd does not list, and can still read its files.</summary>
+    [Fact]
+    public async Task A_user_without_a_home_serves_TLS()
+    {
+        using var folder = new TemporaryDirectory();
+        using var server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions
+        {
+            DataDir = folder.Child("data"),
+            SecureClientPort = FreePorts.Take(),
+            Extra = ["--auto-tls"],
+            Launcher = [Installed.Find("unshare"), "--map-user=54321", Installed.Find("env"), "--unset=HOME"],
+        });
+
+        Assert.Contains(
+            "etcdserver", ChildProcess.Succeed(Installed.Find("curl"), "-sS", "--insecure", $"{server.Options.SecureClientUrl}/version"),
+            StringComparison.Ordinal);
+    }
+
     private static string[] CertificatesOf(ProcessMember member) =>
         [.. Files.Select(file => File.ReadAllText(Path.Combine(member.Options.DataDir, "fixtures", file)))];
 }

@@ -129,7 +129,7 @@ public sealed class NewerEtcdFlagTests : IDisposable
 
         AutoCertificate.Ensure(tls, SettingsOf("").ClientUrls, now);
 
-        Assert.Equal(now.AddDays(3650).UtcDateTime, AutoCertificate.Load(tls, now).Certificate.NotAfter.ToUniversalTime());
+        Assert.Equal(now.AddDays(3650), Assert.Single(TlsLoader.Load(tls, now).Material.Expiries).Expiry);
     }
 
     private static IEnumerable<string> Warnings(CommandLine line) =>

@@ -1,8 +1,10 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Netcd.Telemetry;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 using Netcd.Tests.Tls;
+using OpenTelemetry.Exporter;
 
 namespace Netcd.Tests.Telemetry;
 
@@ -11,6 +13,25 @@ public sealed class CollectorClientTests : IDisposable
     private readonly CertificateFolder _certificates = new();
 
     public void Dispose() => _certificates.Dispose();
+
+    [Fact]
+    public async Task A_signal_has_its_own_timeout_compression_and_CA_which_may_be_DER()
+    {
+        var der = _certificates.Child("ca.der");
+        await File.WriteAllBytesAsync(der, X509Certificate2.CreateFromPem(_certificates.Authority.Pem).RawData);
+        await using var collector = await TlsHost.StartAsync(
+            TestSettings.FromFlags("--cert-file", _certificates.Good.CertFile, "--key-file", _certificates.Good.KeyFile).ClientTls);
+
+        // No other test reads the variables of this signal.
+        Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_TESTS_CERTIFICATE", der);
+        Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_TESTS_TIMEOUT", "90000");
+        Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_TESTS_COMPRESSION", "gzip");
+        var options = CollectorOptions.For("tests", given: null);
+        using var client = options.HttpClientFactory();
+
+        Assert.Equal((90, OtlpExportCompression.GZip), (client.Timeout.TotalSeconds, options.Compression));
+        Assert.Equal("True nobody", await client.GetStringAsync(new Uri($"https://127.0.0.1:{collector.SecurePort}/")));
+    }
 
     [Theory]
     [InlineData("localhost", "ca", true, true)]

@@ -81,10 +81,13 @@ public sealed class PeerTlsTests : IDisposable
     {
         using var root = new TestAuthority("narrow", _tls.Path, pathLengthMax: 0);
         using var intermediate = new TestAuthority("below", _tls.Path, parent: root);
+        var far = intermediate.Issue("far");
+        await File.AppendAllTextAsync(far.CertFile, intermediate.Pem);
 
         Assert.Equal(
             "x509: too many intermediates for path length constraint",
-            await DialErrorAsync(intermediate.Issue("far"), "localhost", "--peer-trusted-ca-file", Bundle(root, intermediate)));
+            await DialErrorAsync(far, "localhost", "--peer-trusted-ca-file", root.File));
+        Assert.Null(await DialErrorAsync(far, "localhost", "--peer-trusted-ca-file", Bundle(root, intermediate))); // A shorter path.
     }
 
     [Fact]

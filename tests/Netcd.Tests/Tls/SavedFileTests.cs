@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Netcd.Configuration;
-using Netcd.Host.Tls;
+using Netcd.SharedSource.X509;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 using Netcd.Tls;
@@ -135,7 +135,8 @@ public sealed class SavedFileTests : IDisposable
         }
 
         Assert.Equal(
-            new[] { first, second }.Select(SerialOf).Order(), RevokedSerials.Read("--client-crl-file", file).Order());
+            new[] { first, second }.Select(SerialOf).Order(),
+            RevokedSerials.Read("--client-crl-file", file).Select(static serial => serial.Key).Order());
     }
 
     [Fact]

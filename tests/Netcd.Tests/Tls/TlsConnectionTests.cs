@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
 using Netcd.Host.Tls;
+using Netcd.SharedSource.X509;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 using Netcd.Tls;
@@ -131,6 +132,35 @@ public sealed class TlsConnectionTests : IDisposable
                 + $"{revoked.SerialNumber.ToLowerInvariant()} revoked",
             await host.ExpectRejectionAsync(revoked, _tls.Authority));
         Assert.Equal("True alice/ca", await host.GetAsync(_tls.Authority.Issue("alice"), _tls.Authority));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_trusted_intermediate_is_revoked_only_by_its_own_issuer(bool isByIssuer)
+    {
+        using var intermediate = new TestAuthority("between", _tls.Path, _tls.Authority);
+        var sameSerial = new IssuedCertificate("", "", X509Certificate2.CreateFromPem(intermediate.Pem).SerialNumber);
+        var list = (isByIssuer ? _tls.Authority : intermediate).Revoke(sameSerial);
+        await using var host = await TlsHost.StartAsync(Settings("--trusted-ca-file", intermediate.File, "--client-crl-file", list));
+
+        var failure = await Record.ExceptionAsync(() => host.GetAsync(intermediate.Issue("alice"), _tls.Authority));
+
+        Assert.Equal(isByIssuer, failure is not null);
+    }
+
+    [Theory]
+    [InlineData("*.local", "n1.LOCAL.", true)]
+    [InlineData("*.local", "a.n1.local", false)]
+    [InlineData("*.local", "local", false)]
+    [InlineData("etcd_1", "etcd_1", true)]
+    [InlineData("::1", "[::1]", true)]
+    [InlineData("10.0.0.1", "10.0.0.2", false)]
+    public void A_host_matches_as_in_Go(string san, string host, bool matches)
+    {
+        var issued = _tls.Authority.Issue("named", new CertificateSpec { CommonName = host.Trim('[', ']'), Hosts = [san] });
+
+        Assert.Equal(matches, CertificateChecks.MatchesHost(X509CertificateLoader.LoadCertificateFromFile(issued.CertFile), host));
     }
 
     [Fact]

@@ -1,10 +1,11 @@
 using System.Security.Cryptography;
 using Netcd.Configuration;
 using Netcd.TestKit.Certificates;
+using Netcd.Tls;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>An unusable certificate fails the start with a message that names the flag, the file and the reason.</summary>
+/// <summary>An unusable certificate gets a message that names the flag, the file and the reason.</summary>
 public sealed class TlsFileErrorTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();
@@ -67,7 +68,7 @@ public sealed class TlsFileErrorTests : IDisposable
         var end = new DateTimeOffset(2025, 1, 2, 3, 4, 5, TimeSpan.Zero);
         var issued = _tls.Authority.Issue("old", new CertificateSpec { NotBefore = end.AddDays(-9), NotAfter = end });
 
-        var problem = Assert.Single(Problems(issued.CertFile, issued.KeyFile));
+        var problem = Assert.Single(DateProblems(issued.CertFile, issued.KeyFile));
         Assert.StartsWith(
             $"--cert-file: {issued.CertFile}: x509: certificate has expired or is not yet valid: current time ", problem);
         Assert.EndsWith(" is after 2025-01-02T03:04:05Z (renew the certificate)", problem);
@@ -81,7 +82,7 @@ public sealed class TlsFileErrorTests : IDisposable
 
         Assert.EndsWith(
             " is before 2090-01-02T03:04:05Z (set the clock of this machine, or wait until it is valid)",
-            Assert.Single(Problems(issued.CertFile, issued.KeyFile)));
+            Assert.Single(DateProblems(issued.CertFile, issued.KeyFile)));
     }
 
     [Theory]
@@ -201,20 +202,24 @@ public sealed class TlsFileErrorTests : IDisposable
         }).CertFile);
         var trusted = _tls.Child("trusted.pem");
         File.WriteAllText(trusted, expired);
-        var problem = Assert.Single(Problems(_tls.Good.CertFile, _tls.Good.KeyFile, "--trusted-ca-file", trusted));
+        var problem = Assert.Single(DateProblems(_tls.Good.CertFile, _tls.Good.KeyFile, "--trusted-ca-file", trusted));
         Assert.StartsWith($"--trusted-ca-file: {trusted}: x509: certificate has expired or is not yet valid: current time ", problem);
-        Assert.EndsWith(": it has no usable CA certificate (renew the certificate)", problem);
+        Assert.EndsWith(" (renew the certificate)", problem);
 
         File.WriteAllText(trusted, expired + _tls.Authority.Pem);
-        Assert.Empty(Problems(_tls.Good.CertFile, _tls.Good.KeyFile, "--trusted-ca-file", trusted));
+        Assert.Empty(DateProblems(_tls.Good.CertFile, _tls.Good.KeyFile, "--trusted-ca-file", trusted));
 
-        var leaf = File.ReadAllText(_tls.Good.CertFile);
-        File.WriteAllText(_tls.Good.CertFile, leaf + expired);
-        problem = Assert.Single(Problems(_tls.Good.CertFile, _tls.Good.KeyFile));
-        Assert.EndsWith(": the CA certificate in its chain (renew the certificate)", problem);
+        // The other side may have the renewed one.
+        File.AppendAllText(_tls.Good.CertFile, expired);
+        Assert.Empty(DateProblems(_tls.Good.CertFile, _tls.Good.KeyFile));
+    }
 
-        File.WriteAllText(_tls.Good.CertFile, leaf + expired + _tls.Authority.Pem);
-        Assert.Empty(Problems(_tls.Good.CertFile, _tls.Good.KeyFile));
+    /// <summary>These are logged, and stop no start.</summary>
+    private static string[] DateProblems(string certFile, string keyFile, params string[] more)
+    {
+        Assert.Empty(Problems(certFile, keyFile, more));
+        var settings = TestSettings.FromFlags(["--cert-file", certFile, "--key-file", keyFile, .. more]).ClientTls;
+        return [.. TlsLoader.Load(settings, DateTimeOffset.UtcNow).FindDateProblems(DateTimeOffset.UtcNow)];
     }
 
     private static string[] Problems(string certFile, string keyFile, params string[] more) =>

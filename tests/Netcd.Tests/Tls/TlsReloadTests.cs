@@ -1,5 +1,6 @@
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Time;
 using Netcd.Tls;
 
 namespace Netcd.Tests.Tls;
@@ -9,6 +10,7 @@ public sealed class TlsReloadTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();
     private readonly LineLogger _log = new();
+    private readonly TestClock _clock = new(DateTimeOffset.UtcNow);
 
     public void Dispose() => _tls.Dispose();
 
@@ -93,6 +95,37 @@ public sealed class TlsReloadTests : IDisposable
     }
 
     [Fact]
+    public void An_early_certificate_is_loaded_when_it_becomes_valid()
+    {
+        var used = _tls.Authority.Issue("used");
+        var files = Open(used);
+        var early = _tls.Authority.Issue("early", new CertificateSpec { NotBefore = _clock.GetUtcNow().AddSeconds(5) });
+
+        used.ReplaceBy(early);
+        _clock.Advance(TimeSpan.FromSeconds(3));
+        Assert.Equal(used.SerialNumber, SerialOf(files));
+
+        _clock.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(early.SerialNumber, SerialOf(files));
+        Assert.StartsWith("reloaded the certificates", _log.Lines[^1], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(-5000)]
+    [InlineData(5000)]
+    public void A_start_with_a_wrong_clock_logs_that_and_needs_only_the_right_time(int days)
+    {
+        _clock.StepWallClock(TimeSpan.FromDays(days));
+        var files = Open(_tls.Good, "--trusted-ca-file", _tls.Authority.File);
+        Assert.Equal(["--cert-file", "--trusted-ca-file"], _log.Lines.Select(static line => line.Split(':')[0]));
+
+        _clock.StepWallClock(TimeSpan.FromDays(-days));
+
+        Assert.Equal(_tls.Good.SerialNumber, SerialOf(files));
+        Assert.Empty(files.DateProblems);
+    }
+
+    [Fact]
     public void A_retargeted_directory_symlink_is_detected()
     {
         var first = Directory.CreateDirectory(_tls.Child("first")).FullName;
@@ -118,8 +151,9 @@ public sealed class TlsReloadTests : IDisposable
 
         Assert.True(AutoCertificate.Ensure(settings, urls, DateTimeOffset.UtcNow));
         Assert.False(AutoCertificate.Ensure(settings, urls, DateTimeOffset.UtcNow));
+        Assert.False(AutoCertificate.Ensure(settings, urls, DateTimeOffset.UnixEpoch)); // A boot before the clock is set.
 
-        var certificate = AutoCertificate.Load(settings, DateTimeOffset.UtcNow).Certificate;
+        var certificate = CertificateFile.Read("--auto-tls", AutoCertificate.FilesOf(settings).CertFile)[0];
         Assert.True(certificate.MatchesHostname("127.0.0.1"));
         Assert.True(certificate.MatchesHostname("n1.example"));
         if (!OperatingSystem.IsWindows()) // Windows has no file modes.
@@ -139,5 +173,5 @@ public sealed class TlsReloadTests : IDisposable
 
     private TlsFileReloader Open(IssuedCertificate issued, params string[] more) => new(
         TestSettings.FromFlags(["--cert-file", issued.CertFile, "--key-file", issued.KeyFile, .. more]).ClientTls,
-        TimeProvider.System, _log);
+        _clock, _log);
 }

@@ -5,14 +5,14 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.SharedSource;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 
-/// <summary>The certificate that a server presents, and its validation errors.</summary>
+/// <summary>The certificate that a server presents.</summary>
 /// <param name="NotAfter">The expiry time.</param>
-/// <param name="Errors">Whether it matches the host and is signed by a trusted CA.</param>
-/// <param name="Chain">Why its chain is not trusted.</param>
-internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyErrors Errors, X509ChainStatusFlags Chain)
+/// <param name="Problem">Why a client refuses it; null if it does not.</param>
+internal sealed record PresentedCertificate(DateTimeOffset NotAfter, string? Problem)
 {
     /// <summary>Fetches the certificate. Returns null if the server does not use TLS or is unreachable.</summary>
     public static async Task<PresentedCertificate?> FetchAsync(NetcdClientOptions options, Uri url)
@@ -24,18 +24,19 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyEr
             using var socket = await TcpConnector.ConnectAsync(new DnsEndPoint(url.Host, url.Port), timeout.Token);
             using var own = TlsClientCertificate.Of(options.Certificate, options.Intermediates, nameof(options));
             await using var tls = new SslStream(new NetworkStream(socket));
+            var trusted = TrustedCas.OfServers(options.Authorities);
             var settings = new SslClientAuthenticationOptions
             {
                 TargetHost = url.Host,
                 ClientCertificateContext = own?.Context, // Without it, the member would log a rejected connection.
-                CertificateChainPolicy = PolicyOf(options),
+                CertificateChainPolicy = trusted.Policy,
                 // Accept any certificate: this connection only inspects it and carries no data.
 #pragma warning disable CA5359
                 RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
                 {
-                    var flags = chain?.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
+                    var problem = trusted.FindServerProblem(url.IdnHost, certificate, chain, errors);
                     result = certificate is X509Certificate2 presented
-                        ? new PresentedCertificate(presented.NotAfter.ToUniversalTime(), errors, flags ?? X509ChainStatusFlags.NoError)
+                        ? new PresentedCertificate(presented.NotAfter.ToUniversalTime(), problem)
                         : null;
                     return true;
                 },
@@ -54,32 +55,23 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyEr
     /// <summary>Suggests a fix for a failed handshake with <paramref name="url"/>.</summary>
     public string Advise(Uri url, bool hasClientCertificate)
     {
-        if (Chain.HasFlag(X509ChainStatusFlags.NotTimeValid))
+        if (Says(CertificateChecks.OutOfDate))
         {
             return $"Its certificate is not valid now (it ends "
                 + $"{NotAfter:yyyy-MM-dd}). Replace it, and check the clocks of both machines.";
         }
 
-        if (Errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        if (Says("x509: certificate is not valid for"))
         {
             return $"Its certificate is not valid for {url.Host}. Use a name or address that is in it, or have it reissued.";
         }
 
-        return Errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
+        return Says(PathSearch.UnknownAuthority)
             ? "Its certificate is signed by an unknown CA. Give that CA's certificate with --ca-file."
+            : Problem is not null ? $"Its certificate is refused: {Problem}. See \"Rejected connections\" in tls.md."
             : hasClientCertificate ? "It refuses the client certificate: that has expired, or has another CA. The member's log says why."
             : "It requires a client certificate. Give one with --cert-file and --key-file.";
     }
 
-    private static X509ChainPolicy PolicyOf(NetcdClientOptions options)
-    {
-        var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck };
-        if (options.Authorities is { } authorities)
-        {
-            policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            policy.CustomTrustStore.AddRange(authorities);
-        }
-
-        return policy;
-    }
+    private bool Says(string text) => Problem is not null && Problem.StartsWith(text, StringComparison.Ordinal);
 }

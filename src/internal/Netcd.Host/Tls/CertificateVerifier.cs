@@ -1,7 +1,8 @@
 using System.Net.Security;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Http.Tls;
+using Netcd.SharedSource.X509;
+using Org.BouncyCastle.Math.EC.Rfc8032;
 
 namespace Netcd.Host.Tls;
 
@@ -12,10 +13,9 @@ namespace Netcd.Host.Tls;
 /// <param name="hosts">The server's certificate must match one of these names; null to verify a client.</param>
 public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, TimeProvider time, string[]? hosts)
 {
-    public const string ServerUse = "1.3.6.1.5.5.7.3.1";
-    public const string ClientUse = "1.3.6.1.5.5.7.3.2";
-
-    private const X509ChainStatusFlags Unknown = X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain;
+    private readonly TrustedCas _trusted = new(
+        material.TrustsSystem ? null : material.Authorities, hosts is null ? CertificateChecks.ClientUse : CertificateChecks.ServerUse,
+        VerifyEd25519);
 
     /// <summary>Why the certificate was rejected; null if it was not.</summary>
     public string? Refusal { get; private set; }
@@ -28,14 +28,8 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
     {
         get
         {
-            var policy = new X509ChainPolicy
-            {
-                RevocationMode = X509RevocationMode.NoCheck,
-                DisableCertificateDownloads = true,
-                TrustMode = material.TrustsSystem ? X509ChainTrustMode.System : X509ChainTrustMode.CustomRootTrust,
-            };
-            policy.CustomTrustStore.AddRange(material.Authorities);
-            policy.ApplicationPolicy.Add(new Oid(hosts is null ? ClientUse : ServerUse));
+            var policy = _trusted.Policy;
+            policy.DisableCertificateDownloads = true;
             return policy;
         }
     }
@@ -43,7 +37,10 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
     /// <summary>A <see cref="RemoteCertificateValidationCallback"/>.</summary>
     public bool Verify(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        Refusal = certificate is X509Certificate2 presented ? FindProblem(presented, chain) : "tls: client didn't provide a certificate";
+        var path = certificate is X509Certificate2 presented
+            ? FindPath(presented, chain)
+            : CertificatePath.Refused("tls: client didn't provide a certificate");
+        Refusal = path.Problem;
         if (Refusal is not null && hosts is null && certificate is not null)
         {
             Refusal = $"tls: failed to verify client certificate: {Refusal}";
@@ -51,137 +48,64 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
 
         OnClient = new ClientCertificateResult(Refusal)
         {
-            CommonNames = Refusal is null && chain is not null
-                ? [.. ChainUpToCa(chain).Take(rules.ReportsIssuerNames ? int.MaxValue : 1)
-                    .Select(element => TlsPeer.CommonNameOf(element.Certificate) ?? "")]
-                : [],
+            CommonNames =
+                [.. path.Certificates.Take(rules.ReportsIssuerNames ? int.MaxValue : 1).Select(one => TlsPeer.CommonNameOf(one) ?? "")],
             Subject = certificate?.Subject ?? "",
             Issuer = certificate?.Issuer ?? "",
         };
         return Refusal is null;
     }
 
-    private string? FindProblem(X509Certificate2 certificate, X509Chain? chain)
+    internal static bool VerifyEd25519(byte[] publicKey, byte[] data, byte[] signature) =>
+        publicKey.Length == Ed25519.PublicKeySize && signature.Length == Ed25519.SignatureSize
+        && Ed25519.Verify(signature, sigOff: 0, publicKey, pkOff: 0, data, mOff: 0, data.Length);
+
+    private CertificatePath FindPath(X509Certificate2 certificate, X509Chain? chain)
     {
         if (rules.SkipsVerification)
         {
-            return null;
+            return new CertificatePath([certificate], Problem: null);
         }
 
-        return FindChainProblem(certificate, chain)
-            ?? FindNameProblem(certificate)
-            ?? (hosts is null ? FindRevoked(chain) : null);
+        var path = _trusted.FindPath(certificate, chain, time.GetUtcNow());
+        var problem = path.Problem ?? FindNameProblem(path)
+            ?? (hosts is null ? FindRevoked(path, sent: [certificate, .. chain?.ChainPolicy.ExtraStore ?? []]) : null);
+        return problem is null ? path : CertificatePath.Refused(problem);
     }
 
-    private string? FindChainProblem(X509Certificate2 certificate, X509Chain? chain)
+    private string? FindNameProblem(CertificatePath path)
     {
-        if (CertificateChecks.FindValidityProblem(certificate, time.GetUtcNow()) is { } problem)
-        {
-            return problem;
-        }
-
-        if (chain is null)
-        {
-            return "x509: certificate signed by unknown authority";
-        }
-
-        var elements = ChainUpToCa(chain);
-        var status = X509ChainStatusFlags.NoError;
-        foreach (var one in elements.SelectMany(element => element.ChainElementStatus))
-        {
-            status |= one.Status;
-        }
-
-        if (IsTrustedCa(elements[^1]))
-        {
-            status &= ~Unknown; // A trusted CA need not be a root.
-        }
-
-        if (elements.SkipLast(1).Any(element => CertificateChecks.HasWeakSignature(element.Certificate)))
-        {
-            return "x509: cannot verify signature: insecure algorithm";
-        }
-
-        return status == X509ChainStatusFlags.NoError ? null : $"x509: {Describe(status, elements)}";
-    }
-
-    /// <summary>Returns Go's text, checking in Go's order; or .NET's name for what Go does not check.</summary>
-    private static string Describe(X509ChainStatusFlags status, X509ChainElement[] elements)
-    {
-        const string UnknownAuthority = "certificate signed by unknown authority";
-        const X509ChainStatusFlags WrongName = X509ChainStatusFlags.InvalidNameConstraints
-            | X509ChainStatusFlags.HasNotSupportedNameConstraint | X509ChainStatusFlags.HasNotDefinedNameConstraint
-            | X509ChainStatusFlags.HasNotPermittedNameConstraint | X509ChainStatusFlags.HasExcludedNameConstraint;
-        return status switch
-        {
-            _ when (status & Unknown) != 0 => UnknownAuthority,
-            _ when (status & X509ChainStatusFlags.NotTimeValid) != 0 =>
-                "a certificate of its chain has expired or is not yet valid",
-            _ when (status & X509ChainStatusFlags.NotSignatureValid) != 0 =>
-                $"{UnknownAuthority} (its signature does not match)",
-            _ when (status & X509ChainStatusFlags.InvalidBasicConstraints) != 0 =>
-                elements.Skip(1).FirstOrDefault(element => !MayIssue(element.Certificate)) is { } issuer
-                    ? $"{UnknownAuthority} (possibly because of \"x509: invalid signature: parent certificate cannot sign this "
-                        + "kind of certificate\" while trying to verify candidate authority certificate "
-                        + $"\"{TlsPeer.CommonNameOf(issuer.Certificate)}\")"
-                    : "too many intermediates for path length constraint",
-            _ when (status & WrongName) != 0 =>
-                "a root or intermediate certificate is not authorized to sign for this name",
-            _ when (status & X509ChainStatusFlags.HasNotSupportedCriticalExtension) != 0 => "unhandled critical extension",
-            _ when (status & X509ChainStatusFlags.NotValidForUsage) != 0 =>
-                "certificate specifies an incompatible key usage",
-            _ => $"{status}",
-        };
-    }
-
-    private static bool MayIssue(X509Certificate2 certificate) =>
-        certificate.Extensions.OfType<X509BasicConstraintsExtension>().FirstOrDefault() is { CertificateAuthority: true };
-
-    /// <summary>
-    /// Cuts the chain after the trusted CA, since a client may send more certificates. Returns all of it if there is no such CA.
-    /// </summary>
-    private X509ChainElement[] ChainUpToCa(X509Chain chain)
-    {
-        X509ChainElement[] elements = [.. chain.ChainElements];
-        var last = Array.FindLastIndex(elements, IsTrustedCa);
-        return last < 0 ? elements : elements[..(last + 1)];
-    }
-
-    private bool IsTrustedCa(X509ChainElement element) => material.Authorities.Any(
-        authority => authority.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span));
-
-    private string? FindNameProblem(X509Certificate2 certificate)
-    {
-        if (hosts is not null && !hosts.Any(host => IsValidFor(certificate, host)))
+        if (hosts is not null && !hosts.Any(host => IsValidFor(path, host)))
         {
             return $"x509: certificate is not valid for {string.Join(" or ", hosts)}";
         }
 
-        var commonName = TlsPeer.CommonNameOf(certificate);
+        var commonName = TlsPeer.CommonNameOf(path.Certificates[0]);
         if (rules.AllowedCommonNames.Count > 0 && (commonName is not { Length: > 0 } || !rules.AllowedCommonNames.Contains(commonName)))
         {
             return $"CommonName authentication failed: it is {commonName ?? "none"}, not {string.Join(" or ", rules.AllowedCommonNames)}";
         }
 
-        return rules.AllowedHostnames.Count > 0 && !rules.AllowedHostnames.Any(host => IsValidFor(certificate, host))
+        return rules.AllowedHostnames.Count > 0 && !rules.AllowedHostnames.Any(host => IsValidFor(path, host))
             ? $"client certificate authentication failed: it is not valid for {string.Join(" or ", rules.AllowedHostnames)}"
             : null;
     }
 
-    private string? FindRevoked(X509Chain? chain)
+    /// <summary>
+    /// etcd refuses whatever was sent with a listed serial number. A trusted intermediate that its issuer has revoked is refused too, but
+    /// no CA that only shares the number.
+    /// </summary>
+    private string? FindRevoked(CertificatePath path, X509Certificate2[] sent)
     {
-        foreach (var element in chain is null ? [] : ChainUpToCa(chain))
-        {
-            if (material.Revoked?.Contains(CertificateChecks.SerialOf(element.Certificate)) == true)
-            {
-                return $"transport: certificate serial {element.Certificate.SerialNumber.ToLowerInvariant()} revoked";
-            }
-        }
-
-        return null;
+        var revoked = material.Revoked is not { } issuers ? null : Array.Find(
+            path.Certificates,
+            one => issuers[CertificateChecks.SerialOf(one)]
+                .Any(issuer => CertificateChecks.IsAmong(one, sent) || (issuer == one.Issuer && issuer != one.Subject)));
+        return revoked is null ? null : $"transport: certificate serial {revoked.SerialNumber.ToLowerInvariant()} revoked";
     }
 
-    private bool IsValidFor(X509Certificate2 certificate, string host) =>
-        Uri.CheckHostName(host) != UriHostNameType.Unknown
-        && certificate.MatchesHostname(host, allowWildcards: true, rules.MatchesCommonNameAsHost);
+    private bool IsValidFor(CertificatePath path, string host) =>
+        CertificateChecks.MatchesHost(path.Certificates[0], host)
+        || (path.IsOfSystem && Uri.CheckHostName(host) != UriHostNameType.Unknown
+            && path.Certificates[0].MatchesHostname(host, allowWildcards: true, rules.MatchesCommonNameAsHost));
 }

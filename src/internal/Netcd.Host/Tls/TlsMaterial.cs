@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Net.Security;
 using System.Numerics;
 using System.Security.Cryptography.X509Certificates;
@@ -8,8 +7,9 @@ namespace Netcd.Host.Tls;
 /// <summary>The certificates for a handshake. Immutable.</summary>
 /// <param name="Own">This side's certificate; null if it has none.</param>
 /// <param name="Authorities">The trusted CAs.</param>
-/// <param name="Revoked">The serial numbers of revoked certificates; null for none.</param>
-public sealed record TlsMaterial(SslStreamCertificateContext? Own, X509Certificate2Collection Authorities, FrozenSet<BigInteger>? Revoked)
+/// <param name="Revoked">The revoked serial numbers, each with the CAs that list it; null for none.</param>
+public sealed record TlsMaterial(
+    SslStreamCertificateContext? Own, X509Certificate2Collection Authorities, ILookup<BigInteger, string>? Revoked)
 {
     /// <summary>Whether the system's CAs are trusted instead. Default: if <see cref="Authorities"/> is empty.</summary>
     public bool TrustsSystem { get; init; } = Authorities.Count == 0;

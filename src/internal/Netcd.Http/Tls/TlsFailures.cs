@@ -1,4 +1,5 @@
 using System.Security.Authentication;
+using System.Security.Cryptography;
 
 namespace Netcd.Http.Tls;
 
@@ -49,7 +50,8 @@ public static class TlsFailures
     ];
 
     public static bool IsTlsFailure(Exception exception) =>
-        exception is AuthenticationException or IOException or ObjectDisposedException or InvalidOperationException;
+        exception is AuthenticationException or IOException or ObjectDisposedException or InvalidOperationException
+            or CryptographicException;
 
     /// <summary>Like <see cref="Describe"/>, for a connection whose handshake has succeeded.</summary>
     public static string DescribeBroken(Exception failure)

@@ -2,9 +2,9 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Netcd.SharedSource;
+namespace Netcd.SharedSource.X509;
 
-/// <summary>A client certificate in the form that the system's TLS accepts. Both clients compile this file.</summary>
+/// <summary>A client certificate in the form that the system's TLS accepts.</summary>
 /// <remarks>
 /// Windows' TLS cannot use a key that exists only in this process, as a key from a PEM file does. Such a key is imported into the
 /// user's key store, and deleted from it on disposal.
@@ -16,7 +16,8 @@ internal sealed class TlsClientCertificate : IDisposable
     private TlsClientCertificate(X509Certificate2 certificate, X509Certificate2Collection? intermediates)
     {
         _imported = HasEphemeralWindowsKey(certificate) ? Import(certificate) : null;
-        Context = SslStreamCertificateContext.Create(_imported ?? certificate, intermediates, offline: true);
+        Context = SentChain.Complete(
+            SslStreamCertificateContext.Create(_imported ?? certificate, intermediates, offline: true), intermediates);
     }
 
     public SslStreamCertificateContext Context { get; }

@@ -6,8 +6,10 @@ using Netcd.Embedded.Tls;
 using Netcd.Host;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
+using Netcd.Platform;
 using Netcd.Server;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
 using Netcd.Server.Repair;
 
 namespace Netcd.Embedded;
@@ -35,7 +37,7 @@ public sealed class EmbeddedMember : IAsyncDisposable
         // Run these on the thread pool. In the caller's synchronization context, a caller that blocks on them would deadlock.
         _stopped = new Lazy<Task>(() => Task.Run(StopOnceAsync));
         _disposed = new Lazy<Task>(() => Task.Run(DisposeOnceAsync));
-        _serving = ServeAsync(CreateServer(ports, loggers, _kill.Token));
+        _serving = ServeAsync(CreateServer(ports, host.Member.Guards, loggers, _kill.Token));
     }
 
     /// <summary>The member ID in hexadecimal.</summary>
@@ -112,7 +114,9 @@ public sealed class EmbeddedMember : IAsyncDisposable
             Listen(ports, PortKind.Client, nameof(options.ListenClientUrls), options.ListenClientUrls, clientTls);
             Listen(ports, PortKind.Peer, nameof(options.ListenPeerUrls), options.ListenPeerUrls, peerTls);
             var hostOptions = HostOptionsMapping.ToHostOptions(options, peerTls, dependencies.Time, loggers.CreateLogger<EmbeddedMember>());
-            var server = CreateServer(ports, loggers, CancellationToken.None);
+            var guards = new GuardCounters(TimeProvider.System, loggers.CreateLogger<EmbeddedMember>());
+            guards.AddTo(meters.Meter);
+            var server = CreateServer(ports, guards, loggers, CancellationToken.None);
             var host = await MemberHost.StartAsync(hostOptions, dependencies, server, meters, loggers, cancellationToken);
             return new EmbeddedMember(host, ports, meters, options.Endpoints(), loggers);
         }
@@ -135,10 +139,13 @@ public sealed class EmbeddedMember : IAsyncDisposable
         }
     }
 
-    private static PortServer CreateServer(ListenPorts ports, ILoggerFactory loggers, CancellationToken abort)
+    private static PortServer CreateServer(ListenPorts ports, GuardCounters guards, ILoggerFactory loggers, CancellationToken abort)
     {
         var refusals = new RejectedConnectionLog(TimeProvider.System, loggers.CreateLogger<EmbeddedMember>());
-        return new PortServer(ports, PortLimits.Default, refusals, loggers) { Abort = abort };
+        return new PortServer(ports, PortLimits.BesideAnApplication(SystemProcess.Current.OpenFilesMax), refusals, guards, loggers)
+        {
+            Abort = abort,
+        };
     }
 
     private static void Listen(ListenPorts ports, PortKind kind, string option, string urls, ITlsSource? tls)

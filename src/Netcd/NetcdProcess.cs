@@ -20,6 +20,7 @@ using Netcd.Rejoining;
 using Netcd.Server;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Repair;
 using Netcd.Server.V2.Auth;
@@ -45,6 +46,7 @@ internal sealed class NetcdProcess : IDisposable
     private readonly TerminationSignal _signal;
     private readonly IDisposable _hangUp;
     private readonly RejectedConnectionLog _rejections;
+    private readonly GuardCounters _guards;
     private readonly LowWakeupTimeProvider _time = new();
     private readonly MeterReader _meters = new();
     private readonly StatefulSetMember? _statefulSet;
@@ -68,6 +70,8 @@ internal sealed class NetcdProcess : IDisposable
         _signal = new TerminationSignal(_log.Flush, _loggers.CreateLogger("osutil"));
         _hangUp = SystemProcess.Current.Handle(ProcessSignal.HangUp, ReopenLogs);
         _rejections = new RejectedConnectionLog(TimeProvider.System, _loggers.CreateLogger("embed"));
+        _guards = new GuardCounters(TimeProvider.System, _serverLogger);
+        _guards.AddTo(_meters.Meter);
         _statefulSet = settings.Pod is { } pod ? new StatefulSetMember(pod, settings, _loggers) : null;
         BugReport.WriteOnUnhandledException(_logger, _log);
     }
@@ -299,7 +303,7 @@ internal sealed class NetcdProcess : IDisposable
         : null;
 
     private PortServer CreateServer(ListenPorts ports) =>
-        new(ports, PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax), _rejections, _loggers)
+        new(ports, PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax), _rejections, _guards, _loggers)
         {
             AcceptsPlainPeersUntil = _statefulSet?.AcceptsPlainPeersUntil ?? CancellationToken.None,
         };
@@ -366,7 +370,7 @@ internal sealed class NetcdProcess : IDisposable
             settings, new RejoinTls(clientTls, peerTls, TimeProvider.System),
             new PeerTls(peerTls, TimeProvider.System, settings.PeerDomain(hostsAreKnown: true)), _meters, _loggers);
         var limits = PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax).ForProxy();
-        var host = new ProxyHost(new PortServer(ports, limits, _rejections, _loggers), _signal);
+        var host = new ProxyHost(new PortServer(ports, limits, _rejections, _guards, _loggers), _signal);
         using var clients = ConsoleHandlers.Create(
             settings, ForAllowedHosts(proxy.Clients), member: null, meters: null, _time, () => proxy.MemberUrls);
         await host.ServeAsync(proxy.Refresher, clients.Handlers, proxy.Metrics, WriteReady);

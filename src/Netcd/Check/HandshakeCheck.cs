@@ -75,7 +75,7 @@ internal static class HandshakeCheck
         await using var server = new SslStream(accepted.GetStream());
 
         var serverRules = files.Policy with { RequiresClientCertificate = isMutual, AllowedCommonNames = [], AllowedHostnames = [] };
-        var serving = new TlsServer(new FixedSource(serverRules, files.Current), time, servesHttp2: false).Begin();
+        var serving = new TlsServer(new FixedSource(serverRules, files.Current), time).Begin(offersHttp2: false);
         var dialing = new PeerTls(new FixedSource(files.Policy with { SkipsVerification = true }, files.Current), time).Begin("localhost");
         using var timeout = new CancellationTokenSource(Timeout, time);
         var failures = await Task.WhenAll(

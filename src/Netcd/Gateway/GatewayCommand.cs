@@ -9,6 +9,8 @@ using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Logging;
 using Netcd.Platform;
+using Netcd.Server.Logging;
+using Netcd.Server.Memory;
 using Netcd.Srv;
 using Netcd.Tls;
 
@@ -62,10 +64,10 @@ internal static class GatewayCommand
             var balancer = new GatewayBalancer(endPoints, flags.Get(GatewayFlags.RetryDelay), TimeProvider.System, logger);
             var limits = PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax).ForProxy();
             await using var listeners = new HttpListeners(limits.Clients, loggers);
-            var memory = new ConnectionMemory(bytesMax: null, new RejectedConnectionLog(TimeProvider.System, logger), TimeProvider.System);
-            listeners.Add(
-                Listen(listenEndPoint),
-                memory.Admit(ConnectionCost.Of(isTls: false, isHttp2: false), new GatewayConnection(balancer), overflow: null));
+            var time = TimeProvider.System;
+            var memory = new ConnectionMemory(
+                MemoryGauge.OfThisProcess(), new RejectedConnectionLog(time, logger), new GuardCounters(time, logger), time);
+            listeners.Add(Listen(listenEndPoint), new PortPipeline(new GatewayConnection(balancer), time) { Memory = memory });
             await listeners.StartAsync(CancellationToken.None);
             var endPointList = string.Join(' ', endPoints.Select(place => $"{place.Host}:{place.Port}"));
             HostLog.GatewayReady(logger, endPointList);

@@ -61,6 +61,7 @@ public sealed class MemberHost : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(dependencies);
+        ArgumentNullException.ThrowIfNull(server);
         ArgumentNullException.ThrowIfNull(meters);
         ArgumentNullException.ThrowIfNull(loggers);
         var inquiry = new ClusterInquiry(options.Member.ElectionTimeout, dependencies.Time, loggers, options.PeerTls);
@@ -71,6 +72,7 @@ public sealed class MemberHost : IAsyncDisposable
             var hosted = options.Member with
             {
                 Meter = meters.Meter,
+                Guards = server.Guards,
                 ServePieces = pieces => server.ServePeersMeanwhileAsync(new PiecesEndpoint(pieces)),
             };
             member = await Member.StartAsync(
@@ -109,8 +111,7 @@ public sealed class MemberHost : IAsyncDisposable
         await using var metricsListeners = await server.ServeMetricsAsync(_clientApi.Metrics);
         await using var peerListeners = await server.ServePeersAsync(_peerApi);
         var end = Task.WhenAny(Member.Completion, Task.Delay(Timeout.Infinite, stop));
-        await ServeClientsAsync(
-            () => server.ServeClientsAsync(clients, _v3Api?.Grpc, () => Member.V3.Quota.ConnectionBytesMax), onReady, end);
+        await ServeClientsAsync(() => server.ServeClientsAsync(clients, _v3Api?.Grpc), onReady, end);
         await end;
         await Member.StopAsync(); // While the peer port is open, for the proposals in flight.
     }

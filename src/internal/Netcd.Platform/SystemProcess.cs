@@ -26,6 +26,9 @@ public abstract class SystemProcess
     /// <summary>Returns the number of open descriptors or handles, or 0 if it is unknown.</summary>
     public abstract long CountOpenFiles();
 
+    /// <summary>Returns what libraries such as OpenSSL have allocated and not freed, or 0 if it is unknown.</summary>
+    public virtual long CountNativeBytes() => 0;
+
     /// <summary>Calls the handler instead of the signal's default action, until the result is disposed.</summary>
     public abstract IDisposable Handle(ProcessSignal signal, Action handler);
 

@@ -118,6 +118,8 @@ public sealed class Member : IAsyncDisposable
     /// <summary>The shares of this member's memory.</summary>
     public MemoryBudget Memory => _parts.Options.Memory;
 
+    public GuardCounters Guards => _parts.Options.Guards;
+
     /// <summary>Whether the v2 keys have almost used up their share of memory.</summary>
     public bool IsV2NearlyFull => _parts.V2Quota.IsNearlyFull;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -9,6 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Host.Ports;
 using Netcd.Http;
 using Netcd.Http.Accepting;
+using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
@@ -20,11 +20,26 @@ namespace Netcd.Tests.Hosting;
 
 public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionListener, IHttpHandler
 {
+    private const long Limit = 64 * MemoryBudget.MiB;
+    private const long Short = (Limit / 4 * 3) - (Limit / 64);
+    private const long Danger = Limit / 8 * 7;
+
     private readonly CertificateFolder _tls = new();
     private readonly ListenPorts _ports = new(ListenSocket.Open);
     private readonly ConcurrentQueue<string> _rejections = [];
     private readonly int _port = FreePorts.Take();
-    private long _bytesMax;
+    private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
+    private readonly GuardCounters _guards;
+    private readonly ConnectionMemory _memory;
+    private MemoryUse _use = new(Limit, UsedBytes: 0, LiveBytes: 0, Collection: 0);
+    private long _liveBytes;
+
+    public ConnectionMemoryTests()
+    {
+        _guards = new GuardCounters(_clock, NullLogger.Instance);
+        _memory = new ConnectionMemory(new MemoryGauge(() => _use, Collect, _clock), this, _guards, _clock) { ConnectionsMin = 1 };
+        Enter("10.0.0.0");
+    }
 
     public void Dispose()
     {
@@ -32,46 +47,110 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         _tls.Dispose();
     }
 
+    [Fact]
+    public async Task Garbage_and_live_objects_just_below_the_threshold_keep_nobody_out()
+    {
+        Fill(Short);
+        var ticket = Enter("10.0.0.1");
+
+        Assert.True(await ticket.AdmitAsync(Preface.Http2));
+        Assert.Equal((false, 0), (ticket.IsInOverflow, _guards.CountOf(Guard.ConnectionMemory)));
+    }
+
+    [Fact]
+    public async Task A_burst_waits_for_the_next_measurement_and_is_not_refused()
+    {
+        const int Fitting = (int)(Limit / 4 * 3 / ConnectionMemory.StepBytes);
+        Task<bool>[] admissions = [.. Enumerable.Range(0, Fitting + 9).Select(_ => Enter("10.0.0.1").AdmitAsync(Preface.Http2).AsTask())];
+        Assert.Equal(Fitting, admissions.Count(static admission => admission.IsCompleted));
+
+        _clock.Advance(ConnectionMemory.MeasureInterval);
+
+        Assert.DoesNotContain(false, await Task.WhenAll(admissions));
+        Assert.Equal(0, _guards.CountOf(Guard.ConnectionMemory));
+    }
+
+    [Fact]
+    public void A_shortage_ends_with_its_cause_in_a_quiet_member()
+    {
+        Fill(Short + 1);
+        var waiting = Enter("10.0.0.1");
+        Assert.True(waiting.IsInOverflow);
+
+        _liveBytes = Limit / 2;
+        _clock.Advance(TimeSpan.FromSeconds(2));
+
+        Assert.False(waiting.IsInOverflow);
+        Assert.False(Enter("10.0.0.1").IsInOverflow);
+    }
+
+    [Theory]
+    [InlineData(Danger, 0)]
+    [InlineData(Danger + 1, 129)]
+    public void The_newest_connections_are_closed_only_when_memory_is_about_to_run_out(long liveBytes, int closed)
+    {
+        var tickets = EnterMany(200);
+
+        Fill(liveBytes);
+
+        Assert.Equal(tickets[^closed..], tickets.Where(IsClosed));
+    }
+
+    [Fact]
+    public void The_overflow_closes_its_oldest_connection()
+    {
+        Fill(Danger);
+
+        var tickets = EnterMany(ConnectionOverflow.HttpMax + 2);
+
+        Assert.Equal(tickets[..2], tickets.Where(IsClosed));
+    }
+
+    [Fact]
+    public async Task An_operator_gets_in_and_stays_beside_grpc_clients_that_keep_coming_back()
+    {
+        await FillGrpcOverflowAsync("10.0.0.1");
+        Assert.False(await Enter("10.0.0.1").AdmitAsync(Preface.Http2));
+
+        var command = Enter("10.0.0.2");
+        Assert.True(await command.AdmitAsync(Preface.TlsOfGrpc));
+        for (var second = 0; second < 2 * ConnectionOverflow.GrpcMax; second++)
+        {
+            _clock.Advance(TimeSpan.FromSeconds(1));
+            Assert.True(await Enter("10.0.0.1").AdmitAsync(Preface.Http2));
+        }
+
+        Assert.False(IsClosed(command));
+    }
+
     [Theory]
     [InlineData("http")]
     [InlineData("https")]
-    public async Task A_full_member_serves_its_clients_and_probes_and_tells_others_why_not(string scheme)
+    public async Task A_full_member_serves_its_clients_and_single_requests_and_tells_new_watchers_why_not(string scheme)
     {
-        _bytesMax = ConnectionCost.Of(isTls: true, isHttp2: true);
         await using var listeners = await ServeAsync();
         using var connected = NewClient(scheme);
         using var late = NewClient(scheme);
         Assert.Equal((200, "served"), await GetAsync(connected, "/v2/keys"));
+        Fill(Danger);
 
-        Assert.Equal((503, ConnectionMemory.Reason + "\n"), await GetAsync(late, "/v2/keys"));
-        foreach (var path in (string[])["/health", "/livez", "/readyz", "/metrics"])
+        Assert.Equal((503, ConnectionMemory.Reason + "\n"), await GetAsync(late, "/v2/keys?wait=true"));
+        foreach (var path in (string[])["/health", "/metrics", "/v2/members", "/v2/keys/watch", "/v3/kv/put"])
         {
             Assert.Equal((200, "served"), await GetAsync(late, path));
         }
 
-        Assert.Equal((200, "served"), await GetAsync(connected, "/v2/keys"));
+        Assert.Equal((200, "served"), await GetAsync(connected, "/v2/keys?wait=true"));
         Assert.Equal([ConnectionMemory.Reason], _rejections);
-        connected.Dispose();
-        await Poll.UntilAsync(
-            "the next client fits", async () => await GetAsync(late, "/v2/keys") is (200, var body) ? body : null, static () => "");
+        Assert.NotEqual(0, _guards.CountOf(Guard.ConnectionMemory));
     }
 
     [Fact]
-    public async Task A_connection_counts_only_what_its_protocol_takes()
-    {
-        _bytesMax = ConnectionCost.Of(isTls: true, isHttp2: true) + ConnectionCost.Of(isTls: false, isHttp2: false);
-        await using var listeners = await ServeAsync();
-        using HttpClient first = NewClient("http"), second = NewClient("http"), third = NewClient("http");
-
-        Assert.Equal(200, (await GetAsync(first, "/")).Status);
-        Assert.Equal(200, (await GetAsync(second, "/")).Status);
-        Assert.Equal(503, (await GetAsync(third, "/")).Status);
-    }
-
-    [Fact]
-    public async Task A_grpc_client_that_does_not_fit_gets_a_GOAWAY_and_no_handshake()
+    public async Task A_refused_grpc_client_gets_a_GOAWAY_and_no_handshake()
     {
         await using var listeners = await ServeAsync();
+        await FillGrpcOverflowAsync("127.0.0.1");
+        _rejections.Clear();
 
         var frame = await TlsHost.SendAsync(_port, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray());
         Assert.Equal(('\a', frame.Length - 9, ConnectionMemory.Reason), (frame[3], (int)frame[2], frame[17..]));
@@ -93,71 +172,11 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         await using var peers = await NewServer().ServePeersAsync(this);
         await using var scrapers = await NewServer().ServeMetricsAsync(this);
         using var http = NewClient("http");
+        Fill(Danger);
 
-        Assert.Equal(503, (await GetAsync(http, "/raft")).Status);
-        Assert.Equal(200, (await GetAsync(http, $"http://127.0.0.1:{peer}/raft")).Status);
-        Assert.Equal(200, (await GetAsync(http, $"http://127.0.0.1:{metrics}/raft")).Status);
-    }
-
-    [Fact]
-    public void Connections_that_have_sent_nothing_do_not_count_as_grpc()
-    {
-        var (plain, grpc) = (ConnectionCost.Of(isTls: false, isHttp2: false), ConnectionCost.Of(isTls: false, isHttp2: true));
-        var memory = new ConnectionMemory(() => 2 * grpc, this, TimeProvider.System);
-
-        var connections = Connect(memory.Admit(plain, new OpenHandler(), overflow: null, spareBytes: grpc - plain), count: 4);
-        Assert.Empty(_rejections);
-
-        foreach (var connection in connections[..2])
-        {
-            connection.Transport = new FakeTransport(PipeReader.Create(Stream.Null), PipeWriter.Create(Stream.Null));
-            _ = memory.Recount(isHttp2: true, new OpenHandler()).OnConnectedAsync(connection);
-        }
-
-        Assert.Equal([ConnectionMemory.Reason], _rejections);
-    }
-
-    [Fact]
-    public void The_overflow_closes_its_oldest_connection()
-    {
-        var handler = new ConnectionMemory(() => 0, this, TimeProvider.System).Admit(bytes: 1, new OpenHandler(), new OpenHandler());
-
-        var connections = Connect(handler, ConnectionMemory.OverflowMax + 2);
-
-        Assert.Equal(connections[..2], connections.Where(static connection => connection.IsAborted));
-    }
-
-    [Fact]
-    public void The_newest_connections_are_closed_when_the_stores_need_their_memory()
-    {
-        var clock = new TestClock(DateTimeOffset.UnixEpoch);
-        _bytesMax = 18;
-        var isHeapShort = true;
-        var memory = new ConnectionMemory(() => _bytesMax, this, clock) { BytesMin = 8, IsHeapShort = () => isHeapShort };
-        var connections = Connect(memory.Admit(bytes: 1, new OpenHandler(), overflow: null), count: 18);
-
-        _bytesMax = 16;
-        clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Empty(_rejections);
-
-        (_bytesMax, isHeapShort) = (8, false);
-        clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Empty(_rejections);
-
-        isHeapShort = true;
-        clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(connections[9..], connections.Where(static connection => connection.IsAborted));
-        Assert.Equal(9, _rejections.Count);
-    }
-
-    [Fact]
-    public void Connections_get_what_the_stores_leave_and_never_less_than_an_eighth()
-    {
-        var budget = new MemoryBudget(192 * MemoryBudget.MiB);
-
-        Assert.Equal(109, budget.ConnectionBytesMax(storeBytes: 0, v2Bytes: 0) / MemoryBudget.MiB);
-        Assert.Equal(24, budget.ConnectionBytesMax(budget.StoreBytesMax, v2Bytes: 0) / MemoryBudget.MiB);
-        Assert.Equal(24, budget.ConnectionBytesMax(storeBytes: 0, budget.V2BytesMax(storeBytes: 0)) / MemoryBudget.MiB);
+        Assert.Equal(503, (await GetAsync(http, "/v3/watch")).Status);
+        Assert.Equal(200, (await GetAsync(http, $"http://127.0.0.1:{peer}/v3/watch")).Status);
+        Assert.Equal(200, (await GetAsync(http, $"http://127.0.0.1:{metrics}/v3/watch")).Status);
     }
 
     void IRejectedConnectionListener.OnRejected(RejectedConnection connection) => _rejections.Enqueue(connection.Reason);
@@ -168,11 +187,32 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         return ValueTask.CompletedTask;
     }
 
-    private static FakeConnection[] Connect(ConnectionHandler handler, int count)
+    private static bool IsClosed(ConnectionMemory.Ticket ticket) => ((FakeConnection)ticket.Connection).IsAborted;
+
+    private ConnectionMemory.Ticket Enter(string address) =>
+        _memory.Enter(new FakeConnection { RemoteEndPoint = new IPEndPoint(IPAddress.Parse(address), port: 1) });
+
+    private ConnectionMemory.Ticket[] EnterMany(int count) => [.. Enumerable.Range(0, count).Select(_ => Enter("10.0.0.1"))];
+
+    /// <summary>Fills the rest of the heap with old garbage, and lets the gauge collect it and read the result.</summary>
+    private void Fill(long liveBytes)
     {
-        FakeConnection[] connections = [.. Enumerable.Range(0, count).Select(static _ => new FakeConnection())];
-        Array.ForEach(connections, connection => _ = handler.OnConnectedAsync(connection));
-        return connections;
+        (_use, _liveBytes) = (_use with { UsedBytes = Limit }, liveBytes);
+        Enter("10.0.0.0").Dispose();
+        _clock.Advance(2 * ConnectionMemory.MeasureInterval);
+    }
+
+    private void Collect(int generation) =>
+        _use = generation < GC.MaxGeneration ? _use : new MemoryUse(Limit, _liveBytes, _liveBytes, _use.Collection + 1);
+
+    /// <summary>The last of these clients evicts the first.</summary>
+    private async Task FillGrpcOverflowAsync(string address)
+    {
+        Fill(Danger);
+        for (var count = 0; count <= ConnectionOverflow.GrpcMax; count++)
+        {
+            Assert.True(await Enter(address).AdmitAsync(Preface.Http2));
+        }
     }
 
     private static async Task<(int Status, string Body)> GetAsync(HttpClient client, string path)
@@ -184,7 +224,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     private HttpClient NewClient(string scheme) =>
         new(TlsHost.HandlerOf(client: null, _tls.Authority)) { BaseAddress = new Uri($"{scheme}://{IPAddress.Loopback}:{_port}") };
 
-    private PortServer NewServer() => new(_ports, PortLimits.Default, this, NullLoggerFactory.Instance);
+    private PortServer NewServer() => new(_ports, PortLimits.Default, this, _guards, NullLoggerFactory.Instance) { Memory = _memory };
 
     private Task<HttpListeners> ServeAsync()
     {
@@ -193,15 +233,13 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         ListenPortTests.Open(
             _ports, $"http://127.0.0.1:{_port},https://127.0.0.1:{_port}",
             new TlsFileReloader(settings, TimeProvider.System, NullLogger.Instance));
-        return NewServer().ServeClientsAsync(new ClientHandlers(this), new OpenHandler(), () => _bytesMax);
+        return NewServer().ServeClientsAsync(new ClientHandlers(this), new OpenHandler());
     }
 
     private sealed class OpenHandler : ConnectionHandler
     {
         public override Task OnConnectedAsync(ConnectionContext connection) => new TaskCompletionSource().Task;
     }
-
-    private sealed record FakeTransport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     private sealed class FakeConnection : DefaultConnectionContext
     {

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Host.Ports;
 using Netcd.Http;
 using Netcd.Http.Accepting;
+using Netcd.Server.Logging;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 using Netcd.Tests.Tls;
@@ -64,7 +65,8 @@ public sealed class PortServerTests : IDisposable
         ListenPortTests.Open(_ports, urls, new TlsFileReloader(settings, TimeProvider.System, NullLogger.Instance));
         Assert.Single(_ports[PortKind.Client]);
         var refusals = new RejectedConnectionLog(TimeProvider.System, NullLogger.Instance);
-        return await new PortServer(_ports, PortLimits.Default, refusals, NullLoggerFactory.Instance)
+        var guards = new GuardCounters(TimeProvider.System, NullLogger.Instance);
+        return await new PortServer(_ports, PortLimits.Default, refusals, guards, NullLoggerFactory.Instance)
             .ServeClientsAsync(new ClientHandlers(new TlsEchoHandler()), http2: null);
     }
 

@@ -13,6 +13,7 @@ using Netcd.Host.Ports;
 using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Server;
+using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
@@ -103,7 +104,9 @@ internal sealed class MeasuredMember : IAsyncDisposable
             V3 = new V3Options { BcryptCost = 4 },
         };
         var loggers = NullLoggerFactory.Instance;
-        var ports = new PortServer(_ports, PortLimits.Default, new RejectedConnectionLog(_time, NullLogger.Instance), loggers);
+        var ports = new PortServer(
+            _ports, PortLimits.Default, new RejectedConnectionLog(_time, NullLogger.Instance),
+            new GuardCounters(_time, NullLogger.Instance), loggers);
         var dependencies = new HostDependencies { Time = _time };
         _host = await MemberHost.StartAsync(options, dependencies, ports, _meters, loggers, CancellationToken.None);
         var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

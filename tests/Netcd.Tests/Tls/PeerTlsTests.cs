@@ -111,7 +111,7 @@ public sealed class PeerTlsTests : IDisposable
     {
         var issued = _tls.Authority.Issue("dialer", new CertificateSpec { Hosts = [host] });
         using var certificate = X509Certificate2.CreateFromPem(await File.ReadAllTextAsync(issued.CertFile));
-        var server = new TlsServer(Open(_tls.Good), TimeProvider.System, servesHttp2: false);
+        var server = new TlsServer(Open(_tls.Good), TimeProvider.System);
 
         Assert.Equal(problem, await server.CheckAsync(
             certificate, new IPEndPoint(IPAddress.Parse(from), port: 1), CancellationToken.None));
@@ -122,7 +122,7 @@ public sealed class PeerTlsTests : IDisposable
     {
         using var certificate = X509Certificate2.CreateFromPem(await File.ReadAllTextAsync(_tls.Good.CertFile));
         var server = new TlsServer(
-            Open(_tls.Good, "--experimental-peer-skip-client-san-verification"), TimeProvider.System, servesHttp2: false);
+            Open(_tls.Good, "--experimental-peer-skip-client-san-verification"), TimeProvider.System);
 
         Assert.Null(await server.CheckAsync(
             certificate, new IPEndPoint(IPAddress.Parse("127.0.0.9"), port: 1), CancellationToken.None));

@@ -56,7 +56,9 @@ public sealed class SilentClientTests : IAsyncLifetime, IDisposable
         await client.GetStream().WriteAsync(hello.ToArray());
         Assert.Equal(1, await ReadAsync(client));
 
-        _clock.Advance(TimeSpan.FromMinutes(1));
+        _clock.Advance(TimeSpan.FromSeconds(59));
+        Assert.Empty(Host.Rejections);
+        _clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal("tls: no handshake within 60 s", await Host.NextRejectionAsync());
     }

@@ -54,7 +54,7 @@ public sealed class TlsConnectionTests : IDisposable
         var files = new TlsFileReloader(
             Settings("--trusted-ca-file", intermediate.File), TimeProvider.System, NullLogger.Instance);
         using var alice = X509CertificateLoader.LoadCertificateFromFile(intermediate.Issue("alice").CertFile);
-        var handshake = new TlsServer(files, TimeProvider.System, servesHttp2: false).Begin();
+        var handshake = new TlsServer(files, TimeProvider.System).Begin(offersHttp2: false);
         var policy = handshake.Options.CertificateChainPolicy;
         Assert.NotNull(policy);
         using var chain = new X509Chain { ChainPolicy = policy };

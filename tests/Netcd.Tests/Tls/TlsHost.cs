@@ -8,6 +8,7 @@ using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
+using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Http;
 using Netcd.Http.Accepting;
@@ -30,8 +31,8 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
     private TlsHost(TlsFileReloader files, TimeProvider time, HandshakeQueue queue)
     {
         var plain = new HttpConnectionHandler(this, time, NullLogger<HttpConnectionHandler>.Instance, this);
-        var secure = new TlsConnectionHandler(plain, this, queue, this, time);
-        _tls = new TlsServer(files, time, servesHttp2: false);
+        var secure = new PortPipeline(plain, time) { Tls = new TlsTermination(this, queue, this, time), PlainUntil = new(canceled: true) };
+        _tls = new TlsServer(files, time);
         Socket[] sockets = [Listen(), Listen()];
         (PlainPort, SecurePort) = (PortOf(sockets[0]), PortOf(sockets[1]));
         _listeners.Add(sockets[0], plain);
@@ -133,10 +134,10 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
         return await reader.ReadToEndAsync();
     }
 
-    public ServerHandshake Begin()
+    public ServerHandshake Begin(bool offersHttp2)
     {
         Interlocked.Increment(ref _handshakes);
-        return _tls.Begin();
+        return _tls.Begin(offersHttp2);
     }
 
     public ValueTask<string?> CheckAsync(X509Certificate2? client, EndPoint? from, CancellationToken cancellationToken) =>

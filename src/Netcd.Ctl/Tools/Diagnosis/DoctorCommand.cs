@@ -125,6 +125,7 @@ internal static class DoctorCommand
         if (response is not null)
         {
             findings.AddRange(MemberDiagnosis.CheckProbe(member, response));
+            findings.AddRange(GuardDiagnosis.Check(MemberDiagnosis.NameOf(member), response.Metrics));
             findings.AddRange(BackupDiagnosis.CheckMember(MemberDiagnosis.NameOf(member), response.Metrics));
             findings.AddRange(await CertificateDiagnosis.CheckMemberAsync(options, MemberDiagnosis.NameOf(member), response));
         }

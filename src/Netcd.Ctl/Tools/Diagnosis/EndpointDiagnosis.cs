@@ -29,7 +29,9 @@ internal static class EndpointDiagnosis
         }
 
         var text = $"{url.OriginalString} does not respond like a member: {reason.TrimEnd('.')}";
-        var advice = await AdviseAsync(options, url, failure?.Exception ?? problem);
+        var advice = reason.Contains(GuardDiagnosis.NoMemory, StringComparison.Ordinal)
+            ? GuardDiagnosis.MemoryAdvice
+            : await AdviseAsync(options, url, failure?.Exception ?? problem);
         return new Finding(FindingLevel.Fault, text, advice, advice is NothingListens or HostUnreachable ? Alert.NetcdMemberDown : null);
     }
 
@@ -63,10 +65,14 @@ internal static class EndpointDiagnosis
         return (url.Scheme, certificate, problem) switch
         {
             ("http", { }, _) => $"It speaks TLS. Use https://{url.Authority}",
+
+            // A refusal of the client's certificate is neither a response nor a timeout.
+            ("https", { Problem: null }, NetcdException { StatusCode: not null }) => "TLS works. Its log says why it refuses the request.",
+            ("https", { Problem: null }, OperationCanceledException) => "TLS works, but no response arrives in time. Check its load.",
             ("https", { } presented, _) => presented.Advise(url, hasClientCertificate: options.Certificate is not null),
             (_, null, OperationCanceledException) =>
                 "The connection is accepted, but no response arrives. Check for a firewall, or a member that is suspended or out of "
-                    + "memory.",
+                    + "memory or file descriptors.",
             _ => "Check that it is a member's client URL.",
         };
     }

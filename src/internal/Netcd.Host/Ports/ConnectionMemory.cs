@@ -1,184 +1,179 @@
 using Microsoft.AspNetCore.Connections;
 using Netcd.Http;
-using Netcd.Http.Tls;
+using Netcd.Http.Accepting;
+using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 
 namespace Netcd.Host.Ports;
 
-/// <summary>Keeps the connections of clients within their share of memory (decision 30). Thread-safe.</summary>
-/// <remarks>
-/// A connection that does not fit goes to the overflow, which is small and gives way to newer ones. The share shrinks as the stores grow.
-/// If the heap then runs short, the newest connections are closed.
-/// </remarks>
-/// <param name="bytesMax">Returns the share; null in a process without stores.</param>
-/// <param name="rejections">Is told of the connections that are closed.</param>
-/// <param name="time">Times the check of the share.</param>
-public sealed class ConnectionMemory(Func<long>? bytesMax, IRejectedConnectionListener rejections, TimeProvider time)
+/// <summary>Admits the connections of clients while memory is really free (decision 30). Thread-safe.</summary>
+/// <remarks>When it is short, new ones go to the overflow. When it is about to run out, the newest are closed.</remarks>
+internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionListener rejections, GuardCounters guards, TimeProvider time)
 {
     public const string Reason = "too little memory for another connection";
 
-    internal const int OverflowMax = 128;
+    /// <summary>More than an HTTP/2 connection takes. It sizes a step between two measurements, and refuses nobody.</summary>
+    internal const long StepBytes = 128 << 10;
 
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+    internal static readonly TimeSpan MeasureInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly MemoryBudget _budget = MemoryBudget.OfThisProcess;
     private readonly Lock _lock = new();
-    private readonly LinkedList<Reservation> _admitted = [];
-    private readonly LinkedList<Reservation> _overflow = [];
-    private long _bytes;
-    private ITimer? _check; // Runs only while more than the least share is taken.
+    private readonly LinkedList<Ticket> _admitted = [];
+    private readonly ConnectionOverflow _overflow = new(time);
+    private MemoryRoom _room;
+    private long _unmeasuredBytes; // What the connections that were just admitted may still allocate.
+    private bool _wantsRoom;
+    private TaskCompletionSource? _measured;
+    private ITimer? _timer;
 
-    /// <summary>The share never falls below this.</summary>
-    internal long BytesMin { get; init; } = MemoryBudget.OfThisProcess.ConnectionBytesMin;
+    /// <summary>So many are always admitted, and nothing is measured for them. They take about a tenth of the heap.</summary>
+    public long ConnectionsMin { get; init; } = MemoryBudget.OfThisProcess.LimitBytes / (4 * StepBytes);
 
-    /// <summary>Whether the last collection left less than a quarter of the heap free. Connections may take less than they count.</summary>
-    internal Func<bool> IsHeapShort { get; init; } = static () =>
-        GC.GetGCMemoryInfo() is var heap && heap.HeapSizeBytes - heap.FragmentedBytes > heap.TotalAvailableMemoryBytes / 4 * 3;
-
-    /// <summary>A proxy or gateway has a second connection for each client, so it takes half.</summary>
-    private long BytesMax => bytesMax?.Invoke() ?? (_budget.ConnectionBytesMax(storeBytes: 0, v2Bytes: 0) / 2);
-
-    /// <summary>Returns a handler that admits the connections that fit.</summary>
-    /// <param name="bytes">What a connection counts until its protocol is known.</param>
-    /// <param name="inner">Serves those that fit.</param>
-    /// <param name="overflow">Serves the others; null closes them.</param>
-    /// <param name="spareBytes">What it may add then. That must fit now, or its handshake would be wasted.</param>
-    public ConnectionHandler Admit(long bytes, ConnectionHandler inner, ConnectionHandler? overflow, long spareBytes = 0) =>
-        new DelegateHandler(async connection =>
-        {
-            var reservation = Reserve(connection, bytes, spareBytes, out var fits);
-            try
-            {
-                if ((fits ? inner : overflow) is { } handler)
-                {
-                    await handler.OnConnectedAsync(connection);
-                }
-                else
-                {
-                    rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, Reason));
-                }
-            }
-            finally
-            {
-                Remove(reservation);
-            }
-        });
-
-    /// <summary>Returns a handler that counts a connection by its protocol, and refuses one for HTTP/2 that no longer fits.</summary>
-    internal ConnectionHandler Recount(bool isHttp2, ConnectionHandler inner) => new DelegateHandler(connection =>
+    /// <summary>Registers a connection before its first bytes, until the result is disposed.</summary>
+    public Ticket Enter(ConnectionContext connection)
     {
-        if (TryResize(connection, ConnectionCost.Of(isTls: connection.Features.Get<TlsPeer>() is not null, isHttp2)) || !isHttp2)
-        {
-            return inner.OnConnectedAsync(connection);
-        }
-
-        rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, Reason));
-        return OverflowHandler.SendGoAwayAsync(connection);
-    });
-
-    private bool TryResize(ConnectionContext connection, long bytes)
-    {
-        var max = BytesMax;
+        var ticket = new Ticket(this, connection);
+        Ticket? evicted = null;
         lock (_lock)
         {
-            if (connection.Features.Get<Reservation>() is not { } reservation || reservation.Node.List != _admitted
-                || (bytes > reservation.Bytes && _bytes - reservation.Bytes + bytes > max))
+            ticket.MoveTo(_admitted);
+            if (_admitted.Count > ConnectionsMin)
             {
-                return false;
-            }
+                _wantsRoom = true;
+                if (_timer is null)
+                {
+                    (_room, _unmeasuredBytes) = (gauge.Peek(), 0);
+                    _timer = time.CreateTimer(_ => Measure(), state: null, MeasureInterval, Timeout.InfiniteTimeSpan);
+                }
 
-            Resize(reservation, bytes);
-            return true;
-        }
-    }
-
-    private void Resize(Reservation reservation, long bytes)
-    {
-        (_bytes, reservation.Bytes) = (_bytes - reservation.Bytes + bytes, bytes);
-        if (_bytes > BytesMin)
-        {
-            _check ??= time.CreateTimer(_ => Shed(), state: null, CheckInterval, CheckInterval);
-        }
-        else
-        {
-            _check?.Dispose();
-            _check = null;
-        }
-    }
-
-    private Reservation Reserve(ConnectionContext connection, long bytes, long spareBytes, out bool fits)
-    {
-        var (reservation, max) = (new Reservation(connection), BytesMax);
-        connection.Features.Set(reservation);
-        Reservation? evicted = null;
-        lock (_lock)
-        {
-            fits = _bytes + bytes + spareBytes <= max;
-            (fits ? _admitted : _overflow).AddLast(reservation.Node);
-            Resize(reservation, fits ? bytes : 0);
-            if (_overflow.Count > OverflowMax)
-            {
-                Remove(evicted = _overflow.First!.Value);
+                evicted = _room.IsShort ? _overflow.Add(ticket, isGrpc: false) : null;
             }
         }
 
         Close(evicted);
-        return reservation;
+        return ticket;
     }
 
-    private void Remove(Reservation reservation)
+    private async ValueTask<bool> AdmitAsync(Ticket ticket, Preface preface)
     {
+        Ticket? evicted;
+        while (TryPlace(ticket, preface, out evicted) is { } measured)
+        {
+            await measured;
+        }
+
+        if (evicted == ticket)
+        {
+            rejections.OnRejected(new RejectedConnection(ticket.Connection.RemoteEndPoint, Reason));
+            return false;
+        }
+
+        Close(evicted);
         lock (_lock)
         {
-            reservation.Node.List?.Remove(reservation.Node);
-            Resize(reservation, bytes: 0);
+            return ticket.Node.List is not null;
         }
     }
 
-    /// <summary>Tolerates an eighth more than the share, so that a store that grows and is compacted in turn closes nothing.</summary>
-    private void Shed()
+    /// <summary>Returns the next measurement if that must decide; otherwise null.</summary>
+    private Task? TryPlace(Ticket ticket, Preface preface, out Ticket? evicted)
     {
-        if (!IsHeapShort())
-        {
-            return;
-        }
-
-        var max = BytesMax;
-        List<Reservation> shed = [];
+        evicted = null;
         lock (_lock)
         {
-            while (_bytes > max + (max / 8) && _admitted.Last?.Value is { } newest)
+            if (ticket.Node.List is null || (!ticket.IsInOverflow && (_timer is null || _admitted.Count <= ConnectionsMin)))
             {
-                Remove(newest);
-                shed.Add(newest);
+                return null;
             }
+
+            if (ticket.IsInOverflow || _room.IsShort)
+            {
+                guards.Report(Guard.ConnectionMemory);
+                evicted = _overflow.Add(ticket, isGrpc: preface is Preface.Http2 or Preface.TlsOfGrpc);
+                return null;
+            }
+
+            if (_unmeasuredBytes < _room.RoomBytes)
+            {
+                _unmeasuredBytes += preface == Preface.Http2 ? StepBytes : StepBytes / 4;
+                return null;
+            }
+
+            _wantsRoom = true;
+            return (_measured ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+    }
+
+    private void Measure()
+    {
+        var room = gauge.Measure(Volatile.Read(ref _wantsRoom));
+        List<Ticket> shed = [];
+        lock (_lock)
+        {
+            _room = room;
+            _unmeasuredBytes = _unmeasuredBytes / 4 * 3;
+            _wantsRoom = room.IsShort; // A shortage is measured until it ends.
+            while (shed.Count * StepBytes / 2 < room.ExcessBytes && _admitted.Count > ConnectionsMin && _admitted.Last is { } newest)
+            {
+                shed.Add(newest.Value);
+                newest.Value.MoveTo(list: null);
+            }
+
+            if (room is { IsShort: false, RoomBytes: > 0 })
+            {
+                _overflow.MoveAllTo(_admitted);
+            }
+
+            _measured?.SetResult();
+            _measured = null;
+            if (_admitted.Count < ConnectionsMin)
+            {
+                _timer?.Dispose();
+                _timer = null;
+            }
+
+            _timer?.Change(MeasureInterval, Timeout.InfiniteTimeSpan);
         }
 
         shed.ForEach(Close);
     }
 
-    private void Close(Reservation? reservation)
+    private void Close(Ticket? ticket)
     {
-        if (reservation?.Connection is { } connection)
+        if (ticket?.Connection is { } connection)
         {
+            guards.Report(Guard.ConnectionMemory);
             rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, Reason));
             connection.Abort();
         }
     }
 
-    private sealed class Reservation
+    /// <summary>One connection. It is admitted, in the overflow, or gone.</summary>
+    internal sealed class Ticket(ConnectionMemory owner, ConnectionContext connection) : IDisposable
     {
-        public Reservation(ConnectionContext connection) => (Connection, Node) = (connection, new(this));
+        public ConnectionContext Connection => connection;
 
-        public ConnectionContext Connection { get; }
+        public LinkedListNode<Ticket> Node => field ??= new(this);
 
-        public LinkedListNode<Reservation> Node { get; }
+        public long OverflowedAt { get; set; }
 
-        public long Bytes { get; set; }
-    }
+        public bool IsInOverflow => Node.List is { } list && list != owner._admitted;
 
-    private sealed class DelegateHandler(ConnectionDelegate serve) : ConnectionHandler
-    {
-        public override Task OnConnectedAsync(ConnectionContext connection) => serve(connection);
+        /// <summary>Asks for the memory of the next layer. Returns false if the connection must end.</summary>
+        public ValueTask<bool> AdmitAsync(Preface preface) => owner.AdmitAsync(this, preface);
+
+        public void MoveTo(LinkedList<Ticket>? list)
+        {
+            Node.List?.Remove(Node);
+            list?.AddLast(Node);
+        }
+
+        public void Dispose()
+        {
+            lock (owner._lock)
+            {
+                MoveTo(list: null);
+            }
+        }
     }
 }

@@ -8,15 +8,14 @@ namespace Netcd.Host.Tls;
 /// <summary>The server side of TLS on one kind of port. Thread-safe.</summary>
 /// <param name="source">The rules and certificates.</param>
 /// <param name="time">Checks their validity period.</param>
-/// <param name="servesHttp2">Whether ALPN offers HTTP/2.</param>
-internal sealed class TlsServer(ITlsSource source, TimeProvider time, bool servesHttp2) : ITlsServer
+internal sealed class TlsServer(ITlsSource source, TimeProvider time) : ITlsServer
 {
     /// <summary>Prefers HTTP/2, as etcd does: proxies offer both protocols for gRPC.</summary>
     private static readonly List<SslApplicationProtocol> AlpnProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
 
     private readonly PeerAddressCheck _addresses = new(time, static address => [Dns.GetHostEntry(address).HostName], source.ListHostNames);
 
-    public ServerHandshake Begin()
+    public ServerHandshake Begin(bool offersHttp2)
     {
         var material = source.Current;
         var verifier = new CertificateVerifier(source.Policy, material, time, hosts: null);
@@ -32,7 +31,7 @@ internal sealed class TlsServer(ITlsSource source, TimeProvider time, bool serve
                 RemoteCertificateValidationCallback = requiresCertificate ? verifier.Verify : null,
                 AllowRenegotiation = false,
                 AllowTlsResume = !requiresCertificate, // A session ticket lacks the intermediates.
-                ApplicationProtocols = servesHttp2 ? AlpnProtocols : null, // No ALPN means HTTP/1.1.
+                ApplicationProtocols = offersHttp2 ? AlpnProtocols : null, // No ALPN means HTTP/1.1.
             },
             () => verifier.OnClient);
     }

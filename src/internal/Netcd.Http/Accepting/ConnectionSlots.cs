@@ -24,6 +24,7 @@ internal sealed class ConnectionSlots(ConnectionLimit limit, ILogger logger)
         while (!await _free.WaitAsync(TimeSpan.Zero, cancellationToken))
         {
             LogLimitReached(endPoint);
+            limit.Guards?.OnActed(ConnectionGuard.Slots);
             if (limit.EvictsIdle)
             {
                 EvictLongestIdle();
@@ -36,6 +37,7 @@ internal sealed class ConnectionSlots(ConnectionLimit limit, ILogger logger)
         }
 
         var admitted = new LimitedConnection(accepted, this);
+        admitted.Features.Set(limit.Guards);
         lock (_lock)
         {
             _taken.Add(admitted);

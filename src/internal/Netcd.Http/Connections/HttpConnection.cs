@@ -46,7 +46,13 @@ internal sealed class HttpConnection
             ?? CancellationToken.None;
         Tls = connection.Features.Get<TlsPeer>();
         _idle = connection.Features.Get<IdleTracker>() ?? new IdleTracker(Disconnect);
-        _timeout = new StallTimeout(server.TimeProvider, () => _idle.TryClose());
+        _timeout = new StallTimeout(server.TimeProvider, () =>
+        {
+            if (_idle.TryClose())
+            {
+                _connection.Features.Get<IConnectionGuards>()?.OnActed(ConnectionGuard.StalledClient);
+            }
+        });
         var body = new BodyReader(_input, _output, _timeout, _idle, server.BodyMemory);
         _exchange = new HttpExchange(this, _head, body, server.Date, _output);
     }

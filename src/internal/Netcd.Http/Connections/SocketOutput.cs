@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
+using Netcd.Http.Accepting;
 using Netcd.Http.Tls;
 
 namespace Netcd.Http.Connections;
@@ -19,27 +20,40 @@ internal sealed class SocketOutput : PipeWriter
     private readonly Socket _socket;
     private readonly PipeWriter _kestrel;
     private readonly TimeProvider _time;
-    private readonly TimeSpan _stallTimeout;
+    private readonly IConnectionGuards? _guards;
     private readonly PooledBuffer _buffer = new();
     private volatile CancellationTokenSource? _pendingFlush; // Never disposed: it holds no resources once its timer is stopped.
     private volatile bool _isCancelled;
     private bool _isClientGone;
+    private TimeSpan _stallTimeout = StallTimeout.TimeMax;
 
-    private SocketOutput(Socket socket, PipeWriter kestrel, TimeProvider time, TimeSpan stallTimeout)
+    private SocketOutput(Socket socket, ConnectionContext connection, TimeProvider time)
     {
         socket.Blocking = false; // Otherwise a send to a slow client would block the thread.
         _socket = socket;
-        _kestrel = kestrel;
+        _kestrel = connection.Transport.Output;
         _time = time;
-        _stallTimeout = stallTimeout;
+        _guards = connection.Features.Get<IConnectionGuards>();
     }
 
     /// <summary>Returns the writer for a connection: directly to the socket, unless a layer such as TLS transforms the bytes.</summary>
-    public static PipeWriter For(ConnectionContext connection, TimeProvider time, TimeSpan? stallTimeout = null) =>
+    public static PipeWriter For(ConnectionContext connection, TimeProvider time) =>
         connection.Features.Get<IConnectionSocketFeature>() is { } feature
         && connection.Features.Get<TlsPeer>() is null
-            ? new SocketOutput(feature.Socket, connection.Transport.Output, time, stallTimeout ?? StallTimeout.TimeMax)
+            ? new SocketOutput(feature.Socket, connection, time)
             : connection.Transport.Output;
+
+    /// <summary>The same for HTTP/2, whose pings detect dead clients: one that does not read is not timed out, also below TLS.</summary>
+    public static PipeWriter WithoutTimeoutFor(ConnectionContext connection, TimeProvider time)
+    {
+        var output = For(connection, time);
+        if ((output is TlsOutput tls ? tls.Transport : output) is SocketOutput socket)
+        {
+            socket._stallTimeout = Timeout.InfiniteTimeSpan;
+        }
+
+        return output;
+    }
 
     public override Memory<byte> GetMemory(int sizeHint = 0) => _buffer.GetMemory(sizeHint);
 
@@ -122,6 +136,10 @@ internal sealed class SocketOutput : PipeWriter
         catch (OperationCanceledException)
         {
             _isClientGone = !_isCancelled; // Timed out: the client is not reading.
+            if (_isClientGone)
+            {
+                _guards?.OnActed(ConnectionGuard.StalledClient);
+            }
         }
         catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
         {

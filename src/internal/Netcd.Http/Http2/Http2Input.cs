@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Netcd.Http.Accepting;
 
 namespace Netcd.Http.Http2;
 
@@ -33,6 +34,8 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
     private long _nextFrame = PrefaceBytes; // From the start of the unconsumed bytes.
     private bool _isEnded;
 
+    public IConnectionGuards? Guards { get; init; }
+
     /// <summary>The highest stream that the client has opened; 0 if none.</summary>
     public int LastStreamId => Volatile.Read(ref _lastStreamId);
 
@@ -48,7 +51,12 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
         while (true)
         {
             var read = await inner.ReadAsync(cancellationToken);
-            await ReadThrottle.OfThreadPool.WaitAsync();
+            if (InputThrottle.OfThreadPool.WaitAsync() is { IsCompleted: false } turn)
+            {
+                Guards?.OnActed(ConnectionGuard.BusyPool);
+                await turn;
+            }
+
             if (TryPassOn(ref read))
             {
                 return read;

@@ -51,9 +51,12 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
 
         // With TLS, etcd serves gRPC through Go's HTTP server, which has no ping policy.
         var pings = connection.Features.Get<TlsPeer>() is null ? new PingPolicy(_options.MinClientPingInterval, TimeProvider.System) : null;
-        var input = new Http2Input(connection.Transport.Input, pings, _options.BytesReceived);
+        var input = new Http2Input(connection.Transport.Input, pings, _options.BytesReceived)
+        {
+            Guards = connection.Features.Get<IConnectionGuards>(),
+        };
         var batches = new BatchingOutput(
-            SocketOutput.For(connection, TimeProvider.System, Timeout.InfiniteTimeSpan), // Pings detect dead clients.
+            SocketOutput.WithoutTimeoutFor(connection, TimeProvider.System),
             static sendLoop => ThreadPool.UnsafeQueueUserWorkItem(sendLoop, preferLocal: false));
         var output = new Http2Output(batches, input, pings, _options.BytesSent);
         var handoff = new HandoffConnection(connection, new Http2Transport(input, output));

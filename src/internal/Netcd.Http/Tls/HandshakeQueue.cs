@@ -49,6 +49,9 @@ public sealed class HandshakeQueue(int stepsMax, Action<IThreadPoolWorkItem> sch
         }
     }
 
+    /// <summary>Whether a new step would wait for a good part of a second.</summary>
+    public bool IsBacklogged => Count > 64 * stepsMax;
+
     /// <summary>Runs one step.</summary>
     public void Execute()
     {

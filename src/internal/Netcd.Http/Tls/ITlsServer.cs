@@ -9,7 +9,7 @@ namespace Netcd.Http.Tls;
 public interface ITlsServer
 {
     /// <summary>Starts a handshake with the current certificates.</summary>
-    ServerHandshake Begin();
+    ServerHandshake Begin(bool offersHttp2);
 
     /// <summary>Checks a client after a successful handshake. Returns the reason to reject it, or null.</summary>
     ValueTask<string?> CheckAsync(X509Certificate2? client, EndPoint? from, CancellationToken cancellationToken);

@@ -11,6 +11,8 @@ internal sealed class TlsOutput(SslStream tls, PipeWriter transport) : PipeWrite
     private volatile bool _isCancelled;
     private bool _isClientGone;
 
+    public PipeWriter Transport => transport;
+
     public override Memory<byte> GetMemory(int sizeHint = 0) => _buffer.GetMemory(sizeHint);
 
     public override Span<byte> GetSpan(int sizeHint = 0) => _buffer.GetSpan(sizeHint);

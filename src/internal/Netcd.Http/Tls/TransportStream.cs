@@ -9,7 +9,7 @@ namespace Netcd.Http.Tls;
 internal sealed class TransportStream(PipeReader input, PipeWriter output) : Stream
 {
     /// <summary>Set during a handshake, which then goes on through its queue after each wait.</summary>
-    public HandshakePacer? Handshake { get; set; }
+    public HandshakeTimeout? Handshake { get; set; }
 
     public override bool CanRead => true;
 

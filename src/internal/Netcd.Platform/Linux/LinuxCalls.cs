@@ -42,6 +42,20 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "syscall")]
     public static partial nint Futex(nint systemCall, ref int word, nint operation, nint value, ReadOnlySpan<nint> timeout);
 
+    [LibraryImport("libc", EntryPoint = "mallinfo")]
+    public static partial MallocUse ReadMallocUse();
+
+    /// <summary>hblkhd and uordblks of struct mallinfo. They wrap at 4 GiB; mallinfo2 would need glibc 2.33.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 40)]
+    public struct MallocUse
+    {
+        [FieldOffset(16)]
+        public uint MappedBytes;
+
+        [FieldOffset(28)]
+        public uint AllocatedBytes;
+    }
+
     /// <summary>The start of struct statx, which is the same on all architectures.</summary>
     [StructLayout(LayoutKind.Sequential, Size = 256)]
     public struct FileStatus

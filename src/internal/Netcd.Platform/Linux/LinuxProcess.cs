@@ -45,6 +45,19 @@ internal sealed class LinuxProcess() : UnixProcess(openFilesResource: 7, "/proc/
         }
     }
 
+    public override long CountNativeBytes()
+    {
+        try
+        {
+            var use = LinuxCalls.ReadMallocUse();
+            return (long)use.MappedBytes + use.AllocatedBytes;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return 0; // musl.
+        }
+    }
+
     public override string? ReadStandardErrorTarget() => File.ResolveLinkTarget("/proc/self/fd/2", returnFinalTarget: false)?.Name;
 
     /// <remarks>Loading more than a hundred certificates would take longer than a whole command.</remarks>

@@ -631,6 +631,9 @@ internal static partial class MemberLog
             + "version. To raise it anyway, start all members with --dialect {Version}")]
     public static partial void PackageIsHeldBack(ILogger logger, Version release, string version);
 
+    [LoggerMessage(EventId = 6900, Message = "guard {Guard} is acting ({Count} in all); docs/guards.md says why, and what ends it")]
+    public static partial void GuardActed(ILogger logger, LogLevel level, string guard, long count);
+
     [LoggerMessage(EventId = 3211, Level = LogLevel.Error,
         Message = "member {Member} gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. "
             + "Upgrade it and start it without --allow-v3-keys, or remove it")]

@@ -53,9 +53,6 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>How far large HTTP/1.1 bodies may fill the heap. The rest is kept for the member's other work.</summary>
     public long BodyHeapBytesMax => LimitBytes - (LimitBytes / 8);
 
-    /// <summary>What the connections of clients may take however much the stores take.</summary>
-    public long ConnectionBytesMin => LimitBytes / 8;
-
     /// <summary>What the v2 keys may take however much v3 takes.</summary>
     private long V2BytesMin => LimitBytes / 16;
 
@@ -71,12 +68,6 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <remarks>An eighth of the heap does not count. So v2 keys that grow to their limit leave v3 some room, and raise no alarm.</remarks>
     public long V3BytesMax(long v2Bytes) =>
         Math.Max(StoreBytesMax - Math.Max((v2Bytes * V2NeedPerTwoBytes / 2) - (2 * V2BytesMin), 0), StoreBytesMin);
-
-    /// <summary>Returns the limit for the connections of clients: their own share, and two thirds of what the stores leave.</summary>
-    /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of the v3 store.</param>
-    /// <param name="v2Bytes">The size of the v2 keys.</param>
-    public long ConnectionBytesMax(long storeBytes, long v2Bytes) =>
-        ConnectionBytesMin + (Math.Max(StoreBytesMax - storeBytes - (v2Bytes * V2NeedPerTwoBytes / 2), 0) / 3 * 2);
 
     /// <summary>Returns how much of a JSON stream's message may be buffered. The buffer's earlier sizes stay in the pool.</summary>
     /// <param name="heapBytes">The heap in use.</param>

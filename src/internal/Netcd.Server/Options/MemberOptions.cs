@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Scheduling;
 
@@ -183,6 +185,9 @@ public sealed record MemberOptions
 
     /// <summary>The meter that owns the member's instruments, or null to disable metrics.</summary>
     public Meter? Meter { get; init; }
+
+    /// <summary>Counts and logs what the guards do. The ports share it.</summary>
+    public GuardCounters Guards { get; init; } = new(TimeProvider.System, NullLogger.Instance);
 
     /// <summary>The seed for the randomized election timeouts. Random in production, fixed in a simulation.</summary>
     public ulong Seed { get; init; }

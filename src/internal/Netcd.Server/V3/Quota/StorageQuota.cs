@@ -61,10 +61,6 @@ public sealed class StorageQuota
     /// <summary>The limit for <see cref="MvccSize.MemoryBytes"/>. It falls as the v2 keys grow.</summary>
     public long MemoryBytesMax => (_memory with { IsAlone = _membership.IsAlone }).V3BytesMax(_v2.MemoryBytes);
 
-    /// <summary>The memory for the connections of clients. It falls as either store grows.</summary>
-    public long ConnectionBytesMax =>
-        (_memory with { IsAlone = _membership.IsAlone }).ConnectionBytesMax(_store.ReadSize().MemoryBytes, _v2.MemoryBytes);
-
     /// <summary>Whether any member has raised NOSPACE, as far as this one has applied the log.</summary>
     public bool IsAlarmActive => _store.Alarms.Has(AlarmKind.NoSpace);
 

@@ -9,7 +9,7 @@ namespace Netcd.Http.Http2;
 /// <param name="batchSize">How many connections go on at once.</param>
 /// <param name="readBacklog">Returns the work items that wait in the pool.</param>
 /// <param name="schedule">Runs a work item behind those.</param>
-internal sealed class ReadThrottle(int batchSize, Func<long> readBacklog, Action<IThreadPoolWorkItem> schedule) : IThreadPoolWorkItem
+internal sealed class InputThrottle(int batchSize, Func<long> readBacklog, Action<IThreadPoolWorkItem> schedule) : IThreadPoolWorkItem
 {
     /// <summary>Counting the backlog takes a lock for each thread, so only one of this many reads does.</summary>
     public const int SampleReads = 32;
@@ -24,7 +24,7 @@ internal sealed class ReadThrottle(int batchSize, Func<long> readBacklog, Action
     private uint _reads; // Lost updates do no harm.
     private volatile bool _isThrottling;
 
-    public static ReadThrottle OfThreadPool { get; } = new(
+    public static InputThrottle OfThreadPool { get; } = new(
         64 * Environment.ProcessorCount, static () => ThreadPool.PendingWorkItemCount,
         static release => ThreadPool.UnsafeQueueUserWorkItem(release, preferLocal: false));
 

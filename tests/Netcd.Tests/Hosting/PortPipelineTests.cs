@@ -8,7 +8,7 @@ using Netcd.Http.Accepting;
 
 namespace Netcd.Tests.Hosting;
 
-public sealed class ProtocolMultiplexerTests
+public sealed class PortPipelineTests
 {
     private const string Preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
@@ -25,8 +25,7 @@ public sealed class ProtocolMultiplexerTests
         using var socket = ListenSocket.Open(new IPEndPoint(IPAddress.Loopback, port: 0));
         var endPoint = Assert.IsType<IPEndPoint>(socket.LocalEndPoint);
         await using var listeners = new HttpListeners(new ConnectionLimit(10, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
-        listeners.Add(socket, new ProtocolMultiplexer(
-            [(Encoding.ASCII.GetBytes(Preface), new EchoHandler("http/2"))], new EchoHandler("http/1"), TimeProvider.System));
+        listeners.Add(socket, new PortPipeline(new EchoHandler("http/1"), TimeProvider.System) { Http2 = new EchoHandler("http/2") });
         await listeners.StartAsync(CancellationToken.None);
 
         using var client = new TcpClient { NoDelay = true };

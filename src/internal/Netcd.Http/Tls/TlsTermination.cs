@@ -3,33 +3,44 @@ using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
+using Netcd.Http.Accepting;
 using Netcd.Http.Connections;
 
 namespace Netcd.Http.Tls;
 
-/// <summary>Terminates TLS on each Kestrel connection and passes the decrypted connection to <paramref name="inner"/>.</summary>
-public sealed class TlsConnectionHandler(
-    ConnectionHandler inner, ITlsServer server, HandshakeQueue queue, IRejectedConnectionListener rejections, TimeProvider time)
-    : ConnectionHandler
+/// <summary>Terminates TLS on the connections of a port. Thread-safe.</summary>
+public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRejectedConnectionListener rejections, TimeProvider time)
 {
     private static readonly StreamPipeReaderOptions ReaderOptions = new(leaveOpen: true, useZeroByteReads: true);
 
-    public override async Task OnConnectedAsync(ConnectionContext connection)
+    /// <summary>How long a port without plain HTTP waits for the first bytes.</summary>
+    public static TimeSpan HelloTimeout => HandshakeTimeout.TimeMax;
+
+    /// <summary>Performs the handshake, and passes the decrypted connection to <paramref name="next"/>.</summary>
+    public async Task ServeAsync(ConnectionContext connection, Preface preface, bool offersHttp2, ConnectionDelegate next)
     {
         ArgumentNullException.ThrowIfNull(connection);
+        ArgumentNullException.ThrowIfNull(next);
+        if (preface is not (Preface.Tls or Preface.TlsOfGrpc))
+        {
+            await RefuseAsync(connection, preface);
+            return;
+        }
+
+        var step = preface == Preface.TlsOfGrpc ? HandshakeStep.FirstOfGrpc : HandshakeStep.FirstOfHttp;
         var transport = connection.Transport;
         var output = SocketOutput.For(connection, time);
         try
         {
             await using var stream = new TransportStream(transport.Input, output);
             await using var tls = new SslStream(stream, leaveInnerStreamOpen: true);
-            if (await TryHandshakeAsync(connection, tls, stream, output))
+            if (await TryHandshakeAsync(connection, step, offersHttp2, tls, stream, output))
             {
                 await Task.Yield(); // Requests are no part of the handshake's last step.
                 connection.Transport = new DecryptedPipe(
                     PipeReader.Create(new TlsInputStream(tls, failure => OnReadFailed(connection, failure)), ReaderOptions),
                     new TlsOutput(tls, output));
-                await inner.OnConnectedAsync(connection);
+                await next(connection);
                 await ShutdownAsync(tls);
             }
         }
@@ -42,39 +53,30 @@ public sealed class TlsConnectionHandler(
     }
 
     /// <summary>Performs the handshake. If either side rejects it, reports that and returns false.</summary>
-    private async Task<bool> TryHandshakeAsync(ConnectionContext connection, SslStream tls, TransportStream stream, PipeWriter output)
+    private async Task<bool> TryHandshakeAsync(
+        ConnectionContext connection, HandshakeStep first, bool offersHttp2, SslStream tls, TransportStream stream, PipeWriter output)
     {
-        using var pacer = new HandshakePacer(queue, time);
+        using var timeout = new HandshakeTimeout(queue, time);
         ServerHandshake? handshake = null;
         string reason;
         try
         {
-            var read = await connection.Transport.Input.ReadAsync(pacer.TimedOut);
-            if (read.Buffer.IsEmpty)
+            if (queue.IsBacklogged)
             {
-                return false; // Only a probe for an open port.
+                connection.Features.Get<IConnectionGuards>()?.OnActed(ConnectionGuard.BusyPool);
             }
 
-            var (first, isGrpc) = (read.Buffer.FirstSpan[0], ClientHello.IsOfGrpc(read.Buffer));
-            connection.Transport.Input.AdvanceTo(read.Buffer.Start);
-            if (first != ClientHello.RecordType)
-            {
-                await RespondToPlainHttpAsync(first, output);
-                rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, TlsFailures.NotTls));
-                return false;
-            }
-
-            await pacer.PauseAsync(isGrpc ? HandshakeStep.FirstOfGrpc : HandshakeStep.FirstOfHttp, connection.ConnectionClosed);
+            await timeout.PauseAsync(first, connection.ConnectionClosed);
             if (connection.ConnectionClosed.IsCancellationRequested)
             {
                 rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, "EOF"));
                 return false;
             }
 
-            pacer.Resume();
-            (handshake, stream.Handshake) = (server.Begin(), pacer);
-            await tls.AuthenticateAsServerAsync(handshake.Options, pacer.TimedOut);
-            using var linked = CancellationTokenSource.CreateLinkedTokenSource(pacer.TimedOut, connection.ConnectionClosed);
+            timeout.Resume();
+            (handshake, stream.Handshake) = (server.Begin(offersHttp2), timeout);
+            await tls.AuthenticateAsServerAsync(handshake.Options, timeout.TimedOut);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.TimedOut, connection.ConnectionClosed);
             var client = tls.RemoteCertificate as X509Certificate2;
             if (await server.CheckAsync(client, connection.RemoteEndPoint, linked.Token) is not { } error)
             {
@@ -84,9 +86,10 @@ public sealed class TlsConnectionHandler(
 
             reason = error;
         }
-        catch (OperationCanceledException) when (pacer.TimedOut.IsCancellationRequested)
+        catch (OperationCanceledException) when (timeout.TimedOut.IsCancellationRequested)
         {
-            reason = $"tls: no handshake within {(int)pacer.Limit.TotalSeconds} s";
+            connection.Features.Get<IConnectionGuards>()?.OnActed(ConnectionGuard.StalledClient);
+            reason = DescribeTimeout(timeout.Limit);
         }
         catch (OperationCanceledException)
         {
@@ -113,14 +116,18 @@ public sealed class TlsConnectionHandler(
     }
 
     /// <summary>As in Go, a plain HTTP client gets an HTTP error.</summary>
-    private static async Task RespondToPlainHttpAsync(byte first, PipeWriter output)
+    private async Task RefuseAsync(ConnectionContext connection, Preface preface)
     {
-        if (char.IsAsciiLetterUpper((char)first))
+        var reason = preface == Preface.TimedOut ? DescribeTimeout(HelloTimeout) : TlsFailures.NotTls;
+        rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, reason));
+        if (preface is Preface.Http1 or Preface.Http2)
         {
-            output.Write("HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n"u8);
-            await output.FlushAsync();
+            connection.Transport.Output.Write("HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n"u8);
+            await connection.Transport.Output.FlushAsync();
         }
     }
+
+    private static string DescribeTimeout(TimeSpan limit) => $"tls: no handshake within {(int)limit.TotalSeconds} s";
 
     /// <summary>Sends close_notify, so the client can tell a clean close from truncation.</summary>
     private static async Task ShutdownAsync(SslStream tls)

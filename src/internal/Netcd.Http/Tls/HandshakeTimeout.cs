@@ -3,10 +3,10 @@ using System.IO.Pipelines;
 namespace Netcd.Http.Tls;
 
 /// <summary>Takes one handshake through the queue, and times it out. Time in the queue is the server's, so it does not count.</summary>
-internal sealed class HandshakePacer(HandshakeQueue queue, TimeProvider time) : IDisposable
+internal sealed class HandshakeTimeout(HandshakeQueue queue, TimeProvider time) : IDisposable
 {
     /// <summary>Keeps a silent client from holding a connection forever.</summary>
-    private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(10);
 
     /// <summary>Once the server has responded, a timeout wastes its work. A client that opens many connections at once is slow.</summary>
     private static readonly TimeSpan BegunTimeMax = TimeSpan.FromMinutes(1);

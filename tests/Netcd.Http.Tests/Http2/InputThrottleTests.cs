@@ -2,15 +2,15 @@ using Netcd.Http.Http2;
 
 namespace Netcd.Http.Tests.Http2;
 
-public sealed class ReadThrottleTests
+public sealed class InputThrottleTests
 {
     private const int BatchSize = 10;
 
     private readonly Queue<IThreadPoolWorkItem> _scheduled = [];
-    private readonly ReadThrottle _throttle;
-    private long _backlog = ReadThrottle.BacklogBatchesMax * BatchSize;
+    private readonly InputThrottle _throttle;
+    private long _backlog = InputThrottle.BacklogBatchesMax * BatchSize;
 
-    public ReadThrottleTests() => _throttle = new ReadThrottle(BatchSize, () => _backlog, _scheduled.Enqueue);
+    public InputThrottleTests() => _throttle = new InputThrottle(BatchSize, () => _backlog, _scheduled.Enqueue);
 
     [Fact]
     public void No_read_waits_for_a_pool_that_keeps_up()
@@ -23,7 +23,7 @@ public sealed class ReadThrottleTests
     public void A_backlogged_pool_gets_one_batch_in_each_round_in_order_and_the_throttling_then_ends()
     {
         _backlog++;
-        Read(ReadThrottle.SampleReads - 1);
+        Read(InputThrottle.SampleReads - 1);
         var reads = Read(25);
         _backlog = 0;
 
@@ -42,7 +42,7 @@ public sealed class ReadThrottleTests
     public void A_read_does_not_join_a_batch_that_was_released()
     {
         _backlog++;
-        Read(ReadThrottle.SampleReads);
+        Read(InputThrottle.SampleReads);
         _scheduled.Dequeue().Execute();
 
         var late = _throttle.WaitAsync();

@@ -1,0 +1,82 @@
+using Microsoft.AspNetCore.Connections;
+using Netcd.Http.Accepting;
+using Netcd.Http.Tls;
+
+namespace Netcd.Host.Ports;
+
+/// <summary>Serves the connections of one port. Its steps are in the order of the bytes: memory, TLS, then HTTP/2 or HTTP/1.1.</summary>
+/// <param name="http">Serves HTTP/1.1.</param>
+/// <param name="time">Times out silent connections.</param>
+internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : ConnectionHandler
+{
+    /// <summary>The same as the timeout of a first request.</summary>
+    private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromMinutes(1);
+
+    /// <summary>Resets all connections when it is canceled.</summary>
+    public CancellationToken Abort { get; init; }
+
+    /// <summary>Null on a port that has a small limit of its own.</summary>
+    public ConnectionMemory? Memory { get; init; }
+
+    /// <summary>Null without an https URL.</summary>
+    public TlsTermination? Tls { get; init; }
+
+    /// <summary>Beside <see cref="Tls"/>, plain connections are served until this is canceled, and reset then.</summary>
+    public CancellationToken PlainUntil { get; init; }
+
+    /// <summary>Null if the port has no HTTP/2.</summary>
+    public ConnectionHandler? Http2 { get; init; }
+
+    /// <summary>Serves HTTP/1.1 in the overflow. Without it, as in the gateway, each client there counts as one of gRPC.</summary>
+    public ConnectionHandler? Overflow { get; init; }
+
+    public override async Task OnConnectedAsync(ConnectionContext connection)
+    {
+        await using var aborting = Abort.Register(connection.Abort);
+        using var ticket = Memory?.Enter(connection);
+        var preface = Tls is null && Http2 is null ? Preface.Http1
+            : await PeekAsync(connection, PlainUntil.IsCancellationRequested ? TlsTermination.HelloTimeout : FirstBytesTimeout);
+
+        if (Tls is null || (preface is not (Preface.Tls or Preface.TlsOfGrpc) && !PlainUntil.IsCancellationRequested))
+        {
+            await using var expiring = PlainUntil.Register(connection.Abort);
+            await ServeHttpAsync(connection, preface, ticket);
+        }
+        else if (preface != Preface.None && (ticket is null || await ticket.AdmitAsync(preface)))
+        {
+            // In the overflow, a client that offers both gets HTTP/1.1, which is smaller and always gets in.
+            var offersHttp2 = Http2 is not null && (preface == Preface.TlsOfGrpc || ticket is not { IsInOverflow: true });
+            await Tls.ServeAsync(connection, preface, offersHttp2, async decrypted =>
+                await ServeHttpAsync(decrypted, Http2 is null ? Preface.Http1 : await PeekAsync(decrypted, FirstBytesTimeout), ticket));
+        }
+    }
+
+    private async Task ServeHttpAsync(ConnectionContext connection, Preface preface, ConnectionMemory.Ticket? ticket)
+    {
+        if (preface is Preface.None or Preface.TimedOut)
+        {
+            return;
+        }
+
+        var http2 = preface == Preface.Http2 ? Http2 : null;
+        if (ticket is null || await ticket.AdmitAsync(http2 is null && Overflow is not null ? Preface.Http1 : Preface.Http2))
+        {
+            await (http2 ?? (ticket is { IsInOverflow: true } ? Overflow : null) ?? http).OnConnectedAsync(connection);
+        }
+        else if (http2 is not null)
+        {
+            await connection.Transport.Output.WriteAsync(OverflowHandler.GoAway);
+        }
+    }
+
+    private async Task<Preface> PeekAsync(ConnectionContext connection, TimeSpan timeout)
+    {
+        var preface = await FirstBytes.PeekAsync(connection, timeout, time);
+        if (preface == Preface.TimedOut)
+        {
+            connection.Features.Get<IConnectionGuards>()?.OnActed(ConnectionGuard.StalledClient);
+        }
+
+        return preface;
+    }
+}

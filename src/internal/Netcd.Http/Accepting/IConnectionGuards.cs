@@ -1,0 +1,16 @@
+namespace Netcd.Http.Accepting;
+
+/// <summary>A reason for which the server delays or closes a connection, or refuses its request.</summary>
+public enum ConnectionGuard
+{
+    Slots,
+    BusyPool,
+    StalledClient,
+    BodyMemory,
+}
+
+/// <summary>Is notified when a guard acts. A feature of each connection whose <see cref="ConnectionLimit"/> has one. Thread-safe.</summary>
+public interface IConnectionGuards
+{
+    void OnActed(ConnectionGuard guard);
+}

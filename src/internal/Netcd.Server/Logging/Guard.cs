@@ -1,0 +1,11 @@
+namespace Netcd.Server.Logging;
+
+/// <summary>A reason for which netcd refuses, delays or closes, and etcd does not. docs/guards.md has a row for each.</summary>
+public enum Guard
+{
+    ConnectionMemory,
+    ConnectionSlots,
+    BusyPool,
+    StalledClient,
+    RequestMemory,
+}

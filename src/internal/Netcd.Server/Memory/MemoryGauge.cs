@@ -1,0 +1,83 @@
+using Netcd.Platform;
+
+namespace Netcd.Server.Memory;
+
+/// <summary>What the heap holds, and may hold.</summary>
+/// <param name="LimitBytes">The heap limit, or what native memory leaves of the container or machine if that is less.</param>
+/// <param name="UsedBytes">The objects that are on it now, live or not.</param>
+/// <param name="LiveBytes">What the last full collection left.</param>
+/// <param name="Collection">The number of that collection.</param>
+public readonly record struct MemoryUse(long LimitBytes, long UsedBytes, long LiveBytes, long Collection);
+
+/// <summary>The result of a measurement.</summary>
+/// <param name="RoomBytes">What is free below three quarters of the limit.</param>
+/// <param name="IsShort">Whether live objects fill those. Without room and without this, a collection will decide.</param>
+/// <param name="ExcessBytes">What must be freed, because a new collection has found seven eighths alive.</param>
+public readonly record struct MemoryRoom(long RoomBytes, bool IsShort, long ExcessBytes);
+
+/// <summary>Measures how much memory is really free. It collects before it reports a shortage. Not thread-safe.</summary>
+/// <param name="read">Reads the state of the heap.</param>
+/// <param name="collect">Collects up to a generation; the oldest in the background.</param>
+/// <param name="time">Spaces the collections during a shortage.</param>
+public sealed class MemoryGauge(Func<MemoryUse> read, Action<int> collect, TimeProvider time)
+{
+    /// <summary>Code, stacks and the collector's tables.</summary>
+    private const long ProgramBytes = 16 * MemoryBudget.MiB;
+
+    /// <summary>A shortage is checked again at this rate, which takes a few percent of a CPU.</summary>
+    private const double CollectedBytesPerSecond = 32 * MemoryBudget.MiB;
+
+    private long _collection;
+    private long _collectedAt;
+    private bool _awaitsCollection;
+
+    public static MemoryGauge OfThisProcess() => new(
+        ReadThisProcess, static generation => GC.Collect(generation, GCCollectionMode.Forced, blocking: generation < GC.MaxGeneration),
+        TimeProvider.System);
+
+    /// <summary>Returns what is surely free, without a collection.</summary>
+    public MemoryRoom Peek()
+    {
+        var use = read();
+        return new MemoryRoom((use.LimitBytes / 4 * 3) - use.UsedBytes, IsShort: false, ExcessBytes: 0);
+    }
+
+    /// <param name="wantsRoom">Whether someone needs room. If not, only the danger of running out is worth a collection.</param>
+    public MemoryRoom Measure(bool wantsRoom)
+    {
+        var use = read();
+        var (fullBytes, dangerBytes) = (use.LimitBytes / 4 * 3, use.LimitBytes / 8 * 7);
+        var shortBytes = fullBytes - (use.LimitBytes / 64); // So that each collection ends in a shortage, or in room that was worth it.
+        var isShort = Math.Min(use.UsedBytes, use.LiveBytes) > shortBytes;
+        if (_awaitsCollection && use.Collection != _collection)
+        {
+            (_awaitsCollection, _collectedAt) = (false, time.GetTimestamp());
+            var liveBytes = Math.Min(use.UsedBytes, use.LiveBytes);
+            return new MemoryRoom(fullBytes - liveBytes, isShort, liveBytes > dangerBytes ? liveBytes - fullBytes : 0);
+        }
+
+        var isDue = !isShort || time.GetElapsedTime(_collectedAt).TotalSeconds > use.LiveBytes / CollectedBytesPerSecond;
+        var worthBytes = wantsRoom && isDue ? shortBytes : dangerBytes;
+        if (!_awaitsCollection && use.UsedBytes > worthBytes)
+        {
+            collect(1);
+            use = read();
+            (_awaitsCollection, _collection) = (use.UsedBytes > worthBytes, use.Collection);
+        }
+
+        if (_awaitsCollection)
+        {
+            collect(GC.MaxGeneration); // Does nothing while one runs.
+        }
+
+        return new MemoryRoom(fullBytes - use.UsedBytes, isShort && use.UsedBytes > shortBytes, ExcessBytes: 0);
+    }
+
+    /// <summary>The runtime's threshold is nine tenths of the container or machine. The rest is for the kernel's sockets.</summary>
+    private static MemoryUse ReadThisProcess()
+    {
+        var (limits, heap) = (GC.GetGCMemoryInfo(), HeapState.OfThisProcess());
+        var leftBytes = limits.HighMemoryLoadThresholdBytes - ProgramBytes - SystemProcess.Current.CountNativeBytes();
+        return new MemoryUse(Math.Min(limits.TotalAvailableMemoryBytes, leftBytes), heap.UsedBytes, heap.LiveBytes, heap.Collections);
+    }
+}

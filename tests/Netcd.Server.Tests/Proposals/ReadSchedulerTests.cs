@@ -51,8 +51,8 @@ public sealed class ReadSchedulerTests : IDisposable
         _clients.ReportContention();
         for (var i = 1; i <= 20; i++)
         {
-            Read("busy", count: 64);
-            Assert.Equal(i * 64, _served.Count);
+            Read("busy", count: Unheld);
+            Assert.Equal(i * Unheld, _served.Count);
             _pool.RunAll();
         }
     }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Netcd.SharedSource;
 
 namespace Netcd.Http.Tls;
 
@@ -20,20 +21,27 @@ internal enum HandshakeStep
 /// A step lasts until the handshake waits for its client again, so a silent client holds nothing. Handshakes that have begun come first.
 /// Of the others the newest comes first, since its client will wait longest, and gRPC alternates with HTTP.
 /// </remarks>
-/// <param name="stepsMax">How many steps run at once.</param>
-/// <param name="schedule">Runs one step later, behind the other work of the process.</param>
-public sealed class HandshakeQueue(int stepsMax, Action<IThreadPoolWorkItem> schedule) : IThreadPoolWorkItem
+public sealed class HandshakeQueue
 {
     private readonly Lock _lock = new();
     private readonly LinkedList<Action> _begun = [];
     private readonly LinkedList<Action> _grpc = [];
     private readonly LinkedList<Action> _http = [];
+    private readonly int _stepsMax;
+    private readonly PoolWorkers _workers;
     private bool _prefersGrpc;
-    private int _workers;
+
+    /// <param name="stepsMax">How many steps run at once.</param>
+    /// <param name="schedule">Runs one step later, behind the other work of the process.</param>
+    public HandshakeQueue(int stepsMax, Action<IThreadPoolWorkItem> schedule)
+    {
+        _stepsMax = stepsMax;
+        _workers = new PoolWorkers(() => Dequeue()?.Invoke(), () => Count > 0, schedule);
+    }
 
     /// <summary>Creates a queue that takes half of the processors.</summary>
     public HandshakeQueue()
-        : this((Environment.ProcessorCount + 1) / 2, static step => ThreadPool.UnsafeQueueUserWorkItem(step, preferLocal: false))
+        : this((Environment.ProcessorCount + 1) / 2, PoolWorkers.ScheduleLast)
     {
     }
 
@@ -50,23 +58,7 @@ public sealed class HandshakeQueue(int stepsMax, Action<IThreadPoolWorkItem> sch
     }
 
     /// <summary>Whether a new step would wait for a good part of a second.</summary>
-    public bool IsBacklogged => Count > 64 * stepsMax;
-
-    /// <summary>Runs one step.</summary>
-    public void Execute()
-    {
-        Dequeue()?.Invoke();
-        lock (_lock)
-        {
-            if (Count == 0)
-            {
-                _workers--;
-                return;
-            }
-        }
-
-        schedule(this);
-    }
+    public bool IsBacklogged => Count > 64 * _stepsMax;
 
     /// <summary>The code after the await is the step.</summary>
     /// <param name="step">Decides its place.</param>
@@ -79,15 +71,9 @@ public sealed class HandshakeQueue(int stepsMax, Action<IThreadPoolWorkItem> sch
         {
             (step == HandshakeStep.Next || closed.IsCancellationRequested ? _begun : step == HandshakeStep.FirstOfGrpc ? _grpc : _http)
                 .AddLast(node);
-            if (_workers == stepsMax)
-            {
-                return;
-            }
-
-            _workers++;
         }
 
-        schedule(this);
+        _workers.Wake(_stepsMax);
     }
 
     private void Promote(LinkedListNode<Action> node)

@@ -1,14 +1,14 @@
 using Netcd.Server.Scheduling;
+using Netcd.SharedSource;
 
 namespace Netcd.Server.Admission;
 
 /// <summary>Decides when a client's read runs, so that a flood of reads does not delay others. Thread-safe.</summary>
 /// <remarks>
-/// The thread pool and the socket threads are first come, first served. So under contention a flood waits here instead. A worker runs one
-/// round of reads, and then goes to the end of the pool's queue. That keeps the queue about one round long. A client's reads are held only
-/// if they outrun that worker, which shows that the member is behind.
+/// Under contention a heavy client waits here for <see cref="PoolWorkers"/>, and not in the thread pool's queue. Its reads are queued only
+/// if they outrun a worker, which shows that the member is behind.
 /// </remarks>
-internal sealed class ReadScheduler(Contention contention)
+internal sealed class ReadScheduler
 {
     /// <summary>The cost of the smallest round: less than a millisecond of work.</summary>
     internal const long RoundCost = 32 * Requester.RequestCost;
@@ -23,14 +23,22 @@ internal sealed class ReadScheduler(Contention contention)
 
     private readonly Lock _gate = new();
     private readonly ClientQueue<(TaskCompletionSource Turn, ClientReads Client, long Cost)> _held = new();
+    private readonly Contention _contention;
+    private readonly PoolWorkers _workers;
     private long _heldCost;
-    private int _workers;
     private int _round;
+
+    /// <remarks>A yield also reaches the simulator's scheduler.</remarks>
+    public ReadScheduler(Contention contention)
+    {
+        _contention = contention;
+        _workers = new PoolWorkers(RunRound, HasReads, static round => Task.Yield().GetAwaiter().UnsafeOnCompleted(round.Execute));
+    }
 
     /// <summary>Completes when a read, or a further chunk of its response, may run. Mostly that is at once, and without a lock.</summary>
     public Task WaitForTurnAsync(TrackedClient client, int connection, long cost)
     {
-        if (!contention.IsActive)
+        if (!_contention.IsActive)
         {
             return Task.CompletedTask;
         }
@@ -38,12 +46,12 @@ internal sealed class ReadScheduler(Contention contention)
         var reads = client.Reads;
         var used = reads.Use(Volatile.Read(ref _round), cost);
         var turn = reads.Held > 0 || used >= UnheldCostMax ? new TaskCompletionSource() : null;
-        if (turn is null && (used + cost <= RoundCost || Volatile.Read(ref _workers) > 0))
+        if (turn is null && (used + cost <= RoundCost || _workers.Count > 0))
         {
             return Task.CompletedTask;
         }
 
-        bool needsWorker;
+        long rounds;
         lock (_gate)
         {
             if (turn is not null)
@@ -54,15 +62,10 @@ internal sealed class ReadScheduler(Contention contention)
                 client.CountHeld();
             }
 
-            needsWorker = _workers < WorkersMax && _heldCost >= _workers * RoundCost;
-            _workers += needsWorker ? 1 : 0;
+            rounds = (_heldCost / RoundCost) + 1;
         }
 
-        if (needsWorker)
-        {
-            _ = WorkAsync();
-        }
-
+        _workers.Wake(Math.Min(rounds, WorkersMax));
         return turn?.Task ?? Task.CompletedTask;
     }
 
@@ -76,21 +79,9 @@ internal sealed class ReadScheduler(Contention contention)
         }
     }
 
-    private async Task WorkAsync()
+    private void RunRound()
     {
-        var turns = new List<TaskCompletionSource>();
-        do
-        {
-            await Task.Yield();
-            TakeRound(turns);
-            turns.ForEach(static turn => turn.SetResult()); // The read runs here, on this thread.
-            turns.Clear();
-        }
-        while (!TryRetire());
-    }
-
-    private void TakeRound(List<TaskCompletionSource> turns)
-    {
+        List<TaskCompletionSource> turns = [];
         Interlocked.Increment(ref _round);
         lock (_gate)
         {
@@ -103,14 +94,15 @@ internal sealed class ReadScheduler(Contention contention)
                 turns.Add(read.Turn);
             }
         }
+
+        turns.ForEach(static turn => turn.SetResult()); // The read runs here, on this thread.
     }
 
-    private bool TryRetire()
+    private bool HasReads()
     {
         lock (_gate)
         {
-            _workers -= _held.Count == 0 ? 1 : 0;
-            return _held.Count == 0;
+            return _held.Count > 0;
         }
     }
 }

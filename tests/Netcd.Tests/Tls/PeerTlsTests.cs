@@ -143,7 +143,8 @@ public sealed class PeerTlsTests : IDisposable
         await using var clientEnd = new SslStream(clientSocket.GetStream());
         var handshake = dialing.Begin(host);
         using var presented = X509Certificate2.CreateFromPemFile(server.CertFile, server.KeyFile);
-        var serving = serverEnd.AuthenticateAsServerAsync(presented);
+        var context = SslStreamCertificateContext.Create(presented, CertificateFile.Read("test", server.CertFile), offline: true);
+        var serving = serverEnd.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificateContext = context });
         try
         {
             await clientEnd.AuthenticateAsClientAsync(handshake.Options, CancellationToken.None);

@@ -15,21 +15,16 @@ internal static class CertificateSignature
     private const string Ecdsa = "1.2.840.10045.4.";
     private const string Ed25519 = "1.3.101.112";
     private const string DsaWithSha1 = "1.2.840.10040.4.3";
+    private const string OldRsaWithSha1 = "1.3.14.3.2.29";
     private const string Sha1 = "1.3.14.3.2.26";
     private const string Sha2 = "2.16.840.1.101.3.4.2.";
-
-    private const int RsaBitsMin = 1024;
 
     /// <summary>Bounds the time of one verification, since the other side chooses the key.</summary>
     private const int RsaBitsMax = 16384;
 
-    /// <summary>Whether it can be forged: it has MD2, MD4, MD5 or SHA-1, or is made by an RSA key that can be factored.</summary>
-    public static bool IsWeak(X509Certificate2 certificate)
-    {
-        var (_, algorithm, hash, signature) = Split(certificate);
-        return hash is Rsa + "2" or Rsa + "3" or Rsa + "4" or Rsa + "5" or Ecdsa + "1" or DsaWithSha1 or Sha1 or "1.3.14.3.2.29"
-            || (algorithm.StartsWith(Rsa, StringComparison.Ordinal) && signature.Length * 8 < RsaBitsMin);
-    }
+    /// <summary>Whether it can be forged: it has MD2, MD4, MD5 or SHA-1.</summary>
+    public static bool IsWeak(X509Certificate2 certificate) =>
+        Split(certificate).Hash is Rsa + "2" or Rsa + "3" or Rsa + "4" or Rsa + "5" or Ecdsa + "1" or DsaWithSha1 or Sha1 or OldRsaWithSha1;
 
     /// <summary>Whether the issuer's key has made it. Without <paramref name="ed25519"/>, no such key has.</summary>
     public static bool IsBy(X509Certificate2 certificate, X509Certificate2 issuer, Ed25519Verifier? ed25519)
@@ -54,7 +49,7 @@ internal static class CertificateSignature
             }
 
             using var rsa = algorithm.StartsWith(Rsa, StringComparison.Ordinal) ? issuer.PublicKey.GetRSAPublicKey() : null;
-            return rsa is { KeySize: >= RsaBitsMin and <= RsaBitsMax }
+            return rsa is { KeySize: <= RsaBitsMax }
                 && rsa.VerifyData(data.Span, signature, hash, algorithm == RsaPss ? RSASignaturePadding.Pss : RSASignaturePadding.Pkcs1);
         }
         catch (Exception unusable) when (unusable is CryptographicException or NotSupportedException)

@@ -34,6 +34,13 @@ internal static class FlagCheck
                 $"netcd logs plain text by default, and etcd 3.5 and later log JSON (give {flags.NameOf(EtcdFlags.Logger)}=zap for JSON)");
         }
 
+        if (settings.Member is { MayExceedWalsMax: false, WalsMax: > 0 })
+        {
+            yield return CheckFinding.Warning(
+                $"with {flags.NameOf(EtcdFlags.MaxWals)}, even at its default, netcd keeps no further WAL for an absent member, which may "
+                + "then need a whole snapshot (omit the setting to avoid that)");
+        }
+
         if (settings.Member.ForceNewCluster)
         {
             yield return CheckFinding.Stop(

@@ -30,12 +30,20 @@ internal static class SettingsText
             }
 
             var indentation = section.Length > 0 ? "  " : "";
-            text.Append($"{indentation}{key.Name}: {ToYaml(key.Flag, ValueOf(key.Flag, flags, settings))}".PadRight(CommentColumn))
+            var comment = !flags.IsSet(key.Flag) && ActsByBeingGiven(key.Flag, settings) ? "# " : "";
+            text.Append($"{indentation}{comment}{key.Name}: {ToYaml(key.Flag, ValueOf(key.Flag, flags, settings))}".PadRight(CommentColumn))
                 .Append(" # ").Append(flags.OriginOf(key.Flag) ?? "default").Append('\n');
         }
 
         return text.ToString();
     }
+
+    /// <summary>Whether writing down a flag's default would change something. Such a default is printed as a comment.</summary>
+    private static bool ActsByBeingGiven(Flag flag, NetcdSettings settings) =>
+        flag == EtcdFlags.MaxWals || flag == EtcdFlags.Rejoin || flag == V3Flags.TokenTtl
+        || (flag == EtcdFlags.EnableV2 && settings.ServesV2)
+        || (flag == EtcdFlags.InitialCluster && settings.Discovery.IsEnabled)
+        || (settings.Pod is not null && StatefulSetFlags.Excluded.Contains(flag));
 
     private static string ValueOf(Flag flag, FlagValues flags, NetcdSettings settings) =>
         flag.IsSecret && flags.TextOf(flag).Length > 0 ? "***"

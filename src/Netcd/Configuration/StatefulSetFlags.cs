@@ -35,6 +35,13 @@ internal static class StatefulSetFlags
 
     public static IReadOnlyList<Flag> All { get; } = [Enabled, RestoreAt, RestoreDeleted, RestoreSnapshot, Survivor, Followers];
 
+    /// <summary>The flags that a pod must not be given, with any value.</summary>
+    public static IEnumerable<Flag> Excluded =>
+    [
+        EtcdFlags.InitialCluster, EtcdFlags.InitialClusterState, EtcdFlags.Rejoin, .. DiscoveryFlags.All, .. V3DiscoveryFlags.All,
+        .. ProxyFlags.All,
+    ];
+
     /// <summary>Returns null if the member is not in a StatefulSet, or if its name and URL do not say which pod it is.</summary>
     public static StatefulSetPod? ReadPod(FlagValues flags) =>
         flags.Get(Enabled) && flags.Get(EtcdFlags.InitialAdvertisePeerUrls).Texts is [var url]
@@ -118,12 +125,7 @@ internal static class StatefulSetFlags
             yield return $"{flags.NameOf(Followers)} names no pod of this StatefulSet (give one such as {pod.Name})";
         }
 
-        Flag[] replaced =
-        [
-            EtcdFlags.InitialCluster, EtcdFlags.InitialClusterState, EtcdFlags.Rejoin, .. DiscoveryFlags.All, .. V3DiscoveryFlags.All,
-            .. ProxyFlags.All,
-        ];
-        foreach (var flag in replaced.Where(flags.IsSet))
+        foreach (var flag in Excluded.Where(flags.IsSet))
         {
             yield return $"{name} and {flags.NameOf(flag)} exclude each other (the pods find each other by their names)";
         }

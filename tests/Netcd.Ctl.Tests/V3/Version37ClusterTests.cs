@@ -118,6 +118,31 @@ public sealed class Version37ClusterTests : IDisposable
     }
 
     [Fact]
+    public async Task The_etcdctl_of_a_package_prints_what_its_release_does()
+    {
+        using var of36 = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.6");
+        using var of37 = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.7");
+        using var server = await ServerProcess.StartAsync(Program, OptionsOf("data"));
+        var id = (await RunAsync(server, "member list")).Split(',')[0];
+        (EtcdPackage Package, string Line, string Pattern)[] cases =
+        [
+            (of36, "member list -w json --hex", "\"clientURLs\":"),
+            (of36, "member list -w fields --hex", $"\"MemberID\" : {id}\n\"RaftTerm\" : .*\n\"ID\" : {id}\n"),
+            (of36, "lease grant 60 -w fields --hex", "\"ID\" : [0-9a-f]{16}\n"),
+            (of36, "endpoint status -w table", "^[+]-.*\n.*STORAGE VERSION"),
+            (of36, "defrag", @"\]\. took .*s\n"),
+            (of36, $"member add n2 --learner --peer-urls=http://127.0.0.1:{FreePorts.Take()}", " added as learner to "),
+            (of37, "member list -w json --hex", """\{"ID":"[0-9a-f]+","peerURLs":\[[^]]*\],"isLearner":true\}"""),
+            (of37, "member list -w table", "^┌─.*┐\n│ +ID +│"),
+        ];
+
+        foreach (var (package, line, pattern) in cases)
+        {
+            Assert.Matches(pattern, ChildProcess.Succeed(package.Etcdctl, [$"--endpoints={server.Options.ClientUrl}", .. line.Split(' ')]));
+        }
+    }
+
+    [Fact]
     public async Task The_tools_work_while_v2_writes_are_refused()
     {
         const string Refusal = "not capable: after a downgrade";

@@ -121,7 +121,7 @@ internal static class EndpointCommands
     {
         using var session = new V3Session(call, waitsForever: false);
         var (all, failure) = await QueryAsync(call, session, "status", client => client.Maintenance.StatusAsync());
-        session.Output.Print(EndpointReports.Of(all));
+        session.Output.Print(EndpointReports.Of(all, session.Output.IsAtLeast36));
         return failure is null ? ExitCode.Success : V3Exit.Failure;
     }
 
@@ -130,7 +130,7 @@ internal static class EndpointCommands
         using var session = new V3Session(call, waitsForever: false);
         var request = new HashKVRequest { Revision = call.Flags.Number("rev") };
         var (all, failure) = await QueryAsync(call, session, "hash", client => client.Maintenance.HashKVAsync(request));
-        session.Output.Print(EndpointReports.Of(all));
+        session.Output.Print(EndpointReports.Of(all, session.Output.IsAtLeast36));
         return failure is null ? ExitCode.Success : throw V3Exit.Error(V3Exit.Failure, failure);
     }
 

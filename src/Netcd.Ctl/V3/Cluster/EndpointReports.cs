@@ -26,9 +26,9 @@ internal static class EndpointReports
         new("downgrade enabled", status => V3Output.Bool(status.DowngradeInfo is { Enabled: true }), IsOfEtcd36: true),
     ];
 
-    public static V3Report Of(List<(string Endpoint, StatusResponse Response)> all)
+    public static V3Report Of(List<(string Endpoint, StatusResponse Response)> all, bool isAlwaysWide)
     {
-        var isWide = all.Exists(one => one.Response.DowngradeInfo is not null || one.Response.StorageVersion.Length > 0);
+        var isWide = isAlwaysWide || all.Exists(one => one.Response.DowngradeInfo is not null || one.Response.StorageVersion.Length > 0);
         var columns = Array.FindAll(StatusColumns, column => isWide || !column.IsOfEtcd36);
         var table = new TextTable(
             ["endpoint", .. columns.Select(column => column.Heading)],
@@ -41,9 +41,9 @@ internal static class EndpointReports
         };
     }
 
-    public static V3Report Of(List<(string Endpoint, HashKVResponse Response)> all)
+    public static V3Report Of(List<(string Endpoint, HashKVResponse Response)> all, bool isAlwaysWide)
     {
-        var isWide = all.Exists(one => one.Response.HashRevision != 0);
+        var isWide = isAlwaysWide || all.Exists(one => one.Response.HashRevision != 0);
         var table = new TextTable(
             Shown("endpoint", "hash", "hash revision"),
             [.. all.Select(one => Shown(one.Endpoint, $"{one.Response.Hash}", $"{one.Response.HashRevision}"))]);

@@ -4,6 +4,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.V3.Printing;
+using Netcd.GoText;
 
 namespace Netcd.Ctl.V3.Cluster;
 
@@ -55,7 +56,7 @@ internal static class MaintenanceCommands
                 output.Header(response.Header);
                 foreach (var alarm in response.Alarms)
                 {
-                    output.Field("MemberID", alarm.MemberID);
+                    output.IdField("MemberID", alarm.MemberID);
                     output.Field("AlarmType", NameOf(alarm.Alarm));
                     output.Line("");
                 }
@@ -93,14 +94,19 @@ internal static class MaintenanceCommands
         var exitCode = ExitCode.Success;
         foreach (var endpoint in await EndpointCommands.EndpointsAsync(session, call.Flags.Switch("cluster")))
         {
+            var startedAt = call.Clock.GetTimestamp();
+            string Took(string end) => session.Output.IsAtLeast36
+                ? $". took {GoDuration.Format((long)call.Clock.GetElapsedTime(startedAt).TotalNanoseconds)}{end}"
+                : "";
+
             try
             {
                 await session.CreateClient(endpoint).Maintenance.DefragmentAsync();
-                session.Output.Print($"Finished defragmenting etcd member[{endpoint}]");
+                session.Output.Print($"Finished defragmenting etcd member[{endpoint}]{Took(end: "")}");
             }
             catch (NetcdV3Exception failure)
             {
-                call.Console.Errors.WriteLine($"Failed to defragment etcd member[{endpoint}] ({V3Session.Describe(failure)})");
+                call.Console.Errors.WriteLine($"Failed to defragment etcd member[{endpoint}]{Took(end: ".")} ({V3Session.Describe(failure)})");
                 exitCode = V3Exit.Failure;
             }
         }

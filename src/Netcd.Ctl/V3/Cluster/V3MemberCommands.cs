@@ -69,15 +69,15 @@ internal static class V3MemberCommands
             var name = call.Arguments[0];
             var cluster = added.Members.SelectMany(
                 member => member.PeerURLs.Select(url => $"{(member.ID == added.Member.ID ? name : member.Name)}={url}"));
-            output.Line($"Member {added.Member.ID,16:x} added to cluster {added.Header.ClusterId,16:x}\n");
+            var role = output.IsAtLeast36 && added.Member.IsLearner ? " as learner" : "";
+            output.Line($"Member {added.Member.ID,16:x} added{role} to cluster {added.Header.ClusterId,16:x}\n");
             output.Line($"ETCD_NAME={GoStrings.Quote(name)}");
             output.Line($"ETCD_INITIAL_CLUSTER={GoStrings.Quote(string.Join(',', cluster))}");
             output.Line($"ETCD_INITIAL_ADVERTISE_PEER_URLS={GoStrings.Quote(call.Flags.Text("peer-urls"))}");
             output.Line("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
         })
         {
-            Json = () => V3Report.JsonWith(added.Header).Object("member", JsonOf(added.Member))
-                .List("members", added.Members.Select(JsonOf)),
+            Json = () => JsonOf(new V3Output(call), added.Header, added.Member, added.Members),
             Protobuf = added,
         });
     }
@@ -89,7 +89,7 @@ internal static class V3MemberCommands
             call,
             waitsForever: false,
             client => client.Members.RemoveAsync(request),
-            response => Changed(request.ID, "removed from", response, response.Header, response.Members));
+            response => Changed(call, request.ID, "removed from", response, response.Header, response.Members));
     }
 
     private static Task<int> UpdateAsync(Invocation call)
@@ -99,7 +99,7 @@ internal static class V3MemberCommands
             call,
             waitsForever: false,
             client => client.Members.UpdateAsync(request),
-            response => Changed(request.ID, "updated in", response, response.Header, response.Members));
+            response => Changed(call, request.ID, "updated in", response, response.Header, response.Members));
     }
 
     private static Task<int> PromoteAsync(Invocation call)
@@ -109,7 +109,7 @@ internal static class V3MemberCommands
             call,
             waitsForever: false,
             client => client.Members.PromoteAsync(request),
-            response => Changed(request.ID, "promoted in", response, response.Header, response.Members));
+            response => Changed(call, request.ID, "promoted in", response, response.Header, response.Members));
     }
 
     private static ulong IdOf(Invocation call)
@@ -127,10 +127,11 @@ internal static class V3MemberCommands
             : urls;
     }
 
-    private static V3Report Changed(ulong id, string change, IMessage response, ResponseHeader header, IEnumerable<Member> members) =>
+    private static V3Report Changed(
+        Invocation call, ulong id, string change, IMessage response, ResponseHeader header, IEnumerable<Member> members) =>
         new(output => output.Line($"Member {id,16:x} {change} cluster {header.ClusterId,16:x}"))
         {
-            Json = () => V3Report.JsonWith(header).List("members", members.Select(JsonOf)),
+            Json = () => JsonOf(new V3Output(call), header, added: null, members),
             Protobuf = response,
         };
 
@@ -149,7 +150,7 @@ internal static class V3MemberCommands
             output.Header(list.Header);
             foreach (var member in list.Members)
             {
-                output.Field("ID", member.ID);
+                output.IdField("ID", member.ID);
                 output.QuotedField("Name", member.Name);
                 member.PeerURLs.ToList().ForEach(url => output.QuotedField("PeerURL", url));
                 member.ClientURLs.ToList().ForEach(url => output.QuotedField("ClientURL", url));
@@ -157,24 +158,38 @@ internal static class V3MemberCommands
                 output.Line("");
             }
         },
-        Json = () =>
-            call.Global.Switch("hex") ? HexJsonOf(list) : V3Report.JsonWith(list.Header).List("members", list.Members.Select(JsonOf)),
+        Json = () => JsonOf(new V3Output(call), list),
         Protobuf = list,
     };
 
-    private static GoJsonObject JsonOf(Member member) => new GoJsonObject()
-        .Number("ID", member.ID).Text("name", member.Name).List("peerURLs", member.PeerURLs.Select(GoJsonObject.Quote))
+    private static GoJsonObject JsonOf(V3Output output, MemberListResponse list) => output is { IsHex: true, IsAtLeast37: false }
+        ? HexJsonOf(list, output.IsAtLeast36 ? "clientURLs" : "clientURLS")
+        : JsonOf(output, list.Header, added: null, list.Members);
+
+    private static GoJsonObject JsonOf(V3Output output, ResponseHeader header, Member? added, IEnumerable<Member> members)
+    {
+        var isHex = output is { IsHex: true, IsAtLeast37: true };
+        var json = isHex
+            ? new GoJsonObject().Object("header", HexIdsOf(header).Number("revision", header.Revision).Number("raft_term", header.RaftTerm))
+            : V3Report.JsonWith(header);
+        return json.Object("member", added is null ? null : JsonOf(added, isHex))
+            .List("members", members.Select(member => JsonOf(member, isHex)));
+    }
+
+    private static GoJsonObject HexIdsOf(ResponseHeader header) =>
+        new GoJsonObject().Text("cluster_id", $"{header.ClusterId:x}").Text("member_id", $"{header.MemberId:x}");
+
+    private static GoJsonObject JsonOf(Member member, bool isHex) => new GoJsonObject()
+        .Raw("ID", isHex ? $"\"{member.ID:x}\"" : $"{member.ID}")
+        .Text("name", member.Name).List("peerURLs", member.PeerURLs.Select(GoJsonObject.Quote))
         .List("clientURLs", member.ClientURLs.Select(GoJsonObject.Quote)).Flag("isLearner", member.IsLearner);
 
-    /// <summary>The spelling <c>clientURLS</c> is etcdctl's.</summary>
-    private static GoJsonObject HexJsonOf(MemberListResponse list) => new GoJsonObject()
-        .Object(
-            "header",
-            new GoJsonObject().Text("cluster_id", $"{list.Header.ClusterId:x}").Text("member_id", $"{list.Header.MemberId:x}")
-                .Raw("raft_term", $"{list.Header.RaftTerm}"))
+    /// <summary>Up to 3.6, only a list has hexadecimal IDs, and it has a layout of its own.</summary>
+    private static GoJsonObject HexJsonOf(MemberListResponse list, string clientUrlsName) => new GoJsonObject()
+        .Object("header", HexIdsOf(list.Header).Raw("raft_term", $"{list.Header.RaftTerm}"))
         .List("members", list.Members.Select(member => new GoJsonObject()
             .Text("ID", $"{member.ID:x}").Raw("name", GoJsonObject.Quote(member.Name))
-            .Raw("peerURLs", UrlsOrNull(member.PeerURLs)).Raw("clientURLS", UrlsOrNull(member.ClientURLs))));
+            .Raw("peerURLs", UrlsOrNull(member.PeerURLs)).Raw(clientUrlsName, UrlsOrNull(member.ClientURLs))));
 
     private static string UrlsOrNull(IEnumerable<string> urls) =>
         urls.Any() ? GoJsonObject.ArrayOf(urls.Select(GoJsonObject.Quote)) : "null";

@@ -141,7 +141,7 @@ internal static class KeyResults
             output.Field($"{prefix}ModRevision", key.ModRevision);
             output.Field($"{prefix}Version", key.Version);
             output.Field($"{prefix}Value", key.Value);
-            output.Field($"{prefix}Lease", key.Lease);
+            output.LeaseField($"{prefix}Lease", key.Lease);
         }
     }
 

@@ -94,7 +94,7 @@ internal static class LeaseCommands
             Fields = output =>
             {
                 output.Header(list.Header);
-                list.Leases.ToList().ForEach(lease => output.Field("ID", lease.ID));
+                list.Leases.ToList().ForEach(lease => output.LeaseField("ID", lease.ID));
             },
             Json = () => V3Report.JsonOf(list.Header)
                 .Raw("leases", GoJsonObject.ArrayOf(list.Leases.Select(lease => new GoJsonObject().Raw("id", $"{lease.ID}")))),
@@ -149,7 +149,7 @@ internal static class LeaseCommands
     private static void PrintFields(V3Output output, ResponseHeader header, long id, long ttl)
     {
         output.Header(header);
-        output.Field("ID", id);
+        output.LeaseField("ID", id);
         output.Field("TTL", ttl);
     }
 

@@ -146,7 +146,7 @@ internal static class OfflineCommands
         V3Exit.Require(call.Arguments.Count == 1, "snapshot status requires exactly one argument");
         var printer = new V3Output(call);
         var status = SnapshotStatus.Read(call.Arguments[0]);
-        string[] version = status.Version is null ? [] : [status.Version];
+        string[] version = status.Version is null && !printer.IsAtLeast36 ? [] : [status.Version ?? ""];
         var table = new TextTable(
             ["hash", "revision", "total keys", "total size", .. version.Select(_ => "version")],
             [[$"{status.Hash:x}", $"{status.Revision}", $"{status.TotalKey}", V3Output.Size(status.TotalSize), .. version]]);
@@ -160,8 +160,10 @@ internal static class OfflineCommands
                 output.Field("Size", status.TotalSize);
                 Array.ForEach(version, text => output.Field("Version", text));
             },
-            Json = () => new GoJsonObject().Raw("hash", $"{status.Hash}").Raw("revision", $"{status.Revision}")
-                .Raw("totalKey", $"{status.TotalKey}").Raw("totalSize", $"{status.TotalSize}").Text("version", status.Version ?? ""),
+            Json = () => version.Aggregate(
+                new GoJsonObject().Raw("hash", $"{status.Hash}").Raw("revision", $"{status.Revision}")
+                    .Raw("totalKey", $"{status.TotalKey}").Raw("totalSize", $"{status.TotalSize}"),
+                static (json, text) => json.Raw("version", GoJsonObject.Quote(text))),
         });
         return Task.FromResult(ExitCode.Success);
     }

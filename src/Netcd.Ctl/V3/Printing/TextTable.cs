@@ -1,23 +1,24 @@
 namespace Netcd.Ctl.V3.Printing;
 
-/// <summary>A table as etcd's releases draw it: ASCII borders, centered headings, right-aligned cells that wrap at 30 columns.</summary>
+/// <summary>A table as etcd's releases draw it: centered headings, right-aligned cells that wrap at 30 columns.</summary>
 internal sealed record TextTable(IReadOnlyList<string> Headings, IReadOnlyList<string[]> Rows)
 {
     private const int WrapColumns = 30;
     private const int OverflowPenalty = 100_000;
 
-    public IEnumerable<string> Draw()
+    /// <param name="hasBoxLines">Whether the borders are box-drawing characters, as from 3.7 on, and not ASCII.</param>
+    public IEnumerable<string> Draw(bool hasBoxLines)
     {
         var cells = Rows.Select(row => row.Select(Wrap).ToArray()).ToArray();
         var widths = Headings.Select((heading, column) => cells
             .SelectMany(row => row[column].Select(WidthOf))
             .Concat(Rows.Select(row => Math.Min(WidthOf(row[column]), WrapColumns)))
             .Append(heading.Length).Max()).ToArray();
-        var border = $"+{string.Concat(widths.Select(width => $"{new string('-', width + 2)}+"))}";
-        yield return border;
+        var (dash, bar) = hasBoxLines ? ('─', '│') : ('-', '|');
+        yield return Border(hasBoxLines ? "┌┬┐" : "+++");
         yield return Join(Headings.Select((heading, column) =>
             heading.ToUpperInvariant().PadLeft((widths[column] + heading.Length) / 2).PadRight(widths[column])));
-        yield return border;
+        yield return Border(hasBoxLines ? "├┼┤" : "+++");
         foreach (var row in cells)
         {
             foreach (var line in Enumerable.Range(0, row.Max(cell => cell.Count)))
@@ -27,10 +28,13 @@ internal sealed record TextTable(IReadOnlyList<string> Headings, IReadOnlyList<s
             }
         }
 
-        yield return border;
-    }
+        yield return Border(hasBoxLines ? "└┴┘" : "+++");
 
-    private static string Join(IEnumerable<string> cells) => $"| {string.Join(" | ", cells)} |";
+        string Border(string joints) =>
+            $"{joints[0]}{string.Join(joints[1], widths.Select(width => new string(dash, width + 2)))}{joints[2]}";
+
+        string Join(IEnumerable<string> texts) => $"{bar} {string.Join($" {bar} ", texts)} {bar}";
+    }
 
     /// <summary>Counts terminal columns. East Asian characters and emoji take two.</summary>
     private static int WidthOf(string text) => text.EnumerateRunes().Sum(rune => rune.Value

@@ -6,6 +6,7 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.GoText;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Ctl.V3.Printing;
 
@@ -21,6 +22,9 @@ internal sealed class V3Output
     public V3Output(Invocation call)
     {
         _call = call;
+        var minor = call.IsEtcdctl ? ReleaseStamp.Read()?.Server.Minor : null;
+        IsAtLeast36 = minor >= 6;
+        IsAtLeast37 = minor >= 7;
         Format = call.Global.Text("write-out");
         if (!V3GlobalFlags.WriteOut.Choices.Contains(Format))
         {
@@ -29,6 +33,11 @@ internal sealed class V3Output
     }
 
     public string Format { get; }
+
+    /// <summary>Whether the program stands for etcd 3.6 or later, and so prints what that does (decision 81).</summary>
+    public bool IsAtLeast36 { get; }
+
+    public bool IsAtLeast37 { get; }
 
     public bool IsHex => _call.Global.Switch("hex");
 
@@ -61,7 +70,7 @@ internal sealed class V3Output
                     Line($"{json()}");
                     break;
                 case "table" when result.Table is { } table:
-                    Lines(table.Draw());
+                    Lines(table.Draw(hasBoxLines: IsAtLeast37));
                     break;
                 case "protobuf" when result.Protobuf is { } message:
                     _buffer.Write(message.ToByteArray());
@@ -108,14 +117,23 @@ internal sealed class V3Output
 
     public void Field(string name, ByteString bytes) => Field(name, GoQuote.Quote(bytes.Span));
 
+    public void IdField(string name, ulong id) => Field(name, IsHex && IsAtLeast36 ? $"{id:x}" : $"{id}");
+
+    public void LeaseField(string name, long id) =>
+        Field(name, !IsHex || !IsAtLeast36 ? $"{id}" : id < 0 ? $"-{unchecked(-id):x15}" : $"{id:x16}");
+
     public void QuotedField(string name, string text) => Field(name, GoStrings.Quote(text));
 
     public void Header(ResponseHeader? header)
     {
         header ??= new ResponseHeader();
-        Field("ClusterID", header.ClusterId);
-        Field("MemberID", header.MemberId);
-        Field("Revision", header.Revision);
+        IdField("ClusterID", header.ClusterId);
+        IdField("MemberID", header.MemberId);
+        if (header.Revision > 0 || !IsAtLeast36)
+        {
+            Field("Revision", header.Revision);
+        }
+
         Field("RaftTerm", header.RaftTerm);
     }
 

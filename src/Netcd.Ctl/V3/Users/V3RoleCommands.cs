@@ -42,8 +42,8 @@ internal static class V3RoleCommands
     public static V3Report ResultOf(string name, AuthRoleGetResponse role) => new(output => output.Lines(
     [
         $"Role {name}",
-        "KV Read:", .. role.Perm.Where(permission => permission.PermType != Permission.Types.Type.Write).Select(LineOf),
-        "KV Write:", .. role.Perm.Where(permission => permission.PermType != Permission.Types.Type.Read).Select(LineOf),
+        "KV Read:", .. LinesOf(name, role, except: Permission.Types.Type.Write, output),
+        "KV Write:", .. LinesOf(name, role, except: Permission.Types.Type.Read, output),
     ]))
     {
         Fields = output =>
@@ -158,10 +158,16 @@ internal static class V3RoleCommands
         return isPrefix ? V3KeyRange.Prefix(key) : isFromKey ? V3KeyRange.From(key) : V3KeyRange.From(key) with { End = ByteString.Empty };
     }
 
-    private static string LineOf(Permission permission)
+    private static IEnumerable<string> LinesOf(string name, AuthRoleGetResponse role, Permission.Types.Type except, V3Output output) =>
+        output.IsAtLeast36 && name == "root" && role.Perm.Count == 0
+            ? ["\t[, <open ended>"]
+            : role.Perm.Where(permission => permission.PermType != except).Select(permission => LineOf(permission, output));
+
+    private static string LineOf(Permission permission, V3Output output)
     {
         var key = ArgumentBytes.Decode(permission.Key.Span);
-        var prefix = V3KeyRange.Prefix(permission.Key).End == permission.RangeEnd ? $" (prefix {key})" : "";
+        var isPrefix = V3KeyRange.Prefix(permission.Key).End == permission.RangeEnd && (key.Length > 0 || !output.IsAtLeast36);
+        var prefix = isPrefix ? $" (prefix {key})" : "";
         return permission.RangeEnd.IsEmpty ? $"\t{key}" : $"\t{Interval(key, permission.RangeEnd)}{prefix}";
     }
 

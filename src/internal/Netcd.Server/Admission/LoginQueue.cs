@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Admission;
 
@@ -23,8 +24,8 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
     private readonly Dictionary<string, LoginAttempt> _attempts = new(StringComparer.Ordinal);
     private readonly LoginLane _known = new();
     private readonly LoginLane _others = new();
+    private readonly WorkerPool _workers = new("netcd passwords", threadsMax);
     private int _knownInARow; // Counts only while the other lane is not empty.
-    private int _threads;
 
     /// <summary>Queues a verification. Returns null at once if the queue is full.</summary>
     /// <param name="origin">The client's origin, for round-robin scheduling.</param>
@@ -50,18 +51,17 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
             if (!_attempts.TryGetValue(key, out attempt))
             {
                 attempt = new LoginAttempt(key, CopyPinned(password), hash, onMatch) { IsKnown = isKnown };
-                if (!(isKnown ? _known : _others).TryAdd(origin, attempt))
+                if (!TryQueue(isKnown ? _known : _others, origin, attempt))
                 {
                     CryptographicOperations.ZeroMemory(attempt.Password);
                     return null;
                 }
 
                 _attempts.Add(key, attempt);
-                StartThread();
             }
             else if (isKnown && !attempt.IsKnown && !attempt.IsTaken)
             {
-                attempt.IsKnown = _known.TryAdd(origin, attempt); // Its entry in the other lane stays there until it is dequeued.
+                attempt.IsKnown = TryQueue(_known, origin, attempt); // Its entry in the other lane stays there until it is dequeued.
             }
 
             attempt.Waiters++;
@@ -70,13 +70,16 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
         return WaitAsync(attempt, cancellationToken);
     }
 
-    private void StartThread()
+    /// <summary>The workers get one turn for each entry, and the lanes decide whose it is.</summary>
+    private bool TryQueue(LoginLane lane, ClientKey origin, LoginAttempt attempt)
     {
-        if (_threads < threadsMax)
+        if (!lane.TryAdd(origin, attempt))
         {
-            _threads++;
-            new Thread(Run) { Name = "netcd passwords", IsBackground = true }.Start();
+            return false;
         }
+
+        _workers.Start(VerifyNext, client: null, connection: 0, cost: 1, CancellationToken.None);
+        return true;
     }
 
     private async Task<bool> WaitAsync(LoginAttempt attempt, CancellationToken cancellationToken)
@@ -94,9 +97,9 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
         }
     }
 
-    private void Run()
+    private void VerifyNext()
     {
-        while (Take() is { } attempt)
+        if (Take() is { } attempt)
         {
             var verified = Verify(attempt);
             lock (_gate)
@@ -126,30 +129,23 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
         }
     }
 
-    /// <summary>Returns the next attempt that still has waiters. Returns null if there is none, and the thread must exit.</summary>
+    /// <summary>Takes the next entry. Returns null if its attempt was taken before, or has no waiters left.</summary>
     private LoginAttempt? Take()
     {
-        lock (_gate)
+        using var scope = _gate.EnterScope();
+        if (TakeFromLanes() is not { IsTaken: false } attempt)
         {
-            while (TakeFromLanes() is { } attempt)
-            {
-                if (attempt.IsTaken)
-                {
-                    continue;
-                }
-
-                attempt.IsTaken = true;
-                if (attempt.Waiters > 0)
-                {
-                    return attempt;
-                }
-
-                RemoveAndWipe(attempt);
-            }
-
-            _threads--;
             return null;
         }
+
+        attempt.IsTaken = true;
+        if (attempt.Waiters > 0)
+        {
+            return attempt;
+        }
+
+        RemoveAndWipe(attempt);
+        return null;
     }
 
     /// <summary>Copies to pinned memory, since the GC would leave copies behind when it moves an array.</summary>

@@ -22,11 +22,9 @@ public readonly record struct LongWork : INotifyCompletion
     /// </summary>
     public static readonly int ThreadsPerClassMax = Math.Max(2, Environment.ProcessorCount);
 
-    private static readonly Lane[] Lanes =
-        [new(1, ThreadsPerClassMax), new(2, ThreadsPerClassMax), new(3, ThreadsPerClassMax), new(Disk, DiskThreadsMax)];
-
-    [ThreadStatic]
-    private static int _threadCostClass;
+    /// <summary>One for each cost class but <see cref="Inline"/>.</summary>
+    private static readonly WorkerPool[] Pools = Array.ConvertAll(
+        [ThreadsPerClassMax, ThreadsPerClassMax, ThreadsPerClassMax, DiskThreadsMax], static max => new WorkerPool("netcd long call", max));
 
     /// <param name="estimateNs">The estimated duration. The order of magnitude is enough.</param>
     public LongWork(long estimateNs) => (EstimateNs, CostClass) = (estimateNs, estimateNs switch
@@ -43,6 +41,8 @@ public readonly record struct LongWork : INotifyCompletion
     /// <summary>For bcrypt.</summary>
     public static LongWork ForPasswordHash => new(estimateNs: 100 * NsPerMs);
 
+    private static int ThreadCostClass => Array.IndexOf(Pools, WorkerPool.Current) + 1;
+
     private int CostClass { get; init; }
 
     private long EstimateNs { get; }
@@ -53,7 +53,7 @@ public readonly record struct LongWork : INotifyCompletion
 
     private CancellationToken Cancellation { get; init; }
 
-    public bool IsCompleted => CostClass == Inline || (_threadCostClass == Disk ? CostClass == Disk : CostClass <= _threadCostClass);
+    public bool IsCompleted => CostClass == Inline || (ThreadCostClass == Disk ? CostClass == Disk : CostClass <= ThreadCostClass);
 
     /// <summary>
     /// Estimates the work to build and encode a message with this many keys, events or leases, and this many bytes in total.
@@ -69,117 +69,7 @@ public readonly record struct LongWork : INotifyCompletion
 
     public LongWork GetAwaiter() => this;
 
-    public void OnCompleted(Action continuation) => Lanes[CostClass - 1].Start(this, continuation);
+    public void OnCompleted(Action continuation) => Pools[CostClass - 1].Start(continuation, Client, Connection, EstimateNs, Cancellation);
 
     public void GetResult() => Cancellation.ThrowIfCancellationRequested();
-
-    /// <summary>The threads of one cost class, and the work that waits for them.</summary>
-    private sealed class Lane(int costClass, int threadsMax)
-    {
-        private readonly Lock _gate = new();
-        private ClientQueue<Waiter> _waiting = new();
-        private int _canceledCount; // They are still in the queue.
-        private int _threads;
-
-        public void Start(LongWork work, Action continuation)
-        {
-            lock (_gate)
-            {
-                if (_threads == threadsMax)
-                {
-                    var waiter = new Waiter(work) { Continuation = continuation };
-                    Enqueue(waiter);
-                    waiter.Registration = work.Cancellation.UnsafeRegister(_ => Cancel(waiter), state: null);
-                    return;
-                }
-
-                _threads++;
-            }
-
-            try
-            {
-                new Thread(() => Run(continuation)) { IsBackground = true, Name = "netcd long call" }.UnsafeStart();
-            }
-            catch (OutOfMemoryException)
-            {
-                _ = Task.Run(() => Run(continuation)); // The process cannot start more threads.
-            }
-        }
-
-        private void Enqueue(Waiter waiter) => _waiting.Enqueue(
-            waiter.Work.Client ?? this, waiter.Work.Connection, waiter, Math.Clamp(waiter.Work.EstimateNs, 1, int.MaxValue));
-
-        /// <summary>Ends the call at once. Behind a disk that hangs, each retry would otherwise keep its request.</summary>
-        private void Cancel(Waiter waiter)
-        {
-            lock (_gate)
-            {
-                if (waiter.Continuation is not { } continuation)
-                {
-                    return;
-                }
-
-                waiter.Continuation = null;
-                ThreadPool.UnsafeQueueUserWorkItem(static resume => resume(), continuation, preferLocal: false);
-                if (++_canceledCount > _waiting.Count / 2)
-                {
-                    RemoveCanceled();
-                }
-            }
-        }
-
-        private void RemoveCanceled()
-        {
-            var all = _waiting;
-            _waiting = new();
-            _canceledCount = 0;
-            while (all.TryDequeue(out var waiter))
-            {
-                if (waiter.Continuation is not null)
-                {
-                    Enqueue(waiter);
-                }
-            }
-        }
-
-        private void Run(Action first)
-        {
-            _threadCostClass = costClass;
-            for (var next = first; next is not null; next = TakeNext())
-            {
-                next(); // The continuation of an async method, which stores any exception in its task.
-            }
-
-            _threadCostClass = Inline;
-        }
-
-        private Action? TakeNext()
-        {
-            lock (_gate)
-            {
-                for (; _waiting.TryDequeue(out var next); _canceledCount--)
-                {
-                    if (next.Continuation is { } continuation)
-                    {
-                        next.Continuation = null;
-                        next.Registration.Unregister();
-                        return continuation;
-                    }
-                }
-
-                _threads--;
-                return null;
-            }
-        }
-    }
-
-    private sealed class Waiter(LongWork work)
-    {
-        public LongWork Work => work;
-
-        /// <summary>Null once it is taken or canceled.</summary>
-        public Action? Continuation { get; set; }
-
-        public CancellationTokenRegistration Registration { get; set; }
-    }
 }

@@ -37,7 +37,7 @@ internal sealed partial class TestClient : IConnectionLifetimeNotificationFeatur
         long responseBytesMax,
         TlsPeer? tls = null,
         MemoryPool<byte>? received = null,
-        BodyMemoryLimiter? memory = null)
+        BodyAdmission? memory = null)
     {
         _toServer = new Pipe(Inline(pauseBytes: 0, received));
         _toClient = new Pipe(Inline(responseBytesMax));
@@ -50,7 +50,7 @@ internal sealed partial class TestClient : IConnectionLifetimeNotificationFeatur
         connection.Features.Set(tls);
         using var inline = new NoContext();
         var server = new HttpServerContext(
-            handler, new DateHeader(timeProvider), timeProvider, Log, Rejections: null, memory ?? BodyMemoryLimiter.ForHeap(long.MaxValue));
+            handler, new DateHeader(timeProvider), timeProvider, Log, Rejections: null, memory);
         Served = new HttpConnection(server, connection).RunAsync();
     }
 

@@ -16,10 +16,10 @@ public sealed class HttpConnectionHandler(
     TimeProvider timeProvider,
     ILogger<HttpConnectionHandler> logger,
     IRejectedConnectionListener? rejections = null,
-    BodyMemoryLimiter? bodyMemory = null) : ConnectionHandler
+    BodyAdmission? bodyMemory = null) : ConnectionHandler
 {
     private readonly HttpServerContext _server = new(
-        handler, new DateHeader(timeProvider), timeProvider, logger, rejections, bodyMemory ?? BodyMemoryLimiter.ForHeap(long.MaxValue));
+        handler, new DateHeader(timeProvider), timeProvider, logger, rejections, bodyMemory);
 
     public override Task OnConnectedAsync(ConnectionContext connection)
     {

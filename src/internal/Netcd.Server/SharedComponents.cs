@@ -91,7 +91,7 @@ internal sealed class SharedComponents
         Settings = new PeerSettings(Membership, shared, logger);
         PeerStatuses = new PeerStatusReader(Membership, Settings, inquiry, time, Lifetime.Stopping);
         Mixed.Prober.Probed += program => Settings.Record(program.Id, program.Status?.Settings);
-        V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, Membership, logger);
+        V2Quota = new V2Quota(State.V2Store, State.V3Store, options, Membership, time, logger);
         Clients = new ClientTable(options.ElectionTicks, time, logger);
         Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, () => directory.Wal.LastSyncTime, time);
         Proposals = new Proposer(

@@ -5,6 +5,7 @@ using Netcd.Server.Entries;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Simulation.Clients.V3;
 using Netcd.Store.V2;
@@ -75,6 +76,19 @@ public sealed class QuotaCallTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_write_one_byte_below_the_quota_raises_no_alarm()
+    {
+        const int Overhead = 256 + 1; // etcd's charge, and the key.
+        await FoundAsync(static options => options with { QuotaBytes = 1_000_000 }, "a");
+        var free = 1_000_000 - (int)_leader.V3.Store.ReadSize().Bytes;
+        Assert.False(_leader.V3.Quota.Fits(free));
+
+        Assert.Equal("OK", await ResultAsync(TxnAsync(Put("k", free - Overhead - 1))));
+
+        Assert.Empty(_leader.V3.AlarmNames);
+    }
+
+    [Fact]
     public async Task Leases_count()
     {
         await FoundAsync(static options => options with { QuotaBytes = 20_480 + (64 * 10) + 1 }, "a");
@@ -98,7 +112,8 @@ public sealed class QuotaCallTests : IAsyncLifetime
     {
         await FoundAsync(static options => options with { QuotaBytes = 1_000_000 }, "a");
         Assert.Equal("OK", await ResultAsync(TxnAsync(Put("k", 1))));
-        var inFlight = _leader.V3.Quota.TryReserve(975_000)!.Value; // The store is all but empty.
+        using var inFlight = new Reservation();
+        Assert.True(_leader.V3.Quota.TryReserve(inFlight, 975_000)); // The store is all but empty.
         using var cancellation = new CancellationTokenSource();
         var (calls, request) = (Calls, new TxnRequest { Success = { Put("k", 8000) } });
 
@@ -164,7 +179,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
         }
 
         Assert.InRange(quota.MemoryBytesMax, 7 * MiB, 9 * MiB);
-        Assert.Null(quota.TryReserve(9 * MiB));
+        Assert.False(quota.Fits(9 * MiB));
         Assert.Equal("OK", await ResultAsync(TxnAsync(Put("k", 1))));
     }
 

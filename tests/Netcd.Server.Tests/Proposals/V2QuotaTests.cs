@@ -20,18 +20,11 @@ public sealed class V2QuotaTests
     {
         await using var running = await RunningMember.StartAsync(new MemoryFileSystem(), Small);
 
-        var results = await Task.WhenAll(Enumerable.Range(0, 40).Select(i => PutAsync($"/k{i}")));
+        var burst = Task.WhenAll(Enumerable.Range(0, 40).Select(i => PutAsync($"/k{i}")));
+        await FinishAsync(running, burst);
 
         var fitting = (int)((Small.Memory with { IsAlone = true }).V2BytesMax(storeBytes: 0) / Large.Length);
-        Assert.InRange(results.Count(static result => result is ProposalResult.V2Applied), 1, fitting);
-        var next = 40;
-        while (next < 80 && await PutAsync($"/k{next}") is ProposalResult.V2Applied)
-        {
-            next++;
-        }
-
-        var applied = results.Count(static result => result is ProposalResult.V2Applied) + next - 40;
-        Assert.Equal(fitting, applied);
+        Assert.Equal(fitting, (await burst).Count(static result => result is ProposalResult.V2Applied));
         await running.RestartAsync();
         Assert.Contains("delete keys", Assert.IsType<ProposalResult.Failed>(await PutAsync("/new")).Cause, StringComparison.Ordinal);
         Assert.True(running.Log.Has("v2 writes are refused"));
@@ -46,6 +39,21 @@ public sealed class V2QuotaTests
 
         Task<ProposalResult> PutAsync(string key) =>
             running.Member.Proposals.ProposeAsync(RunningMember.Put(key, Large), CancellationToken.None).AsTask();
+    }
+
+    [Fact]
+    public async Task Writes_that_just_fit_are_served_however_many_are_in_flight()
+    {
+        await using var running = await RunningMember.StartAsync(new MemoryFileSystem(), Small);
+        await running.PutAsync("/k", Large);
+        var store = Assert.IsType<V2Store>(running.Member.V2Store);
+        var limit = (Small.Memory with { IsAlone = true }).V2BytesMax(running.Member.V3.Store.ReadSize().MemoryBytes);
+        var put = RunningMember.Put("/k", Large + new string('x', (int)(limit - store.MemoryBytes)));
+
+        await FinishAsync(running, Task.WhenAll(running.ExecuteAsync(put), running.ExecuteAsync(put)));
+
+        Assert.Equal(limit, store.MemoryBytes);
+        Assert.False(running.Log.Has("v2 writes are refused"));
     }
 
     [Theory]
@@ -124,5 +132,19 @@ public sealed class V2QuotaTests
         }
 
         Assert.IsType<V2WatchResult.Refused>(store.Watch(KeySpaces.Client, recursive: true, stream: false, sinceIndex: 40));
+    }
+
+    /// <summary>Moves the clock only for a write that polls, so that none times out.</summary>
+    private static async Task FinishAsync(RunningMember running, Task writes)
+    {
+        var interval = TimeSpan.FromMilliseconds(5);
+        while (!writes.IsCompleted)
+        {
+            await Poll.UntilAsync("a write polls", () => writes.IsCompleted || running.Clock.ListDueTimes().Min() <= interval);
+            await running.Member.DrainInboxAsync();
+            running.Clock.Advance(interval);
+        }
+
+        await writes;
     }
 }

@@ -5,7 +5,6 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Values;
 using Netcd.Server.Proposals;
-using Netcd.Server.Quotas;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 using Netcd.Wire;
@@ -28,8 +27,8 @@ internal sealed class KvCalls(
     {
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, isCurrent: false, call);
-        using var share = Require(await member.Prefixes.ReserveV3Async(request, call.CancellationToken));
-        using var space = await quota.ReserveAsync(request, call.CancellationToken);
+        using var room = new Reservation();
+        await quota.ReserveAsync(room, request, call.CancellationToken);
         await PrefetchAsync(request, call);
         return await raft.ProposeKeysAsync(request, completeInline: true, call);
     }
@@ -78,8 +77,8 @@ internal sealed class KvCalls(
             }
 
             await AuthorizeAsync(request, isCurrent: isOnlyCheck, call);
-            using var share = Require(await member.Prefixes.ReserveV3Async(request, call.CancellationToken));
-            using var space = await quota.ReserveAsync(request, call.CancellationToken);
+            using var room = new Reservation();
+            await quota.ReserveAsync(room, request, call.CancellationToken);
             if (await PrefetchAsync(request, call) == PrefetchResult.TooLarge)
             {
                 throw RpcErrors.TxnScansTooMuch();
@@ -100,11 +99,6 @@ internal sealed class KvCalls(
             _ => result,
         };
     }
-
-    /// <summary>The quotas of prefixes come first, so that a write beyond one raises no alarm.</summary>
-    private static PrefixReservation Require(PrefixReservation share) => share.Failure is not { } failed
-        ? share
-        : throw (share.IsOverQuota ? RpcErrors.OverLimit(failed.Cause) : RpcErrors.Of(failed));
 
     /// <summary>In the log, a range that fails would not stop the writes: etcd skips it where no client waits.</summary>
     private async ValueTask CheckRevisionsAsync(TxnRequest request, V3Call call)

@@ -30,7 +30,8 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
 
         try
         {
-            using var space = await quota.ReserveLeaseAsync(call.CancellationToken);
+            using var room = new Reservation();
+            await quota.ReserveLeaseAsync(room, call.CancellationToken);
             var granted = await raft.ProposeAsync<V3Result.Granted>(EntryKind.LeaseGrant, request, call);
             return new LeaseGrantResponse
             {

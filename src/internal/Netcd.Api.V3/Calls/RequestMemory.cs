@@ -1,4 +1,5 @@
 using Netcd.Server.Memory;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Api.V3.Calls;
 
@@ -7,56 +8,47 @@ namespace Netcd.Api.V3.Calls;
 /// The size limit alone is not enough: two bytes on the wire can decode to a 100-byte object. A request that does not fit is rejected,
 /// not queued, because its unread bytes would block the other streams of its connection.
 /// </remarks>
-internal sealed class RequestMemory(long limitBytes)
+/// <param name="shareBytes">What they may always take.</param>
+/// <param name="freeBytes">Measures the free heap. They may take half of it, if that is more.</param>
+internal sealed class RequestMemory(long shareBytes, Func<long> freeBytes)
 {
     /// <summary>Smaller requests are not counted, so they are never rejected and never contend.</summary>
     private const long SmallBytesMax = 64 * 1024;
 
-    private readonly Lock _lock = new();
-    private long _reservedBytes;
+    private readonly Budget _budget = new(TimeProvider.System, TaskCreationOptions.None);
+    private readonly Lock _gate = new(); // A request that does not fit must not be counted against another meanwhile.
 
-    /// <summary>Sets the limit to its share of the heap, but at least enough for one maximum-size JSON put.</summary>
+    /// <summary>Sets the share to that of the heap, but at least enough for one maximum-size JSON put.</summary>
     public static RequestMemory For(MemoryBudget memory, V3Options options) =>
-        new(Math.Max(memory.RequestBytesMax, 6L * options.MessageBytesMax));
+        new(Math.Max(memory.RequestBytesMax, 6L * options.MessageBytesMax), memory.MeasureFreeForRequests);
 
-    public Reservation Reserve() => new(this);
+    public Share Reserve() => new(this);
 
-    private void Change(long fromBytes, long toBytes)
+    private void Hold(Reservation room, long bytes)
     {
-        if (_reservedBytes - fromBytes + toBytes > limitBytes)
+        var total = room.Hold(_budget, bytes);
+        var limit = total <= shareBytes ? shareBytes : Math.Max(shareBytes, freeBytes() / 2);
+        if (!room.KeepIf(_budget, bytes == 0 || total <= limit))
         {
-            throw toBytes > limitBytes ? RpcErrors.RequestNeedsTooMuchMemory(toBytes, limitBytes) : RpcErrors.RequestMemoryInUse();
+            throw bytes > limit ? RpcErrors.RequestNeedsTooMuchMemory(bytes, limit) : RpcErrors.RequestMemoryInUse();
         }
-
-        _reservedBytes += toBytes - fromBytes;
     }
 
-    /// <summary>The memory reserved for one request, initially zero.</summary>
-    internal sealed class Reservation(RequestMemory memory) : IDisposable
+    /// <summary>The memory of one request, initially none.</summary>
+    internal sealed class Share(RequestMemory memory) : IDisposable
     {
-        private long _bytes;
+        private Reservation? _room;
         private bool _isDisposed;
 
-        /// <summary>
-        /// Resizes the reservation. Does nothing after the call has ended, because a stream's reader may outlive the call.
-        /// </summary>
+        /// <summary>Does nothing after the call has ended, because a stream's reader may outlive the call.</summary>
         /// <exception cref="Grpc.Core.RpcException">There is not enough free memory.</exception>
         public void Resize(long bytes)
         {
-            var counted = bytes > SmallBytesMax ? bytes : 0;
-            if (counted == 0 && Volatile.Read(ref _bytes) == 0)
+            if (bytes > SmallBytesMax || Volatile.Read(ref _room) is not null)
             {
-                return;
-            }
-
-            lock (memory._lock)
-            {
-                memory.Change(_bytes, counted);
-                Interlocked.Exchange(ref _bytes, counted);
-                if (Volatile.Read(ref _isDisposed)) // Checked last, because Dispose takes no lock while it sees no bytes.
-                {
-                    memory.Change(Interlocked.Exchange(ref _bytes, 0), toBytes: 0);
-                }
+                using var scope = memory._gate.EnterScope();
+                Interlocked.Exchange(ref _room, _room ?? new Reservation()); // First, because Dispose takes no lock while it sees none.
+                memory.Hold(_room, bytes > SmallBytesMax && !Volatile.Read(ref _isDisposed) ? bytes : 0);
             }
         }
 

@@ -49,7 +49,7 @@ internal static class RpcErrors
     {
         var code =
             failed == ProposalResult.TooLarge ? StatusCode.InvalidArgument
-            : failed == ProposalResult.NoSpace ? StatusCode.ResourceExhausted
+            : failed == ProposalResult.NoSpace || failed.IsOverQuota ? StatusCode.ResourceExhausted
             : failed == ProposalResult.TooManyRequests ? StatusCode.Unknown // As in etcd, although it intends another code.
             : StatusCode.Unavailable;
         return new RpcException(new Status(code, failed.Cause));

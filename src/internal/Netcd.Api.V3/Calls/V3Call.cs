@@ -21,7 +21,7 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
     public V3Method Method => method;
 
     /// <summary>Accounts for the decoded request. The dispatcher sets it.</summary>
-    public RequestMemory.Reservation? Memory { get; set; }
+    public RequestMemory.Share? Memory { get; set; }
 
     /// <summary>The caller's address, certificate, credentials and deadline.</summary>
     public CallMetadata Origin => origin;

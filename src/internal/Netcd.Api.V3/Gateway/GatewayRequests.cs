@@ -16,7 +16,7 @@ internal sealed class GatewayRequests
 
     /// <exception cref="GatewayException">The first JSON value is not a valid request for the method.</exception>
     /// <exception cref="RpcException">There is not enough memory to parse it.</exception>
-    public GatewayRequests(V3Method method, ReadOnlySpan<byte> json, int bytesMax, RequestMemory.Reservation memory, EtcdFeatures features)
+    public GatewayRequests(V3Method method, ReadOnlySpan<byte> json, int bytesMax, RequestMemory.Share memory, EtcdFeatures features)
     {
         var tokens = json.Count((byte)',') + json.Count((byte)':') + (2L * (json.Count((byte)'{') + json.Count((byte)'[')));
         tokens += method.HasRequestStream ? json.Count("null"u8) : 0; // Each is a request, and they need no separator.

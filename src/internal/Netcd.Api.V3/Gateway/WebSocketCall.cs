@@ -17,7 +17,7 @@ namespace Netcd.Api.V3.Gateway;
 /// <param name="memory">The memory reservation for the current client message.</param>
 /// <param name="features">Those of the version that the member plays.</param>
 internal sealed class WebSocketCall(
-    WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed, RequestMemory.Reservation memory,
+    WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed, RequestMemory.Share memory,
     EtcdFeatures features) : ICallTransport
 {
     private const int ReceiveBytes = 4096;

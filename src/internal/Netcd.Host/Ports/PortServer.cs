@@ -7,6 +7,7 @@ using Netcd.Http.Accepting;
 using Netcd.Http.Bridging;
 using Netcd.Http.Requests;
 using Netcd.Http.Tls;
+using Netcd.Server.Admission;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 
@@ -18,7 +19,8 @@ public sealed class PortServer(
     : IConnectionGuards
 {
     /// <summary>All ports share it, since they share the memory of the process.</summary>
-    private static readonly BodyMemoryLimiter BodyMemory = BodyMemoryLimiter.ForHeap(MemoryBudget.OfThisProcess.BodyHeapBytesMax);
+    private static readonly BodyAdmission BodyMemory =
+        new BodyMemoryLimiter(MemoryBudget.OfThisProcess.MeasureFreeForRequests, TimeProvider.System).ReserveAsync;
 
     /// <summary>Resets all connections when it is canceled, as the exit of the process would.</summary>
     public CancellationToken Abort { get; init; }

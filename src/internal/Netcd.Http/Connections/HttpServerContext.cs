@@ -11,4 +11,4 @@ internal sealed record HttpServerContext(
     TimeProvider TimeProvider,
     ILogger Logger,
     IRejectedConnectionListener? Rejections,
-    BodyMemoryLimiter BodyMemory);
+    BodyAdmission? BodyMemory);

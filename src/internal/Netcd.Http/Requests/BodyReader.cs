@@ -10,8 +10,11 @@ namespace Netcd.Http.Requests;
 
 /// <summary>Reads the body of a connection's current request.</summary>
 internal sealed class BodyReader(
-    PipeReader input, PipeWriter output, StallTimeout timeout, IdleTracker idle, BodyMemoryLimiter memory)
+    PipeReader input, PipeWriter output, StallTimeout timeout, IdleTracker idle, BodyAdmission? admit)
 {
+    /// <summary>Smaller bodies need no admission.</summary>
+    private const int SmallBytesMax = 256 << 10;
+
     /// <summary>Go drains up to this much of a body that the handler left unread, to keep the connection alive.</summary>
     public const int UnreadBytesMax = 256 << 10;
 
@@ -27,6 +30,7 @@ internal sealed class BodyReader(
     private bool _mustSendContinue;
     private bool _isSecret;
     private int _reservedBytes;
+    private IDisposable? _reservation;
     private byte[] _bytes = [];
 
     /// <summary>Whether the whole body was read, so the next request can follow.</summary>
@@ -197,11 +201,9 @@ internal sealed class BodyReader(
     public void Release()
     {
         ReturnArray();
-        if (_reservedBytes > 0)
-        {
-            memory.Release(_reservedBytes);
-            _reservedBytes = 0;
-        }
+        _reservation?.Dispose();
+        _reservation = null;
+        _reservedBytes = 0;
     }
 
     private void ReturnArray()
@@ -222,13 +224,14 @@ internal sealed class BodyReader(
     private ValueTask<bool> TryReserveMemoryAsync(int length, int bytesMax)
     {
         var knownBytes = (int)Math.Min(length + _decoder.KnownRemaining, bytesMax);
-        return _reservedBytes > 0 || knownBytes <= BodyMemoryLimiter.SmallBytesMax
+        return _reservedBytes > 0 || knownBytes <= SmallBytesMax
             ? ValueTask.FromResult(result: true)
             : ReserveAsync(_decoder.KnownRemaining > 0 ? knownBytes : bytesMax);
 
         async ValueTask<bool> ReserveAsync(int bytes)
         {
-            var isReserved = await memory.TryReserveAsync(bytes);
+            _reservation = admit is null ? null : await admit(bytes);
+            var isReserved = admit is null || _reservation is not null;
             _reservedBytes = isReserved ? bytes : 0;
             return isReserved;
         }

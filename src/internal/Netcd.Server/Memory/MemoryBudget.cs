@@ -44,7 +44,7 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>The limit for the v2 event history.</summary>
     public long V2HistoryBytesMax => LimitBytes / 8;
 
-    /// <summary>The limit for large v3 requests while they are received, decoded and executed.</summary>
+    /// <summary>What large v3 requests may always take while they are received, decoded and executed.</summary>
     public long RequestBytesMax => LimitBytes / 4;
 
     /// <summary>The limit for what one HTTP/2 connection has received and no handler has read yet.</summary>
@@ -58,6 +58,9 @@ public readonly record struct MemoryBudget(long LimitBytes)
 
     /// <summary>What two bytes of v2 keys need. Installing a snapshot takes two trees; a start, one with its history and the log.</summary>
     private long V2NeedPerTwoBytes => IsAlone ? 3 : 4;
+
+    /// <summary>Returns how far the heap of this process is from <see cref="BodyHeapBytesMax"/>. Garbage counts as used.</summary>
+    public long MeasureFreeForRequests() => BodyHeapBytesMax - GC.GetTotalMemory(forceFullCollection: false);
 
     /// <summary>Returns the limit for v2 keys: what fits into the share that v3 leaves.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of the v3 store.</param>

@@ -32,6 +32,9 @@ public abstract record ProposalResult
     {
         /// <summary>Whether netcd has refused to propose it, for a cause that etcd does not have and that the client must see.</summary>
         public bool IsRefusal { get; init; }
+
+        /// <summary>Whether the cause is the quota of a prefix, which no retry changes.</summary>
+        public bool IsOverQuota { get; init; }
     }
 
     public static readonly Completed Done = new();

@@ -6,6 +6,7 @@ using Netcd.Server.Compatibility;
 using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 using Netcd.Wire;
 
@@ -224,33 +225,27 @@ public sealed class Proposer
             return _pending.Reject(diskRefusal);
         }
 
-        if (_v2Quota.Reserve(command, out var reservedBytes) is { } refusal)
+        using var room = new Reservation();
+        if (await _v2Quota.ReserveAsync(room, command, cancellationToken) is { } refusal)
         {
             return _pending.Reject(refusal);
         }
 
-        try
+        if (command.ExpirationNs != 0 && !_clockSynchronized.IsCompleted)
         {
-            if (command.ExpirationNs != 0 && !_clockSynchronized.IsCompleted)
+            // The system clock may be hours off the cluster's. Wait for the synchronization, then correct the expiration time.
+            var stepped = _clock.SteppedNs;
+            if (await WaitForClockAsync() is { } failed)
             {
-                // The system clock may be hours off the cluster's. Wait for the synchronization, then correct the expiration time.
-                var stepped = _clock.SteppedNs;
-                if (await WaitForClockAsync() is { } failed)
-                {
-                    return failed;
-                }
-
-                command = command with { ExpirationNs = command.ExpirationNs + (_clock.SteppedNs - stepped) };
+                return failed;
             }
 
-            var requestId = _requestIds.Next();
-            var proposal = new Proposal(requestId, V2CommandCodec.Encode(command with { RequestId = requestId }));
-            return await PostAsync(proposal, from, completeInline, cancellationToken);
+            command = command with { ExpirationNs = command.ExpirationNs + (_clock.SteppedNs - stepped) };
         }
-        finally
-        {
-            _v2Quota.Release(reservedBytes);
-        }
+
+        var requestId = _requestIds.Next();
+        var proposal = new Proposal(requestId, V2CommandCodec.Encode(command with { RequestId = requestId }));
+        return await PostAsync(proposal, from, completeInline, cancellationToken);
     }
 
     /// <summary>Waits as a request does, so that it times out and ends with the member.</summary>

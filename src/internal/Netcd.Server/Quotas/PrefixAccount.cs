@@ -19,7 +19,8 @@ internal enum QuotaVerdict
 }
 
 /// <summary>One prefix of the limits file: its usage in both stores, and this member's writes in flight. Thread-safe.</summary>
-internal sealed class PrefixAccount(PrefixRule rule, MvccStore v3, V2StoreReader v2, TaskCreationOptions completionOptions)
+internal sealed class PrefixAccount(
+    PrefixRule rule, MvccStore v3, V2StoreReader v2, TimeProvider time, TaskCreationOptions completionOptions)
 {
     private const long NotFull = long.MaxValue;
     private const long Unknown = -1;
@@ -27,9 +28,8 @@ internal sealed class PrefixAccount(PrefixRule rule, MvccStore v3, V2StoreReader
     /// <summary>Small updates in flight do not see each other, so together they may take only one part in this many of the quota.</summary>
     private const int SmallUpdatesShare = 16;
 
+    private readonly Budget _keys = new(time, completionOptions);
     private volatile PrefixRule _rule = rule;
-    private long _reservedBytes;
-    private long _reservedKeys;
     private long _fullAt = NotFull;
     private long _inheritedBytes = Unknown; // What the prefix had when it got a quota that it already exceeded; else 0.
     private long _excesses;
@@ -44,8 +44,8 @@ internal sealed class PrefixAccount(PrefixRule rule, MvccStore v3, V2StoreReader
         ? KeySpaces.Client.Append(Encoding.UTF8.GetBytes(rule.Prefix))
         : null;
 
-    /// <summary>The writes that wait. Only the first one polls.</summary>
-    public TurnQueue Waiters { get; } = new(completionOptions);
+    /// <summary>The bytes in flight, and all writes that wait.</summary>
+    public Budget Budget { get; } = new(time, completionOptions);
 
     /// <summary>The revision at which this member found the prefix full. A future one while it has room.</summary>
     public long FullAt => Volatile.Read(ref _fullAt);
@@ -75,28 +75,12 @@ internal sealed class PrefixAccount(PrefixRule rule, MvccStore v3, V2StoreReader
             : usage;
     }
 
-    /// <summary>Reserves the charge if it <see cref="QuotaVerdict.Fits"/>, with room for so many more keys.</summary>
-    public QuotaVerdict TryReserve(PrefixCharge charge, int spareKeys)
-    {
-        // Reserve first: a write is counted before it is released, so none is missed.
-        var reservedBytes = Interlocked.Add(ref _reservedBytes, charge.Bytes);
-        var verdict = Judge(charge, reservedBytes, Interlocked.Add(ref _reservedKeys, charge.Keys) + spareKeys);
-        if (verdict != QuotaVerdict.Fits)
-        {
-            Release(charge);
-        }
-
-        return verdict;
-    }
-
-    public void Release(PrefixCharge charge)
-    {
-        Interlocked.Add(ref _reservedBytes, -charge.Bytes);
-        Interlocked.Add(ref _reservedKeys, -charge.Keys);
-    }
+    /// <summary>Reserves a charge, and says whether it fits with room for so many more keys. If not, the caller releases it.</summary>
+    public QuotaVerdict Reserve(Reservation room, PrefixCharge charge, int spareKeys) =>
+        Judge(charge, room.Hold(Budget, charge.Bytes), room.Hold(_keys, charge.Keys) + spareKeys);
 
     /// <summary>Counts a write beyond the quota. Returns whether to log it.</summary>
-    public bool CountExcess(TimeProvider time)
+    public bool CountExcess()
     {
         Interlocked.Increment(ref _excesses);
         var now = time.GetTimestamp();

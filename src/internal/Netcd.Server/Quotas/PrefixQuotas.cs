@@ -15,8 +15,6 @@ namespace Netcd.Server.Quotas;
 /// <remarks>The check precedes the proposal. An entry in the log is always applied, as etcd applies it.</remarks>
 public sealed class PrefixQuotas
 {
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(5);
-
     private readonly MvccStore _v3;
     private readonly V2StoreReader _v2;
     private readonly Proposer _proposals;
@@ -53,7 +51,7 @@ public sealed class PrefixQuotas
         [
             .. file.Prefixes.Select(rule => before.TryGetValue(rule.Prefix, out var kept)
                 ? kept.Update(rule, hasOtherMode: file.OnlyLogs != _table?.OnlyLogs)
-                : new PrefixAccount(rule, _v3, _v2, _options.Threads.CompletionOptions)),
+                : new PrefixAccount(rule, _v3, _v2, _time, _options.Threads.CompletionOptions)),
         ];
         var table = accounts.Length == 0 ? null : new QuotaTable(accounts, file.OnlyLogs, _v3, _v2);
         lock (_gate) // A count sees both or neither.
@@ -65,13 +63,13 @@ public sealed class PrefixQuotas
         _inbox.Post(Tick);
     }
 
-    /// <summary>Reserves room for the puts of a v3 request.</summary>
-    public ValueTask<PrefixReservation> ReserveV3Async(MvccRequest request, CancellationToken cancellationToken) =>
-        ReserveAsync(request, cancellationToken);
+    /// <summary>Reserves room for the puts of a v3 request, before any other. Returns why it must not be proposed, or null.</summary>
+    public ValueTask<ProposalResult.Failed?> ReserveV3Async(Reservation room, MvccRequest request, CancellationToken cancellationToken) =>
+        ReserveAsync(room, request, cancellationToken);
 
-    /// <summary>Reserves room for a v2 write of a client's key.</summary>
-    public ValueTask<PrefixReservation> ReserveV2Async(V2Command command, CancellationToken cancellationToken) =>
-        ReserveAsync(command, cancellationToken);
+    /// <summary>The same for a v2 write of a client's key.</summary>
+    public ValueTask<ProposalResult.Failed?> ReserveV2Async(Reservation room, V2Command command, CancellationToken cancellationToken) =>
+        ReserveAsync(room, command, cancellationToken);
 
     /// <summary>Returns the usage of the prefixes, in the order of the file.</summary>
     public async Task<IReadOnlyList<MeasuredPrefix>> ReadUsageAsync(CancellationToken cancellationToken)
@@ -96,17 +94,17 @@ public sealed class PrefixQuotas
         : null;
 
     /// <summary>Takes each key for new at first. That must leave room for one, or updates could starve a real creation.</summary>
-    private ValueTask<PrefixReservation> ReserveAsync(object write, CancellationToken cancellationToken) =>
-        _table?.Charge(write, isExact: false) is not { } charges ? default
-        : TryReserve(charges, spareKeys: 1) is null ? new(new PrefixReservation(charges))
-        : ReserveExactlyAsync(write, cancellationToken);
+    private ValueTask<ProposalResult.Failed?> ReserveAsync(Reservation room, object write, CancellationToken cancellationToken) =>
+        TryReserve(room, _table?.Charge(write, isExact: false), spareKeys: 1) is null
+            ? default
+            : ReserveExactlyAsync(room, write, cancellationToken);
 
-    private async ValueTask<PrefixReservation> ReserveExactlyAsync(object write, CancellationToken cancellationToken)
+    private async ValueTask<ProposalResult.Failed?> ReserveExactlyAsync(Reservation room, object write, CancellationToken cancellationToken)
     {
         var charges = _table?.Charge(write, isExact: true);
-        if (TryReserve(charges, spareKeys: 0) is not var (account, verdict))
+        if (TryReserve(room, charges, spareKeys: 0) is not var (account, verdict))
         {
-            return new PrefixReservation(charges);
+            return null;
         }
 
         if (_table is { OnlyLogs: true })
@@ -116,56 +114,44 @@ public sealed class PrefixQuotas
                 Exceed(account, verdict, "served only because of 'mode log'");
             }
 
-            return default;
+            return null;
         }
 
         // This member may not have applied a deletion or a compaction yet, or not counted what that has freed.
         var startedAt = _time.GetTimestamp();
         if (await _proposals.ConfirmLeadershipAsync(cancellationToken) is { } failed)
         {
-            return new() { Failure = failed };
+            return failed;
         }
 
         await WaitForCountAsync([.. charges!.Select(static charge => charge.Account)], cancellationToken); // One of them did not fit.
-        using var turn = await account.Waiters.EnterAsync(cancellationToken);
-        return await PollAsync(write, startedAt, cancellationToken);
-    }
-
-    private async ValueTask<PrefixReservation> PollAsync(object write, long startedAt, CancellationToken cancellationToken)
-    {
-        while (true)
+        (PrefixAccount Account, QuotaVerdict Verdict)? obstacle = null;
+        if (!await account.Budget.WaitAsync(TryDecide, _options.RequestTimeout - _time.GetElapsedTime(startedAt), cancellationToken))
         {
-            var charges = _table?.Charge(write, isExact: true);
-            if (TryReserve(charges, spareKeys: 0) is not var (account, verdict))
-            {
-                return new PrefixReservation(charges);
-            }
+            return ProposalResult.TooManyRequests;
+        }
 
-            if (verdict != QuotaVerdict.Wait)
-            {
-                var limit = Exceed(account, verdict, "refused");
-                var cause = $"etcdserver: quota exceeded: {limit}; delete keys and compact, or raise the limit";
-                return new() { Failure = new(cause), IsOverQuota = true };
-            }
+        var limit = obstacle is { } full ? Exceed(full.Account, full.Verdict, "refused") : null;
+        return limit is null
+            ? null
+            : new($"etcdserver: quota exceeded: {limit}; delete keys and compact, or raise the limit") { IsOverQuota = true };
 
-            if (_time.GetElapsedTime(startedAt) >= _options.RequestTimeout)
-            {
-                return new() { Failure = ProposalResult.TooManyRequests };
-            }
-
-            await Task.Delay(RetryInterval, _time, cancellationToken);
+        bool TryDecide()
+        {
+            obstacle = TryReserve(room, _table?.Charge(write, isExact: true), spareKeys: 0);
+            return obstacle?.Verdict != QuotaVerdict.Wait;
         }
     }
 
     /// <summary>Reserves all charges, or none. Returns the prefix that is in the way.</summary>
-    private static (PrefixAccount Account, QuotaVerdict Verdict)? TryReserve(List<PrefixCharge>? charges, int spareKeys)
+    private static (PrefixAccount Account, QuotaVerdict Verdict)? TryReserve(Reservation room, List<PrefixCharge>? charges, int spareKeys)
     {
         for (var index = 0; index < charges?.Count; index++)
         {
             var charge = charges[index];
-            if (charge.Account.TryReserve(charge, spareKeys) is not QuotaVerdict.Fits and var verdict)
+            if (charge.Account.Reserve(room, charge, spareKeys) is not QuotaVerdict.Fits and var verdict)
             {
-                new PrefixReservation(charges[..index]).Dispose();
+                room.Dispose();
                 return (charge.Account, verdict);
             }
         }
@@ -178,7 +164,7 @@ public sealed class PrefixQuotas
     {
         var rule = account.Rule;
         var limit = $"limit {(verdict == QuotaVerdict.OverKeys ? $"keys={rule.Keys}" : $"bytes={rule.Bytes}")} of prefix {rule.Name}";
-        if (account.CountExcess(_time) && account.ReadUsage() is var (keys, bytes, historyBytes))
+        if (account.CountExcess() && account.ReadUsage() is var (keys, bytes, historyBytes))
         {
             MemberLog.PrefixOverQuota(_logger, outcome, limit, keys, bytes, historyBytes);
         }

@@ -7,6 +7,7 @@ using Netcd.Http.Responses;
 using Netcd.Server;
 using Netcd.Server.Entries;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Store.V2;
 
 namespace Netcd.Api.V2.Discovery;
@@ -44,10 +45,11 @@ internal sealed class DiscoveryTokenEndpoint(Member member)
             Value = Encoding.ASCII.GetBytes(size.ToString(CultureInfo.InvariantCulture)),
             PrevExist = false,
         };
-        using var share = await member.Prefixes.ReserveV2Async(command, CancellationToken.None);
-        if ((share.Failure ?? await member.Proposals.ProposeAsync(command, CancellationToken.None)) is ProposalResult.Failed failed)
+        using var room = new Reservation();
+        var refusal = await member.Prefixes.ReserveV2Async(room, command, CancellationToken.None);
+        if ((refusal ?? await member.Proposals.ProposeAsync(command, CancellationToken.None)) is ProposalResult.Failed failed)
         {
-            TextPage.Write(exchange, share.IsOverQuota ? 403 : 503, Encoding.UTF8.GetBytes($"no directory was made: {failed.Cause}"));
+            TextPage.Write(exchange, failed.IsOverQuota ? 403 : 503, Encoding.UTF8.GetBytes($"no directory was made: {failed.Cause}"));
             return;
         }
 

@@ -7,6 +7,7 @@ using Netcd.Http.Responses;
 using Netcd.Server;
 using Netcd.Server.Admission;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 using Netcd.Server.V2.Auth;
 using Netcd.Store.V2;
@@ -280,10 +281,10 @@ internal sealed class V2KeysEndpoint(
         var command = V2CommandFactory.Of(kind, path, request, member.Clock);
 
         // No cancellation token is needed: both waits time out.
-        using var share = await member.Prefixes.ReserveV2Async(command, CancellationToken.None);
-        if (share.Failure is { Cause: var cause })
+        using var room = new Reservation();
+        if (await member.Prefixes.ReserveV2Async(room, command, CancellationToken.None) is { Cause: var cause } refusal)
         {
-            V2ResponseWriter.WriteError(exchange, share.IsOverQuota ? V2Errors.OverQuota(cause) : V2Errors.ProposalFailed(cause));
+            V2ResponseWriter.WriteError(exchange, refusal.IsOverQuota ? V2Errors.OverQuota(cause) : V2Errors.ProposalFailed(cause));
             metrics.Failed(kind, exchange.StatusCode);
             return;
         }

@@ -34,7 +34,6 @@ public sealed class StorageQuota
     private readonly Lock _gate = new();
     private readonly BackgroundJob _raising;
     private readonly BackgroundJob _logging;
-    private long _reservedBytes;
     private long _writesSeen;
     private bool _hasRaisedForOversize;
 
@@ -49,11 +48,11 @@ public sealed class StorageQuota
         _logging = new BackgroundJob("report of NOSPACE", JobFailure.IsLogged, time, logger);
         _isServed = options.ServesV3;
         _disarms = options.DisarmsNoSpace;
-        Waiters = new TurnQueue(options.Threads.CompletionOptions);
+        Budget = new Budget(time, options.Threads.CompletionOptions);
     }
 
-    /// <summary>The writes that wait for space. Only the first one polls.</summary>
-    public TurnQueue Waiters { get; }
+    /// <summary>The writes in flight, and those that wait for space.</summary>
+    public Budget Budget { get; }
 
     /// <summary>The quota in effect; negative if there is none.</summary>
     public long Bytes { get; }
@@ -90,16 +89,12 @@ public sealed class StorageQuota
     public bool TryMakeRoom(long bytes) => !IsOversize(bytes) && TryCompact(bytes, share: 1);
 
     /// <summary>Reserves space if the write fits together with all others in flight, and <c>db</c> keeps up.</summary>
-    public SpaceReservation? TryReserve(long bytes)
+    public bool TryReserve(Reservation room, long bytes)
     {
-        var (reserved, size) = (Interlocked.Add(ref _reservedBytes, bytes), _store.ReadSize());
-        if (FitsQuota(size, reserved, share: 1) && FitsMemory(size, reserved, share: 1) && size.UnsavedBytes <= _memory.UnsavedBytesMax)
-        {
-            return new SpaceReservation(this, bytes);
-        }
-
-        Release(bytes);
-        return null;
+        var reserved = room.Hold(Budget, bytes);
+        var size = _store.ReadSize();
+        var fits = FitsQuota(size, reserved, share: 1) && FitsMemory(size, reserved, share: 1);
+        return room.KeepIf(Budget, fits && size.UnsavedBytes <= _memory.UnsavedBytesMax);
     }
 
     /// <summary>Proposes the alarm. Concurrent callers share one proposal.</summary>
@@ -128,8 +123,6 @@ public sealed class StorageQuota
             return _raising.JoinAsync(() => ProposeAlarmAsync(bytes));
         }
     }
-
-    internal void Release(long bytes) => Interlocked.Add(ref _reservedBytes, -bytes);
 
     /// <summary>Whether the refused write fits within these limits, and the store is not nearly full. So an alarm does not flap.</summary>
     internal bool HasRoomAfter(SpaceShortage shortage)

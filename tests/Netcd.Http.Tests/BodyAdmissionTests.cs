@@ -1,34 +1,22 @@
-using Netcd.Http.Requests;
-
 namespace Netcd.Http.Tests;
 
-/// <summary>Large request bodies are admitted one at a time when memory is low.</summary>
-public sealed class BodyMemoryLimiterTests
+/// <summary>Large request bodies are read only once they are admitted.</summary>
+public sealed class BodyAdmissionTests
 {
     private const int BodyBytes = 1 << 20;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task A_body_waits_until_another_releases_its_memory()
-    {
-        var memory = new BodyMemoryLimiter(() => 20 * BodyBytes, TimeProvider.System);
-        Assert.True(await memory.TryReserveAsync(BodyBytes));
-        var second = memory.TryReserveAsync(BodyBytes).AsTask();
-        Assert.False(second.IsCompleted);
-        memory.Release(BodyBytes);
-        Assert.True(await second.WaitAsync(Deadline));
-    }
-
-    [Fact]
     public async Task A_client_whose_wait_times_out_gets_503_before_it_sends_the_body()
     {
+        var admission = new TaskCompletionSource<IDisposable?>();
         var time = new ManualTime();
         using var client = new TestClient(
-            new BodyReadingHandler(), time, responseBytesMax: 0, memory: new BodyMemoryLimiter(() => BodyBytes, time));
+            new BodyReadingHandler(), time, responseBytesMax: 0, memory: _ => new(admission.Task));
         client.Send($"PUT / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: {BodyBytes}\r\n\r\n");
         Assert.Equal(string.Empty, client.Receive());
-        time.FireTimers();
+        admission.SetResult(null);
         client.EndSending();
         await client.Served.WaitAsync(Deadline);
         Assert.Equal(
@@ -42,7 +30,7 @@ public sealed class BodyMemoryLimiterTests
     {
         var time = new ManualTime();
         using var client = new TestClient(
-            new BodyReadingHandler(), time, responseBytesMax: 0, memory: new BodyMemoryLimiter(() => 0, time));
+            new BodyReadingHandler(), time, responseBytesMax: 0, memory: static _ => default);
         client.Send("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello");
         Assert.EndsWith("\r\n\r\n5 bytes\n", client.Receive(), StringComparison.Ordinal);
     }

@@ -1,0 +1,48 @@
+using Netcd.Server.Scheduling;
+
+namespace Netcd.Server.Admission;
+
+/// <summary>Admits a large request body when there is memory for it and its copies, and queues the others. Thread-safe.</summary>
+/// <param name="freeBytes">Measures the free heap.</param>
+/// <param name="time">The clock for the wait.</param>
+public sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
+{
+    /// <summary>How many copies of a value may exist until the response is sent: the body, the command, the log and so on.</summary>
+    private const int Copies = 12;
+
+    private static readonly TimeSpan StallTimeMax = TimeSpan.FromSeconds(5);
+
+    private readonly Budget _budget = new(time, TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _admittedAt = long.MinValue; // Only the first waiter uses it.
+
+    /// <summary>Waits for memory as long as the queue advances. Returns null if it has not for some seconds.</summary>
+    public async ValueTask<IDisposable?> ReserveAsync(long bodyBytes)
+    {
+        var room = new Reservation();
+        var startedAt = time.GetTimestamp();
+        var isReserved = false;
+        var hasCollected = false;
+        await _budget.WaitAsync(TryDecide, timeout: TimeSpan.MaxValue, CancellationToken.None);
+        return isReserved ? room : null;
+
+        bool TryDecide()
+        {
+            isReserved = room.KeepIf(_budget, room.Hold(_budget, bodyBytes * Copies) <= freeBytes());
+            if (isReserved)
+            {
+                _admittedAt = time.GetTimestamp();
+            }
+            else if (time.GetElapsedTime(Math.Max(startedAt, _admittedAt)) >= StallTimeMax)
+            {
+                return true;
+            }
+            else if (!hasCollected)
+            {
+                hasCollected = true;
+                GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false); // Memory that looks used may be garbage.
+            }
+
+            return isReserved;
+        }
+    }
+}

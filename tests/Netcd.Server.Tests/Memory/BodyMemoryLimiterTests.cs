@@ -1,0 +1,50 @@
+using Netcd.Server.Admission;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.Time;
+
+namespace Netcd.Server.Tests.Memory;
+
+public sealed class BodyMemoryLimiterTests
+{
+    private const long BodyBytes = 1 << 20;
+
+    private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
+    private readonly BodyMemoryLimiter _memory;
+    private long _freeBytes = 12 * BodyBytes;
+
+    public BodyMemoryLimiterTests() => _memory = new BodyMemoryLimiter(() => _freeBytes, _clock);
+
+    [Fact]
+    public async Task A_body_that_just_fits_is_admitted_at_once_also_after_a_refusal()
+    {
+        _freeBytes--;
+        var refused = ReserveAsync();
+        _clock.Jump(TimeSpan.FromSeconds(5));
+        Assert.Null(await refused);
+
+        _freeBytes++;
+        var admitted = ReserveAsync();
+
+        Assert.True(admitted.IsCompleted);
+        Assert.NotNull(await admitted);
+    }
+
+    [Fact]
+    public async Task No_body_is_refused_while_those_ahead_are_admitted()
+    {
+        var held = await ReserveAsync();
+        foreach (var next in (Task<IDisposable?>[])[ReserveAsync(), ReserveAsync(), ReserveAsync()])
+        {
+            await Poll.UntilAsync("the next one polls", () => _clock.ListDueTimes().Length > 0);
+            Assert.False(next.IsCompleted);
+
+            held?.Dispose();
+            _clock.Jump(TimeSpan.FromSeconds(4));
+
+            held = await next;
+            Assert.NotNull(held);
+        }
+    }
+
+    private Task<IDisposable?> ReserveAsync() => _memory.ReserveAsync(BodyBytes).AsTask();
+}

@@ -5,6 +5,7 @@ using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using Netcd.Transport;
 
 namespace Netcd.Rejoining;
 
@@ -59,7 +60,7 @@ internal sealed class MemberRejoiner(
         }
 
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(ShortRequestTimeout);
+        timeout.CancelAfter(PeerTimeouts.Extend(ShortRequestTimeout, options.ElectionTimeout));
         (ClusterId Id, ImmutableArray<ListedMember> Members) listed = default;
         string? reason;
         try

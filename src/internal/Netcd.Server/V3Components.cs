@@ -80,7 +80,7 @@ public sealed class V3Components
             Store, LeaseClocks, new LeaseForwarder(shared.Progress, shared.Membership, shared.Inquiry), shared.Leaders, shared.Proposals,
             clock, options);
         Applier = new V3Applier(
-            shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.Mixed.Rules, clock, options.ElectionTimeout, shared.Logger);
+            shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.Mixed.Rules, _time, options.ElectionTimeout, shared.Logger);
         _etcdReleases = shared.Mixed.Releases;
         var checkpoints = new LeaseCheckpoints(
             shared.Node, LeaseClocks, () => options.CheckpointsLeases || shared.Settings.Safer.CheckpointsLeases, shared.RequestIds, clock);

@@ -40,8 +40,8 @@ internal sealed class SimpleTokens(Member member, V3Options options)
     public async ValueTask<string> IssueAsync(UserAccount user, bool isV3User, CancellationToken cancellationToken)
     {
         var letters = RandomNumberGenerator.GetString(Alphabet, LetterCount);
-        var nowMs = member.Clock.BeginTtl().ToUnixTimeMilliseconds();
-        var record = CreateRecord(letters, user.Name, user.PasswordHash, nowMs, isV3User ? V3TokenTtl : V2TokenTtl);
+        var ttl = isV3User ? V3TokenTtl : V2TokenTtl;
+        var record = CreateRecord(letters, user.Name, user.PasswordHash, member.Clock.BeginTtl().ToUnixTimeMilliseconds(), ttl);
         var auth = member.V3.Store.Auth;
         var verifiedAt = isV3User && auth.Users.GetValueOrDefault(user.Name)?.PasswordHash == user.PasswordHash ? auth.Revision : 0;
         switch (await ProposeAsync(record.EncodeEntry(isV3User ? letters : null), verifiedAt, cancellationToken))
@@ -54,7 +54,8 @@ internal sealed class SimpleTokens(Member member, V3Options options)
             case ProposalResult.Failed failed when isV3User && failed != ProposalResult.NoSpace:
                 throw RpcErrors.Of(failed);
             default:
-                ApplyLocally(record); // With a full disk, or for a v2 user beside an etcd. Only this member accepts the token.
+                // With a full disk, or for a v2 user beside an etcd. Only this member accepts the token.
+                ApplyLocally(CreateRecord(letters, user.Name, user.PasswordHash, LocalMs(member.Clock.GetTimestamp()), ttl));
                 return $"{letters}.0";
         }
     }
@@ -72,8 +73,8 @@ internal sealed class SimpleTokens(Member member, V3Options options)
             cached = new CachedToken(TokenRecord.DigestOf(letters));
         }
 
-        var now = NowMs;
         var replicated = member.V3.Store.Tokens.Find(cached.Digest);
+        var now = replicated is null ? LocalMs(member.Clock.GetTimestamp()) : NowMs;
         if ((replicated ?? FindLocal(cached.Digest)) is not { } record || cached.HasExpired(record, now)
             || users.PeekUser(cached.UserName ??= AuthName.Encode(record.User))?.User is not { } user)
         {
@@ -115,6 +116,9 @@ internal sealed class SimpleTokens(Member member, V3Options options)
     private static TokenRecord CreateRecord(string letters, string user, string passwordHash, long nowMs, TimeSpan ttl) => new(
         TokenRecord.DigestOf(letters), user, TokenRecord.DigestOf(passwordHash), nowMs, nowMs + (long)(ttl.TotalMilliseconds * 1.25));
 
+    /// <summary>Local tokens end with the process, so the monotonic clock times them.</summary>
+    private long LocalMs(long timestamp) => (long)member.Clock.GetElapsedTime(startingTimestamp: 0, timestamp).TotalMilliseconds;
+
     /// <summary>Finds a token that only this member times. Those of etcds are among them, as their entries have no time.</summary>
     private TokenRecord? FindLocal(string digest)
     {
@@ -127,7 +131,7 @@ internal sealed class SimpleTokens(Member member, V3Options options)
         {
             foreach (var (user, letters, hash, appliedAt) in member.V3.EtcdLogins.TakeAll())
             {
-                ApplyLocally(CreateRecord(letters, user, hash, appliedAt.ToUnixTimeMilliseconds(), V3TokenTtl));
+                ApplyLocally(CreateRecord(letters, user, hash, LocalMs(appliedAt), V3TokenTtl));
             }
 
             return _localTokens.Find(digest);
@@ -188,7 +192,7 @@ internal sealed class SimpleTokens(Member member, V3Options options)
 
         /// <summary>Without a quorum or disk space no renewal is applied, but a token that is in use at this member goes on.</summary>
         public bool HasExpired(TokenRecord record, long nowMs) =>
-            record.ExpiresAtMs <= nowMs && nowMs - LastUsedMs > (record.ExpiresAtMs - record.ProposedAtMs) * 4 / 5;
+            record.ExpiresAtMs <= nowMs && Math.Abs(nowMs - LastUsedMs) > (record.ExpiresAtMs - record.ProposedAtMs) * 4 / 5;
 
         public bool TryBeginRenewal() => Interlocked.Exchange(ref _isRenewing, 1) == 0;
 

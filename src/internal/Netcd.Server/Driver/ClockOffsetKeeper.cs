@@ -30,8 +30,9 @@ internal sealed class ClockOffsetKeeper(
 
     private TimeSpan Offset => system.GetUtcNow() - clock.GetUtcNow();
 
+    /// <summary>An expired token stays stored until the next login, and an earlier time would revive it.</summary>
     private bool MayHaveTtls => state.V2Store.NextExpirationNs is not null || node.LastApplied != node.Last
-        || state.V3Store.Tokens.LastExpiryMs > clock.GetUtcNow().ToUnixTimeMilliseconds();
+        || state.V3Store.Tokens.LastExpiryMs > (Offset < TimeSpan.Zero ? system : clock).GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Call it once the log has been replayed. A member that lacks a committed TTL cannot lead, so its time is replaced.</summary>
     public void Start()

@@ -48,8 +48,6 @@ public sealed class SteadyClock : TimeProvider
         internal set => Volatile.Write(ref _offsetNs, value);
     }
 
-    public DateTimeOffset SystemNow => _system.GetUtcNow();
-
     public override long TimestampFrequency => _system.TimestampFrequency;
 
     public override DateTimeOffset GetUtcNow()

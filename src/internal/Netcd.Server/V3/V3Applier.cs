@@ -8,7 +8,6 @@ using Netcd.Server.Counters;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
-using Netcd.Server.Time;
 using Netcd.Server.V3.Corruption;
 using Netcd.Server.V3.Leases;
 using Netcd.Server.V3.Quota;
@@ -23,7 +22,7 @@ internal sealed class V3Applier(
     MvccCounters counts,
     StorageQuota quota,
     ApplyRuleChoice ruleChoice,
-    SteadyClock time,
+    TimeProvider time,
     TimeSpan electionTimeout,
     ILogger logger)
 {
@@ -79,7 +78,7 @@ internal sealed class V3Applier(
         else if (command is V3Command.Login { AtEtcd: var (name, letters) }
             && state.V3Store.Auth is { IsEnabled: true } auth && auth.Users.TryGetValue(name, out var user))
         {
-            EtcdLogins.Add(new EtcdLogin(name, letters, user.PasswordHash, time.BeginTtl()));
+            EtcdLogins.Add(new EtcdLogin(name, letters, user.PasswordHash, time.GetTimestamp()));
         }
         else if (result is V3Result.Compacted)
         {
@@ -112,7 +111,7 @@ internal sealed class V3Applier(
         if (!state.V3Store.IsCompacting)
         {
             _compactingSince = null;
-            counts.Times.RecordCompaction(time.GetElapsedTime(since), time.SystemNow);
+            counts.Times.RecordCompaction(time.GetElapsedTime(since), time.GetUtcNow());
             MemberLog.CompactionFinished(logger, state.V3Store.CompactedRevision);
         }
 

@@ -123,7 +123,7 @@ public sealed class Version37ClusterTests : IDisposable
         using var of36 = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.6");
         using var of37 = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.7");
         using var server = await ServerProcess.StartAsync(Program, OptionsOf("data"));
-        var id = (await RunAsync(server, "member list")).Split(',')[0];
+        var id = (await RunAsync(server, "member list")).Split(':')[0];
         (EtcdPackage Package, string Line, string Pattern)[] cases =
         [
             (of36, "member list -w json --hex", "\"clientURLs\":"),

@@ -189,8 +189,9 @@ public class ClockTests
         var leader = await cluster.LeaderAsync();
         await cluster.PublishedAsync();
         cluster.Clock.StepWallClock(TimeSpan.FromHours(-2));
+        var follower = cluster.Members.First(member => member != leader);
 
-        var removing = leader.Changes.RemoveAsync(cluster.Members.First(member => member != leader).Id, isForced: false, CancellationToken.None);
+        var removing = leader.Changes.RemoveAsync(follower.Id, isForced: false, CancellationToken.None);
 
         Assert.IsType<MembershipResult.Done>(await cluster.TickUntilDoneAsync(removing.AsTask()));
     }

@@ -106,7 +106,8 @@ internal static class MaintenanceCommands
             }
             catch (NetcdV3Exception failure)
             {
-                call.Console.Errors.WriteLine($"Failed to defragment etcd member[{endpoint}]{Took(end: ".")} ({V3Session.Describe(failure)})");
+                call.Console.Errors.WriteLine(
+                    $"Failed to defragment etcd member[{endpoint}]{Took(end: ".")} ({V3Session.Describe(failure)})");
                 exitCode = V3Exit.Failure;
             }
         }

@@ -53,6 +53,9 @@ public abstract class SystemFiles
     /// <summary>Fills a buffer from the page cache. Returns false if that would block or fail, or if the system cannot tell.</summary>
     public virtual bool TryReadCached(SafeFileHandle file, long offset, Span<byte> buffer) => false;
 
+    /// <summary>Returns whether a byte is in the page cache; false if the system cannot tell. It costs more than reading it.</summary>
+    public virtual bool IsCached(SafeFileHandle file, long offset) => false;
+
     /// <summary>Returns how much of this process's files the system can cache; null if it does not tell.</summary>
     public virtual long? MeasurePageCache() => null;
 

@@ -32,7 +32,10 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
     }
 
     public bool TryReadCached(long offset, Span<byte> buffer) =>
-        fileSystem.IsCached?.Invoke(Path, offset, buffer.Length) != false && Read(offset, buffer) == buffer.Length;
+        !fileSystem.RefusesCachedReads && fileSystem.IsCached?.Invoke(Path, offset, buffer.Length) != false
+        && Read(offset, buffer) == buffer.Length;
+
+    public bool IsCached(long offset) => fileSystem.IsCached?.Invoke(Path, offset, 1) != false;
 
     public void Write(long offset, ReadOnlySpan<byte> data)
     {

@@ -41,6 +41,9 @@ public sealed class MemoryFileSystem : IFileSystem
     /// <summary>Decides by path, offset and length whether a read needs no wait for the disk. By default none does.</summary>
     public Func<string, long, int, bool>? IsCached { get; set; }
 
+    /// <summary>Whether every read that may not block fails, as on tmpfs.</summary>
+    public bool RefusesCachedReads { get; set; }
+
     public long? PageCacheBytes { get; set; }
 
     /// <summary>The free space that it reports. No write is limited by it.</summary>

@@ -15,6 +15,9 @@ public interface IFile : IDisposable
     /// <summary>Fills the buffer if that needs no wait for the disk. Otherwise returns false, and <see cref="Read"/> must do it.</summary>
     bool TryReadCached(long offset, Span<byte> buffer) => Read(offset, buffer) == buffer.Length;
 
+    /// <summary>Whether a byte is known to be in the page cache. Some file systems refuse every <see cref="TryReadCached"/>.</summary>
+    bool IsCached(long offset) => false;
+
     /// <summary>Writes all data in one system call, extending the file as needed.</summary>
     void Write(long offset, ReadOnlySpan<byte> data);
 

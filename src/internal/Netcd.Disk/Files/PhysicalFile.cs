@@ -38,6 +38,8 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
 
     public bool TryReadCached(long offset, Span<byte> buffer) => SystemFiles.Current.TryReadCached(_handle, offset, buffer);
 
+    public bool IsCached(long offset) => SystemFiles.Current.IsCached(_handle, offset);
+
     public void Write(long offset, ReadOnlySpan<byte> data)
     {
         try

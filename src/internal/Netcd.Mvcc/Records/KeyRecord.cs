@@ -92,7 +92,7 @@ public readonly struct KeyRecord
             return isCopied;
         }
 
-        _values.File?.CountListMiss();
+        _values.File?.CountListMiss(Revision);
         return TryCopyTo(stored, mayBlock: true);
     }
 

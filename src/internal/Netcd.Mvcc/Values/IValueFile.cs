@@ -17,7 +17,7 @@ public interface IValueFile
     bool TryExtendCrc(Revision revision, ref uint crc) => false;
 
     /// <summary>Notes that a long list must wait for the disk, and so may do that again for each of its values.</summary>
-    void CountListMiss()
+    void CountListMiss(Revision revision)
     {
     }
 }

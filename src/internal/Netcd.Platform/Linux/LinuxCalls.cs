@@ -12,6 +12,15 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "preadv2")]
     public static partial nint PReadV2(SafeFileHandle file, in IoVector vector, int count, long offset, int flags);
 
+    [LibraryImport("libc", EntryPoint = "mmap")]
+    public static partial nint Map(nint address, nint bytes, int protection, int flags, SafeFileHandle file, long offset);
+
+    [LibraryImport("libc", EntryPoint = "mincore")]
+    public static partial int InCore(nint address, nint bytes, out byte state);
+
+    [LibraryImport("libc", EntryPoint = "munmap")]
+    public static partial int Unmap(nint address, nint bytes);
+
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, int flags, int mode);
 

@@ -27,6 +27,10 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
 
     private const int NoWait = 8; // RWF_NOWAIT of preadv2.
 
+    // The arguments of mmap.
+    private const int Readable = 1;
+    private const int Shared = 1;
+
     // The arguments and results of statx.
     private const int EmptyPath = 0x1000;
     private const uint WithType = 1;
@@ -67,6 +71,20 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
                 return _hasPReadV2 = false; // C libraries before glibc 2.26 and musl 1.2.5 lack it.
             }
         }
+    }
+
+    /// <remarks>Works also where <see cref="TryReadCached"/> is refused, as on tmpfs and overlayfs.</remarks>
+    public override bool IsCached(SafeFileHandle file, long offset)
+    {
+        var page = LinuxCalls.Map(address: 0, bytes: 1, Readable, Shared, file, offset - (offset % Environment.SystemPageSize));
+        if (page == -1)
+        {
+            return false;
+        }
+
+        var isCached = LinuxCalls.InCore(page, bytes: 1, out var state) == 0 && (state & 1) != 0;
+        _ = LinuxCalls.Unmap(page, bytes: 1);
+        return isCached;
     }
 
     public override long? MeasurePageCache() => PageCacheRoom.OfThisProcess.Measure();

@@ -23,7 +23,7 @@ internal sealed class BackendValues(BackendStore file, ILogger logger) : IValueF
 
     public bool TryExtendCrc(Revision revision, ref uint crc) => file.TryExtendCrc(new RevisionId(revision.Main, revision.Sub), ref crc);
 
-    public void CountListMiss() => file.CountListMiss();
+    public void CountListMiss(Revision revision) => file.CountListMiss(new RevisionId(revision.Main, revision.Sub));
 
     private ValueRead Read(Revision revision, Span<byte> stored, bool mayBlock)
     {

@@ -29,6 +29,9 @@ public sealed class BackendStore : IDisposable
     private const int FreePagesMin = 64;
     private const int FreeShare = 8;
 
+    /// <summary>Asking the page cache takes several system calls, so one in this many reads does.</summary>
+    private const int ReadsPerSample = 32;
+
     private readonly IFile _file;
     private readonly PageAllocator _allocator;
     private readonly bool _hadV3Data;
@@ -40,6 +43,7 @@ public sealed class BackendStore : IDisposable
     private bool _isMetaDurable;
     private long _progress;
     private long _listMisses;
+    private long _blockingReads;
 
     /// <summary>Reads a file of netcd or etcd, and changes nothing before the first commit.</summary>
     /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexLookup)"/>
@@ -185,7 +189,24 @@ public sealed class BackendStore : IDisposable
         return ValueRead.Gone;
     }
 
-    public void CountListMiss() => Interlocked.Increment(ref _listMisses);
+    /// <summary>Counts a value that a list could not read without blocking, unless it is in the page cache all the same.</summary>
+    public void CountListMiss(RevisionId id)
+    {
+        KeyTree.Position position = default;
+        try
+        {
+            if (Interlocked.Increment(ref _blockingReads) % ReadsPerSample == 0
+                && _current.Keys.TryFind(id, ref position, out var stored, out var offset)
+                && !(_file.IsCached(offset) && _file.IsCached(offset + stored.Bytes - 1)))
+            {
+                Interlocked.Add(ref _listMisses, ReadsPerSample);
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            // The read that follows reports it.
+        }
+    }
 
     public void ForgetListMisses() => Volatile.Write(ref _listMisses, 0);
 

@@ -98,6 +98,21 @@ public sealed class LargeDeletionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_renewal_does_not_wait_for_the_entries_of_other_leases()
+    {
+        await BeginAsync(EntryKind.DeleteRange, [_leader], follow: () => _ = Task.WhenAll(GrantAsync(lease: 3), RevokeAsync(LargeLease)));
+        var ofNew = _leader.V3.LeaseTimes.RenewLocalAsync([3], CancellationToken.None).AsTask();
+        var ofOld = _leader.V3.LeaseTimes.RenewLocalAsync([OtherLease], CancellationToken.None).AsTask();
+
+        await PassSlicesAsync(10);
+
+        await Poll.UntilAsync("the renewal is confirmed", () => ofOld.IsCompleted);
+        Assert.Equal([LeaseTtl.Renewed(600)], (await ofOld)!);
+        _slow.ForEach(static store => store.Dispose());
+        Assert.Equal([LeaseTtl.Renewed(600)], (await _cluster.TickUntilDoneAsync(ofNew))!);
+    }
+
+    [Fact]
     public async Task A_leader_that_is_cut_off_meanwhile_steps_down_and_renews_nothing()
     {
         await BeginAsync(EntryKind.DeleteRange, [_leader]);
@@ -173,7 +188,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
         {
             Member = member;
             var store = (MvccStore)member.V3.Store;
-            var keepAlive = store.OnLongWork;
+            var serveHeartbeats = store.OnLongWork;
             store.OnLongWork = () =>
             {
                 _paused.TrySetResult();
@@ -182,7 +197,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
                     _paused = next;
                 }
 
-                keepAlive?.Invoke();
+                serveHeartbeats?.Invoke();
             };
         }
 

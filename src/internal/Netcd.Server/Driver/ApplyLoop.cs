@@ -11,7 +11,6 @@ using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.State;
 using Netcd.Server.Time;
-using Netcd.Wire;
 
 namespace Netcd.Server.Driver;
 
@@ -34,8 +33,9 @@ internal sealed class ApplyLoop(
 {
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(5);
 
-    private ulong _leaseIndex; // The entries up to here change no lease, or have done so.
     private long _sliceStartedAt;
+
+    public UnappliedLeaseChanges Leases { get; } = new(node);
 
     /// <summary>Gets every applied entry, if the member has an archive.</summary>
     public AppliedTail? Tail { get; init; }
@@ -80,7 +80,7 @@ internal sealed class ApplyLoop(
             var revision = store.CurrentRevision;
             Invariant.Holds(entry.Index == committed[0].Index + (ulong)count);
             inFlight.OnApplying(entry.Term);
-            _leaseIndex = Math.Max(_leaseIndex, entry.Index); // A revocation removes its lease before the keys.
+            Leases.OnApplying(entry.Index);
             try
             {
                 if (entry.Type == EntryType.Normal)
@@ -132,23 +132,8 @@ internal sealed class ApplyLoop(
         return true;
     }
 
-    /// <summary>Within a long entry: returns the index up to which the store has all changes to leases.</summary>
-    public ulong FindLeaseIndex()
-    {
-        while (_leaseIndex < node.CommitIndex && !MayChangeLeases(node.EntryAt(_leaseIndex + 1)))
-        {
-            _leaseIndex++;
-        }
-
-        return _leaseIndex;
-    }
-
     /// <inheritdoc cref="Applier.FreeCompacted"/>
     public bool FreeCompacted() => applier.FreeCompacted();
-
-    private static bool MayChangeLeases(Entry entry) => entry.Type != EntryType.Normal
-        || DecodedEntry.Guard(entry, static normal => EntryEnvelope.Decode(normal.Data).Kind)
-            is EntryKind.LeaseGrant or EntryKind.LeaseRevoke or EntryKind.LeaseCheckpoint;
 
     /// <returns>The command if it is one of v2.</returns>
     private V2Command? ApplyCommand(Entry entry, long nowNs)

@@ -123,7 +123,7 @@ internal sealed class MemberDriver(
             node.ReportSnapshot(snapshot.To, isReceived: false); // Raft tries again.
         }
 
-        reads.CompleteRenewals(applied.FindLeaseIndex());
+        reads.CompleteRenewals(applied.Leases.AreCurrent);
     }
 
     /// <summary>Handles what the disk has done, and no other input. For a member that stops.</summary>

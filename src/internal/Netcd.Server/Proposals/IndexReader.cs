@@ -1,7 +1,7 @@
 namespace Netcd.Server.Proposals;
 
 /// <summary>A request that waits for a read index.</summary>
-internal readonly record struct IndexReader(ulong RequestId, ReadKind Kind);
+internal readonly record struct IndexReader(ulong RequestId, ReadKind Kind, long[] RenewedLeases);
 
 internal enum ReadKind
 {
@@ -10,6 +10,6 @@ internal enum ReadKind
     /// <summary>No client waits for it, so a busy leader starts no fair queuing.</summary>
     Background,
 
-    /// <summary>It reads only the leases, so it need not wait for an entry that leaves them alone.</summary>
+    /// <summary>It reads only its leases, so it need not wait for an entry that leaves them alone.</summary>
     Renewal,
 }

@@ -164,18 +164,22 @@ public sealed class Proposer
     /// after applying it. In a cluster, all waiting readers share one round: see <see cref="ReadIndexBatcher"/>.
     /// </remarks>
     public ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(CancellationToken cancellationToken) =>
-        ConfirmLeadershipAsync(ReadKind.Client, request: null, cancellationToken);
+        ConfirmLeadershipAsync(ReadKind.Client, leases: [], request: null, cancellationToken);
 
     /// <summary>The same for a client's request, whose wait is timed.</summary>
     public ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(TimedRequest? request, CancellationToken cancellationToken) =>
-        ConfirmLeadershipAsync(ReadKind.Client, request, cancellationToken);
+        ConfirmLeadershipAsync(ReadKind.Client, leases: [], request, cancellationToken);
 
     /// <summary>The same for a certain kind of read.</summary>
     internal ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(ReadKind kind, CancellationToken cancellationToken) =>
-        ConfirmLeadershipAsync(kind, request: null, cancellationToken);
+        ConfirmLeadershipAsync(kind, leases: [], request: null, cancellationToken);
+
+    /// <summary>The same for a renewal, which needs only the entries that change its leases.</summary>
+    internal ValueTask<ProposalResult.Failed?> ConfirmRenewalAsync(long[] leases) =>
+        ConfirmLeadershipAsync(ReadKind.Renewal, leases, request: null, CancellationToken.None);
 
     private async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(
-        ReadKind kind, TimedRequest? request, CancellationToken cancellationToken)
+        ReadKind kind, long[] leases, TimedRequest? request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_progress.LeadsAlone && _membership.IsAlone)
@@ -186,7 +190,7 @@ public sealed class Proposer
         var requestId = _requestIds.Next();
         request?.BeginReadIndex();
         var result = _pending.Add(requestId, completeInline: false, request); // Register before posting, or the result could be missed.
-        if (!_inbox.TryRead(new IndexReader(requestId, kind)))
+        if (!_inbox.TryRead(new IndexReader(requestId, kind, leases)))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
         }

@@ -99,18 +99,19 @@ internal sealed class ReadIndexBatcher(
     }
 
     /// <summary>Completes renewals before their index is applied.</summary>
-    /// <param name="leaseIndex">The index up to which the store has all changes to leases.</param>
-    public void CompleteRenewals(ulong leaseIndex)
+    /// <param name="areCurrent">Whether the store has all changes to some leases up to an index.</param>
+    public void CompleteRenewals(Func<long[], ulong, bool> areCurrent)
     {
-        foreach (var request in _requests.TakeWhile(request => request.Index <= leaseIndex))
+        foreach (var request in _requests)
         {
-            request.Readers.FindAll(IsRenewal).ForEach(renewal => pending.Complete(renewal.RequestId, ProposalResult.Done));
-            request.Readers.RemoveAll(IsRenewal);
+            request.Readers.FindAll(IsDue).ForEach(renewal => pending.Complete(renewal.RequestId, ProposalResult.Done));
+            request.Readers.RemoveAll(IsDue);
+
+            bool IsDue(IndexReader reader) =>
+                reader.Kind == ReadKind.Renewal && request.Index is { } index && areCurrent(reader.RenewedLeases, index);
         }
 
         _requests.RemoveAll(static request => request is { Index: not null, Readers: [] });
-
-        static bool IsRenewal(IndexReader reader) => reader.Kind == ReadKind.Renewal;
     }
 
     /// <summary>Counts one tick, and retries if no request has a response.</summary>

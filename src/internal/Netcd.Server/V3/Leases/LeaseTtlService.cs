@@ -88,7 +88,7 @@ public sealed class LeaseTtlService
         var pinned = Array.FindAll(leases, _clocks.TryBeginRenewal);
         try
         {
-            if (!await ConfirmLeadAsync(ReadKind.Renewal, CancellationToken.None))
+            if (await _proposals.ConfirmRenewalAsync(leases) is not null || !_clocks.IsRunning)
             {
                 return null;
             }
@@ -138,7 +138,7 @@ public sealed class LeaseTtlService
     /// <summary>Reads a lease's TTL if this member is the leader. Otherwise returns null.</summary>
     private async ValueTask<LeaseTtl?> ReadLocalAsync(long lease, bool withKeys, CancellationToken cancellationToken)
     {
-        if (!await ConfirmLeadAsync(ReadKind.Client, cancellationToken))
+        if (!await ConfirmLeadAsync(cancellationToken))
         {
             return null;
         }
@@ -157,6 +157,6 @@ public sealed class LeaseTtlService
     }
 
     /// <summary>Waits for a read index: another member may have acknowledged a grant or a revocation, or may lead by now.</summary>
-    private async ValueTask<bool> ConfirmLeadAsync(ReadKind kind, CancellationToken cancellationToken) =>
-        _clocks.IsRunning && await _proposals.ConfirmLeadershipAsync(kind, cancellationToken) is null && _clocks.IsRunning;
+    private async ValueTask<bool> ConfirmLeadAsync(CancellationToken cancellationToken) =>
+        _clocks.IsRunning && await _proposals.ConfirmLeadershipAsync(cancellationToken) is null && _clocks.IsRunning;
 }

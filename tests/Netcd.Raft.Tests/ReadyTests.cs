@@ -226,6 +226,25 @@ public sealed class ReadyTests
         Assert.Equal(RaftRole.Candidate, node.Role);
     }
 
+    [Fact]
+    public void While_a_Ready_is_applied_only_its_outgoing_part_may_be_taken()
+    {
+        var node = Follower();
+        node.Step(FakePeers.Append(FakePeers.Two, term: 1, EntryId.Zero, commit: 1, terms: [1]));
+        var write = Handle(node).Write!;
+        node.OnWritten(write);
+        node.OnSynced(write);
+        var ready = node.TakeReady();
+
+        node.Step(new Message { Type = MessageType.Heartbeat, From = FakePeers.Two, To = node.Id, Term = 1 });
+
+        Assert.Throws<InvariantViolatedException>(node.TakeReady);
+        Assert.Equal(MessageType.HeartbeatResponse, Assert.Single(node.TakeOutgoing().Messages).Type);
+        node.Advance(ready);
+        Assert.Equal((1UL, false), (node.AppliedIndex, node.HasReady));
+        Assert.Throws<InvariantViolatedException>(() => node.TakeOutgoing());
+    }
+
     private static RaftNode Follower() => MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34).Node;
 
     /// <summary>Handles a Ready, but leaves its write to the test.</summary>

@@ -13,8 +13,8 @@ namespace Netcd.Raft;
 /// </summary>
 /// <remarks>
 /// The caller must call from one thread; process each <see cref="Ready"/> in the documented order and <see cref="Advance"/> it before
-/// taking the next; report the progress of each <see cref="LogWrite"/>, in order; and call
-/// <see cref="ApplyConfChange"/> for each committed configuration change.
+/// taking the next, with only <see cref="TakeOutgoing"/> in between; report the progress of each <see cref="LogWrite"/>, in order;
+/// and call <see cref="ApplyConfChange"/> for each committed configuration change.
 /// </remarks>
 public sealed class RaftNode
 {
@@ -334,27 +334,37 @@ public sealed class RaftNode
         }
     }
 
+    /// <summary>Takes all work. The last Ready must have been advanced, or its entries would be applied twice.</summary>
     public Ready TakeReady()
     {
-        _roles.Leadership?.Send();
-        _forwarder.SendProposals();
-        var writes = _member.Writes;
-        var write = writes.Take(HardState);
-        long? unsyncedWrite = writes.LastSynced < writes.LastToSync ? writes.LastToSync : null;
+        Invariant.Holds(!_member.IsApplying);
+        var (messages, logReads, write, readStates) = CollectOutgoing();
+        _member.IsApplying = true;
         return new Ready
         {
-            Messages = _member.Outbox.Take(unsyncedWrite, writes.IsTermSynced(HardState)),
-            LogReads = _roles.Leadership?.TakeLogReads() ?? [],
+            Messages = messages,
+            LogReads = logReads,
             Write = write,
-            Snapshot = writes.TakeSnapshotToRestore(),
+            Snapshot = _member.Writes.TakeSnapshotToRestore(),
             Committed = _member.Log.Applicable(),
-            ReadStates = _member.ReadStates.Take(),
+            ReadStates = readStates,
         };
+    }
+
+    /// <summary>Takes what may leave while a Ready is being applied: nothing to apply, and no snapshot to send.</summary>
+    public Outgoing TakeOutgoing()
+    {
+        Invariant.Holds(_member.IsApplying);
+        var outgoing = CollectOutgoing();
+        Invariant.Holds(outgoing.Messages.All(static message => message.Type != MessageType.Snapshot));
+        return outgoing;
     }
 
     /// <summary>Reports that the snapshot and the entries of <paramref name="ready"/> were applied.</summary>
     public void Advance(Ready ready)
     {
+        Invariant.Holds(_member.IsApplying);
+        _member.IsApplying = false;
         if (ready.Snapshot is { } restored)
         {
             _member.Log.AppliedTo(restored.Id);
@@ -418,6 +428,17 @@ public sealed class RaftNode
     }
 
     private int CampaignDelayTicks => _member.CampaignDelayTicks() + _member.Config.AvoidanceTicks;
+
+    private Outgoing CollectOutgoing()
+    {
+        _roles.Leadership?.Send();
+        _forwarder.SendProposals();
+        var writes = _member.Writes;
+        var write = writes.Take(HardState);
+        long? unsyncedWrite = writes.LastSynced < writes.LastToSync ? writes.LastToSync : null;
+        var messages = _member.Outbox.Take(unsyncedWrite, writes.IsTermSynced(HardState));
+        return new Outgoing(messages, _roles.Leadership?.TakeLogReads() ?? [], write, _member.ReadStates.Take());
+    }
 
     private void TakeState(SnapshotMetadata state, ulong term)
     {

@@ -28,4 +28,10 @@ public sealed record Ready
 
     /// <summary>Reads that may be served once their index is applied.</summary>
     public required IReadOnlyList<ReadState> ReadStates { get; init; }
+
+    public Outgoing Outgoing => new(Messages, LogReads, Write, ReadStates);
 }
+
+/// <summary>The part of a <see cref="Ready"/> that changes no state machine, and so needs no <see cref="RaftNode.Advance"/>.</summary>
+public readonly record struct Outgoing(
+    IReadOnlyList<Message> Messages, IReadOnlyList<LogRead> LogReads, LogWrite? Write, IReadOnlyList<ReadState> ReadStates);

@@ -116,7 +116,7 @@ internal sealed class DriverComponents
             TickRaft = TickRaft,
             TicksAfterRemoval = ticks.PerSecond,
         };
-        state.V3Store.OnLongWork = Driver.KeepAlive;
+        state.V3Store.OnLongWork = Driver.ServeHeartbeats;
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
             directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime, options.Threads, options.Memory, logger),
             failures);

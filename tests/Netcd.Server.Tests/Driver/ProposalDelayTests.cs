@@ -83,7 +83,9 @@ public sealed class ProposalDelayTests
         for (var i = 0; i < times; i++)
         {
             Propose();
-            var write = _node.TakeReady().Write!;
+            var ready = _node.TakeReady();
+            _node.Advance(ready);
+            var write = ready.Write!;
             _clock.Advance(TimeSpan.FromMilliseconds(syncMs));
             _node.OnWritten(write);
             _node.OnSynced(write);

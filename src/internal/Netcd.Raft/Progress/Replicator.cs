@@ -136,6 +136,11 @@ internal sealed class Replicator(RaftNodeState member)
 
     private void SendSnapshot(FollowerProgress follower)
     {
+        if (member.IsApplying)
+        {
+            return; // There is no state to send. The follower's next response makes it due again.
+        }
+
         var snapshot = new SnapshotMetadata
         {
             Id = _log.LastApplied, // The driver sends its applied state, and the follower goes on from there.

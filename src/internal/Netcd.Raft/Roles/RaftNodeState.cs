@@ -63,6 +63,9 @@ internal sealed class RaftNodeState
 
     public MemberId Leader { get; private set; }
 
+    /// <summary>Whether a Ready is taken and not yet advanced. The state machine may then be between two entries' states.</summary>
+    public bool IsApplying { get; set; }
+
     public HardState HardState => new(Term, Vote, Log.Committed);
 
     /// <summary>Changes the role and draws a new election timeout. A new term starts without a vote (Raft §5.2).</summary>

@@ -1,5 +1,4 @@
 using Netcd.Raft;
-using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
@@ -98,7 +97,7 @@ internal sealed class MemberDriver(
 
     /// <summary>Keeps heartbeats and lease renewals going within a large deletion or revocation (decision 54).</summary>
     /// <remarks>The store is between two revisions, so nothing here may apply an entry or freeze the state.</remarks>
-    public void KeepAlive()
+    public void ServeHeartbeats()
     {
         if (!_takesInput || !applied.TryEndSlice())
         {
@@ -116,13 +115,7 @@ internal sealed class MemberDriver(
         duties.Propose(acceptsProposals: false); // A deposed leader stops the clocks of its leases before it confirms anything.
         batch.Readers.ForEach(reads.Add);
         reads.Advance();
-        var ready = node.TakeReady(); // Its entries to apply come again.
-        Dispatch(ready with { Messages = [.. ready.Messages.Where(static message => message.Type != MessageType.Snapshot)] });
-        foreach (var snapshot in ready.Messages.Where(static message => message.Type == MessageType.Snapshot))
-        {
-            node.ReportSnapshot(snapshot.To, isReceived: false); // Raft tries again.
-        }
-
+        Dispatch(node.TakeOutgoing());
         reads.CompleteRenewals(applied.Leases.AreCurrent);
     }
 
@@ -238,19 +231,18 @@ internal sealed class MemberDriver(
         leaders.Publish(node);
     }
 
-    /// <summary>Processes the part of a <see cref="Ready"/> that leaves the state machine alone.</summary>
-    private void Dispatch(Ready ready)
+    private void Dispatch(Outgoing outgoing)
     {
-        reads.OnReadStates(ready.ReadStates);
-        sender.Send(ready.Messages); // Votes and acknowledgements among them promise what is synced.
-        sender.ReadEntries(ready.LogReads);
-        log.Queue(ready.Write); // A leader replicates while it writes (thesis §10.2.1).
+        reads.OnReadStates(outgoing.ReadStates);
+        sender.Send(outgoing.Messages); // Votes and acknowledgements among them promise what is synced.
+        sender.ReadEntries(outgoing.LogReads);
+        log.Queue(outgoing.Write); // A leader replicates while it writes (thesis §10.2.1).
     }
 
     /// <summary>Processes one <see cref="Ready"/>. It has only what the disk's progress so far allows (decision 1).</summary>
     private void HandleReady(Ready ready)
     {
-        Dispatch(ready);
+        Dispatch(ready.Outgoing);
         applied.Restore(ready.Snapshot);
         var appliedCount = applied.Apply(ready.Committed); // Synced by a quorum, and written here.
         if (appliedCount == ready.Committed.Count)

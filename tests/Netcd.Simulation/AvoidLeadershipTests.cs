@@ -72,7 +72,7 @@ public sealed class AvoidLeadershipTests(ITestOutputHelper output)
     {
         var simulations = Enumerable.Range(1, int.MaxValue)
             .Select(seed => new SimulationOptions { Seed = (ulong)seed, Only = [], Until = Until })
-            .Select(options => (options.Seed, Simulation: new Simulation(options)))
+            .Select(options => (options.Seed, Simulation: new Simulation(options with { MayHoldUpWrites = false })))
             .Where(run => run.Simulation.Hosts is [{ Options.PreVote: true }, _, _] && run.Simulation.FaultsUntil == Until);
         foreach (var (seed, simulation) in simulations.Take(Clusters))
         {

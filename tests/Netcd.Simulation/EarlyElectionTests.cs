@@ -71,7 +71,7 @@ public sealed class EarlyElectionTests(ITestOutputHelper output)
     {
         var simulations = Enumerable.Range(1, int.MaxValue)
             .Select(seed => new SimulationOptions { Seed = (ulong)seed, Only = [], MayAvoidLeadership = false, Until = Until })
-            .Select(options => (options.Seed, Simulation: new Simulation(options)))
+            .Select(options => (options.Seed, Simulation: new Simulation(options with { MayHoldUpWrites = false })))
             .Where(run => hasSize(run.Simulation.Hosts.Count) && run.Simulation.Hosts[0].Options.Dialect == Dialect.Etcd34);
         foreach (var (seed, simulation) in simulations.Take(Clusters))
         {

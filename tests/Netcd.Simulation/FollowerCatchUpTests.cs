@@ -93,7 +93,7 @@ public sealed class FollowerCatchUpTests(ITestOutputHelper output)
     {
         var runs = Enumerable.Range(1, int.MaxValue)
             .Select(static seed => new SimulationOptions { Seed = (ulong)seed, Only = [], MayAvoidLeadership = false, Until = Until })
-            .Select(static options => (options.Seed, Simulation: new Simulation(options)))
+            .Select(static options => (options.Seed, Simulation: new Simulation(options with { MayHoldUpWrites = false })))
             .Where(static run => run.Simulation is { Hosts: [{ Options.Dialect: Dialect.Etcd34 }, _, _] })
             .Where(static run => run.Simulation.FaultsUntil == Until);
         foreach (var (seed, simulation) in runs.Take(Clusters))

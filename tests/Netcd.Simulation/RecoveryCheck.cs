@@ -113,6 +113,7 @@ internal sealed class RecoveryCheck(Simulation simulation)
 
     private async Task WriteAsync(Host host, Netcd.Server.Member member)
     {
+        await (simulation.Quota?.MakeRoomAsync(member) ?? Task.CompletedTask);
         var result = await member.Proposals.ProposeAsync(
             new V2Command { Method = V2Method.Put, Path = KeyPath.Parse($"/1/probe/{host.Name}"), Value = "x"u8.ToArray() },
             CancellationToken.None);

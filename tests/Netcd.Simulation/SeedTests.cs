@@ -11,9 +11,14 @@ public sealed class SeedTests(ITestOutputHelper output)
     private const int SeedsInLongRun = 20_000;
 
     [Fact]
-    public void The_listed_seeds_pass() =>
-        output.WriteLine(SeedList.Read().Aggregate(
-            RunStatistics.None, (sum, seed) => sum + SeedRun.Run(new SimulationOptions { Seed = seed })).ToString());
+    public void The_listed_seeds_pass()
+    {
+        var total = SeedList.Read().Aggregate(RunStatistics.None, (sum, seed) => sum + SeedRun.Run(new SimulationOptions { Seed = seed }));
+
+        output.WriteLine(total.ToString());
+        Assert.NotEqual(0, total.Slices);
+        Assert.NotEqual(0, total.FullStores);
+    }
 
     [Fact]
     [Trait("Takes", "Long")]

@@ -40,6 +40,7 @@ internal sealed class Simulation : ISimulatedCluster
     private readonly ClusterParameters _parameters;
     private readonly SimulationRandom _hostRandom;
     private readonly IndexDamage? _indexDamage; // Null in a run that saves no index. Only those with damage fill several leaves.
+    private readonly LongEntries? _longEntries;
     private long _indexedStarts;
     private readonly ImmutableArray<PlannedFault> _faults;
     private readonly FaultInjector _injector;
@@ -65,6 +66,13 @@ internal sealed class Simulation : ISimulatedCluster
         }
 
         _indexDamage = Damage is not null && (options.Seed % 2 == 0 || bug is IndexBug) ? new IndexDamage(options.Seed) : null;
+        if (_parameters.ServesV3 && options is { MayHoldUpWrites: true, Bug: null })
+        {
+            var extras = new SimulationRandom(~options.Seed);
+            _longEntries = extras.Percent(40) ? new LongEntries(this, extras.Fork()) : null;
+            Quota = Damage is null && extras.Percent(30) ? new SmallQuota(extras.Fork()) : null;
+        }
+
         Bug = options.LeavesBugOut ? new PlantedBug() : bug;
         Network = new HostNetwork(Timeline, random.Fork(), Bug, Trace);
         Checks = new AllChecks(this, ElectionTimeout, ClockDifferenceMax);
@@ -93,6 +101,9 @@ internal sealed class Simulation : ISimulatedCluster
 
     /// <summary>Null unless the run damages files.</summary>
     public DamageScript? Damage { get; }
+
+    /// <summary>Null unless the clients can fill the store.</summary>
+    public SmallQuota? Quota { get; }
 
     public TimeSpan StopTimeMax => TimeSpan.FromSeconds(15);
 
@@ -211,6 +222,7 @@ internal sealed class Simulation : ISimulatedCluster
             SegmentBytes = _parameters.SegmentBytes,
             Seed = _hostRandom.Next(),
         });
+        options = Quota?.Adapt(options) ?? options;
         var skew = _hostRandom.Between(-SkewMax, SkewMax);
         var drift = _hostRandom.Below((2 * DriftPpmMax) + 1) - DriftPpmMax;
         var host = new Host(this, options, new HostClock(Timeline, skew, drift), _hostRandom.Fork(), new MemoryFileSystem());
@@ -274,12 +286,15 @@ internal sealed class Simulation : ISimulatedCluster
     public void OnStart(Host host)
     {
         _indexedStarts += host.Member is { Scrubber.HasUncheckedData: true } ? 1 : 0;
+        _longEntries?.OnStart(host.Process!, host.Member!); // It has just started.
+        Quota?.OnStart(host.Member!);
         Checks.OnStart(host);
     }
 
     public void AfterIteration(Host host, Member member)
     {
         Damage?.Observe(host, member);
+        Quota?.Observe(member);
         Checks.AfterIteration(host, member);
     }
 
@@ -365,6 +380,8 @@ internal sealed class Simulation : ISimulatedCluster
         UserRequestsAllowed = Checks.V3.Auth.Allowed,
         UserRequestsDenied = Checks.V3.Auth.Denied,
         Leaders = Checks.Members.LeaderCount,
+        Slices = _longEntries?.Slices ?? 0,
+        FullStores = Quota?.Alarms ?? 0,
         IndexedStarts = _indexedStarts,
         Damages = Damage?.Notes.Count ?? 0,
         Repairs = Hosts.Sum(static host => host.Repairs),

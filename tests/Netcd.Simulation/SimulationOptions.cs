@@ -10,6 +10,9 @@ internal sealed record SimulationOptions
     /// <summary>Whether the seed may give a member <c>--avoid-leadership</c>. Tests that count elections turn it off.</summary>
     public bool MayAvoidLeadership { get; init; } = true;
 
+    /// <summary>Whether the seed may draw long entries and small quotas. Tests that measure times turn it off.</summary>
+    public bool MayHoldUpWrites { get; init; } = true;
+
     /// <summary>The numbers of the planned faults to inject, or null for all.</summary>
     public ImmutableSortedSet<int>? Only { get; init; }
 

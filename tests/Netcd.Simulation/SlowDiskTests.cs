@@ -167,7 +167,7 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
 
     private static IEnumerable<(ulong Seed, Simulation Simulation)> Simulations(TimeSpan until) => Enumerable.Range(1, int.MaxValue)
         .Select(seed => new SimulationOptions { Seed = (ulong)seed, Only = [], MayAvoidLeadership = false, Until = until })
-        .Select(options => (options.Seed, Simulation: new Simulation(options)))
+        .Select(options => (options.Seed, Simulation: new Simulation(options with { MayHoldUpWrites = false })))
         .Where(run => run.Simulation.Hosts.Count >= 3 && run.Simulation.Hosts[0].Options.Dialect == Dialect.Etcd34);
 
     private void Run(Action<Simulation, Host> fault, TimeSpan after, ulong expectedElections)

@@ -49,6 +49,13 @@ public sealed class MvccStore : MvccReader
         set => _work.OnSlice = value;
     }
 
+    /// <summary>The keys between two calls of <see cref="OnLongWork"/>.</summary>
+    public int SliceKeys
+    {
+        get => _work.SliceKeys;
+        set => _work.SliceKeys = value;
+    }
+
     /// <summary>The hashes of the last compactions since the store was loaded, oldest first. Readable from any thread.</summary>
     public ImmutableList<CompactionHash> CompactionHashes
     {

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Netcd.Server.Scheduling;
 using Netcd.Simulation.Checks;
 
@@ -30,6 +31,9 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     private TimeSpan _frozenUntil;
     private bool _isWakeUpScheduled;
     private Exception? _failure;
+    private bool _isIterating;
+    private bool _hasOwnEvent;
+    private ExceptionDispatchInfo? _nestedFailure;
 
     /// <param name="timeline">The simulation's timeline.</param>
     /// <param name="random">Draws the duration of background work.</param>
@@ -50,6 +54,9 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
 
     /// <summary>Takes the effects of the sync that the WAL's sync job begins now, to hold them until its end. Otherwise null.</summary>
     public List<Action>? DeferredSyncs { get; private set; }
+
+    /// <summary>If set, iterations run as events of their own. No caller is then surprised by <see cref="KeepDriverBusy"/>.</summary>
+    public Action? BeforeIteration { get; set; }
 
     public IDriverLoop? Driver => _driver;
 
@@ -81,6 +88,37 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
 
     /// <summary>Adds to the duration of the disk job that runs now.</summary>
     public void WaitForDisk(TimeSpan time) => _diskTime += time;
+
+    /// <summary>Within an iteration: lets time pass, in which everything runs but this driver.</summary>
+    /// <exception cref="OperationCanceledException">The process has died meanwhile.</exception>
+    public void KeepDriverBusy(TimeSpan time)
+    {
+        var isOver = false;
+        After(TimeSpan.Zero, static () => { }); // Starts the jobs and continuations that the driver has made due.
+        After(time, () => isOver = true);
+        SetSynchronizationContext(null);
+        try
+        {
+            while (!isOver && !IsDead)
+            {
+                _timeline.Step();
+            }
+        }
+        catch (Exception failure)
+        {
+            _nestedFailure = ExceptionDispatchInfo.Capture(failure); // The driver would take it for its own.
+            throw;
+        }
+        finally
+        {
+            SetSynchronizationContext(_driverContext);
+        }
+
+        if (IsDead)
+        {
+            throw new OperationCanceledException();
+        }
+    }
 
     /// <summary>Suspends the process until the given time (SIGSTOP).</summary>
     public void FreezeUntil(TimeSpan time) => _frozenUntil = time > _frozenUntil ? time : _frozenUntil;
@@ -145,6 +183,8 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
 
     private void Pump()
     {
+        var mayIterate = _hasOwnEvent;
+        _hasOwnEvent = false;
         for (var iterations = 0; !IsDead;)
         {
             if (_posted.TryDequeue(out var next))
@@ -155,11 +195,11 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
             {
                 continue;
             }
-            else if (_driver is not { IsDue: true } driver)
+            else if (_isIterating || _driver is not { IsDue: true } driver)
             {
                 return;
             }
-            else if (_timeline.Now < _busyUntil)
+            else if (_timeline.Now < _busyUntil || (BeforeIteration is not null && !mayIterate))
             {
                 ScheduleWakeUp();
                 return;
@@ -177,7 +217,11 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
 
     private void RunIteration(IDriverLoop driver)
     {
+        BeforeIteration?.Invoke();
+        _isIterating = true;
         RunDeferring(driver.Run);
+        _isIterating = false;
+        _nestedFailure?.Throw();
         if (_random.Percent(SlowIterationsPercent))
         {
             _busyUntil = _timeline.Now + _random.Between(TimeSpan.Zero, SlowIterationMax);
@@ -250,7 +294,11 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
         if (!_isWakeUpScheduled)
         {
             _isWakeUpScheduled = true;
-            _timeline.At(_busyUntil, () => Execute(() => _isWakeUpScheduled = false));
+            _timeline.At(_busyUntil, () => Execute(() =>
+            {
+                _isWakeUpScheduled = false;
+                _hasOwnEvent = true;
+            }));
         }
     }
 

@@ -56,6 +56,12 @@ internal sealed record RunStatistics
     /// <summary>The starts that took keys from a saved index.</summary>
     public long IndexedStarts { get; init; }
 
+    /// <summary>The slices of long entries, between which messages were delivered.</summary>
+    public long Slices { get; init; }
+
+    /// <summary>The runs with a NOSPACE alarm.</summary>
+    public long FullStores { get; init; }
+
     public long Damages { get; init; }
 
     public long Repairs { get; init; }
@@ -94,6 +100,8 @@ internal sealed record RunStatistics
         ReorderedMessages = one.ReorderedMessages + other.ReorderedMessages,
         BrokenSnapshots = one.BrokenSnapshots + other.BrokenSnapshots,
         IndexedStarts = one.IndexedStarts + other.IndexedStarts,
+        Slices = one.Slices + other.Slices,
+        FullStores = one.FullStores + other.FullStores,
         Damages = one.Damages + other.Damages,
         Repairs = one.Repairs + other.Repairs,
         Stops = one.Stops + other.Stops,
@@ -107,6 +115,7 @@ internal sealed record RunStatistics
         {Runs:N0} seeds, {SimulatedTime.TotalHours:F2} simulated hours, {Steps:N0} steps
         {Writes:N0} writes acknowledged, {Reads:N0} quorum reads, {TimedOut:N0} requests given up, {WatchedEvents:N0} events watched, {Expirations:N0} keys expired
         v3: {V3Writes:N0} writes acknowledged, {V3Reads:N0} ranges, {V3WatchedChanges:N0} changes watched, {LeasesExpired:N0} leases over
+        {Slices:N0} slices of long entries, {FullStores:N0} runs with NOSPACE
         v3 users: {AuthChanges:N0} changes, {UserRequestsAllowed:N0} requests allowed, {UserRequestsDenied:N0} denied
         {Leaders:N0} leaders, {Snapshots:N0} snapshots sent, {BrokenSnapshots:N0} of them broken off; {AppendsFromWal:N0} appends from the WAL; {LostMessages:N0} messages lost, {DuplicatedMessages:N0} repeated, {ReorderedMessages:N0} overtaken
         {IndexedStarts:N0} starts from a saved index, {Damages:N0} places damaged, {Repairs:N0} repairs from peers, {Stops:N0} clusters stopped without a sound copy

@@ -20,6 +20,9 @@ internal sealed class SimulatedV3Client(Simulation simulation, SimulationRandom 
 
     private V3Checks Checks => Simulation.Checks.V3;
 
+    /// <summary>Some values are on disk.</summary>
+    private int ValueBytes => Simulation.Quota is null ? _count % 2 * 70 : SmallQuota.ValueBytes;
+
     private TimeSpan Now => Simulation.Timeline.Now;
 
     protected override Func<SimulatedProcess, Member, Task<Action>> Choose(Member target)
@@ -244,7 +247,7 @@ internal sealed class SimulatedV3Client(Simulation simulation, SimulationRandom 
     private PutRequest NewPut(string key, long lease) => new()
     {
         Key = Text(key),
-        Value = Text(string.Create(CultureInfo.InvariantCulture, $"{number}-{++_count}").PadRight(_count % 2 * 70, '.')), // Some on disk.
+        Value = Text(string.Create(CultureInfo.InvariantCulture, $"{number}-{++_count}").PadRight(ValueBytes, '.')),
         Lease = lease,
         PrevKv = true,
     };

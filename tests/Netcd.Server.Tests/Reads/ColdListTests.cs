@@ -15,9 +15,10 @@ public sealed class ColdListTests
     [Theory]
     [InlineData(100, 64, 120, "reading 3 MiB of db in order")]
     [InlineData(1, KeyCount - 20, KeyCount, "the page cache has room for 1 MiB")]
-    public async Task A_cold_list_reads_the_file_in_order_if_the_cache_has_room(long roomMiB, int readsMin, int readsMax, string logged)
+    [InlineData(100, 0, 0, null)] // All is cached, but the file system refuses reads that may not block.
+    public async Task A_cold_list_reads_the_file_in_order_if_the_cache_has_room(long roomMiB, int readsMin, int readsMax, string? logged)
     {
-        var files = new MemoryFileSystem { PageCacheBytes = roomMiB * MemoryBudget.MiB };
+        var files = new MemoryFileSystem { PageCacheBytes = roomMiB * MemoryBudget.MiB, RefusesCachedReads = logged is null };
         await using var running = await RunningMember.StartAsync(files, new MemberOptions
         {
             Name = "default",
@@ -31,7 +32,7 @@ public sealed class ColdListTests
         await PassAsync(running, seconds: 1);
         var cached = new HashSet<long>();
         var reads = 0;
-        files.IsCached = (_, offset, bytes) => PagesOf(offset, bytes).All(cached.Contains);
+        files.IsCached = (_, offset, bytes) => logged is null || PagesOf(offset, bytes).All(cached.Contains);
         files.OnRead = (path, offset, bytes) =>
         {
             if (path == Db && !files.IsCached(path, offset, bytes))
@@ -49,7 +50,7 @@ public sealed class ColdListTests
         }
 
         Assert.InRange(reads, readsMin, readsMax);
-        Assert.True(running.Log.Has(logged), running.Log.All);
+        Assert.True(logged is null ? !running.Log.Has("lists wait for the disk") : running.Log.Has(logged), running.Log.All);
     }
 
     private static IEnumerable<long> PagesOf(long offset, int bytes)

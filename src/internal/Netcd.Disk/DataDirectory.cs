@@ -131,7 +131,7 @@ public sealed class DataDirectory : IDisposable
     public Action<DiskOperation, TimeSpan>? Timed => _options.Timed;
 
     /// <summary>Whether the disk has room for a <see cref="Backend"/> that grows for a peer's sake. Thread-safe.</summary>
-    public bool HasSpareRoom => SpareRoom.IsIn(_fileSystem, _layout.Snapshots);
+    public bool HasSpareRoom => DiskReserve.ForPeers.IsFreeIn(_fileSystem, _layout.Snapshots);
 
     /// <inheritdoc cref="Purger.HasSpareWal"/>
     public bool HasSpareWal => _purger.HasSpareWal;

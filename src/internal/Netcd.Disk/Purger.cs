@@ -130,7 +130,7 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
     /// <summary>Whether the file before this one is a segment that a follower may need.</summary>
     private bool IsKeptBefore(string next) =>
         SegmentName.Parse(next) is { Index: > 0 } segment && segment.Index - 1 > Volatile.Read(ref _walKeptAfter)
-        && SpareRoom.IsIn(fileSystem, layout.Wal);
+        && DiskReserve.ForPeers.IsFreeIn(fileSystem, layout.Wal);
 
     private bool TryDelete(string path)
     {

@@ -7,9 +7,6 @@ namespace Netcd.Disk.Objects;
 /// <summary>A queue of objects that wait for a slow upload, in a temporary file. It takes at most half of the free space.</summary>
 public sealed class SpoolFile : IDisposable
 {
-    /// <summary>The free space that the member keeps in any case.</summary>
-    private const long ReserveBytes = 256 * 1024 * 1024;
-
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
     private readonly Queue<(string Name, long Offset, int Length)> _objects = new();
@@ -22,7 +19,7 @@ public sealed class SpoolFile : IDisposable
     public bool TryAdd(string name, ReadOnlySpan<byte> content)
     {
         var offset = _objects.Count == 0 ? 0 : _end;
-        if (_fileSystem.FreeBytes(_directory) < ReserveBytes + offset + content.Length)
+        if (DiskReserve.ForScratch.RoomIn(_fileSystem, _directory) < offset + content.Length)
         {
             return false;
         }
@@ -48,7 +45,8 @@ public sealed class SpoolFile : IDisposable
         }
 
         var content = GC.AllocateUninitializedArray<byte>(next.Length);
-        return _fileSystem.FreeBytes(_directory) < ReserveBytes / 2 ? throw new IOException($"The member needs the space of {_file.Path}.")
+        return DiskReserve.ForSpooled.RoomIn(_fileSystem, _directory) < 0
+            ? throw new IOException($"The member needs the space of {_file.Path}.")
             : _file.Read(next.Offset, content) == next.Length ? (next.Name, content)
             : throw new IOException($"{_file.Path} was truncated.");
     }

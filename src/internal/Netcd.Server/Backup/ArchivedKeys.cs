@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Disk.Files;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Backup.Archive;
@@ -14,7 +15,6 @@ public sealed class ArchivedKeys
 {
     private const string Advice = "Use \"netcdctl undo\".";
     private const int PageKeys = 1000;
-    private const long DiskReserveBytes = 256 * MemoryBudget.MiB;
 
     /// <summary>The index of tiny keys takes several times their size in the backup.</summary>
     private const int MemoryPerByte = 4;
@@ -76,7 +76,7 @@ public sealed class ArchivedKeys
 
         var roomBytes = Math.Min(
             (_options.Memory.BodyHeapBytesMax - GC.GetTotalMemory(forceFullCollection: false)) / MemoryPerByte,
-            (DataCopy.Files.FreeBytes(_options.DataDirectory) - DiskReserveBytes) / 2);
+            DiskReserve.ForScratch.RoomIn(DataCopy.Files, _options.DataDirectory) / 2);
         using var replay = ArchiveReplay.Open(archive, span, moment, _options.DataDirectory, bytes =>
         {
             cancellationToken.ThrowIfCancellationRequested();

@@ -13,9 +13,6 @@ public sealed class SavedIndex
     /// <summary>Freeing more at once stalls the WAL's fsync.</summary>
     private const long TruncatedBytesMax = 4 << 20;
 
-    /// <summary>The index gives way to the WAL and <c>db</c> before the disk is full.</summary>
-    private const long FreeBytesMin = 256 << 20;
-
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
     private readonly Lock _gate = new();
@@ -115,7 +112,8 @@ public sealed class SavedIndex
 
     private bool Save(KeyTree keys, HeaderSource readHeaders, long bytesMax)
     {
-        var neededBytes = FreeBytesMin + (2 * _droppedBytes); // The room that its own deletion has made is not enough for another.
+        // The room that its own deletion has made is not enough for another.
+        var neededBytes = DiskReserve.ForScratch.Bytes + (2 * _droppedBytes);
         if (_fileSystem.FreeBytes(_directory) < neededBytes)
         {
             _droppedBytes = _slots?.EndOffset ?? _droppedBytes;

@@ -101,6 +101,14 @@ public sealed class WorkQueue
     private static IReadOnlyList<KeyNode> ChildrenOf(IReadOnlyList<KeyNode> nodes, string directory) =>
         nodes.FirstOrDefault(node => node.Key == directory)?.Nodes ?? [];
 
+    /// <summary>Whether a change has added an item, or has removed a claim.</summary>
+    private bool MayOfferWork(KeyNode changed)
+    {
+        var isItem = changed.Key.StartsWith(Items, StringComparison.Ordinal);
+        var isRemoved = changed.Value is null;
+        return isItem ? !isRemoved : isRemoved;
+    }
+
     /// <summary>Claims an item. Returns null if another process claimed or completed it first.</summary>
     private async Task<WorkItem?> TryClaimAsync(KeyNode item, CancellationToken cancellationToken)
     {
@@ -163,8 +171,7 @@ public sealed class WorkQueue
             var changes = _client.Keys.WatchAsync(_directory, new WatchOptions { Recursive = true, AfterIndex = index }, linked.Token);
             await foreach (var change in changes.ConfigureAwait(false))
             {
-                if (change is not KeyChanged { Event: var keyEvent }
-                    || keyEvent.Node.Key.StartsWith(Items, StringComparison.Ordinal) == keyEvent.Node.Value is not null)
+                if (change is not KeyChanged { Event: var keyEvent } || MayOfferWork(keyEvent.Node))
                 {
                     return;
                 }

@@ -82,9 +82,17 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
     }
 
     /// <summary>Returns whether a key has this value, and a lease exactly if it expires.</summary>
-    public bool HasValue(MigratedKey wanted) => _keys.TryGetValue(wanted.Key, out var key)
-        ? wanted.Value is not null && key.Value == ByteString.CopyFromUtf8(wanted.Value) && key.Lease == 0 == wanted.Expiry is null
-        : wanted.Value is null;
+    public bool HasValue(MigratedKey wanted)
+    {
+        if (!_keys.TryGetValue(wanted.Key, out var key))
+        {
+            return wanted.Value is null;
+        }
+
+        var hasLease = key.Lease != 0;
+        var needsLease = wanted.Expiry is not null;
+        return wanted.Value is not null && key.Value == ByteString.CopyFromUtf8(wanted.Value) && hasLease == needsLease;
+    }
 
     /// <summary>Returns whether there is nothing to write. Unlike <see cref="HasValue"/>, it compares when the lease ends.</summary>
     public bool IsCurrent(MigratedKey wanted) =>

@@ -36,7 +36,7 @@ internal sealed record SubtreeEntry(string Path, string? Value, long? TimeToLive
     }
 
     /// <summary>Compares the values and whether both have a TTL. The remaining seconds are ignored.</summary>
-    public bool IsSameAs(SubtreeEntry other) => Value == other.Value && TimeToLive is null == other.TimeToLive is null;
+    public bool IsSameAs(SubtreeEntry other) => Value == other.Value && TimeToLive.HasValue == other.TimeToLive.HasValue;
 
     /// <summary>Returns the entry of a node in the directory <paramref name="top"/>, or of that itself.</summary>
     public static SubtreeEntry Of(KeyNode node, string top) => new(

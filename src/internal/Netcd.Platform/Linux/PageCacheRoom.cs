@@ -22,16 +22,28 @@ internal sealed class PageCacheRoom(Func<string, string> read)
             }
 
             // In a container, the root of the mount may be the process's own group, whatever the path says.
-            for (var end = path.TrimEnd('/').Length; end >= 0; end = end == 0 ? -1 : path.LastIndexOf('/', end - 1))
+            foreach (var group in ListEnclosing(path))
             {
                 var left = controller == ""
-                    ? LeftIn($"{Cgroups}{path[..end]}/memory.", "max", "current", statPrefix: "")
-                    : LeftIn($"{Cgroups}/memory{path[..end]}/memory.", "limit_in_bytes", "usage_in_bytes", statPrefix: "total_");
+                    ? LeftIn($"{Cgroups}{group}/memory.", "max", "current", statPrefix: "")
+                    : LeftIn($"{Cgroups}/memory{group}/memory.", "limit_in_bytes", "usage_in_bytes", statPrefix: "total_");
                 room = left < room ? left : room;
             }
         }
 
         return room;
+    }
+
+    /// <summary>Returns "", "/a" and "/a/b" for "/a/b".</summary>
+    private static IEnumerable<string> ListEnclosing(string path)
+    {
+        var group = "";
+        yield return group;
+        foreach (var name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
+        {
+            group += $"/{name}";
+            yield return group;
+        }
     }
 
     private static string ReadOrEmpty(string path)

@@ -111,7 +111,7 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
             simulation.Run();
         }
 
-        static (bool, bool) State(Member member) => (member.IsDiskStalled, member.FallingBehind.IsCancellationRequested);
+        static (bool, bool) State(Member member) => (member.Disk.IsStalled, member.FallingBehind.IsCancellationRequested);
     }
 
     [Fact]

@@ -196,25 +196,7 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Completes when the member has stopped. Faulted after a failure, with the reason for the operator.</summary>
     public Task<MemberStopReason> Completion => _parts.Lifetime.Completion;
 
-    /// <summary>Whether writes are rejected because a disk is full, or <c>db</c> cannot be written.</summary>
-    public bool RejectsWrites => _parts.Disk.IsFull || BackendRefusal is not null;
-
-    /// <summary>Whether the disk of the WAL or of <c>db</c> is full.</summary>
-    public bool IsDiskFull => _parts.Disk.IsFull || BackendRefusal == ProposalResult.NoSpace;
-
-    /// <summary>The response to requests that would add v3 data while <c>db</c> cannot be written; otherwise null.</summary>
-    public ProposalResult.Failed? BackendRefusal => _housekeeping.BackendFailure switch
-    {
-        null => null,
-        DiskFailedException { Error: DiskError.Full } => ProposalResult.NoSpace,
-        _ => ProposalResult.BackendFailed,
-    };
-
-    /// <summary>Whether a write or a sync has not returned for a request timeout. Writes are rejected until it does.</summary>
-    public bool IsDiskStalled => _parts.Disk.IsStalled;
-
-    /// <summary>Whether the member takes no more entries until its disk has caught up.</summary>
-    public bool IsDiskBackedUp => _parts.Disk.IsStalled || _parts.Disk.IsAtByteLimit;
+    public DiskState Disk => DiskState.Of(_parts.Disk, _housekeeping.BackendFailure);
 
     /// <summary>For how long the oldest unsynced write has waited.</summary>
     public TimeSpan DiskWait => _parts.Disk.Waited;
@@ -393,7 +375,7 @@ public sealed class Member : IAsyncDisposable
     /// </summary>
     public async Task<bool> IsHealthyAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || RejectsWrites || IsDiskStalled
+        if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || Disk.Problem > DiskProblem.BackedUp
             || Repair.IsPaused || ServesOnlyProbes)
         {
             return false;

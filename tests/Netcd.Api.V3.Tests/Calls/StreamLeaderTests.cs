@@ -21,7 +21,7 @@ public sealed class StreamLeaderTests : ContenderTestBase
         using var stall = new SyncStall(Cluster.DiskOf(Follower.Statistics.Self.Name));
         await Leader.Proposals.ProposeAsync(RunningMember.Put("/a", "1"), CancellationToken.None);
 
-        while (!Follower.IsDiskStalled)
+        while (!Follower.Disk.IsStalled)
         {
             Cluster.Clock.Advance(TimeSpan.FromMilliseconds(100));
             foreach (var member in Cluster.Members)

@@ -20,7 +20,7 @@ public class DiskFaultTests
         Assert.Equal(ProposalResult.NoSpace, result);
         Assert.Equal(ProposalResult.NoSpace, await ProposeAsync(running, "/refused"));
         Assert.Equal("x", running.Read("/before"));
-        Assert.True(running.Member.RejectsWrites);
+        Assert.True(running.Member.Disk.RejectsWrites);
         Assert.False(await IsHealthyAsync(running));
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
+using Netcd.Server.Driver;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
@@ -94,7 +95,7 @@ public sealed class StalledDiskTests
             {
                 running.Clock.Advance(running.Options.HeartbeatInterval);
                 await member.ReadStatusAsync();
-                wasStalled |= member.IsDiskStalled;
+                wasStalled |= member.Disk.IsStalled;
             }
 
             turns.Add(true);
@@ -195,7 +196,7 @@ public sealed class StalledDiskTests
                 await follower.ReadStatusAsync();
             }
 
-            Assert.True(follower.IsDiskBackedUp);
+            Assert.True(follower.Disk.Problem is DiskProblem.BackedUp or DiskProblem.Stalled);
             Assert.InRange(follower.UnsyncedBytes, memory.UnsavedBytesMax, memory.UnsavedBytesMax + (3 * MemoryBudget.MiB));
         }
 
@@ -227,7 +228,7 @@ public sealed class StalledDiskTests
             await Poll.UntilAsync("another member leads", () => cluster.FindLeader() is { } next && next != stalled);
         }
 
-        await cluster.TickUntilAsync(() => !stalled.IsDiskStalled, "the disk responds");
+        await cluster.TickUntilAsync(() => !stalled.Disk.IsStalled, "the disk responds");
     }
 
     private static async Task<(Member Follower, MemoryFileSystem Disk)> FindFollowerAsync(RunningCluster cluster)
@@ -241,7 +242,7 @@ public sealed class StalledDiskTests
     /// <summary>Lets each driver see each tick. The cluster's own ticks would wait for the disk.</summary>
     private static async Task TickUntilStalledAsync(Member stalled, Action tick, params Member[] others)
     {
-        while (!stalled.IsDiskStalled)
+        while (!stalled.Disk.IsStalled)
         {
             tick();
             foreach (var member in others.Append(stalled))

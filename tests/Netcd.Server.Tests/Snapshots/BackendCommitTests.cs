@@ -294,13 +294,13 @@ public sealed class BackendCommitTests
         _files.IsFull = true;
         await PassAsync(running, seconds: 2);
         Assert.Equal((1, 0), (running.Log.Count($"could not update {Db}"), CountRevisions()));
-        Assert.Equal(ProposalResult.NoSpace, running.Member.BackendRefusal);
+        Assert.Equal(ProposalResult.NoSpace, running.Member.Disk.BackendRefusal);
         Assert.False(await running.Member.IsHealthyAsync(TimeSpan.FromSeconds(1), CancellationToken.None));
 
         _files.IsFull = false;
         await PassAsync(running, seconds: 2);
 
-        Assert.False(running.Member.RejectsWrites);
+        Assert.False(running.Member.Disk.RejectsWrites);
         Assert.Equal(1, CountRevisions());
     }
 

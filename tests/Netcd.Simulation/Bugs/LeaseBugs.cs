@@ -30,5 +30,5 @@ internal sealed class RefusedRenewal : PlantedBug
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.FullDisk];
 
     public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, long[] leases) =>
-        leader.RejectsWrites ? default : base.OnRenewal(leader, leases);
+        leader.Disk.RejectsWrites ? default : base.OnRenewal(leader, leases);
 }

@@ -34,7 +34,7 @@ internal sealed class V3Quota(Member member)
 
     private bool TryReserve(Reservation room, long bytes)
     {
-        ThrowIfFailed(member.BackendRefusal);
+        ThrowIfFailed(member.Disk.BackendRefusal);
         return !Storage.IsAlarmActive && Storage.TryReserve(room, bytes);
     }
 

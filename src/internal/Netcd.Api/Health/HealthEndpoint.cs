@@ -5,6 +5,7 @@ using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Raft;
 using Netcd.Server;
+using Netcd.Server.Driver;
 using Netcd.Store.V2;
 using Netcd.Transport;
 
@@ -90,9 +91,12 @@ internal sealed class HealthEndpoint
             : _member.Repair.IsRepairing ? "REPAIRING"
             : _member.Progress.Leader == MemberId.None ? "RAFT NO LEADER"
             : _member.IsLearner ? "LEARNER"
-            : _member.IsDiskFull ? "DISK FULL"
-            : _member.RejectsWrites ? "DISK FAILED"
-            : _member.IsDiskStalled ? "DISK STALLED"
-            : "RANGE ERROR:context deadline exceeded";
+            : _member.Disk.Problem switch
+            {
+                DiskProblem.Full => "DISK FULL",
+                DiskProblem.Failed => "DISK FAILED",
+                DiskProblem.Stalled => "DISK STALLED",
+                _ => "RANGE ERROR:context deadline exceeded",
+            };
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
+using Netcd.Server.Driver;
 using Netcd.Transport;
 
 namespace Netcd.Api.Health;
@@ -84,11 +85,14 @@ internal sealed class ProbeEndpoint
         exchange.Write(Encoding.UTF8.GetBytes(isVerbose ? $"{report}ok\n" : "ok\n"));
     }
 
-    private static string? FindDiskProblem(Member member) => member.IsDiskFull ? "writes are refused until there is space"
-        : member.RejectsWrites ? "db cannot be written"
-        : member.IsDiskStalled ? "the disk does not respond"
-        : member.IsDiskBackedUp ? "too much waits for the disk of the WAL"
-        : null;
+    private static string? FindDiskProblem(Member member) => member.Disk.Problem switch
+    {
+        DiskProblem.Full => "writes are refused until there is space",
+        DiskProblem.Failed => "db cannot be written",
+        DiskProblem.Stalled => "the disk does not respond",
+        DiskProblem.BackedUp => "too much waits for the disk of the WAL",
+        _ => null,
+    };
 
     private static string? FindCorruption(Member member) => member.V3.AlarmNames.Contains("CORRUPT") ? "alarm activated: CORRUPT" : null;
 

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Counters;
+using Netcd.Server.Driver;
 using Netcd.Server.Membership;
 
 namespace Netcd.Server.Metrics;
@@ -22,16 +23,16 @@ internal static class ServerInstruments
             "etcd_server_proposals_pending", () => (long)member.Statistics.PendingProposals,
             unit: null, "The current number of pending proposals to commit.");
         meter.CreateObservableGauge(
-            "netcd_server_refuses_writes", () => OneIf(member.RejectsWrites),
+            "netcd_server_refuses_writes", () => OneIf(member.Disk.RejectsWrites),
             unit: null, "Whether or not writes are refused, since the disk is full or db cannot be written. 1 if they are, 0 otherwise.");
         meter.CreateObservableGauge(
-            "netcd_server_disk_failed", () => OneIf(member.BackendRefusal is not null && !member.IsDiskFull),
+            "netcd_server_disk_failed", () => OneIf(member.Disk.Problem == DiskProblem.Failed),
             unit: null, "Whether or not db cannot be written although the disk is not full. 1 if so, 0 otherwise.");
         meter.CreateObservableGauge(
             "netcd_server_slow_disk", () => OneIf(member.HasSlowDisk),
             unit: null, "1 for ten minutes after this member has handed the leadership over because its disk was slow.");
         meter.CreateObservableGauge(
-            "netcd_server_disk_stalled", () => OneIf(member.IsDiskStalled),
+            "netcd_server_disk_stalled", () => OneIf(member.Disk.IsStalled),
             unit: null, "Whether or not a write or sync has hung for a request timeout. 1 if it has, 0 otherwise.");
         meter.CreateObservableGauge(
             "netcd_disk_scrub_end_timestamp_seconds", () => member.Scrubber.Status.LastEnd?.ToUnixTimeSeconds() ?? 0,

@@ -36,7 +36,7 @@ public class DataDirectoryTests
         var disk = new MemoryFileSystem();
         TestDirectory.Bootstrap(disk, TestDirectory.Options(dialect)).CloseCleanly();
         using var again = TestDirectory.Open(disk, TestDirectory.Options(dialect: null));
-        Assert.True(again.IsInitialized);
+        Assert.True(again.Startup.IsInitialized);
         Assert.Equal(dialect, again.Dialect);
     }
 
@@ -64,7 +64,7 @@ public class DataDirectoryTests
                     var expected = second ?? Dialect.Etcd34;
                     using (var again = TestDirectory.Open(crashed, TestDirectory.Options(second)))
                     {
-                        if (again.IsInitialized)
+                        if (again.Startup.IsInitialized)
                         {
                             again.Recover();
                             expected = first; // The first save reached the disk, although it was never acknowledged.
@@ -260,7 +260,7 @@ public class DataDirectoryTests
 
             running.CloseCleanly();
             using var next = TestDirectory.Open(new PhysicalFileSystem(), options);
-            Assert.True(next.IsInitialized);
+            Assert.True(next.Startup.IsInitialized);
         }
         finally
         {

@@ -22,7 +22,7 @@ public class FixtureTests
             var facts = FactsOf(fixture, path);
             var options = new DataDirectoryOptions { Path = path };
             using var directory = TestDirectory.Open(new PhysicalFileSystem(), options);
-            Assert.True(directory.IsInitialized);
+            Assert.True(directory.Startup.IsInitialized);
             Assert.Equal(name.Contains("2.3.8", StringComparison.Ordinal) ? Dialect.Etcd23 : Dialect.Etcd34, directory.Dialect);
 
             var recovery = directory.Recover();

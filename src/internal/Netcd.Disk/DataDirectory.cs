@@ -33,17 +33,12 @@ public sealed class DataDirectory : IDisposable
     private readonly IDisposable _directoryLock;
     private readonly Purger _purger;
     private readonly WalEntryReader _entries;
-    private readonly DirectoryInspector _inspection;
     private readonly BackendRecovery _recovery;
     private readonly Lock _installGate = new(); // Held while the file at the backend's path may not be that of the store.
-    private (EntryId Snapshot, WalContents Contents)? _read; // From Read until BeginWriting.
-    private RecoveryStart? _unsaved; // From Read until CompleteSnapshot, if db stands for the snapshot.
-    private ulong _backendIndex;
     private Wal? _wal;
     private BackendStore? _store;
     private BackendStore? _replacedStore;
     private int _incomingCount;
-    private bool _leavesV3DataUntouched;
 
     private DataDirectory(
         IFileSystem fileSystem,
@@ -61,42 +56,26 @@ public sealed class DataDirectory : IDisposable
         _backend = new BackendFile(fileSystem, layout.Snapshots, logger);
         _purger = new Purger(fileSystem, layout, options, logger);
         _entries = new WalEntryReader(fileSystem, layout.Wal);
-        _inspection = new DirectoryInspector(fileSystem, options, layout, _segments, _backend);
         Markers = new MemberMarkers(fileSystem, layout.Member);
         _recovery = new BackendRecovery(_backend, Markers, logger);
         Index = new SavedIndex(fileSystem, layout.Member);
         Repairs = new RepairFiles(fileSystem, options);
         Pieces = new SoundPieces(fileSystem, options);
         EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);
+        Startup = new DirectoryStartup(this, fileSystem, options, layout, _segments, _backend, _recovery, _purger, logger);
     }
 
-    /// <summary>Whether the directory already holds a member. If so, call <see cref="Recover"/>; otherwise <see cref="Create"/>.</summary>
-    public bool IsInitialized { get; private set; }
+    /// <summary>The steps of a start. All else here is for the running member.</summary>
+    public DirectoryStartup Startup { get; }
 
     /// <summary>The directory's dialect. Final after <see cref="Create"/> or <see cref="Recover"/>.</summary>
-    public Dialect Dialect { get; private set; }
+    public Dialect Dialect => Startup.Dialect;
 
     /// <summary>
     /// Whether the backend holds this member's v3 data. False in the 2.3 dialect and when etcd's v3 data is left untouched; no buckets
     /// are read or saved then. Final once <see cref="Dialect"/> is.
     /// </summary>
-    public bool KeepsV3Data => Dialect == Dialect.Etcd34 && !_leavesV3DataUntouched;
-
-    /// <summary>Whether the last start used <c>--force-new-cluster</c> to form a single-member cluster. Survives a crash.</summary>
-    public bool WasForced
-    {
-        get => Markers.Forced.IsSet;
-        set => Markers.Forced.Set(value);
-    }
-
-    /// <summary>Whether an etcd 3 was the last to use the directory. Known after <see cref="Read"/>.</summary>
-    public bool IsFromEtcd { get; private set; }
-
-    /// <summary>Whether that etcd was a 3.7 or later, whatever the cluster version. Known after <see cref="Read"/>.</summary>
-    public bool IsFromEtcd37 { get; private set; }
-
-    /// <inheritdoc cref="RecoveredState.RestoredIndex"/>
-    public ulong RestoredIndex { get; private set; }
+    public bool KeepsV3Data => Startup.KeepsV3Data;
 
     public MemberMarkers Markers { get; }
 
@@ -125,7 +104,7 @@ public sealed class DataDirectory : IDisposable
     /// The open file with the v3 data, if <see cref="KeepsV3Data"/>. Final once <see cref="Wal"/> is available.
     /// <see cref="InstallSnapshot"/> replaces it, and leaves the old one open for its readers (<see cref="TakeReplacedBackend"/>).
     /// </summary>
-    public BackendStore Backend => _store ??= OpenBackend([], static (_, _, _) => { }, index: null);
+    public BackendStore Backend => _store ?? OpenBackend([], static (_, _, _) => { }, index: null);
 
     /// <inheritdoc cref="DataDirectoryOptions.Timed"/>
     public Action<DiskOperation, TimeSpan>? Timed => _options.Timed;
@@ -137,7 +116,11 @@ public sealed class DataDirectory : IDisposable
     public bool HasSpareWal => _purger.HasSpareWal;
 
     /// <summary>The write-ahead log. Available only after <see cref="Create"/> or <see cref="Recover"/>.</summary>
-    public Wal Wal => _wal ?? throw new InvalidOperationException("The directory was neither created nor recovered.");
+    public Wal Wal
+    {
+        get => _wal ?? throw new InvalidOperationException("The directory was neither created nor recovered.");
+        internal set => _wal = value;
+    }
 
     /// <summary>Creates missing directories, validates the contents and locks the directory against other processes.</summary>
     /// <exception cref="DataDirectoryException">The directory is unusable.</exception>
@@ -152,7 +135,7 @@ public sealed class DataDirectory : IDisposable
             var directory = new DataDirectory(fileSystem, options, layout, directoryLock, logger);
             try
             {
-                directory.Inspect();
+                directory.Startup.Inspect();
                 return directory;
             }
             catch
@@ -168,132 +151,14 @@ public sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Creates the WAL of a new member in the directory's dialect.</summary>
-    public void Create(WalMetadata metadata) => CreateIn(Dialect, metadata);
+    public void Create(WalMetadata metadata) => Startup.CreateIn(Dialect, metadata);
 
-    /// <summary>Creates the WAL of a new member of a cluster that uses <paramref name="dialect"/>.</summary>
-    public void CreateIn(Dialect dialect, WalMetadata metadata)
-    {
-        Invariant.Holds(!IsInitialized);
-        Dialect = dialect;
-        RemoveTemporaries();
-        if (_segments.Locked.Count != 0)
-        {
-            DiskLog.UnfinishedCreation(_logger, _options.Path);
-            _segments.AbandonUnfinished();
-        }
-
-        var header = new RecordWriter();
-        header.AddCrc();
-        header.AddMetadata(metadata);
-        header.AddSnapshotMarker(EntryId.Zero);
-        _layout.Sync();
-        _segments.Add(index: 0, header.Frames);
-        if (Dialect == Dialect.Etcd34)
-        {
-            // Create the backend after the WAL, or a crash would look like a lost WAL. Create it before the first entry, so that a WAL
-            // with entries and no backend always means 2.3.
-            _backend.EnsureConsistentIndex();
-        }
-
-        Start(new WalContents { Metadata = metadata, TailOffset = header.Frames.Length, TailCrc = header.Crc });
-        IsInitialized = true;
-        var name = dialect.Name();
-        DiskLog.Created(_logger, _options.Path, name);
-    }
-
-    /// <summary>Calls <see cref="Read"/> and <see cref="BeginWriting"/>.</summary>
+    /// <summary>Calls <see cref="DirectoryStartup.Read"/> and <see cref="DirectoryStartup.BeginWriting"/>.</summary>
     public RecoveredState Recover(Func<Entry, bool> requiresEtcd3)
     {
-        var recovered = Read(requiresEtcd3);
-        BeginWriting();
+        var recovered = Startup.Read(requiresEtcd3);
+        Startup.BeginWriting();
         return recovered;
-    }
-
-    /// <summary>Loads the newest usable snapshot and the log after it. If the start fails now, the directory is as it was.</summary>
-    /// <remarks>Only what an etcd would rename at its start is renamed: a corrupt snapshot, and a received <c>db</c>.</remarks>
-    /// <param name="requiresEtcd3">
-    /// Returns whether an entry raises the cluster version to 3, after which there is no way back to 2.3.
-    /// </param>
-    /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>
-    public RecoveredState Read(Func<Entry, bool> requiresEtcd3)
-    {
-        Invariant.Holds(IsInitialized);
-        var start = new RecoveryReader(_fileSystem, _layout.Snapshots, _segments.Locked, _logger)
-            .Read(() => BackendSnapshot.List(_fileSystem, _layout.Snapshots));
-        var (snapshotId, snapshot, contents) = (start.Id, start.File, start.Contents);
-        _unsaved = start.Membership is null ? null : start;
-        FinalizeDialect(isEtcd34: Dialect == Dialect.Etcd34 || snapshot is { Dialect: Dialect.Etcd34 } ||
-            contents.Entries.Any(requiresEtcd3));
-        (_read, IsFromEtcd) = ((snapshotId, contents), contents.IsFromEtcd);
-        IsFromEtcd37 = contents is { IsFromEtcd: true, OmitsEntryType: true };
-        RestoredIndex = contents.RestoredIndex;
-        if (Dialect == Dialect.Etcd34)
-        {
-            _backendIndex = _recovery.Check(snapshotId.Index, contents, KeepsV3Data);
-        }
-
-        return start.ToState(_fileSystem);
-    }
-
-    /// <summary>Returns the members that netcd has stored in <c>db</c>. None if an etcd wrote it: its restore keeps the old ones.</summary>
-    public IReadOnlyList<MemberId> ListBackendMembers()
-    {
-        var isOwn = KeepsV3Data && _backend.Summarize() is { IsCheckpoint: true, IsFromEtcd: false };
-        using var file = isOwn ? _fileSystem.Open(BackendPath, FileOpenMode.Observe) : null;
-        return file is null ? [] : DamagedBackend.ReadMembers(new BoltReader(file));
-    }
-
-    /// <summary>Reads only the log, from one of its snapshot markers on. <c>db</c> and the snapshots must be set aside.</summary>
-    public RecoveredState ReadLog(EntryId start)
-    {
-        var contents = new WalReader(_segments.Locked, start).Read();
-        Dialect = Dialect.Etcd34;
-        _read = (EntryId.Zero, contents); // So the new db is empty, and says so.
-        return new RecoveredState(contents.Metadata!, null, null, contents.State, contents.Entries); // The reader demands the metadata.
-    }
-
-    /// <summary>Repairs a torn write and opens the WAL. Call it after <see cref="Read"/>.</summary>
-    public void BeginWriting()
-    {
-        var (snapshot, contents) = _read ?? throw new InvalidOperationException("The directory was not read.");
-        _read = null;
-        RemoveTemporaries();
-        new TailRepair(_fileSystem, _logger).Run(_segments.Newest, contents, Dialect);
-        _fileSystem.SyncDirectory(_layout.Wal);
-        if (Dialect == Dialect.Etcd34)
-        {
-            if (_store is { HasKeys: false })
-            {
-                _store.Dispose(); // A file without keys may be replaced.
-                _store = null;
-            }
-
-            _recovery.Prepare(_backendIndex, snapshot.Index, contents, isOpen: _store is not null, KeepsV3Data);
-        }
-
-        _segments.Release(snapshot.Index);
-        _purger.KeepSnapshot(snapshot);
-        Start(contents);
-        var dialect = Dialect.Name();
-        DiskLog.Recovered(_logger, _options.Path, dialect, snapshot, contents.Entries.Count, contents.State.Term, contents.State.Commit);
-    }
-
-    /// <summary>Saves the file and the marker that etcd 3.8 has left out. Call it before anything else is written to the WAL.</summary>
-    /// <param name="encode">Returns the JSON of a v2 store that has only the members and the version.</param>
-    public void CompleteSnapshot(Func<BackendMembership, ReadOnlyMemory<byte>> encode)
-    {
-        if (Interlocked.Exchange(ref _unsaved, null) is not { Snapshot: { } snapshot, Membership: { } cluster } start)
-        {
-            return;
-        }
-
-        if (start.File is null)
-        {
-            SnapshotWriter.Write(_fileSystem, _layout.Snapshots, snapshot, Dialect, output => output.Write(encode(cluster).Span), Timed);
-        }
-
-        _fileSystem.SyncDirectory(_layout.Snapshots);
-        Wal.MarkSnapshot(snapshot.Id, isApplied: true, snapshot);
     }
 
     /// <summary>
@@ -384,39 +249,6 @@ public sealed class DataDirectory : IDisposable
 
     /// <inheritdoc cref="IFileSystem.MeasurePageCache"/>
     public long? MeasurePageCache() => _fileSystem.MeasurePageCache();
-
-    /// <summary>Reads the v3 data from the backend. Call it after <see cref="Read"/>.</summary>
-    /// <param name="buckets">The buckets to read, in order.</param>
-    /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
-    /// <param name="visitHeader">If set, it receives the keys that <see cref="Index"/> has, in place of their pairs.</param>
-    /// <returns>The consistent index. Later entries must be applied on top of the data.</returns>
-    public ulong ReadV3Data(IEnumerable<string> buckets, BucketVisitor visit, HeaderVisitor? visitHeader)
-    {
-        if (!KeepsV3Data)
-        {
-            return 0;
-        }
-
-        if (_backend.Exists)
-        {
-            if (_backend.Summarize().HasBindingUsersOfEtcd(wereEnforced: IsFromEtcd || Markers.TakenOver.IsSet))
-            {
-                visit(BackendSchema.MetaBucket, UsersMarker.Key, []);
-            }
-
-            using var index = Index.TryRead(visitHeader);
-            try
-            {
-                _store = OpenBackend(buckets, visit, index);
-            }
-            finally
-            {
-                Index.LoadedRecords = index?.Records ?? 0;
-            }
-        }
-
-        return _backendIndex;
-    }
 
     /// <summary>Step two of taking a snapshot, on any thread: streams the data to the snapshot file. Durable on return.</summary>
     /// <remarks>If <see cref="Backend"/> is in use, commit the snapshot's state to it first.</remarks>
@@ -536,80 +368,24 @@ public sealed class DataDirectory : IDisposable
         return Backend.BetweenCommits(() => read(Backend));
     }
 
-    private void Start(WalContents contents)
+    /// <summary>Closes a backend without keys, so that its file may be replaced. Returns whether one stays open.</summary>
+    internal bool KeepBackendIfHasKeys()
     {
-        _wal = new Wal(_segments, Dialect, _options, contents, _logger);
-        new WalDisk(_fileSystem, _options, _layout).Record();
+        if (_store is { HasKeys: false })
+        {
+            _store.Dispose();
+            _store = null;
+        }
+
+        return _store is not null;
     }
 
-    private void Inspect()
-    {
-        StorageVersion.RequireKnown(_fileSystem, _backend.FilePath);
-        _segments.OpenAll(_logger);
-        IsInitialized = _inspection.HasMember();
-        if (!IsInitialized)
-        {
-            _inspection.CheckWalIsNotMissing();
-        }
-
-        Dialect = IsInitialized ? _inspection.DetectDialect() : _inspection.ChooseDialect();
-        var summary = _backend.Summarize();
-        if (IsInitialized && summary.HasLostKeyBucket)
-        {
-            throw DataDirectoryException.BackendDamaged(
-                BackendPath, offset: null, $"lost the bucket \"{BackendSchema.KeyBucket}\", which may have held v3 keys",
-                "Restore the data directory from a backup or, if there were none, move the file away.");
-        }
-
-        _leavesV3DataUntouched = _inspection.LeavesV3DataUntouched(summary, hasServed: Markers.HadV3Data.IsSet);
-        if (_leavesV3DataUntouched && (summary.HasKeys || summary.HasEnforcedUsers))
-        {
-            DiskLog.V3KeysKept(_logger, _backend.FilePath);
-        }
-    }
-
-    /// <summary>Call it only with the locks held: a running etcd has such files too.</summary>
-    private void RemoveTemporaries()
-    {
-        _segments.RemoveTemporaries(_logger);
-        foreach (var name in _fileSystem.List(_layout.Snapshots))
-        {
-            if (name.StartsWith(SnapshotWriter.TemporaryPrefix, StringComparison.Ordinal))
-            {
-                _fileSystem.DeleteFile(Path.Combine(_layout.Snapshots, name));
-                DiskLog.RemovedTemporary(_logger, name);
-            }
-        }
-    }
-
-    private void FinalizeDialect(bool isEtcd34)
-    {
-        _inspection.CheckRequestedDialect(_layout.Wal, isEtcd34);
-        if (isEtcd34)
-        {
-            Dialect = Dialect.Etcd34;
-            if (!_backend.Exists && Repairs.ListAttempts().Count == 0) // A repair loses nothing.
-            {
-                DiskLog.LostBackend(_logger, _backend.FilePath);
-            }
-        }
-        else if (_options.Dialect == Dialect.Etcd34)
-        {
-            Dialect = Dialect.Etcd34;
-            DiskLog.ChangesDialect(_logger, _options.Path);
-        }
-    }
-
-    private void ReportDamage(Damage damage) => OnDamage?.Invoke(damage);
-
-    private ValueRead? ReadCopy(DamagedValue wanted, Span<byte> value, bool mayBlock) => CopyReader?.Invoke(wanted, value, mayBlock);
-
-    private BackendStore OpenBackend(IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index)
+    internal BackendStore OpenBackend(IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index)
     {
         var file = _fileSystem.Open(_backend.FilePath, FileOpenMode.Edit);
         try
         {
-            return new BackendStore(file, buckets, visit, index) { OnDamage = ReportDamage, ReadCopy = ReadCopy };
+            return _store = new BackendStore(file, buckets, visit, index) { OnDamage = ReportDamage, ReadCopy = ReadCopy };
         }
         catch
         {
@@ -617,4 +393,8 @@ public sealed class DataDirectory : IDisposable
             throw;
         }
     }
+
+    private void ReportDamage(Damage damage) => OnDamage?.Invoke(damage);
+
+    private ValueRead? ReadCopy(DamagedValue wanted, Span<byte> value, bool mayBlock) => CopyReader?.Invoke(wanted, value, mayBlock);
 }

@@ -144,7 +144,9 @@ internal sealed class DriverComponents
     {
         Driver.ApplyRecovered();
         _clockOffset.Start();
-        _shared.Node.DiscardThrough(_shared.Directory.RestoredIndex); // A peer that replayed those entries would lack the restored keys.
+
+        // A peer that replayed those entries would lack the restored keys.
+        _shared.Node.DiscardThrough(_shared.Directory.Startup.RestoredIndex);
         if (_start.LastLoggedIndex > 0) // Otherwise the members were just logged during replay.
         {
             _membershipLog.LogCurrent(_shared.Membership.Current);

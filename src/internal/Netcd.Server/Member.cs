@@ -294,14 +294,14 @@ public sealed class Member : IAsyncDisposable
         try
         {
             // Without a heap limit the kernel kills the process, and this is the last line of its log.
-            if (directory.IsInitialized && RecoverySize.Measure(files, directoryOptions).LoadedBytes is var dataBytes
+            if (directory.Startup.IsInitialized && RecoverySize.Measure(files, directoryOptions).LoadedBytes is var dataBytes
                 && dataBytes > options.Memory.LimitBytes / 4 * 3)
             {
                 var need = options.Memory.Describe(MemoryBudget.NeedOf(storeBytes: 0, dataBytes));
                 MemberLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), need);
             }
 
-            var isRestart = directory.IsInitialized && repair is null;
+            var isRestart = directory.Startup.IsInitialized && repair is null;
             var loader = new StartupStateLoader(options, directory, new WalOwnerCheck(options, files, directory), inquiry, logger);
             var start = repair is null ? await loader.LoadAsync(cancellationToken) : loader.Load(repair);
             if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).Features.HasV3Api)
@@ -312,7 +312,7 @@ public sealed class Member : IAsyncDisposable
             var shared = SharedSettings.Of(options, archive?.KeyId);
             var parts = new SharedComponents(options, shared, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
             var member = new Member(parts, start, DescribeShortage, archive, files);
-            if (options.CorruptionChecks.ChecksAtStart && isRestart && directory is { KeepsV3Data: true, IsFromEtcd: false })
+            if (options.CorruptionChecks.ChecksAtStart && isRestart && directory is { KeepsV3Data: true, Startup.IsFromEtcd: false })
             {
                 await InitialCorruptionCheck.RunAsync(
                     member.V3.Store, new PeerHashes(parts.Membership, inquiry), options.RequestTimeout, logger, cancellationToken);

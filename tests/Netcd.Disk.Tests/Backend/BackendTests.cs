@@ -154,7 +154,7 @@ public class BackendTests
         using var again = TestDirectory.Open(disk, options);
         again.Recover();
         var found = 0;
-        again.ReadV3Data(["key"], (_, _, _) => found++, visitHeader: null);
+        again.Startup.ReadV3Data(["key"], (_, _, _) => found++, visitHeader: null);
         Assert.Equal(3, found);
     }
 
@@ -182,7 +182,7 @@ public class BackendTests
         using var again = TestDirectory.Open(disk, options);
         again.Recover();
         var found = new List<byte[]>();
-        again.ReadV3Data(["meta", "authUsers"], (_, key, _) => found.Add(key.ToArray()), visitHeader: null);
+        again.Startup.ReadV3Data(["meta", "authUsers"], (_, key, _) => found.Add(key.ToArray()), visitHeader: null);
         Assert.Contains(UsersMarker.Key.ToArray(), found);
         Assert.Contains("root"u8.ToArray(), found);
     }

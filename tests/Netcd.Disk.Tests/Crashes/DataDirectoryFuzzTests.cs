@@ -58,7 +58,7 @@ public class DataDirectoryFuzzTests
     private static void Recover(MemoryFileSystem disk)
     {
         using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null));
-        if (!directory.IsInitialized)
+        if (!directory.Startup.IsInitialized)
         {
             return;
         }

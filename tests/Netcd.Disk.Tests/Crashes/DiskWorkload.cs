@@ -99,7 +99,7 @@ internal sealed class DiskWorkload(Dialect dialect, bool servesV3)
     private (ulong Last, HardState State)? Recover(MemoryFileSystem disk)
     {
         using var directory = TestDirectory.Open(disk, Options);
-        if (!directory.IsInitialized)
+        if (!directory.Startup.IsInitialized)
         {
             return null;
         }
@@ -144,7 +144,7 @@ internal sealed class DiskWorkload(Dialect dialect, bool servesV3)
     private static void CheckRevisions(DataDirectory directory, ulong start, ulong last)
     {
         byte[]? data = null;
-        var index = directory.ReadV3Data([KeyBucket], (_, _, value) => data = value.ToArray(), visitHeader: null);
+        var index = directory.Startup.ReadV3Data([KeyBucket], (_, _, value) => data = value.ToArray(), visitHeader: null);
         Assert.InRange(index, start, last);
         Assert.Equal(index == 0 ? null : RevisionsData(index), data);
     }

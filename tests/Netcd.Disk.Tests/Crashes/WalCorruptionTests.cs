@@ -181,7 +181,7 @@ public class WalCorruptionTests
     {
         var disk = Disk(dialect, log);
         using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null));
-        return directory.IsInitialized
+        return directory.Startup.IsInitialized
             ? directory.Recover()
             : new RecoveredState(TestDirectory.Metadata, Snapshot: null, OpenSnapshotData: null, State: default, Entries: []);
     }

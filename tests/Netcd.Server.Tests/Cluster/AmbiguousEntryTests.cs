@@ -77,9 +77,9 @@ public sealed class AmbiguousEntryTests
         await cluster.StopAsync("a");
         using (var directory = Open(cluster, "a"))
         {
-            var recovered = directory.Read(static _ => false);
+            var recovered = directory.Startup.Read(static _ => false);
             var id = recovered.Entries[^1].Id with { Index = recovered.Entries[^1].Index + 1 };
-            directory.BeginWriting();
+            directory.Startup.BeginWriting();
             directory.Wal.Save(
                 recovered.State with { Commit = id.Index },
                 [recovered.Entries[^1] with { Id = id, Data = V3CommandCodec.Encode(1, EntryKind.DeleteRange, KeyWithEmptyEnd) }]);
@@ -103,7 +103,7 @@ public sealed class AmbiguousEntryTests
     private static List<Entry> LogOf(RunningCluster cluster, string name)
     {
         using var directory = Open(cluster, name);
-        return [.. directory.Read(static _ => false).Entries.Where(static entry => entry.Type == EntryType.Normal)];
+        return [.. directory.Startup.Read(static _ => false).Entries.Where(static entry => entry.Type == EntryType.Normal)];
     }
 
     private static DataDirectory Open(RunningCluster cluster, string name) => DataDirectory.Open(

@@ -67,7 +67,7 @@ public sealed class PortableEntryTests
         using var directory = Open(cluster);
         var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         Assert.True(releases.HonorsEmptyKeysAt(last));
-        Assert.False(releases.HonorsEmptyKeysAt(directory.Read(static _ => false).LastIndex));
+        Assert.False(releases.HonorsEmptyKeysAt(directory.Startup.Read(static _ => false).LastIndex));
     }
 
     private static DataDirectory Open(RunningCluster cluster) => DataDirectory.Open(

@@ -54,7 +54,7 @@ public sealed class MemberRejoinerTests : IDisposable
             ["1=http://n1:2380", $"own={OwnUrl}"],
             options.InitialCluster.Select(member => $"{member.Name}={string.Join(',', member.PeerUrls)}"));
         using var again = DataDirectory.Open(new PhysicalFileSystem(), DirectoryOptions(), NullLogger.Instance);
-        Assert.False(again.IsInitialized); // The data that was moved aside does not prevent a new member from using the directory.
+        Assert.False(again.Startup.IsInitialized); // The data that was moved aside does not prevent a new member from using the directory.
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class MemberRejoinerTests : IDisposable
         var moved = new OfflineDataDirectory(new PhysicalFileSystem(), DirectoryOptions()).ListMovedAside();
         Assert.Equal(hasDataDirectory ? 2 : 1, moved.Count);
         using var again = DataDirectory.Open(new PhysicalFileSystem(), DirectoryOptions(), NullLogger.Instance);
-        Assert.False(again.IsInitialized);
+        Assert.False(again.Startup.IsInitialized);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <inheritdoc cref="DataDirectory.EtcdReleases"/>
     public EtcdReleaseMarkers EtcdReleases => new(fileSystem, _layout.Member);
 
-    /// <inheritdoc cref="DataDirectory.WasForced"/>
+    /// <inheritdoc cref="DirectoryStartup.WasForced"/>
     public bool WasForced => Markers.Forced.IsSet;
 
     /// <summary>The snapshot files, oldest first.</summary>

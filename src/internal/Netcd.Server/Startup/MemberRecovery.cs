@@ -20,7 +20,7 @@ internal static class MemberRecovery
         DataDirectory directory, MemberOptions options, ILogger logger)
     {
         var memory = options.Memory;
-        var recovery = directory.Read(ClusterVersionEntry.SetsVersion3);
+        var recovery = directory.Startup.Read(ClusterVersionEntry.SetsVersion3);
         var snapshot = recovery.Snapshot;
         var keepsValues = directory.MeasureBackend() <= memory.ValueCacheBytes;
 
@@ -57,7 +57,7 @@ internal static class MemberRecovery
         {
             return (usesIndex ? TryLoadIndexed(directory, recovery) : null) ?? AppliedState.Load(
                 SnapshotData.Open(recovery),
-                (buckets, visit) => directory.ReadV3Data(buckets, visit, visitHeader: null),
+                (buckets, visit) => directory.Startup.ReadV3Data(buckets, visit, visitHeader: null),
                 keepsValues);
         }
         catch (V2StoreFormatException malformed)

@@ -23,28 +23,28 @@ internal sealed class StartupStateLoader(
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(1);
 
     public Task<StartupState> LoadAsync(CancellationToken cancellationToken) =>
-        directory.IsInitialized ? RestartAsync(cancellationToken) : InitializeAsync(cancellationToken);
+        directory.Startup.IsInitialized ? RestartAsync(cancellationToken) : InitializeAsync(cancellationToken);
 
     /// <summary>Loads what is left of a member whose damaged files were set aside.</summary>
     public StartupState Load(RepairPlan plan)
     {
         var applied = new AppliedState();
         var state = new PersistedRaftState();
-        if (!directory.IsInitialized)
+        if (!directory.Startup.IsInitialized)
         {
-            directory.CreateIn(Dialect.Etcd34, plan.Identity);
+            directory.Startup.CreateIn(Dialect.Etcd34, plan.Identity);
         }
         else if (plan.Stage == RepairStage.FetchState)
         {
-            var log = directory.ReadLog(plan.LogStart);
+            var log = directory.Startup.ReadLog(plan.LogStart);
             state = new PersistedRaftState { Snapshot = plan.LogStart, HardState = log.State, Entries = log.Entries, LacksState = true };
-            directory.BeginWriting();
+            directory.Startup.BeginWriting();
         }
         else
         {
             (_, state, applied) = MemberRecovery.Recover(directory, options, logger);
-            directory.BeginWriting();
-            directory.CompleteSnapshot(SnapshotData.Encode);
+            directory.Startup.BeginWriting();
+            directory.Startup.CompleteSnapshot(SnapshotData.Encode);
         }
 
         if (new EtcdReleaseHistory(directory.EtcdReleases).Latest is null)
@@ -75,7 +75,7 @@ internal sealed class StartupStateLoader(
         if (options.JoinsExisting)
         {
             var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
-            directory.CreateIn(joining.Dialect, joining.Identity);
+            directory.Startup.CreateIn(joining.Dialect, joining.Identity);
             Follow(joining.Survey.EtcdRelease, from: 1);
             start = new StartupState
             {
@@ -102,7 +102,7 @@ internal sealed class StartupStateLoader(
             };
         }
 
-        directory.WasForced = options.ForcesOnce;
+        directory.Startup.WasForced = options.ForcesOnce;
         MemberLog.Starting(logger, start.Identity.Member, start.Identity.Cluster);
         return start;
     }
@@ -117,30 +117,30 @@ internal sealed class StartupStateLoader(
         owner.Run(identity.Member, state, recovered.View);
         var survey = await CheckPeersAsync(identity, recovered.View, cancellationToken);
         if (options is { CorruptionChecks.ChecksAtStart: true, ForceNewCluster: false }
-            && directory is { KeepsV3Data: true, IsFromEtcd: true })
+            && directory is { KeepsV3Data: true, Startup.IsFromEtcd: true })
         {
             // An etcd's db is current. That of netcd 0.1.0 may be far behind the log, so the member checks that after the replay.
             var peers = new PeerHashes(identity.Member, identity.Cluster, () => recovered.View, inquiry);
             await InitialCorruptionCheck.RunAsync(applied.V3Store, peers, options.RequestTimeout, logger, cancellationToken);
         }
 
-        directory.BeginWriting(); // Every check has passed.
+        directory.Startup.BeginWriting(); // Every check has passed.
         var nextIndex = state.Snapshot.Index + (ulong)state.Entries.Count + 1;
         releases.FollowInChanges(nextIndex, releases.Latest);
-        if (releases.Latest is not null && !directory.IsFromEtcd)
+        if (releases.Latest is not null && !directory.Startup.IsFromEtcd)
         {
             releases.IgnoreEmptyKeys(nextIndex);
         }
 
-        if (directory.IsFromEtcd)
+        if (directory.Startup.IsFromEtcd)
         {
             // The directory does not name the etcd's release. Only a running one does.
-            var unknown = new Version(3, directory.IsFromEtcd37 ? 7 : recovered.View.ParsedVersion?.Minor ?? 0);
+            var unknown = new Version(3, directory.Startup.IsFromEtcd37 ? 7 : recovered.View.ParsedVersion?.Minor ?? 0);
             Follow(survey.EtcdRelease ?? unknown, from: applied.ConsistentIndex + 1);
             MemberLog.TookOver(logger, applied.V3Store.CurrentRevision);
         }
 
-        directory.CompleteSnapshot(SnapshotData.Encode); // After this, the log no longer looks like an etcd's.
+        directory.Startup.CompleteSnapshot(SnapshotData.Encode); // After this, the log no longer looks like an etcd's.
         if (applied.HasInactiveUsers)
         {
             MemberLog.HasInactiveUsers(logger, directory.BackendPath);
@@ -163,12 +163,12 @@ internal sealed class StartupStateLoader(
         if (options.ForceNewCluster)
         {
             var forced = ForceNewClusterRewriter.Rewrite(options, directory, identity, state, recovered, logger);
-            directory.WasForced = true;
+            directory.Startup.WasForced = true;
             directory.Repairs.Finish(RepairStage.DropLog); // It had not begun.
             return start with { State = forced };
         }
 
-        directory.WasForced = options.ForcesOnce;
+        directory.Startup.WasForced = options.ForcesOnce;
         if (ClusterBootstrap.IsUnfinished(state, options))
         {
             start = await ResumeFirstStartAsync(start, cancellationToken);
@@ -218,13 +218,13 @@ internal sealed class StartupStateLoader(
         {
             if (!options.ForceDespiteQuorum)
             {
-                await new ForceNewClusterGuard(options, inquiry).CheckAsync(identity, view, directory.WasForced, cancellationToken);
+                await new ForceNewClusterGuard(options, inquiry).CheckAsync(identity, view, directory.Startup.WasForced, cancellationToken);
             }
 
             return PeerSurvey.None;
         }
 
-        var mayBeEtcd35 = view.Features.AdmitsEtcd36 || directory.IsFromEtcd
+        var mayBeEtcd35 = view.Features.AdmitsEtcd36 || directory.Startup.IsFromEtcd
             || EtcdFeatures.Of(new EtcdReleaseHistory(directory.EtcdReleases).Latest).AdmitsEtcd36;
         return mayBeEtcd35
             ? await PeerSurvey.TakeAsync(view.Members.Remove(identity.Member).Values, inquiry, SurveyTimeout, cancellationToken)

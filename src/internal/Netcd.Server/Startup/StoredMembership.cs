@@ -14,7 +14,7 @@ public sealed record StoredMembership(WalMetadata Identity, ClusterView View)
     /// <summary>Null if the log does not reach this member's addition.</summary>
     public MemberRecord? Self => View.Members.GetValueOrDefault(Identity.Member);
 
-    /// <inheritdoc cref="DataDirectory.WasForced"/>
+    /// <inheritdoc cref="DirectoryStartup.WasForced"/>
     public bool WasForced { get; init; }
 
     /// <summary>Reads the directory without locking or changing it. Throws what a start would for a damaged one.</summary>

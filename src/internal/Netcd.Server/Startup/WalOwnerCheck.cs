@@ -33,7 +33,7 @@ internal sealed class WalOwnerCheck(MemberOptions options, IFileSystem files, Da
             throw new MemberStartException($"{problem}. Nothing was changed. {RepairOwnerCheck.Remedy}.");
         }
 
-        if (directory.ListBackendMembers() is [_, ..] listed
+        if (directory.Startup.ListBackendMembers() is [_, ..] listed
             && !listed.Intersect([id, .. view.Members.Keys, .. view.Removed, .. ListChanged(log)]).Any())
         {
             throw new MemberStartException(

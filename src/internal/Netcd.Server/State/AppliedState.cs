@@ -64,7 +64,7 @@ internal sealed class AppliedState
     public static AppliedState LoadIndexed(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, DataDirectory directory)
     {
         var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData), keepsValues: false);
-        state.LoadBuckets((buckets, visit) => directory.ReadV3Data(buckets, visit, state._v3.LoadHeader));
+        state.LoadBuckets((buckets, visit) => directory.Startup.ReadV3Data(buckets, visit, state._v3.LoadHeader));
         return state;
     }
 

@@ -16,7 +16,8 @@ internal sealed class WalEntryReader(IFileSystem fileSystem, string directory)
 
     /// <summary>Returns at least the first entry.</summary>
     /// <exception cref="WalCorruptException">A segment is damaged.</exception>
-    /// <exception cref="IOException">A segment is purged, or cannot be read.</exception>
+    /// <exception cref="FileNotFoundException">The first entry is purged.</exception>
+    /// <exception cref="IOException">A segment cannot be read.</exception>
     public List<Entry> Read(LogRead read)
     {
         var segments = fileSystem.List(directory).Select(SegmentName.Parse).OfType<SegmentName>().ToList();
@@ -66,7 +67,7 @@ internal sealed class WalEntryReader(IFileSystem fileSystem, string directory)
         var first = segments.FindLastIndex(segment => segment.Index <= index);
         if (first < 0)
         {
-            throw new IOException($"the segment with entry {index} is purged");
+            throw new FileNotFoundException($"the segment with entry {index} is purged");
         }
 
         using var scope = _gate.EnterScope();

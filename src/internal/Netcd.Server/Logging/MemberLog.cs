@@ -183,6 +183,11 @@ internal static partial class MemberLog
         Message = "member {Member} needs a snapshot, because its entries cannot be read from the WAL: {Reason}")]
     public static partial void WalReadFailed(ILogger logger, MemberId member, string reason);
 
+    [LoggerMessage(EventId = 6482, Level = LogLevel.Warning,
+        Message = "max-wals is set to {WalsMax}, so no further WAL files were kept for member {Member}, and it needs a whole snapshot. "
+            + "Remove that setting, even if it names the default, to let absent members catch up from the WAL")]
+    public static partial void WalsMaxCostsSnapshot(ILogger logger, int walsMax, MemberId member);
+
     [LoggerMessage(EventId = 3032, Level = LogLevel.Information,
         Message = "received and saved snapshot [index: {Index}, from {Member}]")]
     public static partial void ReceivesSnapshot(ILogger logger, ulong index, MemberId member);

@@ -108,6 +108,11 @@ internal sealed class WalCatchUp(
 #pragma warning restore CA1031
         {
             MemberLog.WalReadFailed(logger, read.To, failure.Message);
+            if (failure is FileNotFoundException && !options.MayExceedWalsMax)
+            {
+                MemberLog.WalsMaxCostsSnapshot(logger, options.WalsMax, read.To);
+            }
+
             return [];
         }
     }

@@ -64,7 +64,7 @@ internal sealed class DriverComponents
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
         var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));
-        var catchUp = new WalCatchUp(node, directory, transfers, peers, shared.Inbox, options, logger);
+        var catchUp = new WalCatchUp(node, directory, transfers, peers, shared.Inbox, options, shared.Time, logger);
         var sender = new MessageSender(peers, shared.ClockSync, transfers, catchUp, filter);
         var reads = new ReadIndexBatcher(
             node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.Features.HasReadIndex,

@@ -8,6 +8,7 @@ using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Storage;
 
@@ -45,13 +46,13 @@ internal sealed class Repairer(
     private static readonly TimeSpan ExpiryInterval = TimeSpan.FromMinutes(10);
 
     private readonly OutvotingAlarm _alarm = new(node.Id, directory, wal, store, damage);
+    private readonly BackgroundJob _job = new("the repair", JobFailure.StopsMember, time, logger); // The disk work of a step.
+    private readonly BackgroundJob _recheck = new("repeating a failed read", JobFailure.StopsMember, time, logger);
     private readonly HashSet<long?> _patchedOffsets = [];
     private readonly List<Damage> _unpatched = []; // In the order of their last failures.
     private RepairStep _step = node.AwaitsState ? RepairStep.FetchState : status.IsRepairing ? RepairStep.FetchLog : RepairStep.None;
     private bool _lacksState = node.AwaitsState;
     private bool _hasAttempt = status.IsRepairing;
-    private Task _job = Task.CompletedTask; // What the step waits for on the disk.
-    private Task _recheck = Task.CompletedTask;
     private Task<ValueFetcher.Round>? _patching;
     private List<Damage> _renewed = [];
     private bool _hasNewSegment;
@@ -75,9 +76,8 @@ internal sealed class Repairer(
         _ticks++;
         _alarm.Tick(CanFetch);
         RecheckReadErrors();
-        if (_job.IsCompleted && (_step != RepairStep.None || _recheck.IsCompleted))
+        if (_job.CanStart() && (_step != RepairStep.None || !_recheck.IsRunning))
         {
-            _job.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
             Advance();
         }
 
@@ -104,19 +104,23 @@ internal sealed class Repairer(
     /// <summary>What the device returns again is not damaged. A new read error is repeated before anything else is done.</summary>
     private void RecheckReadErrors()
     {
-        if (_recheck.IsCompleted && (damage.Count != _recheckedCount || _ticks % options.ElectionTicks == 0))
+        if (!_recheck.CanStart() || (damage.Count == _recheckedCount && _ticks % options.ElectionTicks != 0))
         {
-            _recheck.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
-            _recheckedCount = damage.Count;
-            var places = damage.List().Where(static place => place.UnreadableBytes > 0).ToList();
-            _recheck = places.Count == 0 ? _recheck : options.Threads.Run(() =>
+            return;
+        }
+
+        _recheckedCount = damage.Count;
+        var places = damage.List().Where(static place => place.UnreadableBytes > 0).ToList();
+        if (places.Count > 0)
+        {
+            _recheck.Start(() => options.Threads.Run(() =>
             {
                 foreach (var place in places.Where(directory.Repairs.HasPassed))
                 {
                     damage.Forget(place);
                     MemberLog.ReadErrorHasPassed(logger, place.File, place.Offset);
                 }
-            });
+            }));
         }
     }
 
@@ -147,7 +151,11 @@ internal sealed class Repairer(
         status.IsRepairing = step is not (RepairStep.None or RepairStep.Refuse);
         if (status.IsRepairing && needsAttempt)
         {
-            _job = _ticks < _retryTick ? _job : CountAttemptAsync();
+            if (_ticks >= _retryTick)
+            {
+                _job.Start(CountAttemptAsync);
+            }
+
             return;
         }
 
@@ -167,7 +175,7 @@ internal sealed class Repairer(
         else if (places.Count == 0 && time.GetElapsedTime(_expiredAt) >= ExpiryInterval)
         {
             _expiredAt = time.GetTimestamp();
-            _job = TryRunAsync(() => directory.Repairs.ExpireAside(time.GetUtcNow()), MemberLog.DamagedFilesStay);
+            _job.Start(() => TryRunAsync(() => directory.Repairs.ExpireAside(time.GetUtcNow()), MemberLog.DamagedFilesStay));
         }
 
         if (status.IsRepairing && hasLeaves && !_lacksState)
@@ -287,14 +295,18 @@ internal sealed class Repairer(
 
     private void RequestSnapshot()
     {
-        _job = _hasNewSegment ? _job : wal.RunAsync(() => _hasNewSegment = directory.Wal.TryBeginSegment());
+        if (!_hasNewSegment)
+        {
+            _job.Start(() => wal.RunAsync(() => _hasNewSegment = directory.Wal.TryBeginSegment()));
+        }
+
         snapshots.RequiredIndex = Math.Max(snapshots.RequiredIndex, node.Last.Index + 2); // Past the first entry of that segment.
         _retryTick = _ticks + (RetryTimeouts * options.ElectionTicks);
     }
 
     private void Renew()
     {
-        if (_job.IsCompleted && _hasNewSegment && snapshots.SavedIndex >= snapshots.RequiredIndex)
+        if (!_job.IsRunning && _hasNewSegment && snapshots.SavedIndex >= snapshots.RequiredIndex)
         {
             _renewed.ForEach(damage.Forget);
             Finish();
@@ -313,11 +325,11 @@ internal sealed class Repairer(
     {
         if (!node.Abstains)
         {
-            _job = wal.RunAsync(() =>
+            _job.Start(() => wal.RunAsync(() =>
             {
                 directory.Wal.Sync(); // Only a durable log may end the abstention of later starts.
                 directory.Repairs.Finish(RepairStage.FetchLog);
-            });
+            }));
             Finish();
         }
         else if (node.UnheardWitnesses.Count > 0 && _ticks > PollTimeoutsMax * options.ElectionTicks)

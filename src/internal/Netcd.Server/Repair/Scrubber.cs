@@ -3,6 +3,7 @@ using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Storage;
 
 namespace Netcd.Server.Repair;
@@ -29,13 +30,13 @@ public sealed class Scrubber
     private readonly MemberOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly BackgroundJob _job;
     private readonly List<Damage> _found = [];
     private readonly Lock _gate = new();
     private ScrubStatus _status;
     private bool _isRequested;
     private bool _isUrgent; // Somebody waits for this pass.
     private IEnumerator<long>? _pass;
-    private Task _job = Task.CompletedTask;
     private long _jobStart;
     private long _endedAt;
     private long _waitStart;
@@ -52,6 +53,7 @@ public sealed class Scrubber
         _options = options;
         _time = time;
         _logger = logger;
+        _job = new BackgroundJob("the scrub", JobFailure.StopsMember, time, logger);
         _endedAt = time.GetTimestamp();
         _status = new ScrubStatus(IsRunning: false, ReadBytes: 0, directory.Markers.ReadScrubEnd());
 
@@ -93,12 +95,11 @@ public sealed class Scrubber
     /// <summary>Driver thread.</summary>
     internal void Tick()
     {
-        if (!_job.IsCompleted)
+        if (!_job.CanStart())
         {
             return;
         }
 
-        _job.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
         lock (_gate)
         {
             if (_isRequested || (_pass is null && _time.GetElapsedTime(_waitStart) >= _wait))
@@ -116,7 +117,7 @@ public sealed class Scrubber
         if (_pass is { } pass && _time.GetElapsedTime(_jobStart) >= JobInterval)
         {
             var bytesMax = BeginStep();
-            _job = _options.Threads.Run(() => RunJob(pass, bytesMax));
+            _job.Start(() => _options.Threads.Run(() => RunJob(pass, bytesMax)));
         }
     }
 
@@ -124,7 +125,7 @@ public sealed class Scrubber
     internal void Stop()
     {
         _isStopped = true;
-        _ = _job.ContinueWith(
+        _ = _job.Completion.ContinueWith(
             _ => _pass?.Dispose(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 

@@ -4,6 +4,7 @@ using Netcd.Disk.Backend.InPlace;
 using Netcd.Mvcc;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Storage;
 
 namespace Netcd.Server.Snapshots;
@@ -17,24 +18,23 @@ internal sealed class IndexSaver(
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
+    private readonly BackgroundJob _job = new("saving the index", JobFailure.StopsMember, time, logger) { RetryDelay = RetryInterval };
     private BackendStore? _file;
-    private Task _job = Task.CompletedTask;
     private long _savedBytes; // The file's WrittenBytes as of the last step.
     private long _stepStartedAt;
     private bool _hasMore; // The job sets this and the next, and the driver reads them only after it.
-    private long? _failedAt;
+    private bool _hasFailed;
 
     /// <summary>Whether a step runs. Any thread.</summary>
-    public bool IsSaving => !_job.IsCompleted;
+    public bool IsSaving => _job.IsRunning;
 
     public void Tick(BackendStore file)
     {
-        if (!_job.IsCompleted || (_failedAt is { } at && time.GetElapsedTime(at) < RetryInterval))
+        if (!_job.CanStart())
         {
             return;
         }
 
-        _job.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
         if (file != _file)
         {
             _file = file;
@@ -44,14 +44,17 @@ internal sealed class IndexSaver(
         if (file.Bytes <= options.Memory.ValueCacheBytes / 2) // A start reads a file whole if its values fit in memory.
         {
             _file = null;
-            _job = index.Exists ? RunAsync(Delete) : _job;
+            if (index.Exists)
+            {
+                Start(Delete);
+            }
         }
         else if (file.HasSums && (_hasMore || file.WrittenBytes - _savedBytes > options.Memory.UnindexedBytesMax))
         {
             _savedBytes = file.WrittenBytes;
             var stepBytes = _hasMore ? pacer.BeginStep(_stepStartedAt) : pacer.BeginStep(behindSince: null, UsualStepBytesMax);
             _stepStartedAt = time.GetTimestamp();
-            _job = RunAsync(index.PrepareStep(file, store.FreezeHeaders(), stepBytes));
+            Start(index.PrepareStep(file, store.FreezeHeaders(), stepBytes));
         }
     }
 
@@ -61,22 +64,23 @@ internal sealed class IndexSaver(
         return false;
     }
 
-    private Task RunAsync(Func<bool> step) => options.Threads.Run(() =>
+    private void Start(Func<bool> step) => _job.Start(() => options.Threads.Run(() =>
     {
         try
         {
             _hasMore = step();
-            _failedAt = null;
+            _hasFailed = false;
         }
         catch (IOException failure)
         {
-            if (_failedAt is null)
+            if (!_hasFailed)
             {
                 MemberLog.IndexNotSaved(logger, index.Path, failure.Message);
             }
 
             _hasMore = true;
-            _failedAt = time.GetTimestamp();
+            _hasFailed = true;
+            _job.RetryLater();
         }
-    });
+    }));
 }

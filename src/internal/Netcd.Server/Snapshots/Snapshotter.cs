@@ -7,6 +7,7 @@ using Netcd.Server.Compatibility.Snapshotting;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Server.State;
 using Netcd.Server.Storage;
 
@@ -29,6 +30,7 @@ internal sealed class Snapshotter(
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
+    private readonly BackgroundJob _job = new("saving a snapshot", JobFailure.IsLogged, time, logger);
     private EntryId _lastSnapshot;
     private long _appliedBytes;
     private long? _unsavedSince; // When a barrier was first found without its snapshot, and nothing being written.
@@ -47,7 +49,7 @@ internal sealed class Snapshotter(
     public long LastBytes { get; private set; }
 
     /// <summary>Completes when no snapshot is being written.</summary>
-    public Task Saving { get; private set; } = Task.CompletedTask;
+    public Task Saving => _job.Completion;
 
     /// <summary>Restarts the counters at the snapshot that this member started from or installed.</summary>
     public void StartFrom(EntryId snapshot)
@@ -68,7 +70,7 @@ internal sealed class Snapshotter(
             ScheduleRetry();
         }
 
-        if (Saving.IsCompleted && IsDue)
+        if (IsDue && _job.CanStart())
         {
             Take();
         }
@@ -109,7 +111,8 @@ internal sealed class Snapshotter(
         RestartCounters(id);
         _isRetryDue = false;
         _unsavedSince = null;
-        Saving = SaveAsync(metadata, state.Cluster.ToBackend(id.Term), state.Freeze());
+        var frozen = state.Freeze();
+        _job.Start(() => SaveAsync(metadata, state.Cluster.ToBackend(id.Term), frozen));
     }
 
     /// <summary>Begins on the driver. The order of these steps is what keeps the directory usable after a power cut.</summary>

@@ -7,6 +7,7 @@ using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Transport;
 
 namespace Netcd.Server.Snapshots;
@@ -19,6 +20,7 @@ internal sealed class WalCatchUp(
     IPeerTransport peers,
     DriverInbox inbox,
     MemberOptions options,
+    TimeProvider time,
     ILogger logger)
 {
     /// <summary>A snapshot of a smaller store takes less than a second.</summary>
@@ -29,7 +31,7 @@ internal sealed class WalCatchUp(
 
     private readonly Dictionary<MemberId, long> _lastReadTicks = [];
     private readonly Dictionary<MemberId, ulong> _positions = []; // How far each peer is believed to have the log.
-    private Task _purging = Task.CompletedTask;
+    private readonly BackgroundJob _purging = new("purging the WAL", JobFailure.StopsMember, time, logger);
     private long _ticks;
 
     /// <param name="storeBytes">About the size of a snapshot.</param>
@@ -44,10 +46,9 @@ internal sealed class WalCatchUp(
         directory.KeepWalAfter(bytesMax == 0 || !options.MayExceedWalsMax ? ulong.MaxValue : FindOldestNeeded());
 
         // Not only after the next snapshot: on a full disk, there is none.
-        if (directory.HasSpareWal && _ticks % options.ElectionTicks == 0 && _purging.IsCompleted)
+        if (directory.HasSpareWal && _ticks % options.ElectionTicks == 0 && _purging.CanStart())
         {
-            _purging.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
-            _purging = options.Threads.Run(directory.PurgeWal);
+            _purging.Start(() => options.Threads.Run(directory.PurgeWal));
         }
     }
 

@@ -17,27 +17,24 @@ internal sealed class CacheWarmer(DataDirectory directory, BackgroundPacer pacer
     /// <summary>The kernel may evict what was just read, although it reports room.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
-    private Task _job = Task.CompletedTask;
-    private long? _endedAt; // The job sets it, and the driver reads it only after that.
+    private readonly BackgroundJob _job = new("reading db in order", JobFailure.StopsMember, time, logger) { RetryDelay = Pause };
 
     /// <summary>Whether the file is being read. Any thread.</summary>
-    public bool IsReading => !_job.IsCompleted;
+    public bool IsReading => _job.IsRunning;
 
     public void Tick(BackendStore file)
     {
-        if (IsReading || file.ListMisses < Math.Max(file.UsedBytes / BytesPerMiss, MissesMin)
-            || (_endedAt is { } at && time.GetElapsedTime(at) < Pause))
+        if (!_job.CanStart() || file.ListMisses < Math.Max(file.UsedBytes / BytesPerMiss, MissesMin))
         {
             return;
         }
 
-        _job.GetAwaiter().GetResult(); // It is complete. This rethrows any unhandled failure.
-        _job = threads.Run(() =>
+        _job.Start(() => threads.Run(() =>
         {
             Warm(file);
             file.ForgetListMisses();
-            _endedAt = time.GetTimestamp();
-        });
+            _job.RetryLater();
+        }));
     }
 
     private void Warm(BackendStore file)

@@ -66,13 +66,13 @@ public sealed class WalEntryReaderTests : IDisposable
 
         Assert.True(_directory.HasSpareWal);
         TestDirectory.AssertSame(Entries(term: 2, first: 15, last: 20), ReadFrom(15));
-        Assert.Throws<IOException>(() => ReadFrom(2));
+        Assert.Throws<FileNotFoundException>(() => ReadFrom(2));
 
         _disk.ReportedFreeBytes = 100_000_000;
         _directory.PurgeWal();
 
         Assert.False(_directory.HasSpareWal);
-        Assert.Throws<IOException>(() => ReadFrom(15));
+        Assert.Throws<FileNotFoundException>(() => ReadFrom(15));
         Assert.Empty(_reported);
     }
 

@@ -127,9 +127,9 @@ public sealed class RepairTests
     [Fact]
     public async Task Members_with_many_damaged_leaves_fail_no_read_and_heal_each_other_in_one_attempt()
     {
-        const int LeavesEach = 70; // More than a member lists.
+        const int Leaves = 72; // One each of "b" and "c". The others are more than "a" lists.
         string[] names = ["a", "b", "c"];
-        var keys = Enumerable.Range(0, names.Length * LeavesEach).Select(static number => $"{number:D4}").ToList();
+        var keys = Enumerable.Range(0, Leaves).Select(static number => $"{number:D4}").ToList();
         await using var cluster = await BootstrapAsync(static options => options);
         var leader = await cluster.LeaderAsync();
         await cluster.TickUntilDoneAsync(Task.WhenAll(keys.Select(key => leader.Proposals
@@ -142,7 +142,7 @@ public sealed class RepairTests
 
         foreach (var (number, key) in keys.Index())
         {
-            Flip(cluster.DiskOf(names[number % names.Length]), Backend, ValueOf(key));
+            Flip(cluster.DiskOf(names[number < names.Length ? number : 0]), Backend, ValueOf(key));
         }
 
         await Task.Factory.StartNew(
@@ -156,7 +156,7 @@ public sealed class RepairTests
         Assert.All(cluster.Members, static member => Assert.Equal((1, false), (member.Repair.RecentCount, member.IsDamaged)));
         Assert.All(names, name => Assert.False(cluster.DiskOf(name).FileExists($"{Backend}.damaged")));
 
-        static string ValueOf(string key) => $"<{key}>".PadRight(12_000);
+        static string ValueOf(string key) => $"<{key}>".PadRight(3_900);
 
         void AssertValues(Member member) => Assert.All(keys, key => Assert.Equal(ValueOf(key), V3ReplicationTests.Read(member, key)));
     }

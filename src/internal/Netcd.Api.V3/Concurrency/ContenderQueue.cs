@@ -62,7 +62,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
 
                 for (; posted > 0 && _posted.TryDequeue(out var post); posted--)
                 {
-                    Register(post.Subscriber, post.IsAdded);
+                    await RegisterAsync(post.Subscriber, post.IsAdded);
                 }
 
                 if (Interlocked.Exchange(ref auth, store.Auth) != auth)
@@ -92,7 +92,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
             _needsLoad |= changes.Count > AppliedChangesMax;
             if (!_needsLoad && changes[0].Record.Revision.Main > _revision)
             {
-                Apply(changes);
+                await ApplyAsync(changes);
             }
         }
 
@@ -101,6 +101,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
         {
             await KvWorkEstimate.ForRead(store, new RangeRequest(keys) { Target = SortTarget.CreateRevision });
             Load();
+            await AnnounceAsync(_observers);
         }
 
         _first = new(_ordered.Min);
@@ -122,12 +123,10 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
         {
             Locate(createRevision);
         }
-
-        Announce(_observers);
     }
 
     /// <summary>Applies the changes of one revision.</summary>
-    private void Apply(IReadOnlyList<MvccChange> changes)
+    private async ValueTask ApplyAsync(IReadOnlyList<MvccChange> changes)
     {
         _revision = changes[0].Record.Revision.Main;
         var (leader, isLeaderChanged) = (_ordered.Min, false);
@@ -148,7 +147,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
 
         if (isLeaderChanged || leader.Key is null)
         {
-            Announce(_observers);
+            await AnnounceAsync(_observers);
         }
     }
 
@@ -160,13 +159,13 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
         }
     }
 
-    private void Register(QueueSubscriber subscriber, bool isAdded)
+    private async ValueTask RegisterAsync(QueueSubscriber subscriber, bool isAdded)
     {
         switch (subscriber)
         {
             case ElectionObserver observer when isAdded:
                 _observers.Add(observer);
-                Announce([observer]);
+                await AnnounceAsync([observer]);
                 break;
             case ElectionObserver observer:
                 _observers.Remove(observer);
@@ -201,7 +200,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
         : QueuePosition.Behind);
 
     /// <summary>Offers the first key, as of the queue's revision.</summary>
-    private void Announce(HashSet<ElectionObserver> observers)
+    private async ValueTask AnnounceAsync(HashSet<ElectionObserver> observers)
     {
         if (observers.Count == 0 || _ordered.Count == 0)
         {
@@ -219,7 +218,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
         Messages.KeyValue value;
         try
         {
-            value = Messages.KeyValue.Parser.ParseFrom(leader.ReadStored());
+            value = await ContenderKeys.ReadAsync(leader);
         }
         catch (Server.State.ValueUnavailableException)
         {

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
-using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.Indexing;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;

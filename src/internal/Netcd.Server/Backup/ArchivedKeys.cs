@@ -4,7 +4,6 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
-using Netcd.Server.Memory;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Backup;

@@ -3,6 +3,7 @@ using Netcd.Raft.Membership;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Raft.Tests.Cluster;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Tests;
 

@@ -79,6 +79,15 @@ public sealed class MembershipPitfallTests
         await RejoinAsync(member, other); // A leftover --rejoin flag does nothing.
         await Poll.UntilLoggedAsync("--rejoin: nothing to do", () => member.Log);
         await member.WaitForAsync("/k", "x");
+
+        await member.StopAsync();
+        member.Options = member.Options with { Extra = [.. member.Options.Extra, "--rejoin-login-file", $"{member.Options.DataDir}.gone"] };
+        await member.RestartAsync(); // Nor does it need a login,
+        await member.WaitForAsync("/k", "x");
+
+        await member.StopAsync();
+        await cluster.RemoveAsync(member);
+        await member.AssertExitsAsync(1, "--rejoin-login-file"); // until its peers report that it must rejoin.
     }
 
     [Fact]

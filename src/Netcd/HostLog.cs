@@ -42,7 +42,7 @@ internal static partial class HostLog
     public static partial void LimitsApplied(ILogger logger, string path, int count, string mode);
 
     [LoggerMessage(EventId = 5191, Level = LogLevel.Error,
-        Message = "{Problem}. The previous limits stay in force, but this member will not start again until the file is corrected")]
+        Message = "{Problem}. The previous limits stay in force, but after a start there are none until the file is corrected")]
     public static partial void LimitsRefused(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 5192, Level = LogLevel.Warning, Message = "{Warning}")]

@@ -151,7 +151,7 @@ internal sealed class NetcdProcess : IDisposable
             }
 
             _limits = _settings.ClientLimitsFile is { } limits
-                ? new LimitsFileReloader(_settings.NameOf(EtcdFlags.ClientLimitsFile), limits, TimeProvider.System, _serverLogger)
+                ? new LimitsFileReloader(_settings.NameOf(EtcdFlags.ClientLimitsFile), limits, isNew, TimeProvider.System, _serverLogger)
                 {
                     HasCertificates = _settings.ClientTls.RequiresClientCertificate,
                 }

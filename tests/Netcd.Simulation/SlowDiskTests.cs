@@ -51,7 +51,7 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
 
     [Fact]
     public void A_leader_whose_disk_costs_nothing_stays() => Run(
-        (_, leader) => leader.DiskSettings.SlowDown(SlowSync / 6), after: TimeSpan.FromSeconds(3.8), expectedElections: 0);
+        (_, leader) => leader.DiskSettings.SlowDown(SlowSync / 2), after: TimeSpan.FromSeconds(3.8), expectedElections: 0);
 
     [Theory]
     [InlineData(false)]

@@ -133,7 +133,7 @@ groups:
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: 'The limits file of {{ $labels.instance }} has an error, which would stop its next start.'
+      summary: 'The limits file of {{ $labels.instance }} has an error, so it starts without limits.'
       description: 'Correct --client-limits-file before any restart. The log and netcd check name the line.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdlimitsfileinvalid'
   - alert: NetcdSlowNetwork

@@ -77,6 +77,12 @@ internal abstract record CommandLine
             given = given with { Problems = [.. given.Problems, .. missed] };
         }
 
+        if (exists && TlsSettingsValidator.FindProblemOfUnusedFiles(settings, TimeProvider.System.GetUtcNow()) is { } unused)
+        {
+            given = given with { Warnings = [.. given.Warnings, $"{unused}; no URL for clients is https, so their TLS files are ignored"] };
+            settings = settings with { ClientTls = settings.ClientTls.WithoutFiles() };
+        }
+
         var outcome = Check(parsed, given, settings, exists);
         return command switch
         {

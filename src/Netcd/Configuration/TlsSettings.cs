@@ -98,6 +98,9 @@ internal sealed record TlsSettings
         };
     }
 
+    public TlsSettings WithoutFiles() =>
+        this with { CertFile = "", KeyFile = "", ClientCertFile = "", ClientKeyFile = "", TrustedCaFile = "", CaFile = "", CrlFile = "" };
+
     /// <summary>Returns the rules for handshakes. The settings must have passed <see cref="TlsSettingsValidator"/>.</summary>
     public TlsPolicy ToPolicy() => new()
     {

@@ -15,6 +15,12 @@ internal static class TlsSettingsValidator
         .. Problems(settings.PeerTls, settings.ListenPeerUrls, now, metricsUrls: []),
     ];
 
+    /// <summary>Checks the files for clients if no port has a use for them. etcd does not read them then.</summary>
+    public static string? FindProblemOfUnusedFiles(NetcdSettings settings, DateTimeOffset now) =>
+        settings.ClientTls.HasFiles && !settings.UrlsWithClientTls.Any(static url => url.IsSecure)
+            ? FileProblem(settings.ClientTls, now)
+            : null;
+
     /// <summary>Returns the problems that are only warnings, as in etcd.</summary>
     public static IEnumerable<StartupNote> Notes(NetcdSettings settings) =>
     [

@@ -11,6 +11,9 @@ internal static class V3Flags
     /// <summary>The most that netcd can hold of a limit.</summary>
     public const int LimitMax = int.MaxValue / 4;
 
+    /// <summary>A request must fit into a record of the WAL, which has 64 MiB.</summary>
+    public const int RequestLimitMax = 63 << 20;
+
     private static readonly V3Options Defaults = new();
 
     public static readonly Flag<bool> Enable = new(
@@ -155,9 +158,10 @@ internal static class V3Flags
             yield break;
         }
 
-        foreach (var flag in ((Flag<int>[])[TxnOpsMax, RequestBytesMax]).Where(flag => flags.Get(flag) > LimitMax))
+        (Flag<int> Flag, int Max)[] limits = [(TxnOpsMax, LimitMax), (RequestBytesMax, RequestLimitMax)];
+        foreach (var (flag, max) in limits.Where(limit => flags.Get(limit.Flag) > limit.Max))
         {
-            yield return $"{flags.NameOf(flag)} is lowered to {LimitMax}, which is the most that netcd supports";
+            yield return $"{flags.NameOf(flag)} is lowered to {max}, which is the most that netcd supports";
         }
 
         if (ParseBcryptCost(flags) is null)

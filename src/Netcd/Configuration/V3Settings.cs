@@ -33,7 +33,7 @@ internal sealed record V3Settings(V3Options Options, bool HasGateway)
             defaults with
             {
                 TxnOpsMax = Math.Min(flags.Get(V3Flags.TxnOpsMax), V3Flags.LimitMax),
-                RequestBytesMax = Math.Min(flags.Get(V3Flags.RequestBytesMax), V3Flags.LimitMax),
+                RequestBytesMax = Math.Min(flags.Get(V3Flags.RequestBytesMax), V3Flags.RequestLimitMax),
                 StreamsPerConnectionMax = flags.Get(V3Flags.StreamsMax),
                 ClientPingIntervalMin = AtLeast(flags.Get(V3Flags.ClientPingIntervalMin), min: default) ?? GrpcGoMinPingInterval,
                 PingInterval = AtLeast(flags.Get(V3Flags.PingInterval), PingTimeMin) ?? defaults.PingInterval,

@@ -11,7 +11,7 @@ internal sealed class LimitsFileReloader : IDisposable
 {
     internal static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>A bad file would stop the next start, so the log repeats its error after this many intervals.</summary>
+    /// <summary>The log repeats the error of a bad file after this many intervals.</summary>
     internal const int ReminderPolls = 600;
 
     private readonly string _flag;
@@ -25,12 +25,13 @@ internal sealed class LimitsFileReloader : IDisposable
     private volatile int _idleRules;
     private int _pollsSinceError;
 
-    /// <exception cref="IOException">The file cannot be read, or has a bad line.</exception>
-    public LimitsFileReloader(string flag, string path, TimeProvider time, ILogger logger)
+    /// <exception cref="IOException">A new member's file is unreadable or bad. A member with data starts without limits.</exception>
+    public LimitsFileReloader(string flag, string path, bool isNewMember, TimeProvider time, ILogger logger)
     {
         (_flag, _path, _logger) = (flag, path, logger);
         _lastRead = _handled = LimitsFileContent.Read(path);
-        First = _handled.Parse(out var problem) ?? throw new IOException(Locate(problem));
+        First = _handled.Parse(out var problem) ?? (isNewMember ? throw new IOException(Locate(problem)) : LimitsFile.Parse(""));
+        _problem = problem;
         _timer = time.CreateTimer(_ => Poll(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -52,7 +53,7 @@ internal sealed class LimitsFileReloader : IDisposable
     {
         meter.CreateObservableGauge(
             "netcd_client_limits_file_valid", () => _problem is null ? 1L : 0,
-            unit: null, "0 while the limits file has an error, which would stop the next start.");
+            unit: null, "0 while the limits file has an error.");
         meter.CreateObservableGauge(
             "netcd_client_limits_idle_rules", () => (long)_idleRules, unit: null, "The rules in force that probably limit nobody.");
     }

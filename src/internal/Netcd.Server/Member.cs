@@ -54,7 +54,7 @@ public sealed class Member : IAsyncDisposable
         parts.State.V2Store.SetHistorySize(parts.Options.WatchHistory);
         parts.State.V2Store.LimitHistory(Memory.V2HistoryBytesMax);
         V2AuthRecords = new V2AuthRecords(V2Store);
-        _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Clock));
+        _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Clock) { Guards = Guards });
         _handover = new(RunHandoverAsync);
         V3 = new V3Components(parts);
         ServePieces = new PieceSource(parts.Directory.Pieces, ClusterId, id => Cluster.Members.ContainsKey(id), parts.Options.Threads)

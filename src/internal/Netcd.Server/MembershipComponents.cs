@@ -19,7 +19,7 @@ internal sealed class MembershipComponents
             shared.Id, shared.Version, membership, shared.Peers, new PeerUrlCheck(membership.ClusterId, inquiry),
             new LearnerLimit(options.LearnersMax, membership, new PeerHashes(membership, inquiry), etcds), etcds,
             shared.Inbox, shared.Pending, shared.RequestIds, options.StrictReconfigCheck, options.AddsStandbyLearners, shared.Time,
-            shared.Logger);
+            options.Guards, shared.Logger);
         Learners = new LearnerPromotion(
             options, membership, Changes, shared.Progress, v3.Store, shared.Peers, inquiry, shared.Proposals, shared.Time, shared.Logger);
         Promoter = new AutoPromoter(

@@ -52,6 +52,7 @@ internal sealed class SharedComponents
         Clock = new SteadyClock(time, directory.Markers.ReadClockOffset());
         StartTime = time.GetUtcNow();
         LeaderClock = new LeaderTenureTracker(time);
+        Inbox = new DriverInbox { Guards = options.Guards };
         Ticker = new Ticker(Inbox, time);
         Delays = new DelayCounters { ApplyTimeMax = options.WarningApplyDuration };
         Lifetime = new MemberLifetime(Inbox, options.Threads.CompletionOptions);
@@ -63,7 +64,7 @@ internal sealed class SharedComponents
         Repair = new RepairStatus(start.IsRepair, directory.Repairs.ListAttempts(), time, options.Threads.CompletionOptions);
         Membership = new ClusterMembership(start.Identity, State.Cluster);
         Membership.AddJoined(start.JoinedMembers);
-        Pacer = new BackgroundPacer(options.HeartbeatInterval, time);
+        Pacer = new BackgroundPacer(options.HeartbeatInterval, time) { Guards = options.Guards };
         Scrubber = new Scrubber(Id, directory, Damage, Pacer, options, time, logger);
         Damage.Found += AdviseIfAlone;
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
@@ -92,11 +93,14 @@ internal sealed class SharedComponents
         PeerStatuses = new PeerStatusReader(Membership, Settings, inquiry, time, Lifetime.Stopping);
         Mixed.Prober.Probed += program => Settings.Record(program.Id, program.Status?.Settings);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options, Membership, time, logger);
-        Clients = new ClientTable(options.ElectionTicks, time, logger);
+        Clients = new ClientTable(options.ElectionTicks, time, logger) { Guards = options.Guards };
         Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, () => directory.Wal.LastSyncTime, time);
         Proposals = new Proposer(
             Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Disk.Refusal, Mixed,
-            V2Quota, Writes);
+            V2Quota, Writes)
+        {
+            Guards = options.Guards,
+        };
         Prefixes = new PrefixQuotas(State.V3Store, State.V2Store, Proposals, Inbox, Lifetime, options, Clock, logger);
         LargestPrefixes = new LargestPrefixes(State.V3Store, State.V2Store, options.Threads);
     }
@@ -132,7 +136,7 @@ internal sealed class SharedComponents
 
     public MemberLifetime Lifetime { get; }
 
-    public DriverInbox Inbox { get; } = new();
+    public DriverInbox Inbox { get; }
 
     /// <summary>The applied state of the stores.</summary>
     public AppliedState State { get; }

@@ -66,7 +66,7 @@ public sealed class V3Components
             ? new ArchivedKeys(options, archive, shared.Directory.BackupHistories, Store, shared.Time)
             : null;
         Users = new V3UserDirectory(Store);
-        Passwords = new PasswordAuthenticator(Users, clock);
+        Passwords = new PasswordAuthenticator(Users, clock) { Guards = options.Guards };
         Quota = new StorageQuota(
             shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, _time, shared.Logger)
         {

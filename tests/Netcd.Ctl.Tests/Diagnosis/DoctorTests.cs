@@ -117,7 +117,7 @@ public sealed class DoctorTests
     [InlineData("netcd_certificate_expiry_timestamp_seconds{file=\"peer.pem\"} 8.64e+04", "fault", "has expired on 1970-01-02: peer.pem")]
     [InlineData("netcd_guard_active{action=\"refuse\",guard=\"connection_memory\"} 1", "fault", "one has too little memory for another")]
     [InlineData("netcd_guard_active{action=\"refuse\",guard=\"request_memory\"} 1", "warning", "guard request_memory")]
-    [InlineData("netcd_guard_active{action=\"delay\",guard=\"busy_pool\"} 1", "ok", "has delayed work: guard busy_pool")]
+    [InlineData("netcd_guard_active{action=\"delay\",guard=\"busy_pool\"} 1", "ok", "timed out work: guard busy_pool")]
     [InlineData("netcd_backup_is_unreachable 1", "warning", "Member one cannot use its --backup-url")]
     public async Task What_would_fail_only_later_is_reported(string metric, string level, string text)
     {
@@ -399,7 +399,7 @@ public sealed class DoctorTests
     {
         using var member = new MockMember { Metrics = "netcd_client_limits_file_valid 0" };
 
-        Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitUnhealthy, "fault", "so the member would not start again");
+        Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitUnhealthy, "fault", "so the member would start without limits");
     }
 
     [Fact]

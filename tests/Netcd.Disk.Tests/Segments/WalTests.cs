@@ -38,8 +38,7 @@ public class WalTests
     [Fact]
     public void The_largest_client_request_is_recovered()
     {
-        // etcd 3.4.23 also writes it, but rejects 10 MiB records at startup.
-        const int LargestBodyBytes = 10 * 1024 * 1024;
+        const int LargestBodyBytes = 63 * 1024 * 1024; // The most that --max-request-bytes allows.
         var disk = new MemoryFileSystem();
         using (var directory = TestDirectory.Create(disk, TestDirectory.Options(Dialect.Etcd34)))
         {

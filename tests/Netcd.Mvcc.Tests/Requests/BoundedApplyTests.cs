@@ -30,7 +30,8 @@ public sealed class BoundedApplyTests
     }
 
     [Theory]
-    [InlineData(40, false)]
+    [InlineData(51, false)]
+    [InlineData(52, true)]
     [InlineData(127, true)]
     public void A_result_with_too_many_keys_is_cut_off_and_the_writes_are_applied(int ranges, bool isTooLarge)
     {
@@ -51,7 +52,7 @@ public sealed class BoundedApplyTests
     }
 
     [Theory]
-    [InlineData(128, true)]
+    [InlineData(800, true)]
     [InlineData(1000, false)]
     public void Compares_and_deletes_that_scan_too_much_are_found_before_the_proposal(int count, bool isWithinLimit)
     {

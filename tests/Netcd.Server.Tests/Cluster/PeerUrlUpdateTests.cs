@@ -1,5 +1,6 @@
 using Netcd.Raft;
 using Netcd.Server.Cluster;
+using Netcd.Server.Logging;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -10,10 +11,8 @@ public sealed class PeerUrlUpdateTests
 
     [Theory]
     [InlineData(Dialect.Etcd34, "http://a:2379", "is where member a serves clients")]
-    [InlineData(Dialect.Etcd34, "http://c.invalid:2380", "does not resolve")]
     [InlineData(Dialect.Etcd34, "http://other-name-of-b:2380", "resolves to the address where member b listens")]
     [InlineData(Dialect.Etcd23, "http://a:2379", "is where member a serves clients")]
-    [InlineData(Dialect.Etcd23, "http://c.invalid:2380", "does not resolve")]
     [InlineData(Dialect.Etcd23, "http://other-name-of-b:2380", "resolves to the address where member b listens")]
     public async Task An_unusable_peer_URL_is_rejected_unless_forced(Dialect dialect, string url, string problem)
     {
@@ -26,8 +25,20 @@ public sealed class PeerUrlUpdateTests
 
         Assert.Equal(MembershipFailure.BadPeerUrl, refused.Failure);
         Assert.Contains(problem, refused.Explanation, StringComparison.Ordinal);
+        Assert.Equal(1, leader.Guards.CountOf(Guard.MembershipCheck));
         Assert.IsType<MembershipResult.Done>(await cluster.TickUntilDoneAsync(leader.Changes.UpdateAsync(
             cluster["c"].Id, [url], isForced: true, CancellationToken.None).AsTask()));
+    }
+
+    [Fact]
+    public async Task One_member_may_move_to_a_name_that_does_not_resolve_yet()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(InitialMembers);
+        var leader = await cluster.LeaderAsync();
+        await cluster.TickAsync(60);
+
+        Assert.IsType<MembershipResult.Done>(await MoveAsync(cluster, leader, "c", "http://c.invalid:2380"));
+        Assert.Equal(0, leader.Guards.CountOf(Guard.MembershipCheck));
     }
 
     [Theory]
@@ -106,6 +117,7 @@ public sealed class PeerUrlUpdateTests
 
         Assert.All(results, static result =>
             Assert.Equal("a member has at most 64 peer URLs", Assert.IsType<MembershipResult.Failed>(result).Explanation));
+        Assert.IsType<MembershipResult.Done>(await changes.UpdateAsync(cluster["a"].Id, urls[..64], isForced: true, default));
     }
 
     /// <summary>Makes a member of the cluster respond at the given URL.</summary>

@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft.Messages;
+using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 
 namespace Netcd.Server.Tests.Driver;
@@ -10,6 +12,17 @@ public class DriverInboxTests
     private static readonly Message Forwarded = new() { Type = MessageType.Propose };
 
     private readonly DriverInbox _inbox = new();
+
+    [Fact]
+    public void The_last_proposal_that_fits_is_queued_and_the_next_is_reported()
+    {
+        var guards = new GuardCounters(TimeProvider.System, NullLogger.Instance);
+        var inbox = new DriverInbox { Guards = guards };
+
+        var queued = Enumerable.Range(0, 16_385).Count(_ => inbox.TryPropose(new Proposal(RequestId: 1, Data: default)));
+
+        Assert.Equal((16_384, 1), (queued, guards.CountOf(Guard.QueueFull)));
+    }
 
     [Fact]
     public void Messages_and_forwarded_proposals_have_separate_queues_that_drop_when_full()

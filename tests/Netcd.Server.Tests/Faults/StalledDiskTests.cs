@@ -31,7 +31,9 @@ public sealed class StalledDiskTests
             Assert.NotNull((await member.ReadStatusAsync()).Members[0].Match); // The driver responds.
             Assert.Null(running.Read("/a"));
 
+            var begunAt = running.Clock.GetTimestamp();
             await TickUntilStalledAsync(member, () => running.Clock.Advance(running.Options.HeartbeatInterval));
+            Assert.True(running.Clock.GetElapsedTime(begunAt) >= member.RequestTimeout - running.Options.HeartbeatInterval);
 
             await Poll.UntilAsync("the log names the disk", () => running.Log.Has("this member's disk hangs"));
             Assert.False(await member.IsHealthyAsync(TimeSpan.FromSeconds(1), CancellationToken.None));
@@ -194,6 +196,7 @@ public sealed class StalledDiskTests
                 var put = RunningMember.Put("/a", $"{i}{value}");
                 Assert.IsType<ProposalResult.V2Applied>(await leader.Proposals.ProposeAsync(put, CancellationToken.None));
                 await follower.ReadStatusAsync();
+                Assert.True(i >= 9 || follower.Disk.Problem is not DiskProblem.BackedUp, "nine of ten MiB are no backlog");
             }
 
             Assert.True(follower.Disk.Problem is DiskProblem.BackedUp or DiskProblem.Stalled);

@@ -51,7 +51,7 @@ public sealed class BackgroundPacerTests
     {
         Write(ticks: 50, syncMs: 0.5);
 
-        Assert.All(Work(ticks: 50, static _ => 3), static step => Assert.Equal(BackgroundPacer.FullStepBytes, step));
+        Assert.All(Work(ticks: 50, static _ => 10), static step => Assert.Equal(BackgroundPacer.FullStepBytes, step));
     }
 
     [Fact]

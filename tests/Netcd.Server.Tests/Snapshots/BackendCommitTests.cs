@@ -6,6 +6,7 @@ using Netcd.Disk.Files;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
+using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
@@ -168,9 +169,13 @@ public sealed class BackendCommitTests
         await CompactAsync(running);
         await PassAsync(running, seconds: 1);
 
-        running.Clock.Advance(TimeSpan.FromMinutes(15));
+        running.Clock.Advance(TimeSpan.FromMinutes(14.5));
+        await PassAsync(running, seconds: 1);
+        Assert.Equal(0, running.Member.Guards.CountOf(Guard.SlowReader));
+        running.Clock.Advance(TimeSpan.FromMinutes(0.5));
         await PassAsync(running, seconds: 3);
 
+        Assert.Equal(1, running.Member.Guards.CountOf(Guard.SlowReader));
         Assert.Equal((Keys, 1), (CountRevisions(), running.Log.Count("although a slow range")));
     }
 

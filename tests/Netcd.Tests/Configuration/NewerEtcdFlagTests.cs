@@ -30,7 +30,7 @@ public sealed class NewerEtcdFlagTests : IDisposable
         Assert.Contains(problem, Assert.Single(Assert.IsType<CommandLine.Invalid>(Read(arguments)).Problems), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("--max-request-bytes=1073741824", "--max-request-bytes is lowered to 536870911")]
+    [InlineData("--max-request-bytes=1073741824", "--max-request-bytes is lowered to 66060288")]
     [InlineData("--memory-mlock", "flag \"--memory-mlock\" has no effect")]
     [InlineData("--feature-gates=TxnModeWriteWithSharedBuffer=false", "flag \"--feature-gates=TxnModeWriteWithSharedBuffer\" has no")]
     [InlineData("--enable-log-rotation --log-outputs=stderr,/dev/stdout", "--log-outputs names no file to rotate")]

@@ -24,7 +24,7 @@ public sealed class LimitsFileReloaderTests : IDisposable
     {
         var applied = new List<int>();
         File.WriteAllText(_file, "user a requests=1\r\n", Encoding.Unicode);
-        using var reloader = new LimitsFileReloader("--client-limits-file", _file, _clock, _log);
+        using var reloader = new LimitsFileReloader("--client-limits-file", _file, isNewMember: true, _clock, _log);
         reloader.Start(limits => applied.Add(limits.RuleCount));
 
         Change(() => File.WriteAllText(_file, "user a\nuser b requests=many"));
@@ -37,11 +37,28 @@ public sealed class LimitsFileReloaderTests : IDisposable
     }
 
     [Fact]
+    public void A_member_with_data_starts_without_the_limits_of_a_bad_file_and_gets_them_once_it_is_corrected()
+    {
+        File.WriteAllText(_file, "user alice watches=many");
+        List<int> rules = [];
+        using var reloader = new LimitsFileReloader("--client-limits-file", _file, isNewMember: false, _clock, _log);
+        reloader.Start(limits => rules.Add(limits.RuleCount));
+        _clock.Advance(LimitsFileReloader.Interval);
+        Assert.True(_log.Has("line 1"));
+
+        File.WriteAllText(_file, "user alice watches=9");
+        _clock.Advance(2 * LimitsFileReloader.Interval);
+
+        Assert.Equal([0, 1], rules);
+    }
+
+    [Fact]
     public void A_bad_file_prevents_the_start()
     {
         File.WriteAllText(_file, "mode strict");
 
-        var failure = Assert.Throws<IOException>(() => new LimitsFileReloader("--client-limits-file", _file, _clock, _log));
+        var failure = Assert.Throws<IOException>(
+            () => new LimitsFileReloader("--client-limits-file", _file, isNewMember: true, _clock, _log));
 
         Assert.Equal($"--client-limits-file: {_file}: line 1: write 'mode log' or 'mode enforce'", failure.Message);
     }
@@ -50,7 +67,7 @@ public sealed class LimitsFileReloaderTests : IDisposable
     public void A_bad_file_is_reported_by_the_log_a_metric_and_the_check_until_it_is_corrected()
     {
         using var meter = new Meter("limits");
-        using var reloader = new LimitsFileReloader("--client-limits-file", _file, _clock, _log);
+        using var reloader = new LimitsFileReloader("--client-limits-file", _file, isNewMember: true, _clock, _log);
         reloader.AddMetrics(meter);
         reloader.Start(static _ => { });
 
@@ -60,7 +77,7 @@ public sealed class LimitsFileReloaderTests : IDisposable
             _clock.Advance(LimitsFileReloader.Interval);
         }
 
-        Assert.Equal(2, _log.Count("will not start again"));
+        Assert.Equal(2, _log.Count("after a start there are none"));
         Assert.Equal([0, 0], Read(meter));
         var stop = Assert.Single(LimitsCheck.Run("--client-limits-file", _file, hasCertificates: false));
         Assert.Equal(CheckLevel.Stop, stop.Level);

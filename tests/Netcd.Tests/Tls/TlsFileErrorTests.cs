@@ -57,6 +57,23 @@ public sealed class TlsFileErrorTests : IDisposable
             Problems(_tls.Good.CertFile, _tls.Good.KeyFile, "--trusted-ca-file", missing));
     }
 
+    [Theory]
+    [InlineData("http", true, true)]
+    [InlineData("http", false, false)]
+    [InlineData("https", true, false)]
+    public void A_member_with_data_starts_without_files_that_no_port_needs(string scheme, bool hasData, bool starts)
+    {
+        string[] flags =
+        [
+            "--cert-file", _tls.Child("missing.pem"), "--key-file", _tls.Good.KeyFile,
+            $"--listen-client-urls={scheme}://127.0.0.1:1", $"--advertise-client-urls={scheme}://127.0.0.1:1",
+        ];
+
+        var read = CommandLine.Read(flags, new Dictionary<string, string>(), memberExists: _ => hasData);
+
+        Assert.Equal(starts, read is CommandLine.RunServer { Settings.ClientTls.HasFiles: false });
+    }
+
     [Fact]
     public void A_directory_is_rejected_as_a_certificate() => Assert.Equal(
         [$"--cert-file: {_tls.Path}: is a directory (give a file in PEM form)"],

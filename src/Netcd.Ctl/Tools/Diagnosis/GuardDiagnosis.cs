@@ -14,7 +14,7 @@ internal static class GuardDiagnosis
         select guard switch
         {
             { Name: "connection_memory" } => new Finding(FindingLevel.Fault, $"Member {member} has {NoMemory}", MemoryAdvice),
-            { OnlyDelays: true } => new Finding(FindingLevel.Good, $"Member {member} has delayed work: guard {name}", ""),
+            { Refuses: false } => new Finding(FindingLevel.Good, $"Member {member} has delayed or timed out work: guard {name}", ""),
             _ => new Finding(
                 FindingLevel.Warning, $"Member {member} has refused or ended requests within the last minute: guard {name}",
                 "guards.md says when it acts, and what ends it."),

@@ -164,7 +164,7 @@ internal static class MemberDiagnosis
     {
         { HasValidLimits: false } => new(
             FindingLevel.Fault,
-            $"The limits file of member {name} has an error, so the member would not start again",
+            $"The limits file of member {name} has an error, so the member would start without limits",
             "Correct its --client-limits-file before any restart. Its log and netcd check name the line.",
             Alert.NetcdLimitsFileInvalid),
         { IdleLimitRules: > 0 } => new(

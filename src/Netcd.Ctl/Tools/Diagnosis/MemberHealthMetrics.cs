@@ -110,7 +110,7 @@ internal sealed record MemberHealthMetrics
     public IReadOnlyList<string> DuplicatePeers { get; private init; } = [];
 
     /// <summary>The guards that have acted within the last minute; netcd only.</summary>
-    public IReadOnlyList<(string Name, bool OnlyDelays)> ActiveGuards { get; private init; } = [];
+    public IReadOnlyList<(string Name, bool Refuses)> ActiveGuards { get; private init; } = [];
 
     /// <summary>The quotas of prefixes, in bytes or keys; netcd only.</summary>
     public IReadOnlyList<(string Prefix, string Unit, double Used, double Limit)> PrefixQuotas { get; private init; } = [];
@@ -183,7 +183,7 @@ internal sealed record MemberHealthMetrics
             PrefixQuotas = [.. ParsePrefixQuotas(lines, "bytes"), .. ParsePrefixQuotas(lines, "keys")],
             ActiveGuards = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_guard_active{action=", _, ",guard=", _, "} 1"])
-                .Select(static parts => (parts[3], parts[1] == "delay"))],
+                .Select(static parts => (parts[3], parts[1] == "refuse"))],
             IsBackupWriter = Flag("netcd_backup_is_writer"),
             DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],

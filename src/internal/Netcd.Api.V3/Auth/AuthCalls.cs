@@ -7,6 +7,7 @@ using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Server.Admission;
+using Netcd.Server.Logging;
 using Netcd.Server.Scheduling;
 using Netcd.Server.V2.Auth;
 using Member = Netcd.Server.Member;
@@ -78,7 +79,7 @@ internal sealed class AuthCalls(
         var auth = Auth;
         if (Math.Max(AuthName.Encode(change.User).Length, AuthName.Encode(change.Role).Length) > NameBytesMax)
         {
-            throw RpcErrors.NameTooLong(NameBytesMax);
+            throw member.Guards.Report(Guard.FixedLimit, RpcErrors.NameTooLong(NameBytesMax));
         }
 
         var (next, error) = V3AuthTransition.Of(auth, change, hashPassword: static _ => "");
@@ -89,7 +90,7 @@ internal sealed class AuthCalls(
 
         if (next.SizeBytes > Math.Max(auth.SizeBytes, StateBytesMax))
         {
-            throw RpcErrors.TooManyUsersAndRoles(StateBytesMax);
+            throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TooManyUsersAndRoles(StateBytesMax));
         }
 
         var done = await raft.ProposeAsync<V3Result.Done>(change.Kind, V3AuthCodec.EncodeChange(change), call);

@@ -4,6 +4,7 @@ using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Values;
+using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
@@ -81,7 +82,7 @@ internal sealed class KvCalls(
             await quota.ReserveAsync(room, request, call.CancellationToken);
             if (await PrefetchAsync(request, call) == PrefetchResult.TooLarge)
             {
-                throw RpcErrors.TxnScansTooMuch();
+                throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TxnScansTooMuch());
             }
 
             if (request.ReadsAtRevision)
@@ -94,7 +95,8 @@ internal sealed class KvCalls(
 
         return result switch
         {
-            V3Result.Txn { IsTooLarge: true } => throw RpcErrors.TxnReadsTooMuch(wasApplied: !request.IsReadOnly),
+            V3Result.Txn { IsTooLarge: true } =>
+                throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TxnReadsTooMuch(wasApplied: !request.IsReadOnly)),
             V3Result.Txn { RangeError: { } error } => throw RpcErrors.TxnRangeSkipped(error),
             _ => result,
         };
@@ -165,7 +167,7 @@ internal sealed class KvCalls(
         await authorizer.RequireAsync(call, a => a.Check(request), isCurrent);
         if (request is TxnRequest txn && !member.V3.Store.IsWithinScanLimit(txn))
         {
-            throw RpcErrors.TxnScansTooMuch();
+            throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TxnScansTooMuch());
         }
     }
 }

@@ -1,9 +1,10 @@
 using Google.Protobuf;
-using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Raft;
+using Netcd.Server.Logging;
 using Netcd.Wire;
 using Member = Netcd.Server.Member;
 
@@ -100,7 +101,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         }
         else if (request.Action == AlarmRequest.Types.AlarmAction.Activate && member.V3.AlarmNames.Count() >= AlarmsMax)
         {
-            throw RpcErrors.TooManyAlarms();
+            throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TooManyAlarms());
         }
         else
         {

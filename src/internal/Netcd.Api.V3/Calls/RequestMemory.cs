@@ -1,3 +1,4 @@
+using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Scheduling;
 
@@ -18,9 +19,11 @@ internal sealed class RequestMemory(long shareBytes, Func<long> freeBytes)
     private readonly Budget _budget = new(TimeProvider.System, TaskCreationOptions.None);
     private readonly Lock _gate = new(); // A request that does not fit must not be counted against another meanwhile.
 
+    public GuardCounters? Guards { get; init; }
+
     /// <summary>Sets the share to that of the heap, but at least enough for one maximum-size JSON put.</summary>
-    public static RequestMemory For(MemoryBudget memory, V3Options options) =>
-        new(Math.Max(memory.RequestBytesMax, 6L * options.MessageBytesMax), memory.MeasureFreeForRequests);
+    public static RequestMemory For(MemoryBudget memory, V3Options options, GuardCounters guards) =>
+        new(Math.Max(memory.RequestBytesMax, 6L * options.MessageBytesMax), memory.MeasureFreeForRequests) { Guards = guards };
 
     public Share Reserve() => new(this);
 
@@ -30,6 +33,7 @@ internal sealed class RequestMemory(long shareBytes, Func<long> freeBytes)
         var limit = total <= shareBytes ? shareBytes : Math.Max(shareBytes, freeBytes() / 2);
         if (!room.KeepIf(_budget, bytes == 0 || total <= limit))
         {
+            Guards?.Report(Guard.RequestMemory);
             throw bytes > limit ? RpcErrors.RequestNeedsTooMuchMemory(bytes, limit) : RpcErrors.RequestMemoryInUse();
         }
     }

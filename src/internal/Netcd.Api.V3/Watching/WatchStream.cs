@@ -4,6 +4,7 @@ using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Watching;
+using Netcd.Server.Logging;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Watching;
@@ -168,6 +169,7 @@ internal sealed class WatchStream(
 
         if (watches.All.Count >= options.WatchesPerStreamMax)
         {
+            member.Guards.Report(Guard.FixedLimit);
             await sender.SendRejectedAsync($"mvcc: too many watchers on the WatchStream (limit {options.WatchesPerStreamMax})", current);
             return;
         }

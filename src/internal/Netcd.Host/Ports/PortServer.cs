@@ -5,7 +5,6 @@ using Netcd.Host.Tls;
 using Netcd.Http;
 using Netcd.Http.Accepting;
 using Netcd.Http.Bridging;
-using Netcd.Http.Requests;
 using Netcd.Http.Tls;
 using Netcd.Server.Admission;
 using Netcd.Server.Logging;
@@ -19,8 +18,8 @@ public sealed class PortServer(
     : IConnectionGuards
 {
     /// <summary>All ports share it, since they share the memory of the process.</summary>
-    private static readonly BodyAdmission BodyMemory =
-        new BodyMemoryLimiter(MemoryBudget.OfThisProcess.MeasureFreeForRequests, TimeProvider.System).ReserveAsync;
+    private static readonly BodyMemoryLimiter BodyMemory =
+        new(MemoryBudget.OfThisProcess.MeasureFreeForRequests, TimeProvider.System);
 
     /// <summary>Resets all connections when it is canceled, as the exit of the process would.</summary>
     public CancellationToken Abort { get; init; }
@@ -59,7 +58,6 @@ public sealed class PortServer(
         ConnectionGuard.Slots => Guard.ConnectionSlots,
         ConnectionGuard.BusyPool => Guard.BusyPool,
         ConnectionGuard.StalledClient => Guard.StalledClient,
-        ConnectionGuard.BodyMemory => Guard.RequestMemory,
         _ => throw new UnreachableException($"{guard} is no guard."),
     });
 
@@ -100,8 +98,11 @@ public sealed class PortServer(
         };
 
         HttpConnectionHandler ServeHttp(IHttpHandler handler) =>
-            new(handler, time, loggers.CreateLogger<HttpConnectionHandler>(), log, BodyMemory);
+            new(handler, time, loggers.CreateLogger<HttpConnectionHandler>(), log, ReserveBodyAsync);
     }
+
+    private async ValueTask<IDisposable?> ReserveBodyAsync(long bodyBytes) =>
+        await BodyMemory.ReserveAsync(bodyBytes) ?? guards.Report<IDisposable?>(Guard.RequestMemory, refusal: null);
 
     private sealed class BorrowedPeerPorts(HttpListeners listeners, ListenPorts ports) : IAsyncDisposable
     {

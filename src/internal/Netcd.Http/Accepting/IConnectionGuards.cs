@@ -1,12 +1,11 @@
 namespace Netcd.Http.Accepting;
 
-/// <summary>A reason for which the server delays or closes a connection, or refuses its request.</summary>
+/// <summary>A reason for which the server delays or closes a connection.</summary>
 public enum ConnectionGuard
 {
     Slots,
     BusyPool,
     StalledClient,
-    BodyMemory,
 }
 
 /// <summary>Is notified when a guard acts. A feature of each connection whose <see cref="ConnectionLimit"/> has one. Thread-safe.</summary>

@@ -16,6 +16,8 @@ public sealed class ClientLimits
 
     internal ClientLimits(TimeProvider time, ILogger logger) => (Time, _logger) = (time, logger);
 
+    internal GuardCounters? Guards { get; set; }
+
     internal TimeProvider Time { get; }
 
     internal bool OnlyLogs => _onlyLogs;
@@ -51,6 +53,11 @@ public sealed class ClientLimits
         Interlocked.Increment(ref _excesses[(int)kind]);
         client.CountOverLimit();
         var (limit, onlyLogs) = ($"limit {LimitRule.NameOf(kind)}={rule.LimitOf(kind)} of {rule.Name}", _onlyLogs);
+        if (!onlyLogs)
+        {
+            Guards?.Report(Guard.ClientLimit);
+        }
+
         if (shouldLog)
         {
             MemberLog.OverLimit(_logger, client.Name, onlyLogs ? "served only because of 'mode log'" : "refused", limit);

@@ -37,6 +37,12 @@ public sealed class ClientTable
 
     public ClientLimits Limits { get; }
 
+    internal GuardCounters? Guards
+    {
+        get => Limits.Guards;
+        init => Limits.Guards = value;
+    }
+
     public int Count => Volatile.Read(ref _count);
 
     internal Contention Contention { get; }
@@ -69,6 +75,7 @@ public sealed class ClientTable
     /// <summary>Logs the client that is held back most, unless that was done recently. Driver thread.</summary>
     internal void LogHeld((object Client, int Count) longest)
     {
+        Guards?.Report(Guard.Fairness);
         if (_loggedAt is not { } loggedAt || Limits.Time.GetElapsedTime(loggedAt) >= ClientLimits.LogInterval)
         {
             _loggedAt = Limits.Time.GetTimestamp();

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Netcd.Server.Logging;
 
 namespace Netcd.Server.Admission;
 
@@ -30,7 +31,7 @@ public sealed class PasswordAuthenticator
     private readonly string _dummyHash = PasswordHash.CreateDummy();
 
     public PasswordAuthenticator(IUserDirectory records, TimeProvider time)
-        : this(records, time, threadsMax: Math.Max(Environment.ProcessorCount / 4, 1), PasswordHash.Verify)
+        : this(records, time, threadsMax: Math.Max(Environment.ProcessorCount / 2, 1), PasswordHash.Verify)
     {
     }
 
@@ -42,6 +43,8 @@ public sealed class PasswordAuthenticator
         _records = records;
         _time = time;
     }
+
+    public GuardCounters? Guards { get; init; }
 
     /// <summary>Returns how many checks have ended with a status.</summary>
     public long CountOf(LoginStatus status) => Interlocked.Read(ref _counts[(int)status]);
@@ -90,6 +93,7 @@ public sealed class PasswordAuthenticator
             return new ValueTask<LoginResult>(Count(LoginStatus.Verified, cached.User));
         }
 
+        Guards?.Report(Guard.QueueFull);
         return new ValueTask<LoginResult>(Count(LoginStatus.TooMany, user: null));
     }
 

@@ -62,6 +62,11 @@ internal sealed class DiskWatchdog(RaftNode node, WalQueue wal, V2Store v2Store,
             LogChange();
         }
 
+        if (IsAtByteLimit || backend?.TicksAtLimit > 0)
+        {
+            options.Guards.Report(Guard.DiskBacklog);
+        }
+
         var commitTicks = backend?.TicksRunning ?? 0;
         if (Interlocked.Exchange(ref _commitTicks, commitTicks) < _ticksMax && commitTicks >= _ticksMax && !_isOverdue)
         {

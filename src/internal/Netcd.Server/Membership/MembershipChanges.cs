@@ -27,6 +27,7 @@ internal sealed class MembershipChanges(
     bool isStrict,
     bool addsStandbys,
     TimeProvider time,
+    GuardCounters guards,
     ILogger logger) : IMembershipChanges
 {
     private const int FlagPollsMax = 100;
@@ -134,6 +135,7 @@ internal sealed class MembershipChanges(
             return new MembershipResult.Failed(MembershipFailure.PeerUrlExists);
         }
 
+        guards.Report(Guard.MembershipCheck);
         MemberLog.AddRefused(logger, string.Join(',', peerUrls), rejection.Failure, rejection.Explanation);
         return rejection;
     }
@@ -167,6 +169,7 @@ internal sealed class MembershipChanges(
             : null;
         if (rejection is not null)
         {
+            guards.Report(Guard.MembershipCheck);
             MemberLog.MoveRefused(logger, member, string.Join(',', peerUrls), rejection.Failure, rejection.Explanation);
             return rejection;
         }
@@ -180,6 +183,7 @@ internal sealed class MembershipChanges(
     {
         if (await etcds.ValidatePromotionAsync(learner, cancellationToken) is { } rejection)
         {
+            guards.Report(Guard.MembershipCheck);
             MemberLog.PromotionRefused(logger, learner, rejection.Explanation);
             return rejection;
         }

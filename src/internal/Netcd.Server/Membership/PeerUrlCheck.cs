@@ -42,7 +42,7 @@ internal sealed class PeerUrlCheck(ClusterId cluster, IClusterInquiry inquiry)
         var isListening = false;
         foreach (var url in peerUrls)
         {
-            if (await ValidateHostAsync(url, view, cancellationToken) is { } problem)
+            if (ValidateNotClientUrl(url, view) is { } problem) // A pod's name may resolve only once it runs.
             {
                 return (problem, false);
             }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Netcd.Raft.Messages;
+using Netcd.Server.Logging;
 
 namespace Netcd.Server.Proposals;
 
@@ -30,6 +31,8 @@ internal sealed class DriverInbox
     /// <summary>Called, outside any lock, when work may have arrived.</summary>
     public Action? OnWork { get; set; }
 
+    public GuardCounters? Guards { get; init; }
+
     private bool AreProposalsDelayed => _delaysSmallBatch && _arriving.Proposals.IsSmall;
 
     /// <summary>Returns false if the queue is full.</summary>
@@ -39,6 +42,7 @@ internal sealed class DriverInbox
         {
             if (_arriving.Proposals.Commands.Count >= ProposalsMax)
             {
+                Guards?.Report(Guard.QueueFull);
                 return false;
             }
 
@@ -60,6 +64,7 @@ internal sealed class DriverInbox
         {
             if (_arriving.Readers.Count >= ReadersMax)
             {
+                Guards?.Report(Guard.QueueFull);
                 return false;
             }
 
@@ -90,6 +95,7 @@ internal sealed class DriverInbox
             var queue = isForwarded ? _arriving.Proposals.Forwarded : _arriving.Messages;
             if (queue.Count >= (isForwarded ? ForwardedMax : MessagesMax))
             {
+                Guards?.Report(Guard.QueueFull);
                 return false;
             }
 

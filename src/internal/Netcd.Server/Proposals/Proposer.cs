@@ -56,6 +56,8 @@ public sealed class Proposer
         (_mixed, _v2Quota, _writes) = (mixed, v2Quota, writes);
     }
 
+    internal GuardCounters? Guards { get; init; }
+
     /// <summary>Whether an etcd among the members may apply a transaction without checking all of its permissions.</summary>
     public bool MaySkipPermissions =>
         (_mixed.Etcds.ProposalRules & (ApplyRules.SkipsNestedPermissions | ApplyRules.SkipsTxnPutPermissions)) != ApplyRules.None;
@@ -142,6 +144,7 @@ public sealed class Proposer
         var field = body.Kind;
         if (await _mixed.FindV3RefusalAsync(field, cancellationToken) is { } rejection)
         {
+            Guards?.Report(Guard.MixedCluster);
             return _pending.Reject(new ProposalResult.Failed(rejection));
         }
 
@@ -212,6 +215,7 @@ public sealed class Proposer
     {
         if (await _mixed.V2Gate.FindRefusalAsync(cancellationToken) is { } refusal)
         {
+            Guards?.Report(Guard.MixedCluster);
             return _pending.Reject(new ProposalResult.Failed(refusal) { IsRefusal = true });
         }
 

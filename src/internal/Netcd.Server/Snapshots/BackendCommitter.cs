@@ -49,7 +49,8 @@ internal sealed class BackendCommitter
         ILogger logger)
     {
         (_directory, _state, _options, _time, _logger) = (directory, state, options, time, logger);
-        (_file, _compactions) = (directory.Backend, new CompactionRelease(state.V3Store, directory.Backend, time, logger));
+        _file = directory.Backend;
+        _compactions = new CompactionRelease(state.V3Store, _file, options.Guards, time, logger);
         _wal = wal;
         _shrinking = shrinking;
         _collector = options.StartsCollections ? CollectionTrigger.ForThisProcess() : null;
@@ -88,7 +89,8 @@ internal sealed class BackendCommitter
     public void OnSnapshotInstalled()
     {
         _replaced = ([_compactions.Readers, _state.V3Store.CloseHolds()], _time.GetTimestamp());
-        (_file, _compactions) = (_directory.Backend, new CompactionRelease(_state.V3Store, _directory.Backend, _time, _logger));
+        _file = _directory.Backend;
+        _compactions = new CompactionRelease(_state.V3Store, _file, _options.Guards, _time, _logger);
         _dirtySince = null;
         _failure = null;
     }

@@ -10,7 +10,7 @@ namespace Netcd.Server.Snapshots;
 
 /// <summary>Decides when what a compaction has discarded may leave one <c>db</c> file. Driver thread only.</summary>
 /// <remarks>It waits for the reads that began before the compaction, but they may neither grow the file much nor take for ever.</remarks>
-internal sealed class CompactionRelease(MvccStore store, BackendStore file, TimeProvider time, ILogger logger)
+internal sealed class CompactionRelease(MvccStore store, BackendStore file, GuardCounters guards, TimeProvider time, ILogger logger)
 {
     public static readonly TimeSpan HoldTimeMax = TimeSpan.FromMinutes(15);
 
@@ -55,6 +55,7 @@ internal sealed class CompactionRelease(MvccStore store, BackendStore file, Time
             return false;
         }
 
+        guards.Report(Guard.SlowReader);
         MemberLog.ReadersOvertaken(logger, revision);
         return true;
     }

@@ -1,4 +1,5 @@
 using Netcd.Disk.Backend;
+using Netcd.Server.Logging;
 using Netcd.Server.Scheduling;
 using Netcd.Wire.Buckets;
 
@@ -49,6 +50,8 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
 
     /// <summary>The longest that a stream waits for a tick, in real time. None comes while the driver is busy or has stopped.</summary>
     public TimeSpan StreamWaitMax { get; init; } = tickInterval;
+
+    public GuardCounters? Guards { get; init; }
 
     /// <summary>One tick at the lowest rate.</summary>
     public long StepBytesMin { get; } = BytesMinIn(tickInterval);
@@ -166,6 +169,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
         {
             _stepBytes = Math.Max(_stepBytes / 2, StepBytesMin);
             _isSlowStart = false;
+            Guards?.Report(Guard.BackgroundPacer);
         }
         else if (_lastFullStepTick == _tick)
         {

@@ -3,6 +3,7 @@ using Netcd.Api.Audit;
 using Netcd.Http;
 using Netcd.Server;
 using Netcd.Server.Admission;
+using Netcd.Server.Logging;
 using Netcd.Server.Time;
 using Netcd.Server.V2.Auth;
 
@@ -104,6 +105,7 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
             entry.User = user;
         }
 
-        return user is not null && member.V3.IsRootOr(user, besidesRoot) ? AccessDecision.Granted : denial;
+        return user is not null && member.V3.IsRootOr(user, besidesRoot) ? AccessDecision.Granted
+            : member.Guards.Report(Guard.AuthBypass, denial);
     }
 }

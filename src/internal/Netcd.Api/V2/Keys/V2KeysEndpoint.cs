@@ -6,6 +6,7 @@ using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
 using Netcd.Server.Admission;
+using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
@@ -23,7 +24,7 @@ internal sealed class V2KeysEndpoint(
     private const long LengthTimesDepthMax = 8 * 1024 * 1024;
 
     private readonly V2ResponseWriter _responseWriter = new(member);
-    private readonly V2WatchHandler _watch = new(member.V2Store, new V2ResponseWriter(member), new WatchHints(member.Clock));
+    private readonly V2WatchHandler _watch = new(member.V2Store, new V2ResponseWriter(member), new WatchHints(member.Clock), member.Guards);
 
     /// <summary>The path prefix of this endpoint. The rest of the path is the key.</summary>
     public static ReadOnlySpan<byte> Prefix => "/v2/keys"u8;
@@ -192,7 +193,7 @@ internal sealed class V2KeysEndpoint(
             case V2RequestKind.QuorumGet:
                 return ReadLinearizableAsync(exchange, path, request, authVersion, requester);
             case V2RequestKind.Put or V2RequestKind.Post when IsTooDeep(path):
-                V2ResponseWriter.WriteError(exchange, V2Errors.KeyTooDeep(LengthTimesDepthMax));
+                V2ResponseWriter.WriteError(exchange, member.Guards.Report(Guard.FixedLimit, V2Errors.KeyTooDeep(LengthTimesDepthMax)));
                 return ValueTask.CompletedTask;
             default:
                 return WriteAsync(exchange, kind, path, request, authVersion, requester);

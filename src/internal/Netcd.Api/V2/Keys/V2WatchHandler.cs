@@ -1,5 +1,6 @@
 using Netcd.Api.Audit;
 using Netcd.Http;
+using Netcd.Server.Logging;
 using Netcd.Server.Scheduling;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Watching;
@@ -7,7 +8,7 @@ using Netcd.Store.V2.Watching;
 namespace Netcd.Api.V2.Keys;
 
 /// <summary>Serves <c>?wait=true</c>: sends events to a client as they occur, until it disconnects.</summary>
-internal sealed class V2WatchHandler(V2StoreReader store, V2ResponseWriter responseWriter, WatchHints hints)
+internal sealed class V2WatchHandler(V2StoreReader store, V2ResponseWriter responseWriter, WatchHints hints, GuardCounters guards)
 {
     private const long ScannedEventNs = 50;
 
@@ -83,13 +84,19 @@ internal sealed class V2WatchHandler(V2StoreReader store, V2ResponseWriter respo
         while (isStream);
     }
 
-    private static void End(HttpExchange exchange, V2Watcher watcher, bool hasHints, ulong lastIndex)
+    private void End(HttpExchange exchange, V2Watcher watcher, bool hasHints, ulong lastIndex)
     {
-        if (watcher.Overflowed && hasHints)
+        if (!watcher.Overflowed)
+        {
+            return;
+        }
+
+        guards.Report(Guard.SlowReader);
+        if (hasHints)
         {
             WatchHints.WriteOverflow(exchange, lastIndex);
         }
-        else if (watcher.Overflowed)
+        else
         {
             exchange.Abort(); // Events were lost, so the response must not end cleanly.
         }

@@ -1,6 +1,7 @@
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Leadership;
+using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
@@ -24,6 +25,7 @@ public sealed class LeaseTtlService
     private readonly TimeProvider _time;
     private readonly LeaderQueue<long> _renewals;
     private readonly LeaderQueue<(long Lease, bool WithKeys)> _reads;
+    private readonly GuardCounters _guards;
 
     internal LeaseTtlService(
         MvccReader revisions,
@@ -34,6 +36,7 @@ public sealed class LeaseTtlService
         TimeProvider time,
         MemberOptions options)
     {
+        _guards = options.Guards;
         (_revisions, _clocks, _proposals, _time) = (revisions, clocks, proposals, time);
         _renewals = new(
             leaders, () => forwarder.SendsBatches ? (BatchesMax, LeaseMessages.BatchLeasesMax) : (SingleRequestsMax, 1), SendRenewalsAsync,
@@ -58,7 +61,8 @@ public sealed class LeaseTtlService
     public async ValueTask<LeaseTtl?> RenewAsync(long lease, CancellationToken cancellationToken)
     {
         var startedAt = _time.GetTimestamp();
-        return (await RenewLocalAsync([lease], cancellationToken))?[0] ?? await _renewals.SendAsync(lease, startedAt, cancellationToken);
+        return (await RenewLocalAsync([lease], cancellationToken))?[0] ?? await _renewals.SendAsync(lease, startedAt, cancellationToken)
+            ?? _guards.Report<LeaseTtl?>(Guard.LeaseQuorum, refusal: null);
     }
 
     /// <summary>Renews the leases of a keep-alive stream, several at a time, and yields the results in order.</summary>

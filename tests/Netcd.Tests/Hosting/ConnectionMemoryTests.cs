@@ -21,8 +21,8 @@ namespace Netcd.Tests.Hosting;
 public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionListener, IHttpHandler
 {
     private const long Limit = 64 * MemoryBudget.MiB;
-    private const long Short = (Limit / 4 * 3) - (Limit / 64);
-    private const long Danger = Limit / 8 * 7;
+    private const long Short = (Limit / 3 * 2) - (Limit / 64);
+    private const long Danger = Limit / 4 * 3;
 
     private readonly CertificateFolder _tls = new();
     private readonly ListenPorts _ports = new(ListenSocket.Open);
@@ -37,7 +37,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     public ConnectionMemoryTests()
     {
         _guards = new GuardCounters(_clock, NullLogger.Instance);
-        _memory = new ConnectionMemory(new MemoryGauge(() => _use, Collect, _clock), this, _guards, _clock) { ConnectionsMin = 1 };
+        _memory = new ConnectionMemory(new MemoryGauge(() => _use, Collect, _clock), this, _guards, _clock) { BytesMin = 0 };
         Enter("10.0.0.0");
     }
 
@@ -60,7 +60,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     [Fact]
     public async Task A_burst_waits_for_the_next_measurement_and_is_not_refused()
     {
-        const int Fitting = (int)(Limit / 4 * 3 / ConnectionMemory.StepBytes);
+        const int Fitting = (int)(Limit / 3 / ConnectionMemory.LargeBytes) + 1;
         Task<bool>[] admissions = [.. Enumerable.Range(0, Fitting + 9).Select(_ => Enter("10.0.0.1").AdmitAsync(Preface.Http2).AsTask())];
         Assert.Equal(Fitting, admissions.Count(static admission => admission.IsCompleted));
 
@@ -86,10 +86,10 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
 
     [Theory]
     [InlineData(Danger, 0)]
-    [InlineData(Danger + 1, 129)]
+    [InlineData(Danger + 1, 456)]
     public void The_newest_connections_are_closed_only_when_memory_is_about_to_run_out(long liveBytes, int closed)
     {
-        var tickets = EnterMany(200);
+        var tickets = EnterMany(500);
 
         Fill(liveBytes);
 

@@ -12,8 +12,11 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
 {
     public const string Reason = "too little memory for another connection";
 
-    /// <summary>More than an HTTP/2 connection takes. It sizes a step between two measurements, and refuses nobody.</summary>
-    internal const long StepBytes = 128 << 10;
+    /// <summary>The usual size of a connection with HTTP/1.1 alone. Sizes set the steps between measurements, and refuse nobody.</summary>
+    internal const long SmallBytes = 12 << 10;
+
+    /// <summary>The same with HTTP/2 or TLS.</summary>
+    internal const long LargeBytes = 60 << 10;
 
     internal static readonly TimeSpan MeasureInterval = TimeSpan.FromMilliseconds(100);
 
@@ -22,32 +25,23 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
     private readonly ConnectionOverflow _overflow = new(time);
     private MemoryRoom _room;
     private long _unmeasuredBytes; // What the connections that were just admitted may still allocate.
+    private long _admittedBytes;
     private bool _wantsRoom;
     private TaskCompletionSource? _measured;
     private ITimer? _timer;
 
-    /// <summary>So many are always admitted, and nothing is measured for them. They take about a tenth of the heap.</summary>
-    public long ConnectionsMin { get; init; } = MemoryBudget.OfThisProcess.LimitBytes / (4 * StepBytes);
+    /// <summary>Connections may always take about this much of the heap, whatever else fills it. Below it nothing is measured.</summary>
+    public long BytesMin { get; init; } = MemoryBudget.OfThisProcess.LimitBytes / 8;
 
     /// <summary>Registers a connection before its first bytes, until the result is disposed.</summary>
     public Ticket Enter(ConnectionContext connection)
     {
         var ticket = new Ticket(this, connection);
-        Ticket? evicted = null;
+        Ticket? evicted;
         lock (_lock)
         {
             ticket.MoveTo(_admitted);
-            if (_admitted.Count > ConnectionsMin)
-            {
-                _wantsRoom = true;
-                if (_timer is null)
-                {
-                    (_room, _unmeasuredBytes) = (gauge.Peek(), 0);
-                    _timer = time.CreateTimer(_ => Measure(), state: null, MeasureInterval, Timeout.InfiniteTimeSpan);
-                }
-
-                evicted = _room.IsShort ? _overflow.Add(ticket, isGrpc: false) : null;
-            }
+            evicted = NeedsRoom() && _room.IsShort ? _overflow.Add(ticket, isGrpc: false) : null;
         }
 
         Close(evicted);
@@ -81,7 +75,8 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
         evicted = null;
         lock (_lock)
         {
-            if (ticket.Node.List is null || (!ticket.IsInOverflow && (_timer is null || _admitted.Count <= ConnectionsMin)))
+            ticket.GrowTo(preface == Preface.Http1 ? SmallBytes : LargeBytes);
+            if (ticket.Node.List is null || !(ticket.IsInOverflow || NeedsRoom()))
             {
                 return null;
             }
@@ -95,13 +90,30 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
 
             if (_unmeasuredBytes < _room.RoomBytes)
             {
-                _unmeasuredBytes += preface == Preface.Http2 ? StepBytes : StepBytes / 4;
+                _unmeasuredBytes += 2 * ticket.Bytes;
                 return null;
             }
 
-            _wantsRoom = true;
             return (_measured ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         }
+    }
+
+    /// <summary>Whether the connections take more than they always may. That starts the measurements.</summary>
+    private bool NeedsRoom()
+    {
+        if (_admittedBytes <= BytesMin)
+        {
+            return false;
+        }
+
+        if (_timer is null)
+        {
+            (_room, _unmeasuredBytes) = (gauge.Begin(), 0);
+            _timer = time.CreateTimer(_ => Measure(), state: null, MeasureInterval, Timeout.InfiniteTimeSpan);
+        }
+
+        _wantsRoom = true;
+        return true;
     }
 
     private void Measure()
@@ -113,7 +125,8 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
             _room = room;
             _unmeasuredBytes = _unmeasuredBytes / 4 * 3;
             _wantsRoom = room.IsShort; // A shortage is measured until it ends.
-            while (shed.Count * StepBytes / 2 < room.ExcessBytes && _admitted.Count > ConnectionsMin && _admitted.Last is { } newest)
+            var keptBytes = Math.Max(_admittedBytes - room.ExcessBytes, BytesMin);
+            while (_admittedBytes > keptBytes && _admitted.Last is { } newest)
             {
                 shed.Add(newest.Value);
                 newest.Value.MoveTo(list: null);
@@ -126,7 +139,7 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
 
             _measured?.SetResult();
             _measured = null;
-            if (_admitted.Count < ConnectionsMin)
+            if (_admittedBytes + LargeBytes <= BytesMin)
             {
                 _timer?.Dispose();
                 _timer = null;
@@ -155,17 +168,30 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
 
         public LinkedListNode<Ticket> Node => field ??= new(this);
 
+        public long Bytes { get; private set; } = SmallBytes;
+
         public long OverflowedAt { get; set; }
 
         public bool IsInOverflow => Node.List is { } list && list != owner._admitted;
 
+        private long AdmittedBytes => Node.List == owner._admitted ? Bytes : 0;
+
         /// <summary>Asks for the memory of the next layer. Returns false if the connection must end.</summary>
         public ValueTask<bool> AdmitAsync(Preface preface) => owner.AdmitAsync(this, preface);
 
+        public void GrowTo(long bytes)
+        {
+            owner._admittedBytes -= AdmittedBytes;
+            Bytes = Math.Max(Bytes, bytes);
+            owner._admittedBytes += AdmittedBytes;
+        }
+
         public void MoveTo(LinkedList<Ticket>? list)
         {
+            owner._admittedBytes -= AdmittedBytes;
             Node.List?.Remove(Node);
             list?.AddLast(Node);
+            owner._admittedBytes += AdmittedBytes;
         }
 
         public void Dispose()

@@ -10,12 +10,13 @@ namespace Netcd.Server.Memory;
 public readonly record struct MemoryUse(long LimitBytes, long UsedBytes, long LiveBytes, long Collection);
 
 /// <summary>The result of a measurement.</summary>
-/// <param name="RoomBytes">What is free below three quarters of the limit.</param>
+/// <param name="RoomBytes">What is free below two thirds of the limit.</param>
 /// <param name="IsShort">Whether live objects fill those. Without room and without this, a collection will decide.</param>
-/// <param name="ExcessBytes">What must be freed, because a new collection has found seven eighths alive.</param>
+/// <param name="ExcessBytes">What must be freed, because a new collection has found three quarters alive.</param>
 public readonly record struct MemoryRoom(long RoomBytes, bool IsShort, long ExcessBytes);
 
 /// <summary>Measures how much memory is really free. It collects before it reports a shortage. Not thread-safe.</summary>
+/// <remarks>The limit also covers the collector's tables and its room to work, so allocations fail well below it.</remarks>
 /// <param name="read">Reads the state of the heap.</param>
 /// <param name="collect">Collects up to a generation; the oldest in the background.</param>
 /// <param name="time">Spaces the collections during a shortage.</param>
@@ -35,23 +36,24 @@ public sealed class MemoryGauge(Func<MemoryUse> read, Action<int> collect, TimeP
         ReadThisProcess, static generation => GC.Collect(generation, GCCollectionMode.Forced, blocking: generation < GC.MaxGeneration),
         TimeProvider.System);
 
-    /// <summary>Returns what is surely free, without a collection.</summary>
-    public MemoryRoom Peek()
+    /// <summary>Begins a series of measurements. Returns what is surely free, without a collection.</summary>
+    public MemoryRoom Begin()
     {
         var use = read();
-        return new MemoryRoom((use.LimitBytes / 4 * 3) - use.UsedBytes, IsShort: false, ExcessBytes: 0);
+        (_awaitsCollection, _collection) = (false, use.Collection);
+        return new MemoryRoom((use.LimitBytes / 3 * 2) - use.UsedBytes, IsShort: false, ExcessBytes: 0);
     }
 
     /// <param name="wantsRoom">Whether someone needs room. If not, only the danger of running out is worth a collection.</param>
     public MemoryRoom Measure(bool wantsRoom)
     {
         var use = read();
-        var (fullBytes, dangerBytes) = (use.LimitBytes / 4 * 3, use.LimitBytes / 8 * 7);
+        var (fullBytes, dangerBytes) = (use.LimitBytes / 3 * 2, use.LimitBytes / 4 * 3);
         var shortBytes = fullBytes - (use.LimitBytes / 64); // So that each collection ends in a shortage, or in room that was worth it.
         var isShort = Math.Min(use.UsedBytes, use.LiveBytes) > shortBytes;
-        if (_awaitsCollection && use.Collection != _collection)
+        if (use.Collection != _collection)
         {
-            (_awaitsCollection, _collectedAt) = (false, time.GetTimestamp());
+            (_awaitsCollection, _collection, _collectedAt) = (false, use.Collection, time.GetTimestamp());
             var liveBytes = Math.Min(use.UsedBytes, use.LiveBytes);
             return new MemoryRoom(fullBytes - liveBytes, isShort, liveBytes > dangerBytes ? liveBytes - fullBytes : 0);
         }
@@ -62,7 +64,7 @@ public sealed class MemoryGauge(Func<MemoryUse> read, Action<int> collect, TimeP
         {
             collect(1);
             use = read();
-            (_awaitsCollection, _collection) = (use.UsedBytes > worthBytes, use.Collection);
+            _awaitsCollection = use.UsedBytes > worthBytes && use.Collection == _collection;
         }
 
         if (_awaitsCollection)

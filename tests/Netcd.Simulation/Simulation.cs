@@ -61,7 +61,7 @@ internal sealed class Simulation : ISimulatedCluster
         var bug = PlantedBugs.Create(options.Bug, random.Fork());
         if (options.Damages || bug is RepairBug)
         {
-            Damage = new DamageScript(this, options.Seed);
+            Damage = new DamageScript(this, options.Seed) { AimsAtLogEnd = bug is AbstentionBug };
             _parameters = _parameters.WithV3() with { MemberCount = Math.Max(3, _parameters.MemberCount) };
         }
 

@@ -12,6 +12,9 @@ internal abstract class RepairBug : PlantedBug
     public override IReadOnlyList<Rule> DetectedBy => [Rule.PromisesOutliveCrashes];
 }
 
+/// <summary>A mistake of a member that has lost its log. Its runs aim at the end of the log, which random damage rarely hits.</summary>
+internal abstract class AbstentionBug : RepairBug;
+
 /// <summary>Damage in the WAL is taken for a torn write, and cut off.</summary>
 internal sealed class DamageAsTornTail : RepairBug
 {
@@ -19,7 +22,7 @@ internal sealed class DamageAsTornTail : RepairBug
 }
 
 /// <summary>A restart forgets that the member abstains.</summary>
-internal sealed class ForgottenAbstention : RepairBug
+internal sealed class ForgottenAbstention : AbstentionBug
 {
     private const string Note = "/data/member/repair";
 
@@ -33,14 +36,14 @@ internal sealed class ForgottenAbstention : RepairBug
 }
 
 /// <summary>A member that has lost its log does not learn the others' terms, and so goes back to one that it has left.</summary>
-internal sealed class UnpolledTerm : RepairBug
+internal sealed class UnpolledTerm : AbstentionBug
 {
     public override IEnumerable<Message> OnArrival(HostNetwork network, SimulatedTransport at, Message message) =>
         [message.Type == MessageType.PreVoteResponse && at.Process.Driver?.Node.Term == 0 ? message with { Term = 1 } : message];
 }
 
 /// <summary>A member that has lost its log votes before it has caught up.</summary>
-internal sealed class VoteWithoutLog : RepairBug
+internal sealed class VoteWithoutLog : AbstentionBug
 {
     public override IEnumerable<Message> OnSend(HostNetwork network, SimulatedTransport from, Message message) =>
         from.Process.Driver?.Node.Abstains != true ? [message] : message.Type switch

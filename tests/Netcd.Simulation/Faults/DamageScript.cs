@@ -26,6 +26,9 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
     /// <summary>Describes each place that was damaged.</summary>
     public List<string> Notes { get; } = [];
 
+    /// <summary>Whether the damage of a WAL is a flip in its last records.</summary>
+    public bool AimsAtLogEnd { get; init; }
+
     public void Start(TimeSpan until)
     {
         simulation.Network.Arriving = _random.Percent(50) ? WithholdCommit : null;
@@ -179,7 +182,10 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
             .Where(other => other.IsIn(content)).ToList();
         var sound = content.ToArray();
         others.ForEach(other => other.Sound.CopyTo(sound, other.Offset));
-        if (FileDamage.Draw(kind, path, sound, earlier, aim, _random) is not var (offset, bytes))
+        var isAtEnd = AimsAtLogEnd && isInLog;
+        kind = isAtEnd ? DamageKind.Flip : kind;
+        var drawn = isAtEnd ? FileDamage.DrawLateFlip(sound, _random) : FileDamage.Draw(kind, path, sound, earlier, aim, _random);
+        if (drawn is not var (offset, bytes))
         {
             return;
         }

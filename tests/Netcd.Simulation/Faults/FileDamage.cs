@@ -72,6 +72,17 @@ internal static class FileDamage
         return null;
     }
 
+    /// <summary>Like <see cref="Draw"/>, for a flip in the last records of a segment.</summary>
+    public static (int Offset, byte[] Bytes)? DrawLateFlip(byte[] segment, SimulationRandom random)
+    {
+        const int LastBytes = 120;
+        var end = segment.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
+        var start = Math.Max(end - LastBytes, 0);
+        return Draw(DamageKind.Flip, ".wal", segment[start..end], earlier: [], aim: [], random) is var (offset, bytes)
+            ? (start + offset, bytes)
+            : null;
+    }
+
     /// <summary>Whether one change may hit the sync marks that tell another from a torn write.</summary>
     public static bool MayLookTorn(byte[] segment, IReadOnlyList<FileChange> changes) =>
         changes.Any(static change => change.Kind != DamageKind.Flip)

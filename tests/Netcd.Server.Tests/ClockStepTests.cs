@@ -1,3 +1,4 @@
+using Netcd.Server.Driver;
 using Netcd.Server.Time;
 using Netcd.Store.V2.Events;
 using Netcd.TestKit.Files;
@@ -8,6 +9,16 @@ namespace Netcd.Server.Tests;
 public class ClockStepTests
 {
     private const long SecondNs = 1_000_000_000;
+
+    [Theory]
+    [InlineData(60, 61, 60)]
+    [InlineData(-60, -59, -60)]
+    [InlineData(60, 1, 0)] // Each boot has the wrong time again.
+    [InlineData(-60, 1, 0)]
+    public void A_start_applies_a_saved_offset_only_if_the_system_clock_still_has_it(int savedMinutes, int nowMinutes, int expected) =>
+        Assert.Equal(
+            TimeSpan.FromMinutes(expected),
+            ClockOffsetKeeper.ChooseAtStart((TimeSpan.FromMinutes(savedMinutes), 0), DateTimeOffset.UnixEpoch.AddMinutes(nowMinutes)));
 
     [Theory]
     [InlineData(1)]

@@ -7,12 +7,10 @@ namespace Netcd.Tls;
 /// <summary>A certificate with its private key and intermediates, loaded from two files.</summary>
 internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Collection Intermediates)
 {
-    /// <summary>When the certificate expires, or its issuer in the same file if that is earlier and no trusted CA replaces it.</summary>
-    public DateTimeOffset ExpiryBeside(X509Certificate2Collection trusted)
+    /// <summary>Returns the copies of its issuer in the same file, with the trusted CAs that may replace them; or none.</summary>
+    public X509Certificate2[] ListIssuers(X509Certificate2Collection trusted)
     {
-        var end = Intermediates.Any(IsIssuer) ? Intermediates.Concat(trusted).Where(IsIssuer).Max(static one => one.NotAfter)
-            : Certificate.NotAfter;
-        return end < Certificate.NotAfter ? end : Certificate.NotAfter;
+        return Intermediates.Any(IsIssuer) ? [.. Intermediates.Concat(trusted).Where(IsIssuer)] : [];
 
         bool IsIssuer(X509Certificate2 issuer) => CertificateChecks.NamesIssuer(Certificate, issuer);
     }

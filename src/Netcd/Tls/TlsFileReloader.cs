@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 using Netcd.Host.Tls;
+using Netcd.SharedSource.X509;
 using Netcd.Srv;
 
 namespace Netcd.Tls;
@@ -79,7 +80,11 @@ internal sealed class TlsFileReloader : ITlsSource
             var loaded = TlsLoader.Load(_settings, now);
             if (loaded.FindDateProblems(now).FirstOrDefault() is { } problem && !DateProblems.Any())
             {
-                _last = new LastRead(last.InUse, loaded, stamps, now);
+                // A revocation, and the removal of a CA, must not wait for it.
+                var (old, next) = (last.InUse.Material, loaded.Material);
+                var hasValidCa = next.Authorities.Any(ca => CertificateChecks.FindValidityProblem(ca, now) is null);
+                var kept = old with { Revoked = next.Revoked, Authorities = hasValidCa ? next.Authorities : old.Authorities };
+                _last = new LastRead(last.InUse with { Material = kept }, loaded, stamps, now);
                 HostLog.CertificatesKept(_logger, problem);
                 return;
             }

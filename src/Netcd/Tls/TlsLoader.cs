@@ -23,8 +23,7 @@ internal sealed class TlsLoader(TlsSettings settings, DateTimeOffset now)
     private readonly X509Certificate2Collection _authorities = [];
     private readonly X509Certificate2Collection _all = [];
     private readonly List<DatedFile> _files = [];
-    private readonly List<(string File, KeyPair Pair)> _pairs = [];
-    private readonly List<(string, DateTimeOffset)> _caExpiries = [];
+    private readonly List<(DatedFile File, KeyPair Pair)> _pairs = [];
 
     /// <exception cref="TlsFileException">One of the files cannot be used.</exception>
     public static LoadedTls Load(TlsSettings settings, DateTimeOffset now) => new TlsLoader(settings, now).Load();
@@ -41,11 +40,16 @@ internal sealed class TlsLoader(TlsSettings settings, DateTimeOffset now)
             : null;
         LoadAuthorities(flags.TrustedCaFile, settings.TrustedCaFile);
         LoadAuthorities(flags.CaFile, settings.CaFile);
+        _files.AddRange(
+            from one in _pairs
+            let issuers = one.Pair.ListIssuers(_authorities)
+            where issuers.Length > 0
+            select one.File with { Certificates = issuers, Part = ": the CA certificate in its chain" });
         var revoked = settings.CrlFile.Length == 0 ? null : RevokedSerials.Read(settings.NameOf(flags.CrlFile), settings.CrlFile);
         var material = new TlsMaterial(own, _authorities, revoked)
         {
             ForDialing = dialing,
-            Expiries = [.. _pairs.Select(one => (one.File, one.Pair.ExpiryBeside(_authorities))), .. _caExpiries],
+            Expiries = [.. _files.Select(static one => (one.File, one.Expiry))],
         };
         return new LoadedTls(
             material, _files,
@@ -55,8 +59,8 @@ internal sealed class TlsLoader(TlsSettings settings, DateTimeOffset now)
     private SslStreamCertificateContext LoadPair(Flag certFlag, string certFile, Flag keyFlag, string keyFile)
     {
         var pair = KeyPair.Load(settings.NameOf(certFlag), certFile, settings.NameOf(keyFlag), keyFile, now);
-        _pairs.Add((certFile, pair));
         _files.Add(new DatedFile(settings.NameOf(certFlag), certFile, [pair.Certificate]));
+        _pairs.Add((_files[^1], pair));
         _all.Add(pair.Certificate);
         _all.AddRange(pair.Intermediates);
         return SentChain.Complete(SystemTls.CreateContext(pair.Certificate, pair.Intermediates), pair.Intermediates);
@@ -70,7 +74,6 @@ internal sealed class TlsLoader(TlsSettings settings, DateTimeOffset now)
             _authorities.AddRange(read);
             _all.AddRange(read);
             _files.Add(new DatedFile(settings.NameOf(flag), file, [.. read]));
-            _caExpiries.Add((file, read.Max(static authority => authority.NotAfter))); // A bundle keeps an old CA beside its successor.
         }
     }
 }

@@ -64,15 +64,17 @@ public sealed class MemberMarkers
         }
     }
 
-    /// <summary>Returns how far the system clock was ahead of the cluster's when the member last ran.</summary>
-    public TimeSpan ReadClockOffset() =>
-        long.TryParse(FindClockOffset()?[ClockPrefix.Length..], CultureInfo.InvariantCulture, out var ns)
-            ? TimeSpan.FromTicks(ns / TimeSpan.NanosecondsPerTick)
-            : TimeSpan.Zero;
+    /// <summary>Returns how far the system clock was ahead of the cluster's when the member last ran, and the cluster's time.</summary>
+    public (TimeSpan Offset, long AtUnixSeconds) ReadClockOffset() =>
+        FindClockOffset()?[ClockPrefix.Length..].Split('_') is [var offset, var at]
+        && long.TryParse(offset, CultureInfo.InvariantCulture, out var ns) && long.TryParse(at, CultureInfo.InvariantCulture, out var time)
+            ? (TimeSpan.FromTicks(ns / TimeSpan.NanosecondsPerTick), time)
+            : default;
 
-    public void SetClockOffset(TimeSpan offset)
+    public void SetClockOffset(TimeSpan offset, long atUnixSeconds, bool needsSync)
     {
-        var name = string.Create(CultureInfo.InvariantCulture, $"{ClockPrefix}{offset.Ticks * TimeSpan.NanosecondsPerTick}");
+        var name = string.Create(
+            CultureInfo.InvariantCulture, $"{ClockPrefix}{offset.Ticks * TimeSpan.NanosecondsPerTick}_{atUnixSeconds}");
         var old = FindClockOffset() ?? name;
         if (offset == TimeSpan.Zero || old == name)
         {
@@ -81,7 +83,10 @@ public sealed class MemberMarkers
         }
 
         _fileSystem.Rename(Path.Combine(_directory, old), Path.Combine(_directory, name));
-        _fileSystem.SyncDirectory(_directory);
+        if (needsSync)
+        {
+            _fileSystem.SyncDirectory(_directory);
+        }
     }
 
     private string? FindClockOffset() =>

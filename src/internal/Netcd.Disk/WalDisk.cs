@@ -7,21 +7,22 @@ namespace Netcd.Disk;
 /// <summary>Tells a WAL's own disk that came back empty from one that is not mounted.</summary>
 internal sealed class WalDisk(IFileSystem fileSystem, DataDirectoryOptions options, DirectoryLayout layout)
 {
-    private const int PathBytesMax = 4096;
+    private const int PathBytesMax = 2 * 4096;
 
     private readonly string _recordPath = Path.Combine(layout.Member, "wal-mount");
 
     /// <summary>Whether --wal-dir is on a disk of its own, mounted where it was at the last start that has recorded it.</summary>
-    public bool IsMounted => FindOwnMount() is { } mount && (ReadRecord() ?? mount) == mount;
+    /// <remarks>Without a record, as after an upgrade, the disk must hold nothing else.</remarks>
+    public bool IsMounted => FindOwnMount() is { } mount && (ReadRecord() is { } record ? record == RecordOf(mount) : IsBlank(mount));
 
     /// <summary>Call it while the WAL is there. Otherwise a disk around a missing mount, such as /var, would pass for the WAL's.</summary>
     public void Record()
     {
         try
         {
-            if (FindOwnMount() is { } mount && mount != ReadRecord())
+            if (FindOwnMount() is { } mount && RecordOf(mount) != ReadRecord())
             {
-                AtomicFile.Replace(fileSystem, _recordPath, file => file.Write(offset: 0, Encoding.UTF8.GetBytes(mount)));
+                AtomicFile.Replace(fileSystem, _recordPath, file => file.Write(offset: 0, Encoding.UTF8.GetBytes(RecordOf(mount))));
             }
         }
         catch (DiskFailedException)
@@ -29,6 +30,11 @@ internal sealed class WalDisk(IFileSystem fileSystem, DataDirectoryOptions optio
             // A full disk must not fail the start. The next one tries again.
         }
     }
+
+    private string RecordOf(string mount) => $"{mount}\n{options.WalPath}";
+
+    private bool IsBlank(string mount) => fileSystem.List(mount).All(
+        name => name == "lost+found" || $"/{options.WalPath}/".Contains($"/{name}/", StringComparison.Ordinal));
 
     private string? FindOwnMount() =>
         options.WalPath is { } wal && fileSystem.ListMountPoints(wal) is [.., var mount]

@@ -14,4 +14,7 @@ public readonly record struct MvccSize(long Bytes, long MemoryBytes, long Unsave
 
     /// <summary>What etcd charges for a lease.</summary>
     public const long LeaseBytes = 64;
+
+    /// <summary>The part of <see cref="MemoryBytes"/> that is not allocated yet.</summary>
+    public long ReserveBytes { get; init; }
 }

@@ -86,7 +86,10 @@ internal sealed class MvccState
             return new MvccSize(
                 MvccSize.EmptyBytes + Log.UncompactedBytes + (Leases.Count * MvccSize.LeaseBytes),
                 index + reserve + Math.Max(values.Recent.MemoryBytes - values.Recent.CacheBytes, 0),
-                Log.PutBytes - saved);
+                Log.PutBytes - saved)
+            {
+                ReserveBytes = reserve,
+            };
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed class SharedComponents
         ILogger logger)
     {
         (Options, Directory, Time, Inquiry, Logger) = (options, directory, time, inquiry, logger);
-        Clock = new SteadyClock(time, directory.Markers.ReadClockOffset());
+        Clock = new SteadyClock(time, ClockOffsetKeeper.ChooseAtStart(directory.Markers.ReadClockOffset(), time.GetUtcNow()));
         StartTime = time.GetUtcNow();
         LeaderClock = new LeaderTenureTracker(time);
         Inbox = new DriverInbox { Guards = options.Guards };

@@ -46,5 +46,18 @@ public sealed class BodyMemoryLimiterTests
         }
     }
 
+    [Fact]
+    public async Task Bodies_that_never_fit_block_the_queue_only_for_their_own_five_seconds()
+    {
+        var first = _memory.ReserveAsync(2 * BodyBytes).AsTask();
+        var fitting = _memory.ReserveAsync(bodyBytes: 0).AsTask();
+        var second = _memory.ReserveAsync(2 * BodyBytes).AsTask();
+
+        _clock.Jump(TimeSpan.FromSeconds(5));
+
+        var rooms = await Task.WhenAll(first, fitting, second).WaitAsync(Poll.Deadline);
+        Assert.Equal([false, true, false], rooms.Select(static room => room is not null));
+    }
+
     private Task<IDisposable?> ReserveAsync() => _memory.ReserveAsync(BodyBytes).AsTask();
 }

@@ -97,13 +97,15 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     }
 
     [Fact]
-    public void The_overflow_closes_its_oldest_connection()
+    public async Task Silent_connections_close_the_oldest_of_their_own_address_and_no_request()
     {
         Fill(Danger);
+        var (probe, other) = (Enter("10.0.0.1"), Enter("10.0.0.2"));
+        Assert.True(await probe.AdmitAsync(Preface.Http1));
 
-        var tickets = EnterMany(ConnectionOverflow.HttpMax + 2);
+        var tickets = EnterMany(ConnectionOverflow.HttpMax + 1);
 
-        Assert.Equal(tickets[..2], tickets.Where(IsClosed));
+        Assert.Equal(tickets[..2], tickets.Concat([probe, other]).Where(IsClosed));
     }
 
     [Fact]
@@ -134,7 +136,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         Assert.Equal((200, "served"), await GetAsync(connected, "/v2/keys"));
         Fill(Danger);
 
-        Assert.Equal((503, ConnectionMemory.Reason + "\n"), await GetAsync(late, "/v2/keys?wait=true"));
+        Assert.Equal((503, ConnectionMemory.Reason + "\n"), await GetAsync(late, "/v2/keys?wait=True"));
         foreach (var path in (string[])["/health", "/metrics", "/v2/members", "/v2/keys/watch", "/v3/kv/put"])
         {
             Assert.Equal((200, "served"), await GetAsync(late, path));

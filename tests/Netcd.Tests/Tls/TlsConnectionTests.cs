@@ -149,6 +149,19 @@ public sealed class TlsConnectionTests : IDisposable
         Assert.Equal(isByIssuer, failure is not null);
     }
 
+    [Fact]
+    public async Task A_revoked_CA_that_is_sent_counts_also_beyond_the_trusted_one()
+    {
+        using var upper = new TestAuthority("upper", _tls.Path, _tls.Authority);
+        using var lower = new TestAuthority("lower", _tls.Path, upper);
+        var list = _tls.Authority.Revoke(new IssuedCertificate("", "", X509Certificate2.CreateFromPem(upper.Pem).SerialNumber));
+        await using var host = await TlsHost.StartAsync(Settings("--trusted-ca-file", lower.File, "--client-crl-file", list));
+        var alice = lower.Issue("alice");
+        await File.AppendAllTextAsync(alice.CertFile, lower.Pem + upper.Pem);
+
+        Assert.EndsWith(" revoked", await host.ExpectRejectionAsync(alice, _tls.Authority), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("*.local", "n1.LOCAL.", true)]
     [InlineData("*.local", "a.n1.local", false)]

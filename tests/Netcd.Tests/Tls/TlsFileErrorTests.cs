@@ -226,8 +226,12 @@ public sealed class TlsFileErrorTests : IDisposable
         File.WriteAllText(trusted, expired + _tls.Authority.Pem);
         Assert.Empty(DateProblems(_tls.Good.CertFile, _tls.Good.KeyFile, "--trusted-ca-file", trusted));
 
-        // The other side may have the renewed one.
         File.AppendAllText(_tls.Good.CertFile, expired);
+        problem = Assert.Single(DateProblems(_tls.Good.CertFile, _tls.Good.KeyFile));
+        Assert.EndsWith(": the CA certificate in its chain (renew the certificate)", problem);
+        Assert.Empty(DateProblems(_tls.Good.CertFile, _tls.Good.KeyFile, "--trusted-ca-file", trusted));
+
+        File.AppendAllText(_tls.Good.CertFile, _tls.Authority.Pem);
         Assert.Empty(DateProblems(_tls.Good.CertFile, _tls.Good.KeyFile));
     }
 

@@ -95,14 +95,16 @@ public sealed class TlsReloadTests : IDisposable
     }
 
     [Fact]
-    public void An_early_certificate_is_loaded_when_it_becomes_valid()
+    public void An_early_certificate_is_loaded_when_it_becomes_valid_and_delays_no_revocation()
     {
         var used = _tls.Authority.Issue("used");
-        var files = Open(used);
+        var files = Open(used, "--client-crl-file", _tls.Authority.Revoke());
         var early = _tls.Authority.Issue("early", new CertificateSpec { NotBefore = _clock.GetUtcNow().AddSeconds(5) });
 
         used.ReplaceBy(early);
+        _tls.Authority.Revoke(_tls.Good);
         _clock.Advance(TimeSpan.FromSeconds(3));
+        Assert.Equal(1, files.Current.Revoked?.Count);
         Assert.Equal(used.SerialNumber, SerialOf(files));
 
         _clock.Advance(TimeSpan.FromSeconds(2));

@@ -27,11 +27,11 @@ internal sealed class RequestMemory(long shareBytes, Func<long> freeBytes)
 
     public Share Reserve() => new(this);
 
-    private void Hold(Reservation room, long bytes)
+    private void Hold(Reservation room, long bytes, bool grows)
     {
         var total = room.Hold(_budget, bytes);
         var limit = total <= shareBytes ? shareBytes : Math.Max(shareBytes, freeBytes() / 2);
-        if (!room.KeepIf(_budget, bytes == 0 || total <= limit))
+        if (!room.KeepIf(_budget, !grows || total <= limit))
         {
             Guards?.Report(Guard.RequestMemory);
             throw bytes > limit ? RpcErrors.RequestNeedsTooMuchMemory(bytes, limit) : RpcErrors.RequestMemoryInUse();
@@ -42,6 +42,7 @@ internal sealed class RequestMemory(long shareBytes, Func<long> freeBytes)
     internal sealed class Share(RequestMemory memory) : IDisposable
     {
         private Reservation? _room;
+        private long _bytes;
         private bool _isDisposed;
 
         /// <summary>Does nothing after the call has ended, because a stream's reader may outlive the call.</summary>
@@ -52,7 +53,9 @@ internal sealed class RequestMemory(long shareBytes, Func<long> freeBytes)
             {
                 using var scope = memory._gate.EnterScope();
                 Interlocked.Exchange(ref _room, _room ?? new Reservation()); // First, because Dispose takes no lock while it sees none.
-                memory.Hold(_room, bytes > SmallBytesMax && !Volatile.Read(ref _isDisposed) ? bytes : 0);
+                var counted = bytes > SmallBytesMax && !Volatile.Read(ref _isDisposed) ? bytes : 0;
+                memory.Hold(_room, counted, grows: counted > _bytes);
+                _bytes = counted;
             }
         }
 

@@ -41,7 +41,7 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
         lock (_lock)
         {
             ticket.MoveTo(_admitted);
-            evicted = NeedsRoom() && _room.IsShort ? _overflow.Add(ticket, isGrpc: false) : null;
+            evicted = NeedsRoom() && _room.IsShort ? _overflow.Add(ticket, Preface.None) : null;
         }
 
         Close(evicted);
@@ -84,7 +84,7 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
             if (ticket.IsInOverflow || _room.IsShort)
             {
                 guards.Report(Guard.ConnectionMemory);
-                evicted = _overflow.Add(ticket, isGrpc: preface is Preface.Http2 or Preface.TlsOfGrpc);
+                evicted = _overflow.Add(ticket, preface);
                 return null;
             }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Http.Accepting;
 using Ticket = Netcd.Host.Ports.ConnectionMemory.Ticket;
 
 namespace Netcd.Host.Ports;
@@ -10,6 +11,7 @@ namespace Netcd.Host.Ports;
 /// </remarks>
 internal sealed class ConnectionOverflow(TimeProvider time)
 {
+    /// <summary>As many again may not have sent anything yet.</summary>
     public const int HttpMax = 128;
     public const int GrpcMax = 32;
 
@@ -17,20 +19,24 @@ internal sealed class ConnectionOverflow(TimeProvider time)
 
     private static readonly TimeSpan StayMin = TimeSpan.FromSeconds(1);
 
+    private readonly LinkedList<Ticket> _silent = [];
     private readonly LinkedList<Ticket> _http = [];
     private readonly LinkedList<Ticket> _grpc = [];
     private readonly HashSet<IPAddress?> _evictedAddresses = [];
 
     /// <summary>Moves a connection here. Returns the one that must go, which may be the same; or null.</summary>
-    public Ticket? Add(Ticket ticket, bool isGrpc)
+    public Ticket? Add(Ticket ticket, Preface preface)
     {
-        var list = isGrpc ? _grpc : _http;
+        var isGrpc = preface is Preface.Http2 or Preface.TlsOfGrpc;
+        var list = isGrpc ? _grpc : preface == Preface.None ? _silent : _http;
         if (ticket.Node.List == list)
         {
             return null;
         }
 
-        var evicted = list.Count < (isGrpc ? GrpcMax : HttpMax) ? null : isGrpc ? ChooseAmongGrpc(ticket) : list.First();
+        var evicted = list.Count < (isGrpc ? GrpcMax : HttpMax) ? null
+            : isGrpc ? ChooseAmongGrpc(ticket)
+            : list.GroupBy(AddressOf).MaxBy(static ofOneAddress => ofOneAddress.Count())?.First();
         ticket.MoveTo(list);
         ticket.OverflowedAt = time.GetTimestamp();
         evicted?.MoveTo(list: null);
@@ -40,7 +46,7 @@ internal sealed class ConnectionOverflow(TimeProvider time)
     /// <summary>Ends the shortage.</summary>
     public void MoveAllTo(LinkedList<Ticket> admitted)
     {
-        while ((_grpc.First ?? _http.First) is { } oldest)
+        while ((_grpc.First ?? _http.First ?? _silent.First) is { } oldest)
         {
             oldest.Value.MoveTo(admitted);
         }

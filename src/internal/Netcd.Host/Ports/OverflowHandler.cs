@@ -16,8 +16,9 @@ internal sealed class OverflowHandler(IHttpHandler api, IRejectedConnectionListe
     public ValueTask HandleAsync(HttpExchange exchange)
     {
         exchange.AddHeader("Connection"u8, "close"u8);
+        var query = exchange.RawQuery;
         var isWatch = exchange.Path.StartsWith("/v3"u8) ? exchange.Path.EndsWith("/watch"u8)
-            : exchange.RawQuery.IndexOf("wait=true"u8) >= 0;
+            : query.IndexOf("wait=t"u8) >= 0 || query.IndexOf("wait=T"u8) >= 0 || query.IndexOf("wait=1"u8) >= 0;
         if (!isWatch)
         {
             return api.HandleAsync(exchange);

@@ -29,7 +29,14 @@ public sealed class PortServer(
 
     public GuardCounters Guards => guards;
 
-    internal ConnectionMemory Memory { get => field ??= new(MemoryGauge.OfThisProcess(), rejections, guards, TimeProvider.System); init; }
+    /// <summary>Returns the memory that connections must leave to the member's store.</summary>
+    internal Func<long> ReserveBytes { get; set; } = static () => 0;
+
+    internal ConnectionMemory Memory
+    {
+        get => field ??= new(MemoryGauge.OfThisProcess(ReserveBytes), rejections, guards, TimeProvider.System);
+        init;
+    }
 
     public Task<HttpListeners> ServePeersAsync(IHttpHandler api) => ServeAsync(limits.Peers, (PortKind.Peer, api, Http2: null));
 

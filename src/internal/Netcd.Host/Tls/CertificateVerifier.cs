@@ -97,8 +97,7 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
     /// </summary>
     private string? FindRevoked(CertificatePath path, X509Certificate2[] sent)
     {
-        var revoked = material.Revoked is not { } issuers ? null : Array.Find(
-            path.Certificates,
+        var revoked = material.Revoked is not { } issuers ? null : sent.Concat(path.Certificates).FirstOrDefault(
             one => issuers[CertificateChecks.SerialOf(one)]
                 .Any(issuer => CertificateChecks.IsAmong(one, sent) || (issuer == one.Issuer && issuer != one.Subject)));
         return revoked is null ? null : $"transport: certificate serial {revoked.SerialNumber.ToLowerInvariant()} revoked";

@@ -11,6 +11,7 @@ public sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
     private const int Copies = 12;
 
     private static readonly TimeSpan StallTimeMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WaitTimeMax = TimeSpan.FromMinutes(1);
 
     private readonly Budget _budget = new(time, TaskCreationOptions.RunContinuationsAsynchronously);
     private long _admittedAt = long.MinValue; // Only the first waiter uses it.
@@ -22,17 +23,21 @@ public sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
         var startedAt = time.GetTimestamp();
         var isReserved = false;
         var hasCollected = false;
-        await _budget.WaitAsync(TryDecide, timeout: TimeSpan.MaxValue, CancellationToken.None);
+        await _budget.WaitAsync(TryDecide, WaitTimeMax, CancellationToken.None);
         return isReserved ? room : null;
 
         bool TryDecide()
         {
-            isReserved = room.KeepIf(_budget, room.Hold(_budget, bodyBytes * Copies) <= freeBytes());
+            var total = room.Hold(_budget, bodyBytes * Copies);
+            isReserved = room.KeepIf(_budget, total <= freeBytes());
+
+            // A body that does not fit alone gets no more time, or each of its kind would block the queue anew.
+            var stalledSince = total == bodyBytes * Copies ? startedAt : Math.Max(startedAt, _admittedAt);
             if (isReserved)
             {
                 _admittedAt = time.GetTimestamp();
             }
-            else if (time.GetElapsedTime(Math.Max(startedAt, _admittedAt)) >= StallTimeMax)
+            else if (time.GetElapsedTime(stalledSince) >= StallTimeMax)
             {
                 return true;
             }

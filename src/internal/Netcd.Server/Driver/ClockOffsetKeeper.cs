@@ -24,7 +24,7 @@ internal sealed class ClockOffsetKeeper(
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
     private (long Timestamp, DateTimeOffset Time) _lastStep = (system.GetTimestamp(), system.GetUtcNow());
-    private TimeSpan _saved = markers.ReadClockOffset();
+    private TimeSpan _saved = markers.ReadClockOffset().Offset;
     private TimeSpan _published;
     private long? _failedAt;
 
@@ -33,6 +33,16 @@ internal sealed class ClockOffsetKeeper(
     /// <summary>An expired token stays stored until the next login, and an earlier time would revive it.</summary>
     private bool MayHaveTtls => state.V2Store.NextExpirationNs is not null || node.LastApplied != node.Last
         || state.V3Store.Tokens.LastExpiryMs > (Offset < TimeSpan.Zero ? system : clock).GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>
+    /// Returns the saved offset, or zero: the system clock may have been set since, as at a boot. Of the two times it takes the earlier,
+    /// unless the cluster had already passed that.
+    /// </summary>
+    public static TimeSpan ChooseAtStart((TimeSpan Offset, long AtUnixSeconds) saved, DateTimeOffset now)
+    {
+        var (earlier, later) = saved.Offset > TimeSpan.Zero ? (saved.Offset, TimeSpan.Zero) : (TimeSpan.Zero, saved.Offset);
+        return (now - earlier + (2 * Tolerance)).ToUnixTimeSeconds() >= saved.AtUnixSeconds ? earlier : later;
+    }
 
     /// <summary>Call it once the log has been replayed. A member that lacks a committed TTL cannot lead, so its time is replaced.</summary>
     public void Start()
@@ -43,7 +53,7 @@ internal sealed class ClockOffsetKeeper(
         }
         else
         {
-            Publish(_saved);
+            Publish(ChooseAtStart(markers.ReadClockOffset(), system.GetUtcNow()));
         }
     }
 
@@ -115,7 +125,9 @@ internal sealed class ClockOffsetKeeper(
 
         try
         {
-            markers.SetClockOffset(_published);
+            // A second of slewing is not worth a sync on this thread.
+            var isStep = (_published - _saved).Duration() > 2 * Tolerance;
+            markers.SetClockOffset(_published, clock.GetUtcNow().ToUnixTimeSeconds(), needsSync: isStep);
             _saved = _published;
         }
         catch (IOException)

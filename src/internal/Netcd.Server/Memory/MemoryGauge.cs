@@ -32,9 +32,10 @@ public sealed class MemoryGauge(Func<MemoryUse> read, Action<int> collect, TimeP
     private long _collectedAt;
     private bool _awaitsCollection;
 
-    public static MemoryGauge OfThisProcess() => new(
-        ReadThisProcess, static generation => GC.Collect(generation, GCCollectionMode.Forced, blocking: generation < GC.MaxGeneration),
-        TimeProvider.System);
+    /// <param name="reserveBytes">Returns what a store may need faster than anything else can be freed.</param>
+    public static MemoryGauge OfThisProcess(Func<long> reserveBytes) => new(
+        () => ReadThisProcess(reserveBytes()),
+        static generation => GC.Collect(generation, GCCollectionMode.Forced, blocking: generation < GC.MaxGeneration), TimeProvider.System);
 
     /// <summary>Begins a series of measurements. Returns what is surely free, without a collection.</summary>
     public MemoryRoom Begin()
@@ -76,10 +77,11 @@ public sealed class MemoryGauge(Func<MemoryUse> read, Action<int> collect, TimeP
     }
 
     /// <summary>The runtime's threshold is nine tenths of the container or machine. The rest is for the kernel's sockets.</summary>
-    private static MemoryUse ReadThisProcess()
+    private static MemoryUse ReadThisProcess(long reserveBytes)
     {
         var (limits, heap) = (GC.GetGCMemoryInfo(), HeapState.OfThisProcess());
         var leftBytes = limits.HighMemoryLoadThresholdBytes - ProgramBytes - SystemProcess.Current.CountNativeBytes();
-        return new MemoryUse(Math.Min(limits.TotalAvailableMemoryBytes, leftBytes), heap.UsedBytes, heap.LiveBytes, heap.Collections);
+        var limitBytes = Math.Min(limits.TotalAvailableMemoryBytes, leftBytes) - reserveBytes;
+        return new MemoryUse(limitBytes, heap.UsedBytes, heap.LiveBytes, heap.Collections);
     }
 }

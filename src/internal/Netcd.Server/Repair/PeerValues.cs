@@ -40,7 +40,9 @@ internal sealed class PeerValues(ValueFetcher fetcher, TimeSpan waitMax)
     private byte[]? Fetch(DamagedValue wanted)
     {
         var missingBefore = _lastMissing;
-        if (!_requestGate.TryEnter(waitMax))
+
+        // Readers of a leaf that no peer had do not queue. They would take all threads from the readers of intact values.
+        if (!_requestGate.TryEnter(missingBefore?.Leaf.First == wanted.Leaf.First ? TimeSpan.Zero : waitMax))
         {
             return null;
         }

@@ -82,6 +82,7 @@ internal sealed class PathSearch(
         var problem = !_path.TrueForAll(one => CertificateChecks.Allows(one, use)) ? "x509: certificate specifies an incompatible key usage"
             : !Enumerable.Range(0, _path.Count).All(AllowsNamesBelow)
                 ? "x509: a root or intermediate certificate is not authorized to sign for this name"
+            : !PolicyCheck.Passes([.. _path.SkipLast(1).Reverse()]) ? "x509: all candidate chains have invalid policies"
             : null;
         _problem = problem ?? _problem;
         return problem is null;
@@ -128,9 +129,7 @@ internal sealed class PathSearch(
 
         // Key usage, basic constraints, CRL distribution points and extended key usage.
         "2.5.29.15" or "2.5.29.19" or "2.5.29.31" or "2.5.29.37" => true,
-
-        // Policies, their mappings and constraints. etcd asks for no policy.
-        "2.5.29.32" or "2.5.29.33" or "2.5.29.36" or "2.5.29.54" => true,
+        PolicyCheck.Policies or PolicyCheck.Mappings or PolicyCheck.Constraints or PolicyCheck.InhibitAny => true,
         _ => false,
     };
 

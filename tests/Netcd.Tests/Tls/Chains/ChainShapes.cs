@@ -62,6 +62,8 @@ internal static class ChainShapes
         ["a leaf only for key encipherment"] = static c => c.Leaf.SetCritical(Oids.KeyUsage, new KeyUsage(KeyUsage.KeyEncipherment)),
         ["an unknown extension"] = static c => c.Leaf.Set(Unknown, DerNull.Instance),
         ["a critical policy"] = static c => c.Leaf.SetCritical(Oids.CertificatePolicies, new DerSequence(new DerSequence(Unknown))),
+        ["a required policy"] = static c => RequirePolicy(c, ofCa: Unknown, ofLeaf: Unknown),
+        ["any policy is required"] = static c => RequirePolicy(c, ofCa: new DerObjectIdentifier("2.5.29.32.0"), ofLeaf: Unknown),
         ["the longest path"] = static c => c.Root.SetCritical(Oids.BasicConstraints, new BasicConstraints(pathLenConstraint: 1)),
         ["permitted names"] = static c => Constrain(c.Root, Permit(Dns("ETCD.test"), Ip("127.0.0.0/8"), Email("me@mail.test"))),
         ["permitted subdomains"] = static c => Constrain(c.Middle, Permit(Dns(".etcd.test"), Email("test"), Url("test"))),
@@ -98,6 +100,7 @@ internal static class ChainShapes
         ["the root is no CA"] = static c => c.Root.SetCritical(Oids.BasicConstraints, new BasicConstraints(cA: false)),
         ["the intermediate may not sign"] = static c => c.Middle.SetCritical(Oids.KeyUsage, new KeyUsage(KeyUsage.DigitalSignature)),
         ["the root may not sign"] = static c => c.Root.SetCritical(Oids.KeyUsage, new KeyUsage(KeyUsage.DigitalSignature)),
+        ["another policy is required"] = static c => RequirePolicy(c, ofCa: Unknown.Branch("1"), ofLeaf: Unknown),
         ["too long a path"] = static c => c.Root.SetCritical(Oids.BasicConstraints, new BasicConstraints(pathLenConstraint: 0)),
         ["a leaf for code"] = static c => SetUse(c.Leaf, KeyPurposeID.id_kp_codeSigning),
         ["an intermediate for code"] = static c => SetUse(c.Middle, KeyPurposeID.id_kp_codeSigning),
@@ -132,6 +135,13 @@ internal static class ChainShapes
     private static CertificateDraft Namesake(CertificateDraft ca) => ca.Copy(static copy => copy.Key = NewKey("ECDSA", 256));
 
     private static void SetUse(CertificateDraft draft, KeyPurposeID use) => draft.Set(Oids.ExtendedKeyUsage, new DerSequence(use));
+
+    private static void RequirePolicy(ChainDraft chain, DerObjectIdentifier ofCa, DerObjectIdentifier ofLeaf)
+    {
+        chain.Middle.SetCritical(Oids.PolicyConstraints, new DerSequence(new DerTaggedObject(isExplicit: false, 0, DerInteger.Zero)));
+        chain.Middle.Set(Oids.CertificatePolicies, new DerSequence(new DerSequence(ofCa)));
+        chain.Leaf.Set(Oids.CertificatePolicies, new DerSequence(new DerSequence(ofLeaf)));
+    }
 
     private static void Constrain(CertificateDraft ca, DerSequence constraints) => ca.SetCritical(Oids.NameConstraints, constraints);
 }

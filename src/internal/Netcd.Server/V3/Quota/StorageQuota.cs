@@ -60,6 +60,9 @@ public sealed class StorageQuota
     /// <summary>The limit for <see cref="MvccSize.MemoryBytes"/>. It falls as the v2 keys grow.</summary>
     public long MemoryBytesMax => (_memory with { IsAlone = _membership.IsAlone }).V3BytesMax(_v2.MemoryBytes);
 
+    /// <summary>The memory that one entry or snapshot may take at once. Connections must leave it free.</summary>
+    public long ReserveBytes => _store.ReadSize().ReserveBytes;
+
     /// <summary>Whether any member has raised NOSPACE, as far as this one has applied the log.</summary>
     public bool IsAlarmActive => _store.Alarms.Has(AlarmKind.NoSpace);
 

@@ -235,6 +235,7 @@ public sealed class MemberRejoinerTests : IDisposable
     [InlineData("/ /var/fast", "/", false)]
     [InlineData("", "/ /data", false)] // The root is not the WAL's own disk.
     [InlineData("/ /var /var/fast", "/ /var", false)] // Nor is the disk around its mount point.
+    [InlineData("", "/ /var", false)]
     public void An_empty_WAL_directory_means_a_lost_log_only_on_its_own_mounted_disk(string before, string after, bool isLost)
     {
         var files = new MemoryFileSystem { MountPoints = before.Split(' ', StringSplitOptions.RemoveEmptyEntries) };
@@ -246,8 +247,10 @@ public sealed class MemberRejoinerTests : IDisposable
 
         files.List(options.WalPath).ToList().ForEach(name => files.DeleteFile($"{options.WalPath}/{name}"));
         files.MountPoints = after.Split(' ');
+        files.CreateDirectory("/var/log");
 
         Assert.Equal(isLost, new OfflineDataDirectory(files, options).FindMissingLog() is null);
+        Assert.NotNull(new OfflineDataDirectory(files, options with { WalPath = "/var/fast/mistyped" }).FindMissingLog());
     }
 
     [Fact]

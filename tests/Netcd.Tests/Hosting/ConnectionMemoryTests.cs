@@ -71,6 +71,19 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     }
 
     [Fact]
+    public void A_fragmented_heap_is_compacted_at_a_limited_rate()
+    {
+        List<CollectionKind> collections = [];
+        var half = new MemoryUse(Limit, Limit / 2, Limit / 2, Collection: 0) { IsFragmented = true };
+        var gauge = new MemoryGauge(() => half, collections.Add, _clock);
+
+        gauge.Measure(wantsRoom: false);
+        gauge.Measure(wantsRoom: false);
+
+        Assert.Equal([CollectionKind.Compacting], collections);
+    }
+
+    [Fact]
     public void A_shortage_ends_with_its_cause_in_a_quiet_member()
     {
         Fill(Short + 1);
@@ -204,8 +217,8 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         _clock.Advance(2 * ConnectionMemory.MeasureInterval);
     }
 
-    private void Collect(int generation) =>
-        _use = generation < GC.MaxGeneration ? _use : new MemoryUse(Limit, _liveBytes, _liveBytes, _use.Collection + 1);
+    private void Collect(CollectionKind kind) =>
+        _use = kind == CollectionKind.Young ? _use : new MemoryUse(Limit, _liveBytes, _liveBytes, _use.Collection + 1);
 
     /// <summary>The last of these clients evicts the first.</summary>
     private async Task FillGrpcOverflowAsync(string address)

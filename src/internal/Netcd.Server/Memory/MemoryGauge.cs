@@ -7,7 +7,22 @@ namespace Netcd.Server.Memory;
 /// <param name="UsedBytes">The objects that are on it now, live or not.</param>
 /// <param name="LiveBytes">What the last full collection left.</param>
 /// <param name="Collection">The number of that collection.</param>
-public readonly record struct MemoryUse(long LimitBytes, long UsedBytes, long LiveBytes, long Collection);
+public readonly record struct MemoryUse(long LimitBytes, long UsedBytes, long LiveBytes, long Collection)
+{
+    /// <summary>Whether unused pages have brought the heap near its limit. A large array cannot use them, and would fail.</summary>
+    public bool IsFragmented { get; init; }
+}
+
+public enum CollectionKind
+{
+    Young,
+
+    /// <summary>Does nothing while one runs.</summary>
+    Background,
+
+    /// <summary>Blocks, and returns all unused pages.</summary>
+    Compacting,
+}
 
 /// <summary>The result of a measurement.</summary>
 /// <param name="RoomBytes">What is free below two thirds of the limit.</param>
@@ -18,9 +33,9 @@ public readonly record struct MemoryRoom(long RoomBytes, bool IsShort, long Exce
 /// <summary>Measures how much memory is really free. It collects before it reports a shortage. Not thread-safe.</summary>
 /// <remarks>The limit also covers the collector's tables and its room to work, so allocations fail well below it.</remarks>
 /// <param name="read">Reads the state of the heap.</param>
-/// <param name="collect">Collects up to a generation; the oldest in the background.</param>
+/// <param name="collect">Starts a collection.</param>
 /// <param name="time">Spaces the collections during a shortage.</param>
-public sealed class MemoryGauge(Func<MemoryUse> read, Action<int> collect, TimeProvider time)
+public sealed class MemoryGauge(Func<MemoryUse> read, Action<CollectionKind> collect, TimeProvider time)
 {
     /// <summary>Code, stacks and the collector's tables.</summary>
     private const long ProgramBytes = 16 * MemoryBudget.MiB;
@@ -30,12 +45,12 @@ public sealed class MemoryGauge(Func<MemoryUse> read, Action<int> collect, TimeP
 
     private long _collection;
     private long _collectedAt;
+    private long? _compactedAt;
     private bool _awaitsCollection;
 
     /// <param name="reserveBytes">Returns what a store may need faster than anything else can be freed.</param>
-    public static MemoryGauge OfThisProcess(Func<long> reserveBytes) => new(
-        () => ReadThisProcess(reserveBytes()),
-        static generation => GC.Collect(generation, GCCollectionMode.Forced, blocking: generation < GC.MaxGeneration), TimeProvider.System);
+    public static MemoryGauge OfThisProcess(Func<long> reserveBytes) =>
+        new(() => ReadThisProcess(reserveBytes()), CollectThisProcess, TimeProvider.System);
 
     /// <summary>Begins a series of measurements. Returns what is surely free, without a collection.</summary>
     public MemoryRoom Begin()
@@ -49,6 +64,13 @@ public sealed class MemoryGauge(Func<MemoryUse> read, Action<int> collect, TimeP
     public MemoryRoom Measure(bool wantsRoom)
     {
         var use = read();
+        if (use.IsFragmented && (_compactedAt is not { } compactedAt || IsDueAgain(compactedAt, use)))
+        {
+            collect(CollectionKind.Compacting);
+            _compactedAt = time.GetTimestamp();
+            use = read();
+        }
+
         var (fullBytes, dangerBytes) = (use.LimitBytes / 3 * 2, use.LimitBytes / 4 * 3);
         var shortBytes = fullBytes - (use.LimitBytes / 64); // So that each collection ends in a shortage, or in room that was worth it.
         var isShort = Math.Min(use.UsedBytes, use.LiveBytes) > shortBytes;
@@ -59,29 +81,41 @@ public sealed class MemoryGauge(Func<MemoryUse> read, Action<int> collect, TimeP
             return new MemoryRoom(fullBytes - liveBytes, isShort, liveBytes > dangerBytes ? liveBytes - fullBytes : 0);
         }
 
-        var isDue = !isShort || time.GetElapsedTime(_collectedAt).TotalSeconds > use.LiveBytes / CollectedBytesPerSecond;
+        var isDue = !isShort || IsDueAgain(_collectedAt, use);
         var worthBytes = wantsRoom && isDue ? shortBytes : dangerBytes;
         if (!_awaitsCollection && use.UsedBytes > worthBytes)
         {
-            collect(1);
+            collect(CollectionKind.Young);
             use = read();
             _awaitsCollection = use.UsedBytes > worthBytes && use.Collection == _collection;
         }
 
         if (_awaitsCollection)
         {
-            collect(GC.MaxGeneration); // Does nothing while one runs.
+            collect(CollectionKind.Background);
         }
 
         return new MemoryRoom(fullBytes - use.UsedBytes, isShort && use.UsedBytes > shortBytes, ExcessBytes: 0);
     }
+
+    private bool IsDueAgain(long lastAt, MemoryUse use) =>
+        time.GetElapsedTime(lastAt).TotalSeconds > use.LiveBytes / CollectedBytesPerSecond;
+
+    private static void CollectThisProcess(CollectionKind kind) => GC.Collect(
+        kind == CollectionKind.Young ? 1 : GC.MaxGeneration,
+        kind == CollectionKind.Compacting ? GCCollectionMode.Aggressive : GCCollectionMode.Forced,
+        blocking: kind != CollectionKind.Background, compacting: kind == CollectionKind.Compacting);
 
     /// <summary>The runtime's threshold is nine tenths of the container or machine. The rest is for the kernel's sockets.</summary>
     private static MemoryUse ReadThisProcess(long reserveBytes)
     {
         var (limits, heap) = (GC.GetGCMemoryInfo(), HeapState.OfThisProcess());
         var leftBytes = limits.HighMemoryLoadThresholdBytes - ProgramBytes - SystemProcess.Current.CountNativeBytes();
-        var limitBytes = Math.Min(limits.TotalAvailableMemoryBytes, leftBytes) - reserveBytes;
-        return new MemoryUse(limitBytes, heap.UsedBytes, heap.LiveBytes, heap.Collections);
+        var limitBytes = Math.Min(limits.TotalAvailableMemoryBytes, leftBytes);
+        var committedBytes = limits.TotalCommittedBytes;
+        return new MemoryUse(limitBytes - reserveBytes, heap.UsedBytes, heap.LiveBytes, heap.Collections)
+        {
+            IsFragmented = committedBytes > limitBytes / 8 * 7 && committedBytes - heap.UsedBytes > limitBytes / 8,
+        };
     }
 }

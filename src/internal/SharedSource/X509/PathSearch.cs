@@ -82,7 +82,7 @@ internal sealed class PathSearch(
         var problem = !_path.TrueForAll(one => CertificateChecks.Allows(one, use)) ? "x509: certificate specifies an incompatible key usage"
             : !Enumerable.Range(0, _path.Count).All(AllowsNamesBelow)
                 ? "x509: a root or intermediate certificate is not authorized to sign for this name"
-            : !PolicyCheck.Passes([.. _path.SkipLast(1).Reverse()]) ? "x509: all candidate chains have invalid policies"
+            : !PolicyCheck.Passes(_path) ? "x509: all candidate chains have invalid policies"
             : null;
         _problem = problem ?? _problem;
         return problem is null;

@@ -13,15 +13,15 @@ internal static class PolicyCheck
 
     private const string AnyPolicy = "2.5.29.32.0";
 
-    /// <param name="path">From below the trusted CA down to the leaf.</param>
-    public static bool Passes(X509Certificate2[] path)
+    /// <param name="path">From the leaf up to the trusted CA, whose own extensions do not count.</param>
+    public static bool Passes(IReadOnlyList<X509Certificate2> path)
     {
         // Each counts the certificates until its constraint acts.
         var (untilRequired, untilNoMapping, untilNoAny) = (int.MaxValue, int.MaxValue, int.MaxValue);
         HashSet<string> valid = [AnyPolicy];
-        foreach (var certificate in path)
+        foreach (var certificate in path.SkipLast(1).Reverse())
         {
-            var step = !ReferenceEquals(certificate, path[^1]) && CertificateChecks.NamesIssuer(certificate, certificate) ? 0 : 1;
+            var step = !ReferenceEquals(certificate, path[0]) && CertificateChecks.NamesIssuer(certificate, certificate) ? 0 : 1;
             HashSet<string> own = [.. ItemsOf(certificate, Policies).Select(static policy => policy.ReadObjectIdentifier())];
             var hasAny = own.Remove(AnyPolicy) && (untilNoAny > 0 || step == 0);
             valid = [.. valid.Contains(AnyPolicy) ? own : own.Intersect(valid), .. hasAny ? valid : []];

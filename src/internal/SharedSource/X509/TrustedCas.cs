@@ -89,7 +89,7 @@ internal sealed class TrustedCas(X509Certificate2Collection? authorities, string
         }
 
         return path.Length > 0 && status == X509ChainStatusFlags.NoError && !path.SkipLast(1).Any(CertificateSignature.IsWeak)
-            && path.All(one => CertificateChecks.FindValidityProblem(one, now) is null)
+            && path.All(one => CertificateChecks.FindValidityProblem(one, now) is null) && PolicyCheck.Passes(path)
             ? new CertificatePath(path, Problem: null) { IsOfSystem = true }
             : null;
     }

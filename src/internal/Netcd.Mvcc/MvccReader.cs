@@ -54,6 +54,9 @@ public class MvccReader
     /// <summary>Visits all keys with their usage, in order. It reads no value, but takes as long as a range of all keys.</summary>
     public void MeasureKeys(UsageVisitor visit) => UsageWalk.Run(MvccView.Of(Data), prefix: [], visit);
 
+    /// <summary>The same for the keys with a prefix.</summary>
+    public void MeasureKeys(ReadOnlySpan<byte> prefix, UsageVisitor visit) => UsageWalk.Run(MvccView.Of(Data), prefix, visit);
+
     /// <summary>Returns about the length of a key's value, and its uncompacted changes after a revision; null without the key.</summary>
     public (long ValueBytes, int Updates)? MeasureUpdates(ReadOnlySpan<byte> key, long after, int updatesMax)
     {

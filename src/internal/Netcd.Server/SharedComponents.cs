@@ -101,7 +101,10 @@ internal sealed class SharedComponents
         {
             Guards = options.Guards,
         };
-        Prefixes = new PrefixQuotas(State.V3Store, State.V2Store, Proposals, Inbox, Lifetime, options, Clock, logger);
+        QuotaCompaction = options.CompactsNearQuota
+            ? new QuotaCompaction(State.V3Store, options.RevisionsKeptNearQuota, Proposals, options.Threads, time, logger)
+            : null;
+        Prefixes = new PrefixQuotas(State.V3Store, State.V2Store, Proposals, Inbox, Lifetime, options, QuotaCompaction, Clock, logger);
         LargestPrefixes = new LargestPrefixes(State.V3Store, State.V2Store, options.Threads);
     }
 
@@ -191,6 +194,8 @@ internal sealed class SharedComponents
     public SlowDiskHandover SlowDisk { get; }
 
     public V2Quota V2Quota { get; }
+
+    public QuotaCompaction? QuotaCompaction { get; }
 
     public PrefixQuotas Prefixes { get; }
 

@@ -68,7 +68,8 @@ public sealed class V3Components
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock) { Guards = options.Guards };
         Quota = new StorageQuota(
-            shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, _time, shared.Logger)
+            shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.QuotaCompaction, _time,
+            shared.Logger)
         {
             DescribePrefixesAsync = shared.LargestPrefixes.DescribeAsync,
         };

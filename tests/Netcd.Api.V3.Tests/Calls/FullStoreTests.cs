@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc.Alarms;
+using Netcd.Server.Admission;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Tests.Cluster;
@@ -19,6 +20,7 @@ namespace Netcd.Api.V3.Tests.Calls;
 public sealed class FullStoreTests : IAsyncLifetime, IDisposable
 {
     private const string Disarmed = "disarmed the NOSPACE alarm";
+    private const string LeaseKey = "/registry/leases/kube-system/kube-scheduler";
     private const int Quota = 200_000;
     private const int ValueBytes = 20_000;
 
@@ -272,6 +274,123 @@ public sealed class FullStoreTests : IAsyncLifetime, IDisposable
         Assert.True(await TryPutAsync("a", "k", ValueBytes));
     }
 
+    [Fact]
+    public async Task Kubernetes_keeps_its_leader_and_compacts_under_the_alarm_and_a_replay_has_the_same_keys()
+    {
+        await StartAsync("a", "b", "c");
+        Assert.True(await TryPutAsync("a", LeaseKey, bytes: 500));
+        await FillAsync("a");
+        var alarms = _cluster["a"].V3.Store.Alarms.ListShortages();
+
+        foreach (var name in "abcabc")
+        {
+            Assert.True(await TrySwapAsync($"{name}", LeaseKey, bytes: 500));
+            Assert.Equal(alarms, _cluster[$"{name}"].V3.Store.Alarms.ListShortages());
+        }
+
+        Assert.False(await TrySwapAsync("b", "new", bytes: 1));
+        Assert.False(await TryPutAsync("b", "k", bytes: 1));
+        Assert.True(await TrySwapAsync("b", "compact_rev_key", bytes: 2));
+        await _cluster.CrashAsync("c", CrashKind.LoseUnsynced);
+        await _cluster.RestartAsync("c");
+        await AssertStaysAsync();
+        Assert.Equal(-1, Assert.Single(
+            _cluster.Members.Select(static member => (member.V3.Store.CurrentRevision, member.V3.Store.CompactedRevision)).Distinct())
+            .CompactedRevision);
+
+        await CompactAsync("b");
+        for (var second = 0; !_log.Has(Disarmed); second++) // Renewals do not prolong the alarm.
+        {
+            Assert.InRange(second, 0, 10);
+            Assert.True(await TrySwapAsync("b", LeaseKey, bytes: 500));
+            await TickAsync(ticks: 10);
+        }
+    }
+
+    [Fact]
+    public async Task Each_kind_of_write_ends_at_its_margin_and_leaves_that_of_the_next()
+    {
+        await StartAsync("a");
+        Assert.True(await TryPutAsync("a", LeaseKey, bytes: 1) && await TryPutAsync("a", "leader", bytes: 1));
+        await FillAsync("a");
+
+        foreach (var (key, bytes, marginKiB) in new[] { ("leader", 1000, 128), (LeaseKey, 4000, 896) })
+        {
+            for (var count = 0; await TrySwapAsync("a", key, bytes); count++)
+            {
+                Assert.InRange(count, 0, 300);
+            }
+
+            Assert.InRange((_cluster["a"].V3.Store.ReadSize().Bytes - Quota) / 1024, marginKiB - 5, marginKiB);
+        }
+
+        Assert.True(await TrySwapAsync("a", "compact_rev_key", bytes: 2));
+    }
+
+    [Fact]
+    public async Task Nothing_passes_the_alarm_of_an_operator()
+    {
+        await StartAsync("a", "b");
+        await FillAsync("a");
+        await SetAlarmAsync("b", AlarmRequest.Types.AlarmAction.Activate);
+
+        Assert.False(await TrySwapAsync("a", "compact_rev_key", bytes: 2));
+    }
+
+    [Fact]
+    public async Task The_minimum_gives_way_to_a_deletion()
+    {
+        _settings["a"] = static options => options with { CompactsNearQuota = true, RevisionsKeptNearQuota = 1000 };
+        await StartAsync("a");
+        await FillAsync("a", static number => $"{number}");
+        await AssertStaysAsync();
+
+        await CallAsync<DeleteRangeResponse>("a", new DeleteRangeRequest { Key = Text("0"), RangeEnd = Text("a") });
+
+        await WaitForEndAsync();
+    }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(1000, false)]
+    public async Task A_full_prefix_loses_history_down_to_the_minimum_and_beyond_it_after_a_deletion(int kept, bool takesUpdates)
+    {
+        _settings["a"] = options => options with { CompactsNearQuota = true, RevisionsKeptNearQuota = kept };
+        await StartAsync("a");
+        _cluster["a"].Prefixes.Apply(LimitsFile.Parse("prefix /a/ bytes=10000"));
+        await _cluster["a"].Prefixes.ReadUsageAsync(CancellationToken.None);
+
+        var refusal = await Record.ExceptionAsync(() => PutAsync([.. Enumerable.Repeat("/a/k", 20)]));
+        Assert.Equal((takesUpdates, takesUpdates), (refusal is null, _cluster["a"].V3.Store.CompactedRevision > 0));
+
+        await CallAsync<DeleteRangeResponse>("a", new DeleteRangeRequest { Key = Text("/a/k") });
+        await TickAsync(ticks: 11);
+        await PutAsync("/a/1", "/a/2", "/a/3", "/a/4");
+
+        // The clock stands still, since counts take real time.
+        async Task PutAsync(params string[] keys)
+        {
+            foreach (var key in keys)
+            {
+                await new InProcessV3Api(_cluster["a"]).PutAsync(new() { Key = Text(key), Value = Text(new string('x', 2000)) }, default);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Stopping_the_member_that_lacks_memory_ends_its_alarm()
+    {
+        _settings["a"] = _settings["b"] = static options => options with { QuotaBytes = -1 };
+        _settings["c"] = static options => options with { QuotaBytes = -1, Memory = new(37 * MemoryBudget.MiB) };
+        await StartAsync("a", "b", "c");
+        await FillAsync("c", static number => $"{number}".PadRight(100_000), bytes: 1);
+        await AssertStaysAsync();
+
+        await _cluster.StopAsync("c");
+
+        await WaitForEndAsync();
+    }
+
     private static ByteString Text(string text) => ByteString.CopyFromUtf8(text);
 
     private async Task StartAsync(params string[] names)
@@ -303,11 +422,22 @@ public sealed class FullStoreTests : IAsyncLifetime, IDisposable
         return await _cluster.TickUntilDoneAsync(call);
     }
 
-    private async Task<bool> TryPutAsync(string name, string key, int bytes)
+    private Task<bool> TryPutAsync(string name, string key, int bytes) => TryAsync(CallAsync<PutResponse>(name, Put(key, bytes)));
+
+    private Task<bool> TrySwapAsync(string name, string key, int bytes) => TryAsync(CallAsync<TxnResponse>(name, new TxnRequest
+    {
+        Compare = { new Compare { Key = Text(key), Result = Compare.Types.CompareResult.Less, Version = long.MaxValue } },
+        Success = { new RequestOp { RequestPut = Put(key, bytes) } },
+        Failure = { new RequestOp { RequestRange = new() { Key = Text(key) } } },
+    }));
+
+    private static PutRequest Put(string key, int bytes) => new() { Key = Text(key), Value = ByteString.CopyFrom(new byte[bytes]) };
+
+    private static async Task<bool> TryAsync(Task call)
     {
         try
         {
-            await CallAsync<PutResponse>(name, new PutRequest { Key = Text(key), Value = ByteString.CopyFrom(new byte[bytes]) });
+            await call;
             return true;
         }
         catch (RpcException refused) when (refused.Status.Detail == "etcdserver: mvcc: database space exceeded")

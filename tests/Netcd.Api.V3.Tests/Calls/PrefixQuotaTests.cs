@@ -103,6 +103,20 @@ public sealed class PrefixQuotaTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Kubernetes_renews_its_leases_and_compacts_after_a_client_has_used_up_the_small_updates()
+    {
+        const string Lease = "/a/leases/kube-system/kube-scheduler";
+        await LimitAsync("prefix * bytes=20000 keys=19");
+        await PutAsync(Lease, 1000);
+        var keys = await FillAsync();
+        await FillAsync(number => $"/a/{number % keys}");
+
+        Assert.InRange(await FillAsync(static _ => Lease), 40, 50);
+        await PutAsync("compact_rev_key", 3);
+        Assert.Equal(-1, _member.V3.Store.CompactedRevision);
+    }
+
+    [Fact]
     public async Task A_prefix_that_is_far_beyond_a_new_quota_still_takes_small_updates()
     {
         await PutAsync("/a/large", 100_000);

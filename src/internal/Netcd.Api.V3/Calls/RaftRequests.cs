@@ -13,6 +13,9 @@ namespace Netcd.Api.V3.Calls;
 /// <summary>Proposals and read indexes for the handlers. A failure is thrown as etcd's status. Thread-safe.</summary>
 internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3Options options)
 {
+    /// <summary>Another member's entries may come between a write and the lifting of NOSPACE.</summary>
+    private const int PassesMax = 8;
+
     public static TResult Unwrap<TResult>(V3Result result)
         where TResult : V3Result => result switch
         {
@@ -26,10 +29,10 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
 
     public async ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, byte[] request, V3Call call)
         where TResult : V3Result =>
-        Unwrap<TResult>(await ProposeAsync(ProposalBody.Decode(field, request), completeInline: false, call));
+        Unwrap<TResult>(await ProposeAsync(ProposalBody.Decode(field, request), keys: null, completeInline: false, call));
 
     public ValueTask<V3Result> ProposeKeysAsync(MvccRequest request, bool completeInline, V3Call call) =>
-        ProposeAsync(ProposalBody.Of(request), completeInline, call);
+        ProposeAsync(ProposalBody.Of(request), request, completeInline, call);
 
     /// <summary>Waits until this member has applied every write that was acknowledged before the call.</summary>
     public async ValueTask WaitForReadIndexAsync(V3Call call)
@@ -41,13 +44,23 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
     }
 
     /// <summary>Proposes again if users or roles changed before the entry was applied. A rejected entry has changed nothing.</summary>
-    private async ValueTask<V3Result> ProposeAsync(ProposalBody body, bool completeInline, V3Call call)
+    private async ValueTask<V3Result> ProposeAsync(ProposalBody body, MvccRequest? keys, bool completeInline, V3Call call)
     {
+        var passes = 0;
         while (true)
         {
             var (caller, auth) = (call.Identity, member.V3.Store.Auth);
-            var result = ResultOf(await member.Proposals.ProposeRequestAsync(
+            var result = ResultOf(passes > 0 ? await PassAlarmAsync(body, call) : await member.Proposals.ProposeRequestAsync(
                 body, caller, call.Requester, options.RequestBytesMax, completeInline, call.CancellationToken));
+
+            // The rejection also shows that this member knows the current alarms.
+            if (result is V3Result.Rejected { Error: V3Error.NoSpace } && keys is not null && passes < PassesMax
+                && member.V3.Quota.Margin.IsOpenFor(keys))
+            {
+                passes++;
+                continue;
+            }
+
             if (result is V3Result.Rejected { Error: V3Error.AuthRevisionOld or V3Error.UserNameEmpty })
             {
                 await authorizer.RecheckAsync(call);
@@ -60,6 +73,11 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
             return result is V3Result.Rejected rejected ? throw RpcErrors.Of(rejected.Error) : result;
         }
     }
+
+    /// <summary>The write has had its client's turn, and must not be held again.</summary>
+    private ValueTask<ProposalResult> PassAlarmAsync(ProposalBody body, V3Call call) => member.V3.Quota.Margin.PassAsync(
+        () => member.Proposals.ProposeRequestAsync(
+            body, call.Identity, from: new() { Request = call }, options.RequestBytesMax, completeInline: false, call.CancellationToken));
 
     private static V3Result ResultOf(ProposalResult proposal) => proposal switch
     {

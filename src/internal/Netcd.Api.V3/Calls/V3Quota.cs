@@ -22,15 +22,15 @@ internal sealed class V3Quota(Member member)
     {
         // The prefixes come first, so that a write beyond one raises no alarm.
         ThrowIfFailed(await member.Prefixes.ReserveV3Async(room, request, cancellationToken));
-        await ReserveAsync(room, CostOf(request), cancellationToken);
+        await ReserveAsync(room, request, CostOf(request), cancellationToken);
     }
 
     /// <summary>The same for a lease.</summary>
     public ValueTask ReserveLeaseAsync(Reservation room, CancellationToken cancellationToken) =>
-        ReserveAsync(room, MvccSize.LeaseBytes, cancellationToken);
+        ReserveAsync(room, request: null, MvccSize.LeaseBytes, cancellationToken);
 
-    private ValueTask ReserveAsync(Reservation room, long bytes, CancellationToken cancellationToken) =>
-        bytes == 0 || TryReserve(room, bytes) ? default : WaitForSpaceAsync(room, bytes, cancellationToken);
+    private ValueTask ReserveAsync(Reservation room, MvccRequest? request, long bytes, CancellationToken cancellationToken) =>
+        bytes == 0 || TryReserve(room, bytes) ? default : WaitForSpaceAsync(room, request, bytes, cancellationToken);
 
     private bool TryReserve(Reservation room, long bytes)
     {
@@ -38,7 +38,7 @@ internal sealed class V3Quota(Member member)
         return !Storage.IsAlarmActive && Storage.TryReserve(room, bytes);
     }
 
-    private async ValueTask WaitForSpaceAsync(Reservation room, long bytes, CancellationToken cancellationToken)
+    private async ValueTask WaitForSpaceAsync(Reservation room, MvccRequest? request, long bytes, CancellationToken cancellationToken)
     {
         // This member may not have applied a compaction or the alarm's deactivation yet.
         ThrowIfFailed(await member.Proposals.ConfirmLeadershipAsync(cancellationToken));
@@ -51,7 +51,10 @@ internal sealed class V3Quota(Member member)
         if (!isReserved)
         {
             await (Storage.IsAlarmActive ? Task.CompletedTask : Storage.RaiseAlarmAsync(bytes)).WaitAsync(cancellationToken);
-            throw RpcErrors.Of(V3Error.NoSpace);
+            if (request is null || !Storage.TryReserveMargin(room, request, bytes))
+            {
+                throw RpcErrors.Of(V3Error.NoSpace);
+            }
         }
 
         // Undecided while db lags, a compaction makes room, or the writes in flight hold the rest and may write nothing.

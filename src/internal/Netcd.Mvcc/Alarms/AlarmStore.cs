@@ -8,6 +8,9 @@ public sealed class AlarmStore
 
     internal IReadOnlyList<(Alarm Alarm, SpaceShortage? Shortage)> All => Volatile.Read(ref _alarms);
 
+    /// <summary>Whether there is a NOSPACE alarm that only an operator ends.</summary>
+    public bool HasLastingNoSpace => All.Any(static active => active is { Alarm.Kind: AlarmKind.NoSpace, Shortage: null });
+
     /// <summary>Lists the alarms of one type, or of all types, in the order they were raised.</summary>
     public IReadOnlyList<Alarm> List(AlarmKind kind) =>
         [.. All.Select(static active => active.Alarm).Where(alarm => kind == AlarmKind.None || alarm.Kind == kind)];

@@ -16,10 +16,16 @@ internal sealed record PrefixRule(string Prefix, long? Bytes, long? Keys, string
     private static readonly SearchValues<char> LabelLetters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.");
 
+    private static readonly SearchValues<char> Punctuation = SearchValues.Create("^$`'\\<>[]{}()\u2018\u2019\u201c\u201d");
+
     public int Line { get; init; }
 
     /// <summary>The prefix as it is shown.</summary>
     public string Name => Prefix.Length == 0 ? LimitRule.Everybody : Prefix;
+
+    /// <summary>A colon or a dot at the end is a separator, as in <c>team:</c>, unless the key has slashes for that.</summary>
+    private bool HasStrayPunctuation => Prefix.AsSpan().ContainsAny(Punctuation)
+        || (Prefix.Contains('/', StringComparison.Ordinal) && Prefix is [.., ':' or '=' or '%' or '.'] or [.., '.', '+']);
 
     /// <param name="words">The words after <c>prefix</c>.</param>
     /// <exception cref="FormatException">They are no prefix with its limits.</exception>
@@ -55,6 +61,9 @@ internal sealed record PrefixRule(string Prefix, long? Bytes, long? Keys, string
         LimitTargets.HasInvisibleLetter(Prefix) ? "has an invisible character"
         : Prefix.AsSpan().ContainsAny('*', '?') ? "matches only keys that begin with exactly this, since a prefix has no wildcards"
         : Prefix.AsSpan().ContainsAny(",;|") ? "matches only keys that begin with exactly this; give each prefix a line of its own"
+        : Array.Exists(Settings, setting => Prefix.Contains($"{setting}=", StringComparison.OrdinalIgnoreCase))
+            ? "has a limit in its name; put a blank before the limit"
+        : HasStrayPunctuation ? "matches only keys with this punctuation: a prefix is no pattern, and has no variables"
         : null;
 
     /// <summary>Returns the rule as it is understood.</summary>

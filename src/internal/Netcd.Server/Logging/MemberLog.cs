@@ -147,8 +147,8 @@ internal static partial class MemberLog
     public static partial void CompactionFinished(ILogger logger, long revision);
 
     [LoggerMessage(EventId = 3475, Level = LogLevel.Information,
-        Message = "compacted the revisions before {Revision}, because the v3 store is nearly full")]
-    public static partial void CompactedNearQuota(ILogger logger, long revision);
+        Message = "compacted the revisions before {Revision}, because {What} is nearly full")]
+    public static partial void CompactedNearQuota(ILogger logger, long revision, string what);
 
     [LoggerMessage(EventId = 6620, Level = LogLevel.Information,
         Message = "disarmed the NOSPACE alarm of member {Member}: the v3 store has had room for {Seconds} s")]

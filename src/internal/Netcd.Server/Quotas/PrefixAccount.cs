@@ -28,6 +28,9 @@ internal sealed class PrefixAccount(
     /// <summary>Small updates in flight do not see each other, so together they may take only one part in this many of the quota.</summary>
     private const int SmallUpdatesShare = 16;
 
+    /// <summary>A step of a <see cref="WayOut"/>, as a share of the quota.</summary>
+    private const double StepShare = 0.5;
+
     private readonly Budget _keys = new(time, completionOptions);
     private volatile PrefixRule _rule = rule;
     private long _fullAt = NotFull;
@@ -46,6 +49,9 @@ internal sealed class PrefixAccount(
 
     /// <summary>The bytes in flight, and all writes that wait.</summary>
     public Budget Budget { get; } = new(time, completionOptions);
+
+    /// <summary>Makes room under <c>--compact-near-quota</c>.</summary>
+    public required BackgroundJob Compacting { get; init; }
 
     /// <summary>The revision at which this member found the prefix full. A future one while it has room.</summary>
     public long FullAt => Volatile.Read(ref _fullAt);
@@ -141,7 +147,8 @@ internal sealed class PrefixAccount(
 
         Interlocked.CompareExchange(ref _fullAt, v3.CurrentRevision, NotFull);
         var inherited = Volatile.Read(ref _inheritedBytes);
-        return used >= charge.Overdraft * Math.Max(quota, inherited == Unknown ? used : inherited) ? QuotaVerdict.OverBytes
+        var full = Math.Max(quota, inherited == Unknown ? used : inherited);
+        return charge.Steps == 0 || used - full >= charge.Steps * StepShare * full ? QuotaVerdict.OverBytes
             : reserved == charge.Bytes || reserved <= quota / SmallUpdatesShare ? QuotaVerdict.Fits
             : QuotaVerdict.Wait;
     }

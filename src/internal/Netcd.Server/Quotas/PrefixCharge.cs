@@ -4,5 +4,5 @@ namespace Netcd.Server.Quotas;
 /// <param name="Account">The prefix.</param>
 /// <param name="Bytes">The most that its size grows.</param>
 /// <param name="Keys">The most keys that it creates.</param>
-/// <param name="Overdraft">The multiple of the quota up to which it passes as a <see cref="SmallUpdate"/>; 0 if it is none.</param>
-internal readonly record struct PrefixCharge(PrefixAccount Account, long Bytes, long Keys, int Overdraft);
+/// <param name="Steps">Its margin as a <see cref="WayOut"/>; 0 if it is none.</param>
+internal readonly record struct PrefixCharge(PrefixAccount Account, long Bytes, long Keys, int Steps);

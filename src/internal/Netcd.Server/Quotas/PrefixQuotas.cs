@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
@@ -21,6 +22,7 @@ public sealed class PrefixQuotas
     private readonly DriverInbox _inbox;
     private readonly MemberLifetime _lifetime;
     private readonly MemberOptions _options;
+    private readonly QuotaCompaction? _compaction;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
@@ -29,8 +31,9 @@ public sealed class PrefixQuotas
 
     internal PrefixQuotas(
         MvccStore v3, V2StoreReader v2, Proposer proposals, DriverInbox inbox, MemberLifetime lifetime, MemberOptions options,
-        TimeProvider time, ILogger logger)
+        QuotaCompaction? compaction, TimeProvider time, ILogger logger)
     {
+        _compaction = compaction;
         (_v3, _v2) = (v3, v2);
         (_proposals, _inbox, _lifetime) = (proposals, inbox, lifetime);
         (_options, _time, _logger) = (options, time, logger);
@@ -51,7 +54,10 @@ public sealed class PrefixQuotas
         [
             .. file.Prefixes.Select(rule => before.TryGetValue(rule.Prefix, out var kept)
                 ? kept.Update(rule, hasOtherMode: file.OnlyLogs != _table?.OnlyLogs)
-                : new PrefixAccount(rule, _v3, _v2, _time, _options.Threads.CompletionOptions)),
+                : new PrefixAccount(rule, _v3, _v2, _time, _options.Threads.CompletionOptions)
+                {
+                    Compacting = new BackgroundJob("compaction for a prefix", JobFailure.IsLogged, _time, _logger),
+                }),
         ];
         var table = accounts.Length == 0 ? null : new QuotaTable(accounts, file.OnlyLogs, _v3, _v2);
         lock (_gate) // A count sees both or neither.
@@ -126,6 +132,16 @@ public sealed class PrefixQuotas
 
         await WaitForCountAsync([.. charges!.Select(static charge => charge.Account)], cancellationToken); // One of them did not fit.
         (PrefixAccount Account, QuotaVerdict Verdict)? obstacle = null;
+        if (_compaction is { } compaction && verdict != QuotaVerdict.OverKeys)
+        {
+            foreach (var charge in charges!.Where(NeedsCompaction)) // As above.
+            {
+                var job = charge.Account.Compacting;
+                var run = job.CanStart() ? job.JoinAsync(() => MakeRoomAsync(compaction, charge)) : job.Completion;
+                await run.WaitAsync(cancellationToken);
+            }
+        }
+
         if (!await account.Budget.WaitAsync(TryDecide, _options.RequestTimeout - _time.GetElapsedTime(startedAt), cancellationToken))
         {
             return ProposalResult.TooManyRequests;
@@ -140,6 +156,31 @@ public sealed class PrefixQuotas
         {
             obstacle = TryReserve(room, _table?.Charge(write, isExact: true), spareKeys: 0);
             return obstacle?.Verdict != QuotaVerdict.Wait;
+        }
+    }
+
+    /// <summary>Whether a write does not fit, but would without the history of its prefix.</summary>
+    private static bool NeedsCompaction(PrefixCharge charge) => charge.Account.ReadUsage() is { } used
+        && used.Bytes + charge.Bytes - charge.Account.Rule.Bytes is > 0 and var excess && excess <= used.HistoryBytes;
+
+    /// <summary>A compaction takes the history of all prefixes, so it goes only as far as needed.</summary>
+    private async Task MakeRoomAsync(QuotaCompaction compaction, PrefixCharge charge)
+    {
+        var (account, revision) = (charge.Account, _v3.CurrentRevision);
+        await CompactAsync();
+        if (NeedsCompaction(charge))
+        {
+            await compaction.ReleaseDeletedAsync(Encoding.UTF8.GetBytes(account.Rule.Prefix));
+            await CompactAsync();
+            account.Compacting.RetryLater(); // Or each refused write would walk the keys.
+        }
+
+        async Task CompactAsync()
+        {
+            while (NeedsCompaction(charge) && await compaction.CompactHalfAsync(revision, account.Rule.Name))
+            {
+                await WaitForCountAsync([account], _lifetime.Stopping);
+            }
         }
     }
 

@@ -40,31 +40,33 @@ internal sealed class QuotaTable
     /// <param name="isExact">Whether to look v3 keys up. If not, each counts as new, which is cheaper.</param>
     public List<PrefixCharge>? Charge(object write, bool isExact) => write switch
     {
-        PutRequest put => Charge(put, isExact),
-        TxnRequest txn => Merge(Charge(txn.Success, isExact), Charge(txn.Failure, isExact), Math.Max),
+        PutRequest put => Charge(put, parent: null, isExact),
+        TxnRequest txn => Merge(Charge(txn.Success, txn, isExact), Charge(txn.Failure, txn, isExact), Math.Max),
         V2Command { Method: V2Method.Put or V2Method.Post } command => Charge(command),
         _ => null,
     };
 
-    private List<PrefixCharge>? Charge(ImmutableArray<MvccRequest> branch, bool isExact)
+    private List<PrefixCharge>? Charge(ImmutableArray<MvccRequest> branch, TxnRequest txn, bool isExact)
     {
         List<PrefixCharge>? sum = null;
         foreach (var request in branch)
         {
-            sum = Merge(sum, Charge(request, isExact), static (one, other) => one + other);
+            var charges = request is PutRequest put ? Charge(put, txn, isExact) : Charge(request, isExact);
+            sum = Merge(sum, charges, static (one, other) => one + other);
         }
 
         return sum;
     }
 
-    private List<PrefixCharge>? Charge(PutRequest put, bool isExact)
+    private List<PrefixCharge>? Charge(PutRequest put, TxnRequest? parent, bool isExact)
     {
         List<PrefixCharge>? charges = null;
         for (var position = Prefixes.Find(put.Key.Span); position != PrefixTable.None; position = Prefixes.ParentOf(position))
         {
             if (_byPosition[position] is { Rule: not { Bytes: null, Keys: null } } account)
             {
-                (charges ??= new(capacity: 1)).Add(isExact || put.IgnoreValue ? ChargeExactly(put, account) : ChargeAsNew(put, account));
+                charges ??= new(capacity: 1);
+                charges.Add(isExact || put.IgnoreValue ? ChargeExactly(put, parent, account) : ChargeAsNew(put, account));
             }
         }
 
@@ -72,19 +74,14 @@ internal sealed class QuotaTable
     }
 
     private static PrefixCharge ChargeAsNew(PutRequest put, PrefixAccount account) =>
-        new(account, RecordBytes + put.Key.Length + put.Value.Length, Keys: 1, Overdraft: 0);
+        new(account, RecordBytes + put.Key.Length + put.Value.Length, Keys: 1, Steps: 0);
 
-    private PrefixCharge ChargeExactly(PutRequest put, PrefixAccount account)
+    private PrefixCharge ChargeExactly(PutRequest put, TxnRequest? parent, PrefixAccount account)
     {
-        var allowed = SmallUpdate.For(put.Value.Span);
-        if (_v3.MeasureUpdates(put.Key.Span, account.FullAt, allowed.CountMax) is not var (oldBytes, updates))
-        {
-            return ChargeAsNew(put, account);
-        }
-
-        var newBytes = put.IgnoreValue ? oldBytes : put.Value.Length;
-        var isSmall = updates < allowed.CountMax && newBytes - oldBytes <= allowed.GrowthBytesMax;
-        return new(account, RecordBytes + put.Key.Length + newBytes, Keys: 0, isSmall ? allowed.Overdraft : 0);
+        var old = _v3.MeasureUpdates(put.Key.Span, account.FullAt, updatesMax: 0);
+        var way = WayOut.Find(put, parent, _v3, account.FullAt);
+        var bytes = put.IgnoreValue ? old?.ValueBytes ?? 0 : put.Value.Length;
+        return new(account, RecordBytes + put.Key.Length + bytes, Keys: old is null && way is null ? 1 : 0, way?.Steps ?? 0);
     }
 
     /// <summary>v2 keeps no history, so a write adds only what its value grows.</summary>
@@ -109,7 +106,7 @@ internal sealed class QuotaTable
             if (_byPosition[position] is { V2Directory: { } directory, Rule: not { Bytes: null, Keys: null } } account
                 && path.IsWithin(directory))
             {
-                (charges ??= []).Add(new(account, bytes, keys, Overdraft: 0));
+                (charges ??= []).Add(new(account, bytes, keys, Steps: 0));
             }
         }
 
@@ -132,8 +129,8 @@ internal sealed class QuotaTable
                 continue;
             }
 
-            var (account, bytes, keys, overdraft) = all[index];
-            all[index] = new(account, combine(bytes, charge.Bytes), combine(keys, charge.Keys), Math.Min(overdraft, charge.Overdraft));
+            var (account, bytes, keys, steps) = all[index];
+            all[index] = new(account, combine(bytes, charge.Bytes), combine(keys, charge.Keys), Math.Min(steps, charge.Steps));
         }
 
         return all;

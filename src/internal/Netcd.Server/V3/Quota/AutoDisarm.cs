@@ -43,6 +43,11 @@ internal sealed class AutoDisarm(
     /// <summary>Driver thread.</summary>
     public void Tick()
     {
+        if (!quota.IsAlarmActive && quota.Margin.WasAlarmJustActive)
+        {
+            return;
+        }
+
         if (!quota.IsAlarmActive || !quota.HasRoom)
         {
             _roomSince = null;
@@ -80,8 +85,9 @@ internal sealed class AutoDisarm(
             await Task.WhenAll(alarms.Select(raised => DisarmAsync(raised.Alarm)));
         }
 
-        // A peer that does not report is judged by the limits in its alarm. Without one, it can still raise its own.
-        bool MayHaveRoom(MemberId peer) => alarms.All(raised => raised.Alarm.Member != peer.Value || quota.HasRoomAfter(raised.Shortage));
+        // A peer that does not report is judged by the quota in its alarm. Stopping a member that lacks memory ends its alarm.
+        bool MayHaveRoom(MemberId peer) => alarms.All(raised =>
+            raised.Alarm.Member != peer.Value || quota.HasRoomAfter(raised.Shortage with { MemoryBytesMax = long.MaxValue }));
     }
 
     /// <summary>Returns null for a peer that is absent, has not applied the alarm, or is an etcd or an older netcd.</summary>

@@ -2,14 +2,15 @@ using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Commands;
+using Netcd.Mvcc.Requests;
 using Netcd.Server.Cluster;
 using Netcd.Server.Counters;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Quotas;
 using Netcd.Server.Scheduling;
-using Netcd.Server.V3.Compaction;
 using Netcd.Store.V2;
 using Netcd.Wire;
 
@@ -34,16 +35,23 @@ public sealed class StorageQuota
     private readonly Lock _gate = new();
     private readonly BackgroundJob _raising;
     private readonly BackgroundJob _logging;
+    private readonly BackgroundJob _releasing;
+    private readonly Func<bool> _isWithinLimits;
+    private long _searchedRevision;
     private long _writesSeen;
+    private bool _hasWarnedOfMemory;
     private bool _hasRaisedForOversize;
 
     internal StorageQuota(
         ClusterMembership membership, MemberOptions options, MvccStore store, V2Store v2, MvccCounters counts, Proposer proposals,
-        TimeProvider time, ILogger logger)
+        QuotaCompaction? compaction, TimeProvider time, ILogger logger)
     {
         (_membership, _store, _v2, _counts, _proposals, _logger) = (membership, store, v2, counts, proposals, logger);
         (Bytes, _memory) = (options.EffectiveQuotaBytes, options.Memory);
-        _compaction = options.CompactsNearQuota ? new(store, options.RevisionsKeptNearQuota, proposals, time, logger) : null;
+        _compaction = compaction;
+        _releasing = new BackgroundJob("search for deleted keys", JobFailure.IsLogged, time, logger);
+        _isWithinLimits = () => Fits(bytes: 0);
+        Margin = new AlarmMargin(store, proposals);
         _raising = new BackgroundJob("raising NOSPACE", JobFailure.IsLogged, time, logger);
         _logging = new BackgroundJob("report of NOSPACE", JobFailure.IsLogged, time, logger);
         _isServed = options.ServesV3;
@@ -53,6 +61,9 @@ public sealed class StorageQuota
 
     /// <summary>The writes in flight, and those that wait for space.</summary>
     public Budget Budget { get; }
+
+    /// <summary>What passes the alarm.</summary>
+    public AlarmMargin Margin { get; }
 
     /// <summary>The quota in effect; negative if there is none.</summary>
     public long Bytes { get; }
@@ -76,7 +87,11 @@ public sealed class StorageQuota
     public required Func<Task<string>> DescribePrefixesAsync { get; init; }
 
     /// <summary>Whether an alarm may end as far as this member is concerned. Without the API, its quota has no effect.</summary>
-    internal bool HasRoom => HasRoomAfter(new SpaceShortage(RefusedBytes, _isServed ? Bytes : -1, MemoryBytesMax));
+    internal bool HasRoom =>
+        HasRoomAfter(new SpaceShortage(RefusedBytes, _isServed ? Bytes : -1, IsLearner ? long.MaxValue : MemoryBytesMax));
+
+    /// <summary>The cluster does not need a learner, so its memory stops no write.</summary>
+    private bool IsLearner => _membership.Current.Members.TryGetValue(_membership.Id, out var self) && self.IsLearner;
 
     private long Writes => _counts.Puts + _counts.GrantedLeases;
 
@@ -100,6 +115,10 @@ public sealed class StorageQuota
         return room.KeepIf(Budget, fits && size.UnsavedBytes <= _memory.UnsavedBytesMax);
     }
 
+    /// <summary>The same under the alarm, for a write that <see cref="Margin"/> lets pass.</summary>
+    public bool TryReserveMargin(Reservation room, MvccRequest request, long bytes) =>
+        room.KeepIf(Budget, Margin.Fits(request, room.Hold(Budget, bytes)) && _store.ReadSize().UnsavedBytes <= _memory.UnsavedBytesMax);
+
     /// <summary>Proposes the alarm. Concurrent callers share one proposal.</summary>
     /// <param name="bytes">The size of the write that does not fit, for the log.</param>
     public Task RaiseAlarmAsync(long bytes)
@@ -122,7 +141,11 @@ public sealed class StorageQuota
                 _hasRaisedForOversize = true;
             }
 
-            _logging.Start(() => LogAlarmAsync(bytes)); // It walks all keys, which the refused write must not wait for.
+            if (!Margin.WasAlarmJustActive)
+            {
+                _logging.Start(() => LogAlarmAsync(bytes)); // It walks all keys, which the refused write must not wait for.
+            }
+
             return _raising.JoinAsync(() => ProposeAlarmAsync(bytes));
         }
     }
@@ -140,11 +163,7 @@ public sealed class StorageQuota
     internal void Start()
     {
         _writesSeen = Writes;
-        if (_store.ReadSize() is var size && size.MemoryBytes >= MemoryBytesMax)
-        {
-            var need = _memory.Describe(MemoryBudget.NeedOf(size.MemoryBytes, _v2.MemoryBytes));
-            MemberLog.DataExceedsMemory(_logger, MemoryBudget.ToMiB(size.Bytes), need);
-        }
+        WarnOfMemory();
     }
 
     /// <summary>Reacts to writes that fill the store, including those that other members admitted. Driver thread.</summary>
@@ -153,17 +172,24 @@ public sealed class StorageQuota
         var hasGrown = _writesSeen != Writes;
         _writesSeen = Writes;
         _compaction?.Tick();
+        Margin.Tick(_isWithinLimits);
         if (IsAlarmActive)
         {
             // A member that does not compact may have raised it. Under the alarm of an operator or an etcd, the history stays.
-            if (_compaction is { HasRested: true } && _store.Alarms.ListShortages() is [_, ..] shortages)
+            if (_compaction is { HasRested: true } && _store.Alarms.ListShortages() is [_, ..] shortages
+                && !TryCompact(shortages.Max(static raised => raised.Shortage.WriteBytes), NearlyFull))
             {
-                TryCompact(shortages.Max(static raised => raised.Shortage.WriteBytes), NearlyFull);
+                SearchDeleted(_compaction);
             }
         }
         else if (hasGrown && IsMemoryShort)
         {
-            if (!TryCompact(bytes: 0, NearlyFull))
+            if (IsLearner)
+            {
+                TryCompact(bytes: 0, NearlyFull);
+                WarnOfMemory();
+            }
+            else if (!TryCompact(bytes: 0, NearlyFull))
             {
                 _ = RaiseAlarmAsync(bytes: 0);
             }
@@ -171,6 +197,30 @@ public sealed class StorageQuota
         else if (hasGrown && _compaction is { HasRested: true })
         {
             TryCompact(bytes: 0, NearlyFull);
+        }
+    }
+
+    private void SearchDeleted(QuotaCompaction compaction)
+    {
+        if (_searchedRevision != _store.CurrentRevision && _releasing.CanStart())
+        {
+            _searchedRevision = _store.CurrentRevision;
+            _releasing.Start(async () =>
+            {
+                await compaction.ReleaseDeletedAsync(prefix: []);
+                _releasing.RetryLater();
+            });
+        }
+    }
+
+    private void WarnOfMemory()
+    {
+        var size = _store.ReadSize();
+        if (!_hasWarnedOfMemory && size.MemoryBytes >= MemoryBytesMax)
+        {
+            _hasWarnedOfMemory = true;
+            var need = _memory.Describe(MemoryBudget.NeedOf(size.MemoryBytes, _v2.MemoryBytes));
+            MemberLog.DataExceedsMemory(_logger, MemoryBudget.ToMiB(size.Bytes), need);
         }
     }
 

@@ -1,0 +1,127 @@
+using Netcd.Mvcc;
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Commands;
+using Netcd.Mvcc.Requests;
+using Netcd.Server.Proposals;
+using Netcd.Server.Quotas;
+using Netcd.Wire;
+
+namespace Netcd.Server.V3.Quota;
+
+/// <summary>Lets the writes of <see cref="WayOut"/> pass a NOSPACE alarm that ends by itself (decision 78). Thread-safe.</summary>
+/// <remarks>No member applies a put under the alarm. So the write goes between a deactivation and a new activation.</remarks>
+public sealed class AlarmMargin
+{
+    /// <summary>All steps together are a tenth of a limit.</summary>
+    private const int StepsPerLimit = 10 * WayOut.StepsMax;
+
+    /// <summary>Even in a small store, Kubernetes' leaders must last for two of its compaction intervals.</summary>
+    private const long StepBytesMin = 128 * 1024;
+
+    /// <summary>An alarm that is absent for so long has ended, and is not just lifted for a write.</summary>
+    private const int EndTicks = 10;
+
+    private readonly MvccReader _store;
+    private readonly Proposer _proposals;
+    private readonly Lock _gate = new();
+    private volatile FullStore? _full;
+    private volatile int _ticksWithoutAlarm = EndTicks;
+
+    internal AlarmMargin(MvccReader store, Proposer proposals) => (_store, _proposals) = (store, proposals);
+
+    /// <summary>Whether an alarm that is absent now may only be lifted for a write.</summary>
+    internal bool WasAlarmJustActive => _ticksWithoutAlarm < EndTicks;
+
+    /// <summary>Whether a write is of a kind that passes the active alarms.</summary>
+    public bool IsOpenFor(MvccRequest request) => ObserveAlarms() is { } full && CountSteps(request, full, parent: null) > 0;
+
+    /// <summary>Proposes a write between the deactivations and activations, without waiting in between.</summary>
+    /// <param name="propose">Must post the write at once. If it lands elsewhere in the log, it is rejected and changes nothing.</param>
+    public async ValueTask<ProposalResult> PassAsync(Func<ValueTask<ProposalResult>> propose)
+    {
+        ArgumentNullException.ThrowIfNull(propose);
+        List<Task> entries = [];
+        Task<ProposalResult> write;
+        lock (_gate)
+        {
+            var alarms = _store.Alarms.ListShortages();
+            entries.AddRange(alarms.Select(raised => ProposeAsync(V3CommandCodec.EncodeDeactivation(raised.Alarm))));
+            write = propose().AsTask();
+            entries.AddRange(alarms.Select(raised => ProposeAsync(V3CommandCodec.EncodeActivation(raised.Alarm, raised.Shortage))));
+        }
+
+        await Task.WhenAll(entries);
+        return await write;
+    }
+
+    /// <summary>Whether a write is within its margin, together with all bytes in flight.</summary>
+    internal bool Fits(MvccRequest request, long reservedBytes)
+    {
+        if (ObserveAlarms() is not { } full)
+        {
+            return false;
+        }
+
+        var steps = CountSteps(request, full, parent: null);
+        var size = _store.ReadSize();
+        return steps > 0 && IsWithin(size.Bytes, full.Bytes) && IsWithin(size.MemoryBytes, full.MemoryBytes);
+
+        bool IsWithin(long used, long limit) => used + reservedBytes - limit <= steps * Math.Max(limit / StepsPerLimit, StepBytesMin);
+    }
+
+    /// <summary>Driver thread.</summary>
+    /// <param name="isWithinLimits">If not, an operator who disarms again and again must not move the margin.</param>
+    internal void Tick(Func<bool> isWithinLimits)
+    {
+        if (_store.Alarms.Has(AlarmKind.NoSpace))
+        {
+            _ticksWithoutAlarm = ObserveAlarms() is null ? EndTicks : 0;
+        }
+        else if (WasAlarmJustActive)
+        {
+            _ticksWithoutAlarm++;
+        }
+        else if (_full is not null && isWithinLimits())
+        {
+            _full = null;
+        }
+    }
+
+    /// <summary>Returns where the margin begins. Null under an alarm of an operator or an etcd, which nothing passes.</summary>
+    private FullStore? ObserveAlarms()
+    {
+        if (_store.Alarms.HasLastingNoSpace)
+        {
+            return null;
+        }
+
+        if (_full is null && _store.Alarms.ListShortages() is [_, ..] alarms)
+        {
+            var size = _store.ReadSize();
+            var quota = alarms.Min(static raised => raised.Shortage.QuotaBytes < 0 ? long.MaxValue : raised.Shortage.QuotaBytes);
+            var memory = alarms.Min(static raised => raised.Shortage.MemoryBytesMax);
+            _full = new FullStore(_store.CurrentRevision, Math.Max(size.Bytes, quota), Math.Max(size.MemoryBytes, memory));
+        }
+
+        return _full;
+    }
+
+    private int CountSteps(MvccRequest request, FullStore full, TxnRequest? parent) => request switch
+    {
+        // As in etcd, a plain put tells whether the store is full.
+        PutRequest put => WayOut.Find(put, parent, _store, full.Revision) is { } way && (way.IsKnownKey || WayOut.IsGuarded(put, parent))
+            ? way.Steps
+            : 0,
+
+        // etcds differ in whether a nested put passes the alarm.
+        TxnRequest when parent is not null => 0,
+        TxnRequest txn => txn.Operations.Select(operation => CountSteps(operation, full, txn)).DefaultIfEmpty().Min(),
+        _ => WayOut.StepsMax,
+    };
+
+    private Task<ProposalResult> ProposeAsync(ReadOnlyMemory<byte> request) =>
+        _proposals.ProposeRequestAsync(EntryKind.Alarm, request, int.MaxValue, CancellationToken.None).AsTask();
+
+    /// <summary>The revision at which the alarm was first seen, and its limits; or the store's size then, if that was larger.</summary>
+    private sealed record FullStore(long Revision, long Bytes, long MemoryBytes);
+}

@@ -5,6 +5,7 @@
 #   eng/kubernetes.sh burst                   updates of four times the quota, under --compact-near-quota
 #   eng/kubernetes.sh soak [--minutes N]      30 minutes of steady load, in which memory and file size must level off
 #   eng/kubernetes.sh tenants                 two API servers on one cluster, of which one runs away into its quota
+#   eng/kubernetes.sh full                    11 minutes, in which a full store and a full prefix end at default intervals
 #   eng/kubernetes.sh chart | compose         the Helm chart, or the compose file; both need the image of eng/package.sh, and runc
 # NETCD_PROGRAM and NETCDCTL_PROGRAM name the programs; else they are built. Needs root, micromamba, Python 3.11, curl and ip.
 # Installs Kubernetes from conda-forge into artifacts/kubernetes, and leaves the logs in artifacts/kubernetes-run.
@@ -48,7 +49,7 @@ if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$versi
         "kubernetes-server=$version" "kubernetes-client=$version"
 fi
 case "${1:-}" in
-tenants)
+tenants | full)
     KUBERNETES_SCRIPT=$1.py
     shift
     ;;

@@ -8,7 +8,7 @@ cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 all=(packages random soak chaos replace upgrade last-release client-runtimes kubernetes kubernetes-soak chart compose backup alerts
-    burst tenants etcd-e2e wine)
+    burst tenants full etcd-e2e wine)
 first=(build)
 [ "${1:-}" != --no-build ] || { first=(); shift; }
 [ $# -gt 0 ] || set -- "${all[@]}"
@@ -51,7 +51,7 @@ run_check() {
         ;;
     alerts) run_tests alerts ForRelease 'FullyQualifiedName~EndToEnd.Tests.Alerts.' ;;
     kubernetes-soak) eng/kubernetes.sh soak ;;
-    burst | tenants | chart | compose) eng/kubernetes.sh "$1" ;;
+    burst | tenants | full | chart | compose) eng/kubernetes.sh "$1" ;;
     *) "eng/$1.sh" ;;
     esac
 }

@@ -30,13 +30,13 @@ TOKEN = "proof"
 
 
 class Tenant:
-    """An API server with a prefix of its own. It does not compact, so that a full prefix stays full."""
+    """An API server with a prefix of its own."""
 
-    def __init__(self, name: str, port: int, work: Path, processes: ExitStack) -> None:
+    def __init__(self, name: str, port: int, work: Path, processes: ExitStack, flags: list[str]) -> None:
         self._port, self._certificate = port, work / name / "apiserver.crt"
         start(processes, work / f"{name}.log", [
-            str(KUBERNETES / "kube-apiserver"), f"--etcd-servers={','.join(MEMBERS)}", f"--etcd-prefix=/{name}", f"--secure-port={port}",
-            "--etcd-compaction-interval=0", "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1", f"--cert-dir={work / name}",
+            str(KUBERNETES / "kube-apiserver"), *flags, f"--etcd-prefix=/{name}", f"--secure-port={port}",
+            "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1", f"--cert-dir={work / name}",
             f"--token-auth-file={work}/tokens", "--service-account-issuer=proof", f"--service-account-key-file={work}/key",
             f"--service-account-signing-key-file={work}/key", "--service-cluster-ip-range=10.0.0.0/24",
             "--disable-admission-plugins=ServiceAccount"])
@@ -65,10 +65,11 @@ class Tenant:
             return False
 
 
-def start(processes: ExitStack, log: Path, command: list[str]) -> None:
+def start(processes: ExitStack, log: Path, command: list[str]) -> subprocess.Popen[bytes]:
     with log.open("wb") as output:
         process = processes.enter_context(subprocess.Popen(command, stdout=output, stderr=output))
     processes.callback(process.kill)
+    return process
 
 
 def ask(path: str, request: object = None, member: str = MEMBERS[0]) -> str:
@@ -164,11 +165,16 @@ def write_steadily(tenant: Tenant, stopping: threading.Event) -> int:
     return writes
 
 
-def prove(netcd: Path, work: Path, processes: ExitStack) -> None:
-    start_cluster(netcd, work, processes)
+def create_credentials(work: Path) -> None:
     (work / "tokens").write_text(f"{TOKEN},admin,admin,system:masters\n")
     subprocess.run(["openssl", "genrsa", "-out", str(work / "key"), "2048"], check=True, capture_output=True)
-    steady, runaway = Tenant("steady", 6443, work, processes), Tenant("runaway", 6444, work, processes)
+
+
+def prove(netcd: Path, work: Path, processes: ExitStack) -> None:
+    start_cluster(netcd, work, processes)
+    create_credentials(work)
+    flags = [f"--etcd-servers={','.join(MEMBERS)}", "--etcd-compaction-interval=0"]  # A full prefix stays full.
+    steady, runaway = Tenant("steady", 6443, work, processes, flags), Tenant("runaway", 6444, work, processes, flags)
     for tenant in steady, runaway:
         wait_until("an API server", tenant.is_ready)
         tenant.call("POST", "/api/v1/namespaces", {"metadata": {"name": "proof"}})

@@ -200,6 +200,29 @@ public sealed class QuotaCallTests : IAsyncLifetime
         Assert.Equal(small.Id.Value, Assert.Single(_leader.V3.Store.Alarms.List(Mvcc.Alarms.AlarmKind.NoSpace)).Member);
     }
 
+    [Fact]
+    public async Task A_learner_with_little_memory_stops_no_write()
+    {
+        await FoundAsync(static options => options with { AddsStandbyLearners = true }, "a");
+        await _cluster.TickUntilDoneAsync(Calls.CallAsync<MemberAddResponse>(
+            new MemberAddRequest { PeerURLs = { RunningCluster.UrlOf("b") }, IsLearner = true }, CancellationToken.None));
+        var learner = await _cluster.StartAsync("b", static options => options with
+        {
+            Memory = Small,
+            JoinsExisting = true,
+            InitialCluster = [RunningCluster.InitialMemberOf("a"), RunningCluster.InitialMemberOf("b")],
+        });
+
+        for (var i = 0; i < 45; i++)
+        {
+            Assert.Equal("OK", await ResultAsync(TxnAsync(Put($"{i}".PadRight(100_000), bytes: 1))));
+        }
+
+        await _cluster.TickUntilAsync(() => learner.V3.Quota.IsMemoryShort, "the learner to be full");
+        await _cluster.TickAsync(count: 5);
+        Assert.Empty(_leader.V3.AlarmNames);
+    }
+
     private static ByteString Key(string key) => ByteString.CopyFromUtf8(key);
 
     private static RequestOp Put(string key, int bytes) =>

@@ -43,6 +43,9 @@ public sealed class PrefixQuotas
     /// <summary>Whether a client without a certificate can read the metrics, but no keys. Set it before the first limits.</summary>
     public bool HasOpenMetrics { get; set; }
 
+    /// <summary>Whether writes beyond a quota are served all the same.</summary>
+    public bool OnlyLogs => _table is { OnlyLogs: true };
+
     internal IReadOnlyList<PrefixAccount> Accounts => _table?.Accounts ?? [];
 
     /// <summary>Replaces the quotas. A prefix that stays keeps its count. One thread at a time.</summary>
@@ -113,7 +116,7 @@ public sealed class PrefixQuotas
             return null;
         }
 
-        if (_table is { OnlyLogs: true })
+        if (OnlyLogs)
         {
             if (verdict != QuotaVerdict.Wait)
             {
@@ -172,6 +175,10 @@ public sealed class PrefixQuotas
         {
             await compaction.ReleaseDeletedAsync(Encoding.UTF8.GetBytes(account.Rule.Prefix));
             await CompactAsync();
+        }
+
+        if (NeedsCompaction(charge))
+        {
             account.Compacting.RetryLater(); // Or each refused write would walk the keys.
         }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Netcd.Api.Members;
 using Netcd.Http;
 
 namespace Netcd.Api;
@@ -36,6 +37,9 @@ public sealed record ApiOptions
 
     /// <summary>Whether the routes that only the console needs are served.</summary>
     public bool HasConsole { get; init; }
+
+    /// <summary>Tells the console about the members; null for none.</summary>
+    public SummaryEndpoint? Summary { get; init; }
 
     /// <summary>
     /// Whether the operator asked for the v2 API. If not, v3 authentication stops anonymous writes unless the cluster has used it.

@@ -85,6 +85,9 @@ public sealed class ClientApi : IHttpHandler
             .. options.HasConsole
                 ? [(BackupKeysEndpoint.Path.ToArray(), new BackupKeysEndpoint(member, rootPages).HandleAsync)]
                 : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),
+            .. options is { HasConsole: true, Summary: { } summary }
+                ? [(SummaryEndpoint.Path.ToArray(), summary.HandleAsync)]
+                : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),
             .. options is { IsDiscoveryService: true, ServesV2: true }
                 ? [("/new"u8.ToArray(), new DiscoveryTokenEndpoint(member).HandleAsync)]
                 : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),

@@ -41,6 +41,9 @@ public sealed class PeerApi : IHttpHandler
         _pieces = new PiecesEndpoint(member.ServePieces);
     }
 
+    /// <summary>Serves the consoles of the other members; null for none.</summary>
+    public SummaryEndpoint? Summary { get; init; }
+
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
@@ -65,6 +68,10 @@ public sealed class PeerApi : IHttpHandler
         else if (exchange.Path.SequenceEqual(ClusterStatusEndpoint.Path))
         {
             return _status.HandlePeerAsync(exchange);
+        }
+        else if (Summary is not null && exchange.Path.SequenceEqual(SummaryEndpoint.Path))
+        {
+            Summary.HandlePeer(exchange);
         }
         else if (exchange.Path.SequenceEqual(PiecesEndpoint.Path))
         {

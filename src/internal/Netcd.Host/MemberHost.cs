@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Netcd.Api;
+using Netcd.Api.Members;
 using Netcd.Api.Metrics;
 using Netcd.Api.V2.Auth;
 using Netcd.Api.V3;
@@ -43,8 +44,9 @@ public sealed class MemberHost : IAsyncDisposable
                 FindV3TokenUser = _v3Api.FindTokenUser,
                 ScrubRoles = options.V3?.RolesOf(V3Options.ScrubCall) ?? [],
             };
-        _clientApi = new ClientApi(member, meters, api, apiLogger);
-        _peerApi = new PeerApi(member, raft);
+        var summary = new SummaryEndpoint(member, meters, inquiry.GetPageAsync);
+        _clientApi = new ClientApi(member, meters, api with { Summary = summary }, apiLogger);
+        _peerApi = new PeerApi(member, raft) { Summary = summary };
     }
 
     public Member Member { get; }

@@ -23,4 +23,15 @@ public sealed class BackupLineTests(BrowserFixture browser)
         await session.Page.ReloadAsync();
         await session.ExpectTextAsync("The backup lacks the writes of the last 90 s.");
     });
+
+    [Fact]
+    public Task Members_that_the_browser_cannot_ask_are_shown_through_their_peer_ports() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 2, async session =>
+    {
+        await session.Page.RouteAsync("**/version", static route => route.AbortAsync());
+
+        await session.OpenAsync("members/");
+
+        await Assertions.Expect(session.Page.Locator("td span[title^='etcd 3']")).ToHaveCountAsync(2);
+    });
 }

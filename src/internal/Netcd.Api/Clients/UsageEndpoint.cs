@@ -26,7 +26,7 @@ internal sealed class UsageEndpoint(Member member, RootPageGuard guard, bool ser
         Write(exchange.Body, "{\"v2\":["u8, servesV2 ? largest.V2 : []);
         Write(exchange.Body, "],\"v3\":["u8, member.V3.IsServed ? largest.V3 : []);
         Write(exchange.Body, "],\"quotas\":["u8, quotas);
-        exchange.Body.Write("]}\n"u8);
+        exchange.Body.Write(member.Prefixes.OnlyLogs ? "],\"onlyLogs\":true}\n"u8 : "]}\n"u8);
     }
 
     private static void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> start, IReadOnlyList<MeasuredPrefix> prefixes)

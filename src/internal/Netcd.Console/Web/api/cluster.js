@@ -1,5 +1,5 @@
 // How the cluster is doing: by netcd's own account, or put together from what etcd tells.
-import { askMember, NoAnswer, request } from './client.js';
+import { askMember, NoAnswer, open, request } from './client.js';
 import { addV3Member, listV3Members, readV3Leader, removeV3Member, updateV3Member } from './v3/members.js';
 
 /** From here on an answer about the cluster counts as slow. */
@@ -77,8 +77,22 @@ async function askAll(members) {
   };
 }
 
-/** What only a member itself knows; null if this browser can't reach it. */
-export async function readMember({ clientURLs }) {
+/** What only a member itself knows; null if it can't be reached. With TLS, it may want a certificate that this page does not send. */
+export async function readMember({ id, clientURLs }) {
+  return clientURLs.some((url) => url.startsWith('http:'))
+    ? await readDirectly(clientURLs) ?? readSummary(id)
+    : await readSummary(id) ?? readDirectly(clientURLs);
+}
+
+/** Asks through the member that serves this page. An etcd and a netcd up to 0.4.0 have no summary. */
+async function readSummary(id) {
+  const text = await open('GET', `netcd/summary?member=${id}`).then((response) => response.text()).catch(() => '');
+  const [, time] = text.match(/^time_ms (\d+)$/m) ?? [];
+  const [, version] = text.match(/^etcd_server_version\{server_version="([^"]*)"/m) ?? [];
+  return time ? { version, clockAheadMs: Number(time) - Date.now(), ...figuresOf(text) } : null;
+}
+
+async function readDirectly(clientURLs) {
   for (const url of clientURLs) {
     const version = await askMember(url, '/version', (response) => response.json());
     if (version) {

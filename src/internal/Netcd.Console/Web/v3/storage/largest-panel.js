@@ -5,9 +5,15 @@ import { bytes, fill, h, number, t, table } from '../ui.js';
 /** @typedef {{ prefix: string, keys: number, bytes: number, historyBytes: number, limitKeys?: number, limitBytes?: number }} Usage */
 
 const rowsMax = 50;
+const warningsMax = 3;
+
+/** The share of a quota at which the alert rules warn too. */
+export const quotaWarning = 0.8;
 
 export class LargestPanel {
   element = h('div', { class: 'stack' });
+  /** The prefixes that are full or nearly so, for the top of the page. */
+  warnings = h('div', { class: 'stack', hidden: true });
   #running = new AbortController();
 
   async show() {
@@ -17,7 +23,10 @@ export class LargestPanel {
     const { v3, quotas } = await request('GET', 'netcd/usage', { signal }).then(({ body }) => body, () => ({ v3: [], quotas: [] }));
     if (!signal.aborted) {
       const fullest = quotas.sort((one, other) => shareOf(other) - shareOf(one)).slice(0, rowsMax);
-      fill(this.element, draw(t('largestPrefixes'), v3), draw(t('prefixQuotas'), fullest));
+      const full = fullest.filter((usage) => shareOf(usage) >= quotaWarning && shareOf(usage) < Infinity).slice(0, warningsMax);
+      this.warnings.hidden = full.length === 0;
+      fill(this.warnings, full.map(drawWarning));
+      fill(this.element, draw(t('prefixQuotas'), fullest), draw(t('largestPrefixes'), v3));
     }
   }
 
@@ -31,6 +40,16 @@ const shareOf = (usage) => Math.max(usage.bytes / (usage.limitBytes ?? Infinity)
 
 /** @param {number} used @param {number | undefined} limit @param {(amount: number) => string} format */
 const amountOf = (used, limit, format) => (limit === undefined ? format(used) : `${format(used)} / ${format(limit)}`);
+
+/** @param {Usage} usage */
+function drawWarning(usage) {
+  const isFull = shareOf(usage) >= 1;
+  return h('div', { class: ['quorum', isFull ? 'bad' : 'warn'] },
+    h('strong', { class: 'large' }, `${number(100 * shareOf(usage))}%`),
+    h('div', null,
+      h('p', { class: 'large-text' }, t(isFull ? 'prefixFull' : 'prefixNearlyFull', { prefix: usage.prefix })),
+      h('p', null, t('prefixFullAdvice'))));
+}
 
 /** @param {string} title @param {Usage[]} prefixes */
 function draw(title, prefixes) {

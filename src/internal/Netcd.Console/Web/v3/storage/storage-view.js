@@ -3,7 +3,7 @@ import { formatId } from '../../api/v3/leases.js';
 import { compact, disarm, listAlarms, readStatus } from '../../api/v3/maintenance.js';
 import { currentTarget, parseRevision } from '../address.js';
 import { ask, button, bytes, facts, field, h, hint, notify, number, problem, refill, t, textInput, textOf } from '../ui.js';
-import { LargestPanel } from './largest-panel.js';
+import { LargestPanel, quotaWarning } from './largest-panel.js';
 import { askForSnapshot } from './snapshot-dialog.js';
 import { UsagePanel } from './usage-panel.js';
 
@@ -11,9 +11,6 @@ import { UsagePanel } from './usage-panel.js';
 /** @import { Page, View } from '../ui.js' */
 
 const refreshMs = 5000;
-
-/** The share of the quota at which the alert rules warn too. */
-const quotaWarning = 0.8;
 
 /** A smaller store is analyzed without asking. */
 const analyzedAtOnceBytes = 20_000_000;
@@ -24,7 +21,7 @@ export function storageView(page) {
   const state = h('div', { class: 'stack' });
   const largest = new LargestPanel();
   const usage = new UsagePanel(page);
-  return { element: h('section', { class: 'report' }, state, largest.element, usage.element), open, close };
+  return { element: h('section', { class: 'report' }, largest.warnings, state, largest.element, usage.element), open, close };
 
   async function open() {
     close();

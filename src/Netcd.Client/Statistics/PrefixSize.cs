@@ -5,7 +5,7 @@ public sealed class PrefixSize
 {
     internal PrefixSize(int api, string prefix) => (Api, Prefix) = (api, prefix);
 
-    /// <summary>The version of the API that has the keys: 2 or 3.</summary>
+    /// <summary>The version of the API that has the keys: 2 or 3. It is 0 for a quota, which both share.</summary>
     public int Api { get; }
 
     /// <summary>The prefix. Bytes that are no printable text are replaced.</summary>
@@ -19,4 +19,10 @@ public sealed class PrefixSize
 
     /// <summary>The part of that which a compaction can free.</summary>
     public long HistoryBytes { get; internal init; }
+
+    /// <summary>The quota of <see cref="Bytes"/>; null for none.</summary>
+    public long? BytesMax { get; internal init; }
+
+    /// <summary>The quota of <see cref="Keys"/>; null for none.</summary>
+    public long? KeysMax { get; internal init; }
 }

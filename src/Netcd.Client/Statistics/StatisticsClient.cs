@@ -105,15 +105,17 @@ public sealed class StatisticsClient
     public async Task<IReadOnlyList<PrefixSize>> GetLargestPrefixesAsync(CancellationToken cancellationToken = default)
     {
         using var json = await GetJsonAsync("/netcd/usage", cancellationToken).ConfigureAwait(false);
-        return JsonRequests.Read(json, root => Of(root, api: 3).Concat(Of(root, api: 2)).ToArray());
+        return JsonRequests.Read(json, root => ReadSizes(root, "v3", api: 3).Concat(ReadSizes(root, "v2", api: 2)).ToArray());
+    }
 
-        static IEnumerable<PrefixSize> Of(JsonElement root, int api) => root.GetProperty($"v{api}").EnumerateArray().Select(
-            size => new PrefixSize(api, JsonRequests.Text(size, "prefix"))
-            {
-                Keys = size.GetProperty("keys").GetInt64(),
-                Bytes = size.GetProperty("bytes").GetInt64(),
-                HistoryBytes = size.GetProperty("historyBytes").GetInt64(),
-            });
+    /// <summary>
+    /// Gets the prefixes of the limits file that the responding netcd enforces; <c>*</c> is all keys. With authentication on, only root
+    /// may. An etcd and netcd 0.3.0 respond with 404.
+    /// </summary>
+    public async Task<IReadOnlyList<PrefixSize>> GetPrefixQuotasAsync(CancellationToken cancellationToken = default)
+    {
+        using var json = await GetJsonAsync("/netcd/usage", cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, root => root.TryGetProperty("onlyLogs", out _) ? [] : ReadSizes(root, "quotas", api: 0).ToArray());
     }
 
     /// <summary>Gets the scrub of the netcd that responds. With authentication on, only root may. An etcd responds with 404.</summary>
@@ -158,6 +160,16 @@ public sealed class StatisticsClient
             return false;
         }
     }
+
+    private static IEnumerable<PrefixSize> ReadSizes(JsonElement root, string name, int api) =>
+        root.GetProperty(name).EnumerateArray().Select(size => new PrefixSize(api, JsonRequests.Text(size, "prefix"))
+        {
+            Keys = size.GetProperty("keys").GetInt64(),
+            Bytes = size.GetProperty("bytes").GetInt64(),
+            HistoryBytes = size.GetProperty("historyBytes").GetInt64(),
+            BytesMax = size.TryGetProperty("limitBytes", out var bytes) ? bytes.GetInt64() : null,
+            KeysMax = size.TryGetProperty("limitKeys", out var keys) ? keys.GetInt64() : null,
+        });
 
     private static ulong? FindLag(JsonElement status, JsonElement self) =>
         (from member in status.GetProperty("members").EnumerateArray()

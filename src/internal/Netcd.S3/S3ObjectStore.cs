@@ -169,6 +169,14 @@ public sealed class S3ObjectStore : IObjectStore
             var page = Call("LIST", start, s3 => s3.ListVersionsAsync(request));
             foreach (var version in (page.Versions ?? []).Where(static version => version.IsDeleteMarker != true))
             {
+                if (version.VersionId is null)
+                {
+                    throw new IOException(
+                        $"s3://{_bucket} lists versions without IDs, as Google Cloud Storage does, so they cannot be read. "
+                            + "Copy the oldest generation of each object back to its name (gcloud storage ls --all-versions, "
+                            + "gcloud storage cp), and repeat this without deleted objects.");
+                }
+
                 if (oldest is not null && oldest.Key != version.Key)
                 {
                     yield return oldest;

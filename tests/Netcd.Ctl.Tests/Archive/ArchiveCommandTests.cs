@@ -119,6 +119,9 @@ public sealed class ArchiveCommandTests : IDisposable
         var options = new ServerOptions { DataDir = _directory.Child("new/n1") };
         string[] restore = ["restore", "--output-dir", _directory.Child("new"), "--initial-cluster", $"n1={options.PeerUrl}"];
         Assert.Contains("deleted versions of one. Add --include-deleted", (await RunAsync(restore)).Errors, StringComparison.Ordinal);
+        _s3.VersionTag = "Generation";
+        Assert.Contains("oldest generation", (await RunAsync([.. restore, "--include-deleted"])).Errors, StringComparison.Ordinal);
+        _s3.VersionTag = "VersionId";
         await SucceedAsync([.. restore, "--include-deleted"]);
 
         using var restored = await StartAsync(NetcdProgram, options);
@@ -289,6 +292,78 @@ public sealed class ArchiveCommandTests : IDisposable
         Assert.Equal(("=1*", "=1*"), (await member.ListAsync("k/a"), await member.ListAsync("k/m69")));
         using var http = new HttpClient();
         Assert.Matches("\netcd_debugging_lease_renewed_total [1-9]", await http.GetStringAsync(new Uri($"{member.Url}/metrics")));
+    }
+
+    [Fact]
+    public async Task An_undo_writes_into_a_restored_cluster_and_into_another_only_if_asked()
+    {
+        using var other = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("other") });
+        await other.PutAsync("k", "own");
+        _backup = ["--backup-url", _directory.Child("backup")];
+        using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("data") });
+        await member.V2.Keys.SetAsync("/k", "saved");
+        await member.PutAsync("stays", "1");
+        await member.PutAsync("k", "saved");
+        await WaitForAsync("(revision 3,");
+        var options = new ServerOptions { DataDir = _directory.Child("new/n1") };
+        await SucceedAsync("restore", "--output-dir", _directory.Child("new"), "--initial-cluster", $"n1={options.PeerUrl}");
+        using var restored = new TestMember(await ServerProcess.StartAsync(NetcdProgram, options));
+        await restored.DeleteAsync("k");
+        await restored.V3.Keys.CompactAsync(new CompactionRequest { Revision = (await restored.PutAsync("later", "1")).Header.Revision });
+
+        foreach (var api in (string[])["v2", "v3"])
+        {
+            string[] undo = ["undo", "k", "--revision", "3", "--api", api];
+            Assert.Contains("add --other-cluster", (await RunAsync(["--endpoints", other.Url, .. undo])).Errors, StringComparison.Ordinal);
+            Assert.Equal("k=own", await other.ListAsync(""));
+            Assert.Contains(
+                "1 key put", await SucceedAsync(["--endpoints", other.Url, .. undo, "--other-cluster"]), StringComparison.Ordinal);
+            await SucceedAsync(["--endpoints", restored.Url, .. undo]);
+        }
+
+        Assert.Equal("=saved", await restored.ListAsync("k"));
+    }
+
+    [Fact]
+    public async Task An_undo_that_does_not_fit_does_not_begin_and_finishes_after_a_compaction()
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        await File.WriteAllTextAsync(_directory.Child("limits"), "prefix /k/ bytes=700000\nprefix /v2/ keys=1");
+        using var member = await StartAsync(
+            NetcdProgram, new() { DataDir = _directory.Child("data"), Extra = ["--client-limits-file", _directory.Child("limits")] });
+        await member.V2.Keys.SetAsync("/v2/a", "1");
+        await Task.WhenAll("ab".Select(key => member.PutAsync($"/k/{key}", new string('x', 200_000))));
+        await WaitForAsync("(revision 3,");
+        await Task.WhenAll(member.DeleteAsync("/k/a"), member.DeleteAsync("/k/b"), member.V2.Keys.DeleteAsync("/v2/a"));
+        await member.V2.Keys.SetAsync("/v2/b", "1");
+        string[] undo = ["--endpoints", member.Url, "undo", "--revision", "3"];
+
+        Assert.Contains("prefix /v2/ has room for 0", (await RunAsync([.. undo, "/v2", "--api", "v2"])).Errors, StringComparison.Ordinal);
+        Assert.Contains("prefix /k/ has room for 299", (await RunAsync([.. undo, "/k/"])).Errors, StringComparison.Ordinal);
+        Assert.Equal("", await member.ListAsync(""));
+
+        await member.V3.Keys.CompactAsync(new CompactionRequest { Revision = 5 });
+        Assert.Contains("2 keys put back", await SucceedAsync([.. undo, "/k/"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task What_was_saved_before_the_key_is_reported_as_clear_text()
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        var options = new ServerOptions { DataDir = _directory.Child("data") };
+        using var before = await StartAsync(NetcdProgram, options);
+        await WaitForAsync("1 base");
+        await before.Server.KillAsync();
+        await File.WriteAllTextAsync(_directory.Child("key"), new string('a', 64));
+        _backup = [.. _backup, "--backup-key-file", _directory.Child("key")];
+        using var member = await StartAsync(NetcdProgram, options);
+
+        Assert.Contains("a part that is not encrypted", (await WaitForAsync("1 base")).Errors, StringComparison.Ordinal);
+        await Poll.UntilAsync(
+            "doctor sees it",
+            async () =>
+                (await member.RunAsync("doctor", "--production")).Output.Contains("clear text", StringComparison.Ordinal) ? "" : null,
+            static () => "");
     }
 
     [Theory]

@@ -27,9 +27,9 @@ public sealed class ProductionTests
     }
 
     [Fact]
-    public void What_a_member_has_not_told_is_not_fine() => Assert.All(
+    public void What_no_member_has_told_is_a_fault() => Assert.All(
         ProductionDiagnosis.Check(SilentMembers("a b c"), isGuestRevoked: null).Skip(2).SkipLast(1),
-        static finding => Assert.StartsWith("Warning Production: not checked at a, b, c: ", $"{finding.Level} {finding.Text}"));
+        static finding => Assert.StartsWith("Fault Production: not checked at a, b, c: ", $"{finding.Level} {finding.Text}"));
 
     [Fact]
     [Trait("Takes", "Long")]
@@ -105,7 +105,7 @@ public sealed class ProductionTests
         Assert.Equal("fault", await LevelAsync("--username", "root:secret"));
         await Netcdctl.RunAtAsync(url, "--username", "root:secret", "role", "revoke", "guest", "--path", "/*", "--readwrite");
 
-        Assert.Equal(("warning", "ok"), (await LevelAsync(), await LevelAsync("--username", "root:secret")));
+        Assert.Equal(("fault", "ok"), (await LevelAsync(), await LevelAsync("--username", "root:secret")));
 
         async Task<string> LevelAsync(params string[] login) =>
             LevelsOf((await Netcdctl.RunAtAsync(url, [.. login, "--output", "json", "doctor", "--production"])).Output).Split(' ')[4];

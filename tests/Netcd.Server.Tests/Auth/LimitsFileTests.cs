@@ -14,6 +14,21 @@ public sealed class LimitsFileTests : IDisposable
     public LimitsFileTests() => _clients = new ClientTable(periodTicks: 10, _clock, _log);
 
     [Theory]
+    [InlineData("/team/:", true)]
+    [InlineData("/team/.*", true)]
+    [InlineData("^/team/", true)]
+    [InlineData("`/team/`", true)]
+    [InlineData("/${TEAM}/", true)]
+    [InlineData("/<team>/", true)]
+    [InlineData("/team/keys=0", true)]
+    [InlineData("team:", false)]
+    [InlineData("com.example.", false)]
+    [InlineData("/registry/example.com/system:node/", false)]
+    [InlineData("/env=prod/*", false)]
+    public void A_prefix_with_stray_punctuation_gets_a_warning(string prefix, bool warns) =>
+        Assert.Equal(warns, LimitsFile.Parse($"prefix {prefix}").FindIdleRules(hasCertificates: false).Any());
+
+    [Theory]
     [InlineData("# ours\n\nUSER \"a\"  bytes=1Ki\nmode enforce\n", true)]
     [InlineData("user a bytes=1025", false)]
     [InlineData("user b bytes=1024", false)]

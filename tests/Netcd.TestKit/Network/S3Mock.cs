@@ -36,6 +36,9 @@ public sealed class S3Mock : IDisposable
     /// <summary>Whether every request gets <c>SlowDown</c>.</summary>
     public bool IsBusy { get; set; }
 
+    /// <summary>The element with the ID of a listed version. Google's is <c>Generation</c>.</summary>
+    public string VersionTag { get; set; } = "VersionId";
+
     /// <summary>Gets each request, and whether its object exists. It may return the error to respond with.</summary>
     public Func<HttpListenerRequest, bool, (int Status, string Code)?>? Refuse { get; set; }
 
@@ -159,7 +162,7 @@ public sealed class S3Mock : IDisposable
             .OrderBy(static version => version.Key, StringComparer.Ordinal).ThenByDescending(static version => version.Id).ToList();
         return "<ListVersionsResult>"
             + string.Concat(found.Take(PageKeys)
-                .Select(static one => $"<{one.Kind}><Key>{one.Key}</Key><VersionId>{one.Id}</VersionId></{one.Kind}>"))
+                .Select(one => $"<{one.Kind}><Key>{one.Key}</Key><{VersionTag}>{one.Id}</{VersionTag}></{one.Kind}>"))
             + (found.Count > PageKeys
                 ? $"<IsTruncated>true</IsTruncated><NextKeyMarker>{found[PageKeys - 1].Key}</NextKeyMarker>"
                     + $"<NextVersionIdMarker>{found[PageKeys - 1].Id}</NextVersionIdMarker>"

@@ -56,6 +56,8 @@ internal static class ArchiveCommands
         [
             .. ArchiveFlags.Source, .. ArchiveFlags.Moment, Api,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
+            new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup does not come from"),
+            new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),
         ],
         Run = UndoCommand.RunAsync,
     };
@@ -83,6 +85,14 @@ internal static class ArchiveCommands
         {
             try
             {
+                if (session.Store.ListClearBases(history) is [_, ..] clear)
+                {
+                    var names = string.Join(" or ", clear.Select(static name => name.Chain).Distinct());
+                    call.Console.Errors.WriteLine(
+                        $"Warning: history {history.Key} has a part that is not encrypted: the objects with {names} in their names. "
+                            + "Without --backup-key-file, this command shows it.");
+                }
+
                 run(call, session, ArchiveSpan.Read(session.Store, history, fault => Report(history.Key, fault)));
             }
             catch (Exception problem) when (problem is ArchiveException || (problem is not IOException && DataCopy.IsDataError(problem)))

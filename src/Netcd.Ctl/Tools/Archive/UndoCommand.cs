@@ -47,7 +47,13 @@ internal static class UndoCommand
         await ChooseHistoryAsync(session, cluster.Client, report);
         var span = FindSpan(session, moment, end => index > end.V2Index);
         var (point, wanted) = ReadV2(session, span, moment, prefix);
-        await undo.RunAsync(wanted, ReadLatestV2(session, prefix, report), moment.Time ?? point.Time);
+        if (!call.Flags.Switch("other-cluster") && !await UndoOrigin.IsOwnV2Async(session, span, cluster.Options, index))
+        {
+            RefuseOtherCluster(report, span);
+        }
+
+        var latest = ReadLatestV2(session, prefix, report);
+        await RunIfItFitsAsync(call, cluster.Client, report, () => undo.RunAsync(wanted, latest, moment.Time ?? point.Time));
         return report.Finish(point);
     }
 
@@ -73,7 +79,8 @@ internal static class UndoCommand
 
     private static async Task<int> RunV3Async(Invocation call, ArchiveSession session, ArchiveMoment moment, byte[] prefix)
     {
-        using var client = V3Clients.Open(call);
+        var options = V2Session.OptionsOf(call);
+        using var client = V3Clients.Open(options);
         var report = new UndoReport(call);
         var undo = new V3Undo(client, prefix, report, call.Clock);
         var revision = await undo.ReadStartAsync();
@@ -81,17 +88,46 @@ internal static class UndoCommand
         await ChooseHistoryAsync(session, guest, report);
         var span = FindSpan(session, moment, end => revision > end.Revision);
         using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);
-        await undo.RunAsync(replay.V3Store, span.Chain.Cluster);
+        if (!call.Flags.Switch("other-cluster") && !await UndoOrigin.IsOwnV3Async(session, span, replay.V3Store, client, prefix))
+        {
+            RefuseOtherCluster(report, span);
+        }
+
+        using var user = new NetcdClient(options);
+        await RunIfItFitsAsync(call, user, report, () => undo.RunAsync(replay.V3Store));
         return report.Finish(replay.Point);
+    }
+
+    private static void RefuseOtherCluster(UndoReport report, ArchiveSpan span) => report.Refuse(
+        ExitCode.BadArguments,
+        $"the backup is history {span.Chain.HistoryId} of cluster {span.Chain.Cluster:x}. The cluster at the endpoints does not write it, "
+            + "and shows no sign of being restored from it. Check --endpoints and --backup-url. If both are meant, add --other-cluster.");
+
+    private static async Task RunIfItFitsAsync(Invocation call, NetcdClient cluster, UndoReport report, Func<Task> undo)
+    {
+        if (!call.Flags.Switch("ignore-quota"))
+        {
+            var room = new UndoRoom(ArchiveCommands.IsV2(call));
+            await room.ReadQuotasAsync(cluster, report);
+            await report.RehearseAsync(room, undo);
+            if (room.Shortage is { } shortage)
+            {
+                report.Refuse(
+                    ExitCode.ServerError,
+                    $"{shortage}. Delete keys and compact, or raise that quota. To write what fits, add --ignore-quota.");
+            }
+        }
+
+        await undo();
     }
 
     private static async Task ChooseHistoryAsync(ArchiveSession session, NetcdClient cluster, UndoReport report)
     {
         try
         {
-            if (session.Histories.Count > 1 && await cluster.Statistics.GetNetcdInfoAsync() is { BackupHistory: { } own })
+            session.OwnHistory = (await cluster.Statistics.GetNetcdInfoAsync())?.BackupHistory;
+            if (session.Histories.Count > 1 && session.OwnHistory is { } own)
             {
-                session.OwnHistory = own;
                 report.Note($"This cluster writes history {own}. For another, give --history.");
             }
         }

@@ -13,10 +13,29 @@ internal sealed class UndoReport(Invocation call)
     private long _changes;
     private long _conflicts;
     private long _tooLarge;
+    private UndoRoom? _rehearsal;
 
-    public bool IsDryRun { get; } = call.Flags.Switch("dry-run");
+    public bool IsDryRun => _rehearsal is not null || call.Flags.Switch("dry-run");
 
-    public void Note(string text) => call.Console.Errors.WriteLine(text);
+    public void Note(string text)
+    {
+        if (_rehearsal is null)
+        {
+            call.Console.Errors.WriteLine(text);
+        }
+    }
+
+    /// <summary>Ends the command before its first write. A dry run goes on.</summary>
+    public void Refuse(int exitCode, string reason) =>
+        Note(IsDryRun ? $"Note: {reason}" : throw new CommandException(exitCode, $"Error:  {reason}\nNothing was changed."));
+
+    /// <summary>Makes a silent dry run, whose changes go to <paramref name="room"/>.</summary>
+    public async Task RehearseAsync(UndoRoom room, Func<Task> undo)
+    {
+        _rehearsal = room;
+        await undo();
+        _rehearsal = null;
+    }
 
     /// <param name="key">The key.</param>
     /// <param name="present">Its value in the cluster; null if it has none.</param>
@@ -24,6 +43,16 @@ internal sealed class UndoReport(Invocation call)
     /// <param name="isConflict">Whether it was left alone.</param>
     public void Add(string key, byte[]? present, byte[]? wanted, bool isConflict)
     {
+        if (_rehearsal is not null)
+        {
+            if (!isConflict)
+            {
+                _rehearsal.Add(key, present, wanted);
+            }
+
+            return;
+        }
+
         (_changes, _conflicts) = isConflict ? (_changes, _conflicts + 1) : (_changes + 1, _conflicts);
         var (sign, action) = isConflict ? ('!', "conflict")
             : present is null ? ('+', "create") : wanted is null ? ('-', "delete") : ('~', "update");

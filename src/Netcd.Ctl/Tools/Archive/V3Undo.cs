@@ -12,8 +12,9 @@ namespace Netcd.Ctl.Tools.Archive;
 /// <summary>Compares the v3 keys of a cluster with those of a moment, page by page, and writes the difference.</summary>
 internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport report, TimeProvider clock)
 {
+    public const int BatchKeys = 50; // Servers allow 128 operations in a transaction by default, nested ones included.
+
     private const int PageKeys = 1000;
-    private const int BatchKeys = 50; // Servers allow 128 operations in a transaction by default, nested ones included.
     private const int BatchBytes = 256 * 1024;
     private const int AttemptsMax = 5;
 
@@ -38,19 +39,13 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
         return revision ?? 0;
     }
 
-    public async Task RunAsync(MvccReader archived, ulong clusterId)
+    public async Task RunAsync(MvccReader archived)
     {
         await using var leases = new UndoLeases(client, archived, clock);
         using var wanted = ReadArchived(archived).GetEnumerator();
-        var (hasWanted, isFirst) = (wanted.MoveNext(), true);
+        var hasWanted = wanted.MoveNext();
         await foreach (var page in client.Keys.RangePagesAsync(new() { Key = _range.Key, RangeEnd = _range.End }))
         {
-            if (isFirst && page.Header.ClusterId != clusterId)
-            {
-                report.Note($"The backup is of cluster {clusterId:x}, and the endpoints are of cluster {page.Header.ClusterId:x}.");
-            }
-
-            isFirst = false;
             foreach (var present in page.Kvs)
             {
                 for (; hasWanted && wanted.Current.Key.Span.SequenceCompareTo(present.Key.Span) < 0; hasWanted = wanted.MoveNext())

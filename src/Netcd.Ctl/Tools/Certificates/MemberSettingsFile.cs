@@ -5,9 +5,12 @@ internal static class MemberSettingsFile
 {
     public const string Name = "netcd.yml";
 
-    /// <summary>Settings that are for one member, or for one start.</summary>
+    /// <summary>Settings that are for one member or one start, such as its listeners and what unlocks them.</summary>
     private static readonly string[] Individual =
-        ["avoid-leadership", "force-new-cluster", "force-despite-quorum", "rejoin", "rejoin-login-file"];
+    [
+        "avoid-leadership", "force-new-cluster", "force-despite-quorum", "rejoin", "rejoin-login-file", "wal-dir", "unsafe-no-fsync",
+        "console-urls", "console-without-client-cert", "listen-client-http-urls", "listen-metrics-urls", "enable-pprof",
+    ];
 
     public static string Format(PlannedMember member, string initialCluster, bool isJoining) =>
         $"""

@@ -94,6 +94,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>The age of the last write in the continuous backup.</summary>
     public double? BackupAgeSeconds { get; private init; }
 
+    /// <summary>Whether it encrypts the backup, and has found a part in clear text.</summary>
+    public bool? HasClearBackup { get; private init; }
+
     /// <summary>Whether it writes the continuous backup; null without <c>--backup-url</c>.</summary>
     public bool? IsBackupWriter { get; private init; }
 
@@ -175,6 +178,7 @@ internal sealed record MemberHealthMetrics
             V3Reads = Counter("range_total"),
             V3Watchers = Number("etcd_debugging_mvcc_watcher_total"),
             IsLeader = Flag("etcd_server_is_leader"),
+            HasClearBackup = Flag("netcd_backup_clear_text_bases"),
             BackupLagSeconds = Number("netcd_backup_lag_seconds"),
             BackupAgeSeconds = Number("netcd_backup_last_write_age_seconds"),
             IsApartFromBackup = Flag("netcd_backup_is_apart"),

@@ -17,6 +17,7 @@ internal static class ProductionDiagnosis
     [
         CheckVoters([.. members.Where(static member => member.IsVoter)]),
         .. ItemsWith(isGuestRevoked).Select(item => Check(item, members)),
+        .. CheckClearText(members),
         new(FindingLevel.Good, "Production: doctor has not checked the items under \"By hand\" in production.md"),
     ];
 
@@ -37,7 +38,8 @@ internal static class ProductionDiagnosis
             "There is a continuous backup with a key", "Give every member --backup-url and --backup-key-file.",
             static member => member.HasOtherThan("backup-url", "none") & member.HasOtherThan("backup-key-file", "none")),
         new(
-            "v3 history is compacted automatically, or has been by a client", "Give every member --auto-compaction-retention.",
+            "v3 history is compacted automatically, or has been by a client",
+            "Give every member --auto-compaction-retention and --compact-near-quota.",
             static member => !member.HasOtherThan("enable-v3", "false") | member.HasOtherThan("auto-compaction-retention", "none")
                 | member.Probe?.Metrics.CompactedRevision > 0),
     ];
@@ -56,6 +58,11 @@ internal static class ProductionDiagnosis
         }
     }
 
+    private static IEnumerable<Finding> CheckClearText(IReadOnlyList<ExaminedMember> members) =>
+        members.Where(static member => member.Probe?.Metrics.HasClearBackup == true).Take(1).Select(static _ => new Finding(
+            FindingLevel.Fault, "Production: a part of the backup is still in clear text",
+            "A key encrypts only what is written after it. \"netcdctl archive list\" with the key names that part. See backup.md."));
+
     private static Finding CheckVoters(IReadOnlyList<ExaminedMember> voters)
     {
         var hosts = voters.SelectMany(static voter => voter.Entry.PeerUrls.Select(HostOf).Distinct()).ToList();
@@ -71,10 +78,12 @@ internal static class ProductionDiagnosis
         var (unmet, unknown) = (NamesWith(result: false), NamesWith(result: null));
         return unmet.Length > 0 ? new(FindingLevel.Fault, $"Production: not met at {unmet}: {item.Text}", item.Advice)
             : unknown.Length > 0 ? new(
-                FindingLevel.Warning,
+                members.Any(member => item.IsMetBy(member) == true) ? FindingLevel.Warning : FindingLevel.Fault,
                 $"Production: not checked at {unknown}: {item.Text}",
-                "A member that is down, an etcd and a netcd up to 0.3.0 report no settings, and v2's roles need its root. "
-                    + "Check it by hand.")
+                members.Any(static member => member.Probe is { IsGrpcOnly: true })
+                    ? "A member's client URL serves only gRPC. Add its --listen-client-http-urls to --endpoints, on its machine if need be."
+                    : "A member that is down, an etcd and a netcd up to 0.3.0 report no settings, and v2's roles need its root. "
+                        + "Check it by hand.")
             : new(FindingLevel.Good, $"Production: {item.Text}");
 
         string NamesWith(bool? result) => SingleLine.Escape(string.Join(

@@ -23,6 +23,10 @@ internal static class ArchiveInstruments
             "On the writer, the age of the last write in the backup.",
             status => status.IsWriter ? status.LastWriteAge?.TotalSeconds : null);
         AddGauge(
+            "netcd_backup_clear_text_bases",
+            "On a writer with a key, the bases at its --backup-url that are not encrypted.",
+            static status => status.ClearBases);
+        AddGauge(
             "netcd_backup_is_apart",
             "Whether the backup that another member writes is missing at this member's --backup-url.",
             static status => status.IsApart ? 1 : 0);

@@ -50,6 +50,26 @@ public sealed class ArchiveStore : IDisposable
             && suspects.Exists(claim => claim.Writer == manifest.Writer);
     }
 
+    /// <summary>Returns those of some bases that are in clear text although this reader has a key. A chain has one key.</summary>
+    public IReadOnlyList<BaseName> ListClearBases(IEnumerable<BaseName> bases)
+    {
+        return KeyId is null
+            ? []
+            : [.. bases.GroupBy(static name => name.Chain).Where(chain => IsClear(chain.Last())).SelectMany(static chain => chain)];
+
+        bool IsClear(BaseName name)
+        {
+            try
+            {
+                return ObjectSeal.IsClear(ReadStored(name.ManifestName));
+            }
+            catch (ArchiveException)
+            {
+                return false; // It has just expired, or is in an archive tier.
+            }
+        }
+    }
+
     public void Dispose() => Objects.Dispose();
 
     /// <inheritdoc cref="Open(ArchiveOptions)"/>

@@ -67,6 +67,10 @@ internal sealed class ObjectSeal(params byte[][] keys)
         ? 0
         : Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(stored.AsSpan(LengthAt)), 0, IObjectStore.ObjectBytesMax);
 
+    /// <summary>Whether an object's unchecked header says that it has no key.</summary>
+    public static bool IsClear(byte[] stored) =>
+        stored.Length >= HeaderBytes && stored.AsSpan().StartsWith(Magic) && !stored.AsSpan(KeyIdAt).ContainsAnyExcept((byte)0);
+
     /// <summary>Returns a seal that opens only what it would seal.</summary>
     public ObjectSeal WithoutOldKeys() => new([.. keys.Take(1)]);
 

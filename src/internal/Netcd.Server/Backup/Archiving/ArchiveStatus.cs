@@ -21,6 +21,9 @@ public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, Dat
     /// <summary>Whether this member could not write it as a leader, because its requests to the store fail.</summary>
     public bool IsUnreachable { get; init; }
 
+    /// <summary>The bases of any history that are in clear text, although this writer has a key.</summary>
+    public int ClearBases { get; init; }
+
     /// <summary>Whether this member has writes that it has yet to upload.</summary>
     internal bool LacksWrites { get; init; }
 

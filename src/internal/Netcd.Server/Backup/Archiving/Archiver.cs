@@ -363,6 +363,7 @@ internal sealed class Archiver(
         var status = _status with
         {
             State = State,
+            ClearBases = _session?.Upkeep.ClearBases ?? 0,
             LacksWrites = isResponsible && tail.Last?.Entry.Index > _savedIndex,
             IsUnreachable = State == ArchiverState.Following && watch.IsUnreachable,
             Writer = timeline.IsConfirmed ? _session?.Writer.Claim.Writer ?? 0 : 0,

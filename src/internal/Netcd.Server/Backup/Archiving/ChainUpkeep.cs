@@ -29,8 +29,10 @@ internal sealed class ChainUpkeep : IDisposable
     private readonly long _startedAt;
     private readonly Deadline _retry;
     private readonly Deadline _retention;
+    private readonly Deadline _count;
     private Task<(BaseName Name, BaseManifest Manifest)>? _base;
-    private Task? _deletion;
+    private Task? _chore; // A deletion or a count.
+    private volatile int _clearBases;
 
     public ChainUpkeep(
         ChainWriter writer, ArchiveStore archive, ArchiveOptions options, PeerSettings settings, BaseWriter bases, IMemberThreads threads,
@@ -41,16 +43,20 @@ internal sealed class ChainUpkeep : IDisposable
         _startedAt = time.GetTimestamp();
         _retry = new Deadline(time);
         _retention = new Deadline(time);
+        _count = new Deadline(time);
     }
+
+    /// <inheritdoc cref="ArchiveStatus.ClearBases"/>
+    public int ClearBases => _clearBases;
 
     /// <summary>Whether the last job has failed.</summary>
     public bool HasFailed { get; private set; }
 
     /// <summary>Whether it runs a job that is of use even if the chain ends here: a first base, or a deletion.</summary>
-    public bool IsNeeded => _deletion is not null || (_base is not null && Chain.Base is null);
+    public bool IsNeeded => _chore is not null || (_base is not null && Chain.Base is null);
 
     /// <summary>The job that runs, or a completed task.</summary>
-    public Task Job => _base ?? _deletion ?? Task.CompletedTask;
+    public Task Job => _base ?? _chore ?? Task.CompletedTask;
 
     private OpenChain Chain => _writer.Chain;
 
@@ -59,7 +65,7 @@ internal sealed class ChainUpkeep : IDisposable
     /// <param name="mayDelete">Whether the writer has held the timeline for so long that an original would have objected.</param>
     public void StartJob(bool mayStartBase, bool mayDelete)
     {
-        if (_base is not null || _deletion is not null || !_retry.IsDue)
+        if (_base is not null || _chore is not null || !_retry.IsDue)
         {
             return;
         }
@@ -75,7 +81,12 @@ internal sealed class ChainUpkeep : IDisposable
         {
             var retention = new ArchiveRetention(_archive, Chain, _time.GetElapsedTime(_startedAt), _abandon.Token);
             _retention.Set(ArchiveRetention.Interval);
-            _deletion = _threads.Run(() => retention.Run(_settings.Safer.BackupRetention, _writer.Claim.Latest.Index));
+            _chore = _threads.Run(() => retention.Run(_settings.Safer.BackupRetention, _writer.Claim.Latest.Index));
+        }
+        else if (mayStartBase && _archive.KeyId is not null && _count.IsDue)
+        {
+            var own = Chain.Name;
+            _chore = _threads.Run(() => CountClearBases(own));
         }
     }
 
@@ -83,13 +94,13 @@ internal sealed class ChainUpkeep : IDisposable
     public async Task<bool> FinishJobAsync()
     {
         var (job, saving) = (Job, _base);
-        if (!job.IsCompleted || (_base is null && _deletion is null))
+        if (!job.IsCompleted || (_base is null && _chore is null))
         {
             return false;
         }
 
         _base = null;
-        _deletion = null;
+        _chore = null;
         HasFailed = !job.IsCompletedSuccessfully;
         if (HasFailed)
         {
@@ -111,6 +122,13 @@ internal sealed class ChainUpkeep : IDisposable
                 return ended.Exception; // Nobody else observes it.
             },
             CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+    }
+
+    /// <summary>While there are some, it looks more often, so that the report ends soon after their deletion.</summary>
+    private void CountClearBases(ChainName own)
+    {
+        _clearBases = _archive.ListClearBases(_archive.ListAllBases().Where(name => name.Chain != own)).Count;
+        _count.Set(_clearBases > 0 ? TimeSpan.FromMinutes(1) : ArchiveRetention.Interval);
     }
 
     private bool OnBaseSaved((BaseName Name, BaseManifest Manifest) saved)

@@ -32,6 +32,9 @@ public sealed class AlarmMargin
     /// <summary>Whether an alarm that is absent now may only be lifted for a write.</summary>
     internal bool WasAlarmJustActive => _ticksWithoutAlarm < EndTicks;
 
+    /// <summary>Set once all members have room. A write then leaves the alarm lifted, or it would undo a disarm in flight.</summary>
+    internal bool IsAlarmEnding { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether a write is of a kind that passes the active alarms.</summary>
     public bool IsOpenFor(MvccRequest request) => ObserveAlarms() is { } full && CountSteps(request, full, parent: null) > 0;
 
@@ -47,7 +50,10 @@ public sealed class AlarmMargin
             var alarms = _store.Alarms.ListShortages();
             entries.AddRange(alarms.Select(raised => ProposeAsync(V3CommandCodec.EncodeDeactivation(raised.Alarm))));
             write = propose().AsTask();
-            entries.AddRange(alarms.Select(raised => ProposeAsync(V3CommandCodec.EncodeActivation(raised.Alarm, raised.Shortage))));
+            if (!IsAlarmEnding)
+            {
+                entries.AddRange(alarms.Select(raised => ProposeAsync(V3CommandCodec.EncodeActivation(raised.Alarm, raised.Shortage))));
+            }
         }
 
         await Task.WhenAll(entries);

@@ -53,6 +53,7 @@ internal sealed class AutoDisarm(
             _roomSince = null;
             _hasHadRoom = false;
             _hasWarned = false;
+            quota.Margin.IsAlarmEnding = false;
             return;
         }
 
@@ -73,6 +74,7 @@ internal sealed class AutoDisarm(
         MemberId[] full = [.. peers.Where((peer, number) => !(reports[number] ?? MayHaveRoom(peer.Id))).Select(static peer => peer.Id)];
         if (full is [var first, ..])
         {
+            quota.Margin.IsAlarmEnding = false;
             if (isOverdue && !_hasWarned)
             {
                 _hasWarned = true;
@@ -82,6 +84,7 @@ internal sealed class AutoDisarm(
         else if (await proposals.ConfirmLeadershipAsync(stopping) is null // This member may have missed an operator's alarm.
             && _hasHadRoom && store.Alarms.ListShortages().SequenceEqual(alarms))
         {
+            quota.Margin.IsAlarmEnding = true;
             await Task.WhenAll(alarms.Select(raised => DisarmAsync(raised.Alarm)));
         }
 

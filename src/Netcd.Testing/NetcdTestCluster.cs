@@ -34,7 +34,7 @@ public sealed class NetcdTestCluster : IAsyncDisposable
         ];
         foreach (var member in Members)
         {
-            member.InitialCluster = string.Join(',', Members.Select(founder => $"{founder.Name}={founder.PeerUrl}"));
+            member.InitialCluster = string.Join(',', Members.Select(initialMember => $"{initialMember.Name}={initialMember.PeerUrl}"));
         }
 
         Client = CreateClient();

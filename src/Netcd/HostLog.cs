@@ -243,7 +243,7 @@ internal static partial class HostLog
 
     [LoggerMessage(
         EventId = 5111, Level = LogLevel.Warning, Message = "{Endpoint} disconnected in the middle of a response: {Reason}{Held}")]
-    public static partial void AnswerCutOff(ILogger logger, string endpoint, string reason, SuppressedLines held);
+    public static partial void ResponseCutOff(ILogger logger, string endpoint, string reason, SuppressedLines held);
 
     [LoggerMessage(EventId = 5112, Level = LogLevel.Warning, Message = "{Problem}{Held}")]
     public static partial void RequestRefused(ILogger logger, string problem, SuppressedLines held);

@@ -13,5 +13,5 @@ public sealed class AnnouncedVersionTests
     [InlineData(Dialect.Etcd34, "3.7.0", true)]
     [InlineData(Dialect.Etcd34, "3.8.0", false)]
     public void A_member_joins_the_clusters_whose_log_it_understands(Dialect dialect, string cluster, bool canJoin) =>
-        Assert.Equal(canJoin, AnnouncedVersion.For(dialect).CanJoin(Version.Parse(cluster)));
+        Assert.Equal(canJoin, ReportedVersion.For(dialect).CanJoin(Version.Parse(cluster)));
 }

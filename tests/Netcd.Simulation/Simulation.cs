@@ -109,7 +109,7 @@ internal sealed class Simulation : ISimulatedCluster
 
     public bool TellsBackup => false;
 
-    /// <summary>Whether the run has ended with a cluster that stands still, as it must without a sound copy.</summary>
+    /// <summary>Whether the run has ended with a cluster that stands still, as it must without an intact copy.</summary>
     public bool HasStopped { get; private set; }
 
     public List<Host> Hosts { get; } = [];

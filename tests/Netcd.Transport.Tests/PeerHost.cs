@@ -46,7 +46,7 @@ internal sealed class PeerHost : IHttpHandler, IAsyncDisposable
         Id = new MemberId(member),
         ClusterId = new ClusterId(0xc1),
         PeerUrls = [peerUrl],
-        Version = AnnouncedVersion.Etcd3,
+        Version = ReportedVersion.Etcd3,
         ElectionTimeout = TimeSpan.FromSeconds(1),
     };
 

@@ -27,9 +27,9 @@ internal sealed class PeerPair : IAsyncDisposable
     {
         var (leftReceiver, rightReceiver) = (new RecordingReceiver(), new RecordingReceiver());
         var left = await PeerHost.StartAsync(
-            PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()) with { Version = AnnouncedVersion.For(dialect) }, leftReceiver, leftClock);
+            PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()) with { Version = ReportedVersion.For(dialect) }, leftReceiver, leftClock);
         var right = await PeerHost.StartAsync(
-            PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()) with { Version = AnnouncedVersion.For(dialect) }, rightReceiver);
+            PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()) with { Version = ReportedVersion.For(dialect) }, rightReceiver);
         left.Transport.AddPeer(right.Options.Id, right.Options.PeerUrls);
         right.Transport.AddPeer(left.Options.Id, left.Options.PeerUrls);
         return new PeerPair(left, right, leftReceiver, rightReceiver);

@@ -122,7 +122,7 @@ internal static class CheckCommand
         var peerTls = new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true));
         var members = await new MemberSurvey(directory.Identity, peerTls, settings.Member.ElectionTimeout, time)
             .RunAsync(StoredMembers(settings, directory));
-        var stored = directory.Backend is { } backend ? backend.Version : AnnouncedVersion.Etcd2.Cluster;
+        var stored = directory.Backend is { } backend ? backend.Version : ReportedVersion.Etcd2.Cluster;
         var versions = new VersionCheck(members, stored)
         {
             DowngradeTarget = directory.Backend?.DowngradeTarget,

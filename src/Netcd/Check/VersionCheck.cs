@@ -13,7 +13,7 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
 
     private static readonly Version Etcd30 = new(3, 0, 0);
     private static readonly Version Etcd35 = new(3, 5, 0);
-    private static readonly Version Newest = AnnouncedVersion.Etcd3.MaxCluster;
+    private static readonly Version Newest = ReportedVersion.Etcd3.MaxCluster;
 
     /// <summary>What the running members say wins: a restored directory still has the version of its origin.</summary>
     private readonly Version? _cluster = members.Max(static member => member.ClusterVersion) ?? stored;
@@ -28,7 +28,7 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
     public bool UsesV2 { get; init; }
 
     /// <inheritdoc cref="Server.Options.MemberOptions.StandsFor"/>
-    public AnnouncedVersion? StandsFor { get; init; }
+    public ReportedVersion? StandsFor { get; init; }
 
     private bool IsTooNew => _cluster > Newest || stored > Newest;
 
@@ -90,7 +90,7 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
     }
 
     private static Version? MinorOf(SurveyedMember member) =>
-        member.ServerVersion is { } release ? AnnouncedVersion.ClusterVersionOf(release) : null;
+        member.ServerVersion is { } release ? ReportedVersion.ClusterVersionOf(release) : null;
 
     private CheckFinding WayBackWithoutRaise(Version cluster) => CheckFinding.Ok(cluster switch
     {

@@ -69,7 +69,7 @@ internal sealed record NetcdSettings
     public required StatefulSetPod? Pod { get; init; }
 
     /// <summary>The moment of the backup from which a StatefulSet without data is founded; null for none.</summary>
-    public required ArchiveMoment? RestoreAt { get; init; }
+    public required PointInTime? RestoreAt { get; init; }
 
     /// <summary>Whether that restore also reads the objects that were deleted.</summary>
     public required bool RestoresDeleted { get; init; }
@@ -160,7 +160,7 @@ internal sealed record NetcdSettings
             RejoinLoginFile = flags.Get(EtcdFlags.RejoinLoginFile),
             RootPasswordFile = flags.Get(EtcdFlags.RootPasswordFile),
             Pod = StatefulSetFlags.ReadPod(flags),
-            RestoreAt = StatefulSetFlags.ReadMoment(flags),
+            RestoreAt = StatefulSetFlags.ReadPointInTime(flags),
             RestoresDeleted = flags.Get(StatefulSetFlags.RestoreDeleted),
             RestoreSnapshot = flags.Get(StatefulSetFlags.RestoreSnapshot),
             Proxy = ProxySettings.From(flags),

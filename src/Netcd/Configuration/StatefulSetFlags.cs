@@ -53,12 +53,12 @@ internal static class StatefulSetFlags
     public static bool AvoidsLeadership(FlagValues flags) => ReadPod(flags) is { } pod && ListFollowers(flags).Contains(pod.Name);
 
     /// <summary>Returns null if no restore is requested, or if the time is invalid.</summary>
-    public static ArchiveMoment? ReadMoment(FlagValues flags) => flags.Get(RestoreAt).Trim().ToUpperInvariant() switch
+    public static PointInTime? ReadPointInTime(FlagValues flags) => flags.Get(RestoreAt).Trim().ToUpperInvariant() switch
     {
-        "LATEST" => new ArchiveMoment(),
+        "LATEST" => new PointInTime(),
         var text => DateTimeOffset.TryParseExact(
             text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
-            ? new ArchiveMoment { Time = at }
+            ? new PointInTime { Time = at }
             : null,
     };
 
@@ -71,7 +71,7 @@ internal static class StatefulSetFlags
             {
                 yield return $"{restore} needs {Enabled} and {BackupFlags.Url} (elsewhere, use netcdctl restore)";
             }
-            else if (ReadMoment(flags) is null)
+            else if (ReadPointInTime(flags) is null)
             {
                 yield return $"{restore} must be latest or a time with its zone, such as 2026-03-01T12:00:00Z";
             }

@@ -9,8 +9,8 @@ namespace Netcd.Configuration;
 /// <summary>The version of netcd, and the etcd version that it is compatible with.</summary>
 internal static class VersionText
 {
-    /// <summary>The etcd release that clients are told.</summary>
-    public static string EtcdVersion => (ReleaseStamp.Read() ?? AnnouncedVersion.Etcd3).ForClients.ToString();
+    /// <summary>The etcd release that is reported to clients.</summary>
+    public static string EtcdVersion => (ReleaseStamp.Read() ?? ReportedVersion.Etcd3).ForClients.ToString();
 
     public static BuildInfo Build { get; } = BuildInfo.Of(typeof(VersionText).Assembly);
 

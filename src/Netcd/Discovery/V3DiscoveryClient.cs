@@ -95,15 +95,16 @@ internal sealed class V3DiscoveryClient(V3DiscoverySettings settings, TimeProvid
         while (true)
         {
             var members = await ReadMembersAsync(size, cancellationToken);
-            var news = members.Where(member => seen.Add(member.Id)).ToList();
-            news.ForEach(member => (member.Id == self ? HostLog.FoundSelf : (Action<ILogger, string>)HostLog.FoundPeer)(logger, member.Id));
+            var added = members.Where(member => seen.Add(member.Id)).ToList();
+            added.ForEach(
+                member => (member.Id == self ? HostLog.FoundSelf : (Action<ILogger, string>)HostLog.FoundPeer)(logger, member.Id));
             if (members.Length == size)
             {
                 HostLog.FoundAllPeers(logger, size);
                 return members;
             }
 
-            if (news.Count > 0)
+            if (added.Count > 0)
             {
                 HostLog.WaitsForPeers(logger, members.Length, size - members.Length);
             }

@@ -134,7 +134,7 @@ internal sealed class Forwarder(
         exchange.Abort();
         if (_throttle.ShouldLog("answer", LinesMax, out var suppressed))
         {
-            HostLog.AnswerCutOff(logger, endpoint.OriginalString, reason, new SuppressedLines(suppressed));
+            HostLog.ResponseCutOff(logger, endpoint.OriginalString, reason, new SuppressedLines(suppressed));
         }
     }
 

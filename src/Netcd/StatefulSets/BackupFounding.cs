@@ -17,13 +17,13 @@ internal static class BackupFounding
 
     /// <summary>Creates the data directory from the backup. Does nothing if there is none, and none was asked for.</summary>
     /// <returns>Null, or why the cluster must not be founded yet.</returns>
-    public static Placement.Wait? Prepare(MemberOptions options, ArchiveMoment? moment, bool includesDeleted, ILogger logger)
+    public static Placement.Wait? Prepare(MemberOptions options, PointInTime? pointInTime, bool includesDeleted, ILogger logger)
     {
         var archive = includesDeleted ? options.Archive?.WithDeleted() : options.Archive;
         return Examine(archive, store =>
         {
-            var histories = store.ListBases().GroupBy(static name => name.Chain.HistoryId).ToList();
-            switch (histories.Count, moment)
+            var timelines = store.ListBases().GroupBy(static name => name.Chain.TimelineId).ToList();
+            switch (timelines.Count, pointInTime)
             {
                 case (0, null):
                     return null;
@@ -34,7 +34,7 @@ internal static class BackupFounding
                 case (_, null):
                     return "no pod has data, but the backup has. Set --restore-at, or another --backup-url to start without it";
                 default:
-                    HostLog.PodRestored(logger, Restore(store, histories, moment, options));
+                    HostLog.PodRestored(logger, Restore(store, timelines, pointInTime, options));
                     return null;
             }
         });
@@ -68,24 +68,24 @@ internal static class BackupFounding
     }
 
     private static string Restore(
-        ArchiveStore store, List<IGrouping<string, BaseName>> histories, ArchiveMoment moment, MemberOptions options)
+        ArchiveStore store, List<IGrouping<string, BaseName>> timelines, PointInTime pointInTime, MemberOptions options)
     {
-        var history = moment.ChooseHistory(store, histories);
+        var timeline = pointInTime.ChooseTimeline(store, timelines);
         var target = new DataDirectoryOptions { Path = options.DataDirectory, WalPath = options.WalDirectory };
         var scratch = Path.Combine(options.DataDirectory, "member");
         DataCopy.Files.CreateDirectory(options.DataDirectory);
-        using var replay = ArchiveReplay.Open(store, moment.FindIn(history), moment, scratch, onRead: static _ => { });
-        var (point, founder) = (replay.Point, new RestoredMember(options.Name, options.AdvertisePeerUrls ?? []));
-        var bump = RestoreBump.Of(store, history, point, RestoreBump.Margin);
+        using var replay = ArchiveReplay.Open(store, pointInTime.FindIn(timeline), pointInTime, scratch, onRead: static _ => { });
+        var (point, initialMember) = (replay.Point, new RestoredMember(options.Name, options.AdvertisePeerUrls ?? []));
+        var bump = RestoreBump.Of(store, timeline, point, RestoreBump.Margin);
         var v3 = replay.FreezeV3().Bump(bump, scratch, out var bumped);
         using (bumped)
         {
             new DataCopy(
-                replay.V2Store, SavedSnapshot.LogFor(members: 1), [founder], Dialect.Etcd34,
+                replay.V2Store, SavedSnapshot.LogFor(members: 1), [initialMember], Dialect.Etcd34,
                 v3 ?? throw new IOException("its revision is too high to be raised"), v2Bump: bump)
-                .WriteTo([(target, new WalMetadata(founder.Id, new ClusterId(DataCopy.NewId())))], onEntriesWritten: static _ => { });
+                .WriteTo([(target, new WalMetadata(initialMember.Id, new ClusterId(DataCopy.NewId())))], onEntriesWritten: static _ => { });
         }
 
-        return $"{point} of history {history[0].Chain.HistoryId}";
+        return $"{point} of history {timeline[0].Chain.TimelineId}";
     }
 }

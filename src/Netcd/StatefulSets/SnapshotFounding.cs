@@ -42,9 +42,9 @@ internal static class SnapshotFounding
         using var snapshot = SavedSnapshot.Open(file, DataCopy.Files);
         snapshot.RequireValidHash();
         var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []) { StorageVersion = snapshot.StorageVersion };
-        var founder = new RestoredMember(options.Name, options.AdvertisePeerUrls ?? []);
+        var initialMember = new RestoredMember(options.Name, options.AdvertisePeerUrls ?? []);
         var target = new DataDirectoryOptions { Path = options.DataDirectory, WalPath = options.WalDirectory };
-        new DataCopy(SavedSnapshot.LogFor(members: 1), [founder], Dialect.Etcd34, v3, v2Bump: 0)
-            .WriteTo([(target, new WalMetadata(founder.Id, new ClusterId(DataCopy.NewId())))], onEntriesWritten: static _ => { });
+        new DataCopy(SavedSnapshot.LogFor(members: 1), [initialMember], Dialect.Etcd34, v3, v2Bump: 0)
+            .WriteTo([(target, new WalMetadata(initialMember.Id, new ClusterId(DataCopy.NewId())))], onEntriesWritten: static _ => { });
     }
 }

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Telemetry;
 
-/// <summary>The metric that tells how the feature gates are set.</summary>
+/// <summary>The metric that reports how the feature gates are set.</summary>
 internal static class FeatureGateMetrics
 {
     public static void Add(Meter meter, IReadOnlyList<(string Name, bool IsBeta, bool IsOn)> gates) => meter.CreateObservableGauge(

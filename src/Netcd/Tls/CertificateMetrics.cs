@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Tls;
 
-/// <summary>The metric that tells when the certificates in use expire.</summary>
+/// <summary>The metric that reports when the certificates in use expire.</summary>
 internal static class CertificateMetrics
 {
     /// <summary>Adds one series per file. A scrape notices a renewal, as a handshake does.</summary>

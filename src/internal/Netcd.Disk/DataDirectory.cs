@@ -59,7 +59,7 @@ public sealed class DataDirectory : IDisposable
         _recovery = new BackendRecovery(_backend, Markers, logger);
         Index = new SavedIndex(fileSystem, layout.Member);
         Repairs = new RepairFiles(fileSystem, options);
-        Pieces = new SoundPieces(fileSystem, options);
+        Pieces = new IntactPieces(fileSystem, options);
         EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);
         Startup = new DirectoryStartup(this, fileSystem, options, layout, _segments, _backend, _recovery, _purger, logger);
     }
@@ -82,7 +82,7 @@ public sealed class DataDirectory : IDisposable
 
     public RepairFiles Repairs { get; }
 
-    public SoundPieces Pieces { get; }
+    public IntactPieces Pieces { get; }
 
     /// <summary>Called on the thread of a read or a commit that meets damage in <see cref="Backend"/> or the WAL.</summary>
     public Action<Damage>? OnDamage { get; set; }
@@ -94,7 +94,7 @@ public sealed class DataDirectory : IDisposable
     public EtcdReleaseMarkers EtcdReleases { get; }
 
     /// <summary>The histories of a continuous backup that are this cluster's.</summary>
-    public BackupHistoryMarkers BackupHistories => new(_fileSystem, _layout.Member);
+    public BackupTimelineMarkers BackupTimelines => new(_fileSystem, _layout.Member);
 
     /// <summary>The path of the file with the v3 keys, for messages.</summary>
     public string BackendPath => _backend.FilePath;

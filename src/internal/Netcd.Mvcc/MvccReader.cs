@@ -12,12 +12,12 @@ namespace Netcd.Mvcc;
 /// <summary>Read access to the v3 keys at all revisions since the last compaction.</summary>
 /// <remarks>
 /// Thread-safe. Each read sees one consistent revision. Reads and writes never block each other, and results are immutable. Take
-/// a <see cref="HoldValues">hold</see> before a read whose values are needed afterwards.
+/// a <see cref="PinValues">hold</see> before a read whose values are needed afterwards.
 /// </remarks>
 public class MvccReader
 {
     private MvccState _data;
-    private ValueHolders _holders = new();
+    private ValuePins _pins = new();
 
     private protected MvccReader(MvccState data) => _data = data;
 
@@ -78,19 +78,19 @@ public class MvccReader
         return (valueBytes, updates);
     }
 
-    /// <inheritdoc cref="ValueHold"/>
-    public ValueHold HoldValues()
+    /// <inheritdoc cref="ValuePin"/>
+    public ValuePin PinValues()
     {
         while (true)
         {
-            var holders = Volatile.Read(ref _holders);
-            var hold = holders.Add();
-            if (Volatile.Read(ref _holders) == holders)
+            var pins = Volatile.Read(ref _pins);
+            var pin = pins.Add();
+            if (Volatile.Read(ref _pins) == pins)
             {
-                return hold;
+                return pin;
             }
 
-            hold.Dispose(); // The period ended in between, so retry.
+            pin.Dispose(); // The period ended in between, so retry.
         }
     }
 
@@ -183,16 +183,16 @@ public class MvccReader
     /// <summary>Returns the same as <see cref="Hash(long, out V3Error)"/>, but from the checksums of the saved values.</summary>
     public MvccHash? HashChecksums(long revision, out V3Error error) => Hash(revision, readsValues: false, out error);
 
-    private protected ValueHolders ReplaceHolders()
+    private protected ValuePins ReplacePins()
     {
-        var holders = Interlocked.Exchange(ref _holders, new ValueHolders());
-        holders.EndPeriod();
-        return holders;
+        var pins = Interlocked.Exchange(ref _pins, new ValuePins());
+        pins.EndPeriod();
+        return pins;
     }
 
     private MvccHash? Hash(long revision, bool readsValues, out V3Error error)
     {
-        using var hold = HoldValues();
+        using var pin = PinValues();
         var data = Data;
         using var reading = data.Reads.Enter();
         var view = MvccView.Of(data);

@@ -127,10 +127,10 @@ public sealed class MvccStore : MvccReader
     }
 
     /// <summary>Captures what the last compaction has left, so that the rest can be removed from the file.</summary>
-    public CompactedHistory FreezeCompaction() => new(Data.Log.Blocks, CompactedRevision, CloseHolds());
+    public CompactedHistory FreezeCompaction() => new(Data.Log.Blocks, CompactedRevision, ClosePins());
 
-    /// <summary>Returns the holds since the last call. Later holds do not cover what is unreadable now.</summary>
-    public ValueHolders CloseHolds() => ReplaceHolders();
+    /// <summary>Returns the pins since the last call. Later holds do not cover what is unreadable now.</summary>
+    public ValuePins ClosePins() => ReplacePins();
 
     /// <summary>
     /// Takes over the state of <paramref name="loaded"/>, which must not be used afterwards. Reads in progress finish on the old state.
@@ -245,7 +245,7 @@ public sealed class MvccStore : MvccReader
     /// <param name="previous">The compacted revision before it.</param>
     public CompactionHash RecordCompactionHash(long previous)
     {
-        var hash = new CompactionHash(Data.Log.Blocks, CompactedRevision, previous, HoldValues());
+        var hash = new CompactionHash(Data.Log.Blocks, CompactedRevision, previous, PinValues());
         CompactionHashes = [.. CompactionHashes.TakeLast(CompactionHashesMax - 1), hash];
         return hash;
     }

@@ -56,7 +56,7 @@ public abstract class SystemFiles
     /// <summary>Returns whether a byte is in the page cache; false if the system cannot tell. It costs more than reading it.</summary>
     public virtual bool IsCached(SafeFileHandle file, long offset) => false;
 
-    /// <summary>Returns how much of this process's files the system can cache; null if it does not tell.</summary>
+    /// <summary>Returns how much of this process's files the system can cache; null if it does not report it.</summary>
     public virtual long? MeasurePageCache() => null;
 
     /// <summary>Makes reads go to the device. They must then be aligned to 4 KiB. Does nothing where the system cannot do that.</summary>

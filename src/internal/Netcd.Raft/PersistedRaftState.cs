@@ -23,5 +23,5 @@ public sealed record PersistedRaftState
     public bool LacksState { get; init; }
 
     /// <summary>All other voters, if this member has lost an earlier log; otherwise empty. See <see cref="RaftNode.Abstains"/>.</summary>
-    public IReadOnlyList<MemberId> Witnesses { get; init; } = [];
+    public IReadOnlyList<MemberId> PolledVoters { get; init; } = [];
 }

@@ -79,7 +79,7 @@ public sealed class RaftNode
     public bool Abstains => _member.Abstains;
 
     /// <summary>The voters that an abstaining member must hear from before it follows a leader.</summary>
-    public IReadOnlyCollection<MemberId> UnheardWitnesses => _member.Abstention?.Unheard ?? [];
+    public IReadOnlyCollection<MemberId> UnheardVoters => _member.Abstention?.Unheard ?? [];
 
     /// <summary>The highest index that a majority has synced without this member. 0 unless it is the leader.</summary>
     public ulong SyncedByFollowers => _roles.Leadership?.SyncedByFollowers ?? 0;
@@ -242,7 +242,7 @@ public sealed class RaftNode
 
     /// <summary>
     /// Stops applying, and asks a member for a snapshot that replaces a damaged state machine. This member goes on voting and
-    /// acknowledging, since its log is sound. Does nothing on a leader, or while a snapshot is being installed.
+    /// acknowledging, since its log is intact. Does nothing on a leader, or while a snapshot is being installed.
     /// </summary>
     public void AwaitState(MemberId source)
     {

@@ -23,7 +23,7 @@ internal sealed class ArchiveComponents
         var stopping = shared.Lifetime.Stopping;
         var choice = new WriterChoice(shared.Membership, shared.Progress, shared.Mixed.Prober, shared.Settings, shared.Peers);
         var timeline = new ClusterTimeline(
-            shared.Directory.BackupHistories, shared.Membership, shared.PeerStatuses, threads, stopping);
+            shared.Directory.BackupTimelines, shared.Membership, shared.PeerStatuses, threads, stopping);
         var judge = new ClaimJudge(
             archive, options, tail, shared.State.V3Store, timeline, shared.Progress, shared.Proposals, threads, logger, stopping);
         var reader = new DirectoryReader(files, shared.Options.ForDirectory(instruments: null)) { AllowsRepair = true };

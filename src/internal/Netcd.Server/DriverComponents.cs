@@ -73,7 +73,7 @@ internal sealed class DriverComponents
             ? null
             : new AppliedTail(
                 state, shared.Id, new WriteClock(node, shared.Time, archive.NewId()), shared.Mixed.Rules.DefaultAt, start.State.Snapshot,
-                directory.BackupHistories.ReadForcedIndex(), options.Memory.UnsavedBytesMax);
+                directory.BackupTimelines.ReadForcedIndex(), options.Memory.UnsavedBytesMax);
         var applied = new ApplyLoop(
             node, CreateApplier(v3), state.V3Store, installer, Snapshots, repairer, backend, reads, inFlight, pending, shared.ClockSync,
             shared.Delays, shared.WriteSteps, shared.Clock)

@@ -77,8 +77,8 @@ public sealed class Member : IAsyncDisposable
         driver.Recover();
         V3.Hashes.RecordsCompactions = true;
         V3.Quota.Start();
-        parts.Played.OnClusterChanged();
-        parts.Membership.Changed += parts.Played.OnClusterChanged;
+        parts.VersionChoice.OnClusterChanged();
+        parts.Membership.Changed += parts.VersionChoice.OnClusterChanged;
         if (Version.Features.HasV3Api)
         {
             parts.Mixed.Prober.Start();
@@ -145,15 +145,15 @@ public sealed class Member : IAsyncDisposable
 
     public Dialect Dialect => Version.Dialect;
 
-    /// <summary>The etcd release that this member announces, and its capabilities.</summary>
-    public AnnouncedVersion Version => _parts.Version;
+    /// <summary>The etcd release that this member reports, and its capabilities.</summary>
+    public ReportedVersion Version => _parts.Version;
 
-    /// <summary>The version of the data directory's formats; null while this member plays a release that reports none.</summary>
+    /// <summary>The version of the data directory's formats; null while this member reports a release that reports none.</summary>
     /// <remarks>It changes once the etcd of that version can start on the directory.</remarks>
     public Version? StorageVersion =>
         _snapshots.Barrier.StorageVersion is var stored && EtcdFeatures.Of(stored).HasStorageVersion
             ? stored
-            : Version.Features.HasStorageVersion || Cluster.IsDowngrading ? AnnouncedVersion.Etcd35.Cluster : null;
+            : Version.Features.HasStorageVersion || Cluster.IsDowngrading ? ReportedVersion.Etcd35.Cluster : null;
 
     /// <summary>Why v2 writes are refused now, or null.</summary>
     public string? V2Refusal => _parts.Mixed.V2Gate.Refusal;
@@ -304,7 +304,7 @@ public sealed class Member : IAsyncDisposable
             var isRestart = directory.Startup.IsInitialized && repair is null;
             var loader = new StartupStateLoader(options, directory, new WalOwnerCheck(options, files, directory), inquiry, logger);
             var start = repair is null ? await loader.LoadAsync(cancellationToken) : loader.Load(repair);
-            if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).Features.HasV3Api)
+            if (options.ServesV3 && !ReportedVersion.For(directory.Dialect).Features.HasV3Api)
             {
                 MemberLog.V3OffByDialect(logger);
             }
@@ -482,16 +482,16 @@ public sealed class Member : IAsyncDisposable
         var version = Cluster.Version is { } known ? MembershipLogger.FormatVersion(known) : "to_be_decided";
         MemberLog.ServerStarts(_parts.Logger, own, version);
         var proposer = new ClusterProposer(
-            _parts.Membership, _parts.Played, _parts.Mixed.Etcds, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry,
+            _parts.Membership, _parts.VersionChoice, _parts.Mixed.Etcds, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry,
             RequestTimeout, _parts.Clock);
         var monitor = new ClusterVersionMonitor(
-            _parts.Membership, _parts.Played, proposer, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,
+            _parts.Membership, _parts.VersionChoice, proposer, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,
             _parts.Options.Threads.CompletionOptions, _parts.Logger);
         _parts.Membership.Changed += monitor.OnClusterChanged;
         _parts.Ticker.Start(_parts.Options.HeartbeatInterval);
         _parts.Options.Threads.Start(_loop);
         var publisher = new AttributePublisher(
-            _parts.Membership, _parts.Played, proposer, _installer, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock,
+            _parts.Membership, _parts.VersionChoice, proposer, _installer, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock,
             _parts.Logger);
         StartedWithoutQuorum = publisher.StartedWithoutQuorum;
         if (!Repair.Started.IsCompleted)

@@ -28,15 +28,15 @@ internal static class MemberOptionsExtensions
 
     /// <param name="options">The member's options.</param>
     /// <param name="instruments">Records peer round-trip times; null to record none.</param>
-    /// <param name="version">The version that the member announces.</param>
+    /// <param name="version">The version that the member reports.</param>
     /// <param name="identity">The member ID and cluster ID.</param>
     public static TransportOptions ForTransport(
-        this MemberOptions options, PeerInstruments? instruments, AnnouncedVersion version, WalMetadata identity) => new()
+        this MemberOptions options, PeerInstruments? instruments, ReportedVersion version, WalMetadata identity) => new()
         {
             Id = identity.Member,
             ClusterId = identity.Cluster,
             PeerUrls = options.AdvertisePeerUrls ?? options.InitialCluster.FirstOrDefault(
-                founder => founder.Name == options.Name)?.PeerUrls ?? [],
+                initialMember => initialMember.Name == options.Name)?.PeerUrls ?? [],
             Version = version,
             ElectionTimeout = options.ElectionTimeout,
             ProbeSucceeded = instruments is null ? null : instruments.RecordRoundTrip,

@@ -70,7 +70,7 @@ internal sealed class SharedComponents
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Receiver = new PeerReceiver(Id, Membership, Inbox);
-        Played = new PlayedVersion(
+        VersionChoice = new VersionChoice(
             directory.Dialect, options.RequestedVersion, options.StandsFor, Membership, State.V2Store, start.Survey, logger);
         Peers = connect(
             options.ForTransport(instruments, Version, start.Identity) with { ReadServerVersion = () => Version.Server }, Receiver);
@@ -86,7 +86,7 @@ internal sealed class SharedComponents
         Disk = new DiskWatchdog(Node, Wal, State.V2Store, options, logger);
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
         Mixed = new MixedCluster(
-            Membership, State, Played, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
+            Membership, State, VersionChoice, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
         SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);
         Settings = new PeerSettings(Membership, shared, logger);
@@ -114,10 +114,10 @@ internal sealed class SharedComponents
 
     public DataDirectory Directory { get; }
 
-    public PlayedVersion Played { get; }
+    public VersionChoice VersionChoice { get; }
 
-    /// <summary>The release that this member announces now.</summary>
-    public AnnouncedVersion Version => Played.Current;
+    /// <summary>The release that this member reports now.</summary>
+    public ReportedVersion Version => VersionChoice.Current;
 
     public MixedCluster Mixed { get; }
 
@@ -211,7 +211,7 @@ internal sealed class SharedComponents
     {
         if (Membership.IsAlone && (damage.Part == DamagedPart.Backend || !Options.Repairs)) // Memory has what the other files had.
         {
-            var remedies = DamageAdvice.Remedies(Options, Directory.BackupHistories);
+            var remedies = DamageAdvice.Remedies(Options, Directory.BackupTimelines);
             MemberLog.DamageNeedsOperator(Logger, remedies);
         }
     }

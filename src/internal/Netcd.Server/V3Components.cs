@@ -63,7 +63,7 @@ public sealed class V3Components
                 async cancellationToken => await shared.Proposals.ConfirmLeadershipAsync(cancellationToken) is null, shared.Logger),
             IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
         Archived = options.Archive is { } archive
-            ? new ArchivedKeys(options, archive, shared.Directory.BackupHistories, Store, shared.Time)
+            ? new ArchivedKeys(options, archive, shared.Directory.BackupTimelines, Store, shared.Time)
             : null;
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock) { Guards = options.Guards };

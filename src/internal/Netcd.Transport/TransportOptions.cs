@@ -13,13 +13,13 @@ public sealed record TransportOptions
     /// <summary>This member's advertised peer URLs, sent in <c>X-PeerURLs</c>.</summary>
     public required IReadOnlyList<string> PeerUrls { get; init; }
 
-    /// <summary>The version that this member announces to its peers.</summary>
-    public required AnnouncedVersion Version { get; init; }
+    /// <summary>The version that this member reports to its peers.</summary>
+    public required ReportedVersion Version { get; init; }
 
     /// <summary>Returns the announced release if it can rise while the member runs.</summary>
     public Func<Version>? ReadServerVersion { get; init; }
 
-    /// <summary>The release that this member announces now.</summary>
+    /// <summary>The release that this member reports now.</summary>
     public Version ServerVersion => ReadServerVersion?.Invoke() ?? Version.Server;
 
     /// <summary>Raft's election timeout. All timeouts follow it.</summary>
@@ -28,7 +28,7 @@ public sealed record TransportOptions
     /// <summary>Receives the round-trip time of each successful probe.</summary>
     public Action<MemberId, TimeSpan>? ProbeSucceeded { get; init; }
 
-    /// <summary>Is told of each snapshot that is sent or received.</summary>
+    /// <summary>Is notified of each snapshot that is sent or received.</summary>
     public Action<SnapshotTransfer>? Snapshots { get; init; }
 
     /// <summary>The format of messages and snapshots.</summary>

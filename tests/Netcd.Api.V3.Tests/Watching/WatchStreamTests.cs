@@ -314,7 +314,7 @@ public sealed class WatchStreamTests : IAsyncLifetime
         var history = new WatchHistoryReader(_running.Member.V3.Store, InProcessV3Api.Options, _running.Clock);
         string[][] keys = [await FillAsync("k", count: 300), await FillAsync("m", count: 300)];
         KeyRange[] ranges = [new("k"u8.ToArray(), "l"u8.ToArray()), new("m"u8.ToArray(), "n"u8.ToArray())];
-        using var values = _running.Member.V3.Store.HoldValues();
+        using var values = _running.Member.V3.Store.PinValues();
 
         var batches = await Task.WhenAll(Enumerable.Range(0, 40).Select(id =>
             history.ReadAsync(new V3Watch(id, ranges[id % 2], new WatchCreateRequest()) { NextRevision = 2 }, CancellationToken.None)));

@@ -33,8 +33,8 @@ public sealed class DamagedMemberTests : IDisposable
             await member.PutAsync("key", "<precious>");
             await Poll.UntilAsync("db has the value", () => FileText.Has(Db, "<precious>"));
             Assert.Contains("no pass has ended yet", (await member.RunAsync("scrub")).Output, StringComparison.Ordinal);
-            var sound = await member.RunAsync("scrub", "--now");
-            Assert.True(sound.ExitCode == 0 && sound.Output.Contains("the last pass ended at 2", StringComparison.Ordinal), $"{sound}");
+            var intact = await member.RunAsync("scrub", "--now");
+            Assert.True(intact.ExitCode == 0 && intact.Output.Contains("the last pass ended at 2", StringComparison.Ordinal), $"{intact}");
             await Poll.UntilAsync("the log has the pass", () => member.Server.Log.Contains("the scrub has read", StringComparison.Ordinal));
             Assert.DoesNotContain("found damage", member.Server.Log, StringComparison.Ordinal);
             await Poll.UntilAsync("the backup has the value", async () =>

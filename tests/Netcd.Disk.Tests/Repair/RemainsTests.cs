@@ -49,7 +49,7 @@ public sealed class RemainsTests
         Zero(FirstSegment, offset: 8192);
         using var remains = new Remains(_disk, Directory);
 
-        var tail = remains.FindSoundTail(bytesMax);
+        var tail = remains.FindIntactTail(bytesMax);
 
         Assert.Equal((start, (ulong)Entries), (tail?.Start.Index, tail?.Entries[^1].Index));
     }
@@ -72,7 +72,7 @@ public sealed class RemainsTests
         Fill(Directory);
         Zero(FirstSegment, offset: LogBytes / 2 / 4096 * 4096);
         using var remains = new Remains(_disk, Directory);
-        var (tail, own) = (remains.FindSoundTail(LogBytes)!, new SoundPieces(_disk, Directory));
+        var (tail, own) = (remains.FindIntactTail(LogBytes)!, new IntactPieces(_disk, Directory));
 
         Assert.NotNull(LogPatch.Begin(tail, EntryId.Zero, members: null, own, LogBytes));
         Assert.Null(LogPatch.Begin(tail, EntryId.Zero, members: null, own, LogBytes / 4));
@@ -85,8 +85,8 @@ public sealed class RemainsTests
         _disk.BreakSector(FirstSegment, offset: 8192);
         using var remains = new Remains(_disk, Directory);
 
-        Assert.Equal((Metadata, 2UL), (remains.Identity, remains.FindSoundTail(LogBytes)?.Start.Index));
-        AssertSame([Entry(1, 5, EntryBytes), Entry(1, 6, EntryBytes)], new SoundPieces(_disk, Directory).ReadEntries(first: 5, last: 6));
+        Assert.Equal((Metadata, 2UL), (remains.Identity, remains.FindIntactTail(LogBytes)?.Start.Index));
+        AssertSame([Entry(1, 5, EntryBytes), Entry(1, 6, EntryBytes)], new IntactPieces(_disk, Directory).ReadEntries(first: 5, last: 6));
     }
 
     [Theory]
@@ -110,7 +110,7 @@ public sealed class RemainsTests
 
         using var remains = new Remains(_disk, Directory);
 
-        Assert.Null(remains.FindSoundTail(LogBytes));
+        Assert.Null(remains.FindIntactTail(LogBytes));
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class RemainsTests
 
         using var remains = new Remains(_disk, Directory);
 
-        Assert.Null(remains.FindSoundTail(LogBytes));
+        Assert.Null(remains.FindIntactTail(LogBytes));
     }
 
     private void Fill(DataDirectoryOptions options)

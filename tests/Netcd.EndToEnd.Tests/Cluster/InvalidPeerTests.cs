@@ -141,12 +141,12 @@ public sealed class InvalidPeerTests(ITestOutputHelper output) : IAsyncLifetime
         follower.Options = follower.Options with { Environment = Faketime.Ahead(TimeSpan.FromHours(1)) };
         await follower.RestartAsync();
 
-        var witness = Cluster.Members.First(member => member != follower);
+        var voter = Cluster.Members.First(member => member != follower);
         await Poll.UntilAsync(
             "somebody reports the clocks",
             () => Task.FromResult(Cluster.Members.Any(member => member.Log.Contains(
                 "the clock difference against peer", StringComparison.Ordinal)) ? "yes" : null),
-            () => $"{witness.LogTail()}{follower.LogTail()}",
+            () => $"{voter.LogTail()}{follower.LogTail()}",
             TimeSpan.FromMinutes(2)); // Clocks are compared every 30 s, and only if a probe has just succeeded.
         await AssertUnharmedAsync();
     }

@@ -19,7 +19,7 @@ public sealed partial class PackageFileTests
     [InlineData(7)]
     public async Task Each_program_of_a_package_stands_for_its_etcd_release_when_it_is_copied_alone(int minor)
     {
-        var release = AnnouncedVersion.Playing(new Version(3, minor)).Server;
+        var release = ReportedVersion.ForCluster(new Version(3, minor)).Server;
         using var directory = new TemporaryDirectory();
         await SucceedAsync(
             """

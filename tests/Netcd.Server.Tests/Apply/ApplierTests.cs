@@ -222,7 +222,7 @@ public sealed class ApplierTests : IDisposable
             Id = member.Id,
             ClusterId = new ClusterId(1),
             PeerUrls = member.PeerUrls,
-            Version = AnnouncedVersion.Etcd3,
+            Version = ReportedVersion.Etcd3,
             ElectionTimeout = TimeSpan.FromSeconds(1),
         },
         new PeerReceiver(member.Id, membership, new DriverInbox()));
@@ -242,7 +242,7 @@ public sealed class ApplierTests : IDisposable
             new V2Applier(_store, new ClusterState(_store)),
             v3Applier: null,
             membership,
-            new VersionGate(membership, AnnouncedVersion.Etcd3, membershipLogger),
+            new VersionGate(membership, ReportedVersion.Etcd3, membershipLogger),
             etcdReleaseAt: static _ => null,
             roster,
             _pending,

@@ -90,7 +90,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
     /// <summary>Lists the keys, leases and users of both stores.</summary>
     public static string Describe(V2StoreReader v2, MvccReader v3)
     {
-        using var hold = v3.HoldValues();
+        using var pin = v3.PinValues();
         var keys = ((V3Result.Found)v3.Range(new RangeRequest(new KeyRange(new byte[1], new byte[1])))).Keys;
         return string.Join(' ', [
             .. keys.Select(static key => Convert.ToBase64String(key.ReadStored())),
@@ -133,7 +133,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
 
     public IReadOnlyList<ArchiveSpan> ReadSpans() => ArchiveSpan.Read(Store, Store.ListBases());
 
-    public string Restore(ArchiveMoment moment, IReadOnlyList<ArchiveSpan> history)
+    public string Restore(PointInTime moment, IReadOnlyList<ArchiveSpan> history)
     {
         using var replay = ArchiveReplay.Open(Store, moment.FindIn(history), moment, _scratch, static _ => { });
         return Describe(replay.V2Store, replay.V3Store);

@@ -35,7 +35,7 @@ public sealed class BackupFaultTests : IDisposable
         Assert.Equal(kept, run.Restore(new() { Revision = 2 }, history));
         Assert.Equal(kept, run.Restore(new() { Time = history[0].Last.Time }, history));
         Assert.All(
-            [new(), new ArchiveMoment { Time = history[0].Last.Time.AddSeconds(1) }],
+            [new(), new PointInTime { Time = history[0].Last.Time.AddSeconds(1) }],
             later => Assert.Contains(
                 faults[0], Assert.Throws<ArchiveException>(() => run.Restore(later, history)).Message, StringComparison.Ordinal));
 
@@ -103,9 +103,9 @@ public sealed class BackupFaultTests : IDisposable
         run.IsDown = false;
         await run.WaitForArchiveAsync();
 
-        var histories = run.ReadSpans().ToLookup(span => span.Chain.History == original.History);
-        Assert.Equal(state, run.Restore(new(), [.. histories[true]]));
-        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), [.. histories[false]]));
+        var timelines = run.ReadSpans().ToLookup(span => span.Chain.History == original.History);
+        Assert.Equal(state, run.Restore(new(), [.. timelines[true]]));
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), [.. timelines[false]]));
     }
 
     [Fact]
@@ -142,8 +142,8 @@ public sealed class BackupFaultTests : IDisposable
         Assert.Contains(
             "does not go back to", Assert.Throws<ArchiveException>(() => Find(new() { Time = expired })).Message, StringComparison.Ordinal);
 
-        ArchiveSpan Find(ArchiveMoment moment) =>
-            moment.FindIn(moment.ChooseHistory(run.Store, [.. run.Store.ListBases().GroupBy(static name => name.Chain.History)]));
+        ArchiveSpan Find(PointInTime moment) =>
+            moment.FindIn(moment.ChooseTimeline(run.Store, [.. run.Store.ListBases().GroupBy(static name => name.Chain.History)]));
     }
 
     [Fact]
@@ -171,8 +171,8 @@ public sealed class BackupFaultTests : IDisposable
         Assert.Equal(own, Choose(new()));
         Assert.Equal(own, Choose(new() { Time = duringDrill }));
 
-        ChainName Choose(ArchiveMoment moment) =>
-            moment.ChooseHistory(original.Store, [.. original.Store.ListBases().GroupBy(static name => name.Chain.History)])[0].Chain;
+        ChainName Choose(PointInTime moment) =>
+            moment.ChooseTimeline(original.Store, [.. original.Store.ListBases().GroupBy(static name => name.Chain.History)])[0].Chain;
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class BackupFaultTests : IDisposable
         var span = Assert.Single(ArchiveSpan.Read(current, current.ListBases(), Assert.Fail));
         Assert.Equal(old.Chain.History, span.Chain.History);
         Assert.Contains(
-            "add it to --backup-key-file", Assert.Throws<ArchiveException>(() => new ArchiveMoment { Revision = 1 }.FindIn([span])).Message,
+            "add it to --backup-key-file", Assert.Throws<ArchiveException>(() => new PointInTime { Revision = 1 }.FindIn([span])).Message,
             StringComparison.Ordinal);
 
         // The old key alone must not pass its last moment off as the latest.

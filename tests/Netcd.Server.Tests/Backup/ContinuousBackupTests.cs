@@ -56,7 +56,7 @@ public sealed class ContinuousBackupTests : IDisposable
         await using var run = await ArchivedCluster.StartAsync(
             Archive with { SegmentsPerBase = 3, BridgeTimeout = TimeSpan.FromHours(1) },
             static options => options with { SnapshotCount = 20 }, Names);
-        var (random, cluster, moments) = (new SeededRandom(seed), run.Cluster, new List<(ArchiveMoment Moment, string State)>());
+        var (random, cluster, moments) = (new SeededRandom(seed), run.Cluster, new List<(PointInTime PointInTime, string State)>());
         for (var step = 1; step <= 120; step++)
         {
             var (leader, key, lease) = (await cluster.LeaderAsync(), $"k{random.Below(8)}", (byte)(1 + random.Below(2)));
@@ -133,7 +133,7 @@ public sealed class ContinuousBackupTests : IDisposable
     {
         await using var run = await ArchivedCluster.StartAsync(
             Archive with { BridgeTimeout = TimeSpan.Zero }, ArchivedCluster.WithShortTail, Names[..members]);
-        var marker = $"/data/member/backup-{run.ReadSpans()[0].Chain.HistoryId}";
+        var marker = $"/data/member/backup-{run.ReadSpans()[0].Chain.TimelineId}";
         await run.UntilAsync("all know the history", () => Names[..members].All(name => run.Cluster.DiskOf(name).FileExists(marker)));
         run.IsDown = true;
         await run.OverflowAsync();

@@ -83,7 +83,7 @@ public sealed class EarlierBackupTests : IDisposable
         var span = Assert.Single(run.ReadSpans());
         var names = run.Store.ListSegments(LogSegmentName.FolderOf(span.Chain), after: "");
         UploadAsRolledBack(run.Store, span, [.. names.SelectMany(name => run.Store.ReadSegment(name).Entries)]);
-        var before = new ArchiveMoment { Time = span.Last.Time.AddMinutes(30) };
+        var before = new PointInTime { Time = span.Last.Time.AddMinutes(30) };
 
         if (isLastUploadLost)
         {

@@ -35,7 +35,7 @@ public sealed class FullStoreBackupTests : IDisposable
 
         var spans = run.ReadSpans();
         Assert.Single(spans);
-        Assert.Equal(first, run.Restore(new ArchiveMoment { Revision = 2 }, spans));
-        Assert.Equal(second, run.Restore(new ArchiveMoment { Revision = 3 }, spans));
+        Assert.Equal(first, run.Restore(new PointInTime { Revision = 2 }, spans));
+        Assert.Equal(second, run.Restore(new PointInTime { Revision = 3 }, spans));
     }
 }

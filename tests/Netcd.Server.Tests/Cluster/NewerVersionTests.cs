@@ -36,7 +36,7 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
         await ReturnAsync("a", etcd: null);
         await ReturnAsync("c", "3.6.14");
         await ReturnAsync("b", "3.7.1");
-        Assert.Same(AnnouncedVersion.Etcd36, _cluster["a"].Version);
+        Assert.Same(ReportedVersion.Etcd36, _cluster["a"].Version);
 
         await ReturnAsync("c", "3.7.1");
         await LeadAsync("a");
@@ -162,7 +162,7 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
 
         Assert.Null(RunningCluster.Read(_cluster["c"], "k"));
         Assert.True(_log.Has("gets no entries and no snapshot: it is etcd 3.7.1"));
-        Assert.Same(AnnouncedVersion.Etcd36, _cluster["a"].Version); // It is no upgrade to follow.
+        Assert.Same(ReportedVersion.Etcd36, _cluster["a"].Version); // It is no upgrade to follow.
         await V3ReplicationTests.PutAsync(_cluster, _cluster["a"], "k", "v");
 
         Assert.True(_log.Has("Remove it, or replace it by a netcd with --rejoin"));

@@ -66,7 +66,7 @@ public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
         await SwapAsync(5, "a");
 
         await AssertStaysAtAsync(5);
-        Assert.Same(AnnouncedVersion.Etcd35, _cluster["a"].Version);
+        Assert.Same(ReportedVersion.Etcd35, _cluster["a"].Version);
     }
 
     [Theory]
@@ -120,7 +120,7 @@ public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
         await AssertStaysAtAsync(isCanceled ? 7 : 6);
     }
 
-    private static AnnouncedVersion? ReleaseOf(int? minor) => minor is null ? null : AnnouncedVersion.Playing(new Version(3, minor.Value));
+    private static ReportedVersion? ReleaseOf(int? minor) => minor is null ? null : ReportedVersion.ForCluster(new Version(3, minor.Value));
 
     private async Task BootstrapAsync(int? minor, string[] names)
     {

@@ -7,7 +7,7 @@ namespace Netcd.Server.Tests.Cluster;
 /// <summary>The first v3 write of a cluster.</summary>
 public sealed class PeerProbeTests : IAsyncLifetime
 {
-    /// <summary>The founders' first probes find no status; they are repeated after 10 s.</summary>
+    /// <summary>The initial members' first probes find no status; they are repeated after 10 s.</summary>
     private const int TicksUntilProbed = 105;
 
     private RunningCluster _cluster = null!;

@@ -8,7 +8,7 @@ namespace Netcd.Server.Tests.Proposals;
 public sealed class ReadSchedulerTests : IDisposable
 {
     private const int PeriodTicks = 10;
-    private const int Unheld = (int)(ReadScheduler.UnheldCostMax / Requester.RequestCost);
+    private const int Unqueued = (int)(ReadScheduler.UnqueuedCostMax / Requester.RequestCost);
     private const int Round = (int)(ReadScheduler.RoundCost / Requester.RequestCost);
 
     private readonly RecordingLog _log = new();
@@ -34,12 +34,12 @@ public sealed class ReadSchedulerTests : IDisposable
         Read("quiet", count: 1);
         Read("flood", count: 2000);
         Read("quiet", count: 1);
-        Assert.Equal((Unheld + 2, "quiet"), (_served.Count, _served[^1]));
+        Assert.Equal((Unqueued + 2, "quiet"), (_served.Count, _served[^1]));
         _clients.Tick();
         Assert.Equal(1, _log.Count("user flood is held back"));
 
         _pool.RunNext();
-        Assert.Equal(Unheld + 2 + Round, _served.Count);
+        Assert.Equal(Unqueued + 2 + Round, _served.Count);
 
         _pool.RunAll();
         Assert.Equal(2002, _served.Count);
@@ -51,8 +51,8 @@ public sealed class ReadSchedulerTests : IDisposable
         _clients.ReportContention();
         for (var i = 1; i <= 20; i++)
         {
-            Read("busy", count: Unheld);
-            Assert.Equal(i * Unheld, _served.Count);
+            Read("busy", count: Unqueued);
+            Assert.Equal(i * Unqueued, _served.Count);
             _pool.RunAll();
         }
     }
@@ -90,7 +90,7 @@ public sealed class ReadSchedulerTests : IDisposable
     [Fact]
     public void A_quiet_connection_passes_a_flood_of_its_own_client()
     {
-        Read("kubernetes", count: Contention.FloodRequestsMin);
+        Read("kubernetes", count: Contention.HeavyRequestsMin);
         Read("kubernetes", count: 1, port: 2);
         Tick(PeriodTicks);
         Read("kubernetes", count: 2000);

@@ -41,7 +41,7 @@ public sealed class WriteSchedulerTests : IDisposable
             Enumerable.Range(1, 8).ToList().ForEach(port => Submit("flood", count: 1, port: port));
         }
 
-        Assert.Equal((2000, 0L), (Commit().Count, _writes.HeldCount));
+        Assert.Equal((2000, 0L), (Commit().Count, _writes.QueuedCount));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class RepairTableTests
         ["a patch does no harm meanwhile"] = (Running with { CanPatch = true, MayPass = true }, RepairStep.Patch),
         ["a running member waits too"] = (Running with { MayPass = true }, RepairStep.Wait),
         ["without pieces it fetches the state"] = (Running, RepairStep.FetchState),
-        ["memory has what the log had"] = (Running with { NeedsState = false }, RepairStep.Renew),
+        ["memory has what the log had"] = (Running with { NeedsState = false }, RepairStep.Rewrite),
         ["no peer runs"] = (LostState with { Silent = ["b", "c"] }, RepairStep.Wait),
         ["only peers know a new name"] = (new() { NameMismatch = "other name" }, RepairStep.Wait),
         ["none has confirmed the name"] = (LostLog with { NameMismatch = "other name" }, RepairStep.Refuse),

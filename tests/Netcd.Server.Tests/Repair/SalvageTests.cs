@@ -11,7 +11,7 @@ using static Netcd.Server.Tests.Repair.SingleMember;
 
 namespace Netcd.Server.Tests.Repair;
 
-/// <summary>A member without any other copy keeps all that is sound, and the operator learns what it has dropped.</summary>
+/// <summary>A member without any other copy keeps all that is intact, and the operator learns what it has dropped.</summary>
 public sealed class SalvageTests
 {
     private const string Wal = "/data/member/wal";
@@ -27,13 +27,13 @@ public sealed class SalvageTests
         Flip(_files, Db, "<value 7>");
         Flip(_files, FileWith(_files, Wal, "<value 7>"), "<value 7>");
         var damaged = _files.ReadAll(Db);
-        var histories = new BackupHistoryMarkers(_files, Directory);
-        histories.SetTag("tag", history: "5e1f03a7");
+        var timelines = new BackupTimelineMarkers(_files, Directory);
+        timelines.SetTag("tag", history: "5e1f03a7");
 
         Assert.Equal(["revision 9 of the key \"k7\" is dropped: the key is gone"], Salvage());
 
         await AssertKeysAsync(missing: [7]);
-        Assert.Empty(histories.ListOwn()); // The backup has the key, so the member must not continue it.
+        Assert.Empty(timelines.ListOwn()); // The backup has the key, so the member must not continue it.
         Assert.Equal(damaged, _files.ReadAll(Db + ".broken"));
     }
 
@@ -270,7 +270,7 @@ public sealed class SalvageTests
         (isFetchedNewer ? older : newer).ForEach(file => _files.WriteAll(file.Path + ".damaged", file.Bytes));
         (isFetchedNewer ? newer : older).ForEach(file => _files.WriteAll(file.Path, file.Bytes));
 
-        var preview = SalvagePreview.Read(_files, Directory, static founder => IdentityHash.OfCluster([founder]));
+        var preview = SalvagePreview.Read(_files, Directory, static initialMember => IdentityHash.OfCluster([initialMember]));
         preview.Files.EndRepair();
 
         Assert.Equal(last.LastIndex, preview.Log?.LastIndex);
@@ -286,7 +286,7 @@ public sealed class SalvageTests
 
     private static (IReadOnlyList<string> Repaired, IReadOnlyList<SalvageLoss> Losses) Run(
         MemoryFileSystem files, Action<RecoveredState?> approve) => DirectorySalvage.Run(
-        files, Directory, commitsAll: false, static founder => IdentityHash.OfCluster([founder]),
+        files, Directory, commitsAll: false, static initialMember => IdentityHash.OfCluster([initialMember]),
         static log => LogFolding.Fold(log, DateTimeOffset.UnixEpoch),
         approve);
 

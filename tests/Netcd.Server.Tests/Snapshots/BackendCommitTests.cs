@@ -75,14 +75,14 @@ public sealed class BackendCommitTests
     {
         await using var running = await RunningMember.StartAsync(_files, Small);
         await FillAsync(running, 'a');
-        var (hold, old) = (running.Member.V3.Store.HoldValues(), Find(running, 0));
+        var (pin, old) = (running.Member.V3.Store.PinValues(), Find(running, 0));
         await FillAsync(running, 'b');
         await CompactAsync(running);
 
         await PassAsync(running, seconds: 3);
         Assert.Equal((2 * Keys, ValueOf('a', 0)), (CountRevisions(), Read(old)));
 
-        hold.Dispose();
+        pin.Dispose();
         await PassAsync(running, seconds: 3);
         Assert.Equal((Keys, ValueOf('b', 0)), (CountRevisions(), Read(Find(running, 0))));
         Assert.InRange(_files.ReadAll(Db).Length, Keys * ValueBytes, Keys * ValueBytes * 3 / 2);
@@ -124,12 +124,12 @@ public sealed class BackendCommitTests
         }
 
         await PassAsync(running, seconds: 1);
-        var hold = running.Member.V3.Store.HoldValues();
+        var pin = running.Member.V3.Store.PinValues();
         await CompactAsync(running);
         await TickWithSyncAsync(running, syncMs);
         await TickWithSyncAsync(running, syncMs);
 
-        hold.Dispose();
+        pin.Dispose();
         var ticks = 0;
         for (; CountRevisions() > 2_001 && ticks <= ticksMax; ticks++)
         {
@@ -146,14 +146,14 @@ public sealed class BackendCommitTests
         await PutAsync(running, "a", "1");
         await PutAsync(running, "a", "2");
         await PassAsync(running, seconds: 1);
-        var hold = running.Member.V3.Store.HoldValues();
+        var pin = running.Member.V3.Store.PinValues();
         await CompactAsync(running);
         var removal = running.Member.V3.WaitForRemovalAsync(compacted: 3, CancellationToken.None);
 
         await PassAsync(running, seconds: 1);
         Assert.Equal((2, false), (CountRevisions(), removal.IsCompleted));
 
-        hold.Dispose();
+        pin.Dispose();
         await PassAsync(running, seconds: 1);
         Assert.Equal(1, CountRevisions());
         Assert.True(running.Member.V3.WaitForRemovalAsync(compacted: 3, CancellationToken.None).IsCompletedSuccessfully);
@@ -164,7 +164,7 @@ public sealed class BackendCommitTests
     {
         await using var running = await RunningMember.StartAsync(_files, Small);
         await FillAsync(running, 'a');
-        using var hold = running.Member.V3.Store.HoldValues();
+        using var pin = running.Member.V3.Store.PinValues();
         await FillAsync(running, 'b');
         await CompactAsync(running);
         await PassAsync(running, seconds: 1);
@@ -185,7 +185,7 @@ public sealed class BackendCommitTests
         await using var running = await RunningMember.StartAsync(_files, Small);
         await FillAsync(running, 'a');
         var v3 = running.Member.V3;
-        var values = v3.Store.HoldValues().Tighten();
+        var values = v3.Store.PinValues().Tighten();
         var image = await v3.FreezeBackendAsync();
         var expected = new ArrayBufferWriter<byte>();
         image.Write(expected);
@@ -219,7 +219,7 @@ public sealed class BackendCommitTests
     {
         await using var running = await RunningMember.StartAsync(_files, Small);
         await FillAsync(running, 'a');
-        var hold = running.Member.V3.Store.HoldValues();
+        var pin = running.Member.V3.Store.PinValues();
         await FillAsync(running, 'b');
         await CompactAsync(running);
         await PassAsync(running, seconds: 2);
@@ -230,7 +230,7 @@ public sealed class BackendCommitTests
         keys.Read((_, _) => count++);
         Assert.Equal(2 * Keys, count);
 
-        hold.Dispose();
+        pin.Dispose();
         await PassAsync(running, seconds: 3);
         Assert.Throws<BackendChangedException>(() => keys.Read(static (_, _) => { }));
     }
@@ -261,7 +261,7 @@ public sealed class BackendCommitTests
         await using var running = await RunningMember.StartAsync(_files, Small);
         await PutAsync(running, "key 0", "1");
         await PassAsync(running, seconds: 1);
-        using var hold = running.Member.V3.Store.HoldValues(); // So the old value stays in the file.
+        using var pin = running.Member.V3.Store.PinValues(); // So the old value stays in the file.
         await ProposeAsync(running, EntryKind.DeleteRange, writer => writer.Bytes(1, "key 0"u8));
         for (var i = 0; i < 400; i++)
         {

@@ -143,7 +143,7 @@ public class StartupStateTests
 
         await using var member = await StartAsync(Options() with { JoinsExisting = joins }, new MemoryFileSystem(), _network.Connect);
 
-        Assert.Same(AnnouncedVersion.Etcd36, member.Version);
+        Assert.Same(ReportedVersion.Etcd36, member.Version);
     }
 
     [Theory]

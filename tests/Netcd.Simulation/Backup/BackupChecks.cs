@@ -54,7 +54,7 @@ internal sealed class BackupChecks(BackupSimulation run, SimulationRandom random
             try
             {
                 ArchiveReplay.Verify(store, span, run.Scratch, static _ => { });
-                keys.UnionWith(Restore(store, span, new ArchiveMoment()));
+                keys.UnionWith(Restore(store, span, new PointInTime()));
             }
             catch (ArchiveException damage)
             {
@@ -97,7 +97,7 @@ internal sealed class BackupChecks(BackupSimulation run, SimulationRandom random
             var history = ArchiveSpan.Read(
                 store, store.ListBases().Where(name => name.Chain.History == cluster.Timeline),
                 static fault => Fail(Rule.WritesRestoreFromOneTimeline, fault));
-            var keys = history.Count == 0 ? [] : Restore(store, new ArchiveMoment().FindIn(history), new ArchiveMoment());
+            var keys = history.Count == 0 ? [] : Restore(store, new PointInTime().FindIn(history), new PointInTime());
             if (cluster.Writes.Find(write => write.AcknowledgedAt is not null && !keys.Contains(write.Key)) is { } lost)
             {
                 Fail(Rule.WritesRestoreFromOneTimeline, $"timeline {cluster.Timeline:x8} lacks {lost}");
@@ -130,7 +130,7 @@ internal sealed class BackupChecks(BackupSimulation run, SimulationRandom random
 
     private void CheckTime(ArchiveStore store, BackupCluster cluster, IReadOnlyList<ArchiveSpan> history, TimeSpan time)
     {
-        var moment = new ArchiveMoment { Time = run.TrueClock.UtcAt(time), MayBeEarly = run.Mistake == BackupMistake.TrustLateTimes };
+        var moment = new PointInTime { Time = run.TrueClock.UtcAt(time), MayBeEarly = run.Mistake == BackupMistake.TrustLateTimes };
         HashSet<string> keys;
         try
         {
@@ -155,7 +155,7 @@ internal sealed class BackupChecks(BackupSimulation run, SimulationRandom random
         }
     }
 
-    private HashSet<string> Restore(ArchiveStore store, ArchiveSpan span, ArchiveMoment moment)
+    private HashSet<string> Restore(ArchiveStore store, ArchiveSpan span, PointInTime moment)
     {
         using var replay = ArchiveReplay.Open(store, span, moment, run.Scratch, static _ => { });
         var v3 = (V3Result.Found)replay.V3Store.Range(new RangeRequest(new KeyRange(new byte[1], new byte[1])));

@@ -263,11 +263,11 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
             return;
         }
 
-        using var replay = ArchiveReplay.Open(store, span, new ArchiveMoment(), run.Scratch, static _ => { });
-        var founder = new RestoredMember("restored", [Host.UrlOf("restored")]) { Id = new MemberId(random.Next() | 1) };
+        using var replay = ArchiveReplay.Open(store, span, new PointInTime(), run.Scratch, static _ => { });
+        var initialMember = new RestoredMember("restored", [Host.UrlOf("restored")]) { Id = new MemberId(random.Next() | 1) };
         var target = new DataDirectoryOptions { Path = Path.Combine(run.Scratch, $"restored{run.Clusters.Count}"), SegmentBytes = 16_384 };
-        new DataCopy(replay.V2Store, SavedSnapshot.LogFor(members: 1), [founder], Dialect.Etcd34, replay.FreezeV3(), v2Bump: 0)
-            .WriteTo([(target, new WalMetadata(founder.Id, new ClusterId(span.Chain.Cluster)))], static _ => { });
+        new DataCopy(replay.V2Store, SavedSnapshot.LogFor(members: 1), [initialMember], Dialect.Etcd34, replay.FreezeV3(), v2Bump: 0)
+            .WriteTo([(target, new WalMetadata(initialMember.Id, new ClusterId(span.Chain.Cluster)))], static _ => { });
         var files = new MemoryFileSystem();
         foreach (var path in Directory.GetFiles(target.Path, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal))
         {
@@ -276,7 +276,7 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
             files.WriteAll(copy, File.ReadAllBytes(path));
         }
 
-        new BackupCluster(run, original.Archive, original).AddHost(founder.Name, files, static options => options);
+        new BackupCluster(run, original.Archive, original).AddHost(initialMember.Name, files, static options => options);
     }
 
     private TimeSpan Draw(TimeSpan max) => random.Between(TimeSpan.Zero, max);

@@ -54,7 +54,7 @@ internal sealed class VoteWithoutLog : AbstentionBug
         };
 }
 
-/// <summary>A mended leaf is written one page too far.</summary>
+/// <summary>A repaired leaf is written one page too far.</summary>
 internal sealed class WrongPage : RepairBug
 {
     private const int PageBytes = 4096;

@@ -8,7 +8,7 @@ using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation.Faults;
 
-/// <summary>Damages the files of any members, beside the run's other faults, and knows whether a sound copy is left.</summary>
+/// <summary>Damages the files of any members, beside the run's other faults, and knows whether an intact copy is left.</summary>
 internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
 {
     private const string Backend = "/data/member/snap/db";
@@ -70,7 +70,7 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
         }
     }
 
-    /// <summary>Has a member scrub its files, unless it is doing so or they are known to be sound.</summary>
+    /// <summary>Has a member scrub its files, unless it is doing so or they are known to be intact.</summary>
     public void Scrub(Host host)
     {
         if (host.ServingMember is { Scrubber.Status.IsRunning: false } member && !IsProvenSound(member))
@@ -180,18 +180,18 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
         var isInLog = path.EndsWith(".wal", StringComparison.Ordinal);
         var others = _harms.Where(harm => isInLog && harm.Host == host && harm.Path == path).Select(static harm => harm.Change)
             .Where(other => other.IsIn(content)).ToList();
-        var sound = content.ToArray();
-        others.ForEach(other => other.Sound.CopyTo(sound, other.Offset));
+        var intact = content.ToArray();
+        others.ForEach(other => other.Sound.CopyTo(intact, other.Offset));
         var isAtEnd = AimsAtLogEnd && isInLog;
         kind = isAtEnd ? DamageKind.Flip : kind;
-        var drawn = isAtEnd ? FileDamage.DrawLateFlip(sound, _random) : FileDamage.Draw(kind, path, sound, earlier, aim, _random);
+        var drawn = isAtEnd ? FileDamage.DrawLateFlip(intact, _random) : FileDamage.Draw(kind, path, intact, earlier, aim, _random);
         if (drawn is not var (offset, bytes))
         {
             return;
         }
 
-        var change = new FileChange(kind, offset, sound[offset..(offset + bytes.Length)], bytes);
-        if (others.Count > 0 && FileDamage.MayLookTorn(sound, [.. others, change]))
+        var change = new FileChange(kind, offset, intact[offset..(offset + bytes.Length)], bytes);
+        if (others.Count > 0 && FileDamage.MayLookTorn(intact, [.. others, change]))
         {
             return;
         }

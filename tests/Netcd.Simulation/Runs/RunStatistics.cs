@@ -66,7 +66,7 @@ internal sealed record RunStatistics
 
     public long Repairs { get; init; }
 
-    /// <summary>The runs in which no sound copy was left.</summary>
+    /// <summary>The runs in which no intact copy was left.</summary>
     public long Stops { get; init; }
 
     /// <summary>How many faults of each kind took effect.</summary>

@@ -83,7 +83,7 @@ public sealed class SwapRuleTests
     {
         var check = new VersionCheck([.. "3.5 3.6 3.6".Split(' ').Select(Member)], new Version(3, 5, 0))
         {
-            StandsFor = AnnouncedVersion.Playing(Version.Parse(release)),
+            StandsFor = ReportedVersion.ForCluster(Version.Parse(release)),
             UsesV2 = usesV2,
         };
 

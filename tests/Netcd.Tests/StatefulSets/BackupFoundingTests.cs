@@ -42,9 +42,9 @@ public sealed class BackupFoundingTests
         };
 
         Assert.Contains(
-            "Set --restore-include-deleted", BackupFounding.Prepare(options, new ArchiveMoment(), includesDeleted: false, log)?.Reason,
+            "Set --restore-include-deleted", BackupFounding.Prepare(options, new PointInTime(), includesDeleted: false, log)?.Reason,
             StringComparison.Ordinal);
-        Assert.Null(BackupFounding.Prepare(options, new ArchiveMoment(), includesDeleted: true, log));
+        Assert.Null(BackupFounding.Prepare(options, new PointInTime(), includesDeleted: true, log));
 
         Assert.True(log.Has("revision 124"), log.All);
         Assert.NotEmpty(Directory.GetFiles(Path.Combine(options.DataDirectory, "member", "wal")));

@@ -7,7 +7,9 @@ using Netcd.LoadTest.Workloads.V3.Store;
 
 namespace Netcd.LoadTest.Workloads.Faults;
 
-/// <summary>Measures a quiet client alone, and beside a flood. That comes from h2load, so that it cannot delay the quiet client.</summary>
+/// <summary>
+/// Measures a quiet client alone, and beside a heavy client. That comes from h2load, so that it cannot delay the quiet client.
+/// </summary>
 /// <remarks>An empty request is a GET of v2. The flood finds the given number of keys of 1 KiB.</remarks>
 internal sealed partial class FloodWorkload(
     string name, string path, byte[] request, int connectionCount, int concurrency, int keyCount = 0) : BenchWorkload(name)

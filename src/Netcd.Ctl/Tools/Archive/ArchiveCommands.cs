@@ -54,7 +54,7 @@ internal static class ArchiveCommands
         IsEtcdctlCommand = false,
         Flags =
         [
-            .. ArchiveFlags.Source, .. ArchiveFlags.Moment, Api,
+            .. ArchiveFlags.Source, .. ArchiveFlags.PointInTime, Api,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
             new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup does not come from"),
             new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),
@@ -76,69 +76,69 @@ internal static class ArchiveCommands
         json.WriteNumber("v2Index", point.V2Index);
     }
 
-    /// <summary>A history that cannot be used does not hide the others.</summary>
+    /// <summary>A timeline that cannot be used does not hide the others.</summary>
     private static Task<int> ForEachHistory(
         Invocation call, ArchiveSession session, Action<Invocation, ArchiveSession, IReadOnlyList<ArchiveSpan>> run)
     {
         var exitCode = ExitCode.Success;
-        foreach (var history in session.Histories)
+        foreach (var timeline in session.Timelines)
         {
             try
             {
-                if (session.Store.ListClearBases(history) is [_, ..] clear)
+                if (session.Store.ListClearBases(timeline) is [_, ..] clear)
                 {
                     var names = string.Join(" or ", clear.Select(static name => name.Chain).Distinct());
                     call.Console.Errors.WriteLine(
-                        $"Warning: history {history.Key} has a part that is not encrypted: the objects with {names} in their names. "
+                        $"Warning: history {timeline.Key} has a part that is not encrypted: the objects with {names} in their names. "
                             + "Without --backup-key-file, this command shows it.");
                 }
 
-                run(call, session, ArchiveSpan.Read(session.Store, history, fault => Report(history.Key, fault)));
+                run(call, session, ArchiveSpan.Read(session.Store, timeline, fault => Report(timeline.Key, fault)));
             }
             catch (Exception problem) when (problem is ArchiveException || (problem is not IOException && DataCopy.IsDataError(problem)))
             {
-                Report(history.Key, problem.Message);
+                Report(timeline.Key, problem.Message);
             }
         }
 
         return Task.FromResult(exitCode);
 
-        void Report(string history, string fault)
+        void Report(string timeline, string fault)
         {
             session.EndProgress();
-            call.Console.Errors.WriteLine($"Error:  history {history}: {fault}");
+            call.Console.Errors.WriteLine($"Error:  history {timeline}: {fault}");
             exitCode = ExitCode.ClusterNotHealthy;
         }
     }
 
-    private static void List(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> history)
+    private static void List(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> timeline)
     {
-        foreach (var span in history)
+        foreach (var span in timeline)
         {
-            Print(call, history, span, Pluralizer.Of(span.Bases.Count, "base", "bases"));
+            Print(call, timeline, span, Pluralizer.Of(span.Bases.Count, "base", "bases"));
         }
     }
 
-    private static void Verify(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> history)
+    private static void Verify(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> timeline)
     {
-        foreach (var span in history)
+        foreach (var span in timeline)
         {
             var writes = ArchiveReplay.Verify(session.Store, span, ArchiveSession.ScratchFolder, session.ShowProgress);
             session.EndProgress();
             Print(
-                call, history, span,
+                call, timeline, span,
                 $"{Pluralizer.Of(span.Bases.Count, "base", "bases")} and {Pluralizer.Of(writes, "write", "writes")} restore as recorded");
         }
     }
 
-    private static void Print(Invocation call, IReadOnlyList<ArchiveSpan> history, ArchiveSpan span, string result)
+    private static void Print(Invocation call, IReadOnlyList<ArchiveSpan> timeline, ArchiveSpan span, string result)
     {
-        var (chain, isAfterGap) = (span.Chain, !ReferenceEquals(span, history[0]));
-        var line = $"history {chain.HistoryId} of cluster {chain.Cluster:x}{(isAfterGap ? ", after a gap" : "")}: "
+        var (chain, isAfterGap) = (span.Chain, !ReferenceEquals(span, timeline[0]));
+        var line = $"history {chain.TimelineId} of cluster {chain.Cluster:x}{(isAfterGap ? ", after a gap" : "")}: "
             + $"from {span.First} to {span.Last}; {result}";
         ResultPrinter.Print(call, line, json =>
         {
-            json.WriteString("history", chain.HistoryId);
+            json.WriteString("history", chain.TimelineId);
             json.WriteString("cluster", $"{chain.Cluster:x}");
             json.WriteBoolean("isAfterGap", isAfterGap);
             json.WriteNumber("bases", span.Bases.Count);

@@ -5,7 +5,7 @@ using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Archive;
 
-/// <summary>The flags that name a continuous backup, and a moment in it.</summary>
+/// <summary>The flags that name a continuous backup, and a point in time in it.</summary>
 internal static class ArchiveFlags
 {
     private static readonly string[] TimeFormats =
@@ -24,23 +24,25 @@ internal static class ArchiveFlags
         new(FlagKind.Switch, "include-deleted", "also read what was deleted from a bucket or container that keeps versions"),
     ];
 
-    public static IReadOnlyList<CommandFlag> Moment { get; } =
+    public static IReadOnlyList<CommandFlag> PointInTime { get; } =
     [
         new(FlagKind.Text, "at", "the point in time, such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
         new(FlagKind.Unsigned, "revision", "the point in time, as a v3 revision"),
         new(FlagKind.Unsigned, "v2-index", "the point in time, as a v2 index"),
     ];
 
-    public static ArchiveMoment MomentOf(Invocation call) => Moment.Count(flag => call.Flags.IsGiven(flag.Name)) > 1
+    public static PointInTime PointInTimeOf(Invocation call) => PointInTime.Count(flag => call.Flags.IsGiven(flag.Name)) > 1
         ? throw Error("give only one of --at, --revision and --v2-index")
-        : new ArchiveMoment
+        : new PointInTime
         {
             Time = TimeOf(call, "at"),
             Revision = call.Flags.IsGiven("revision") ? (long)Math.Min(call.Flags.Unsigned("revision"), long.MaxValue) : null,
             V2Index = call.Flags.IsGiven("v2-index") ? call.Flags.Unsigned("v2-index") : null,
         };
 
-    /// <summary>Parses a time, which must have a zone: a guess would restore another moment. Null if the flag is not given.</summary>
+    /// <summary>
+    /// Parses a time, which must have a zone: a guess would restore another point in time. Null if the flag is not given.
+    /// </summary>
     public static DateTimeOffset? TimeOf(Invocation call, string flag)
     {
         if (!call.Flags.IsGiven(flag))

@@ -9,23 +9,23 @@ namespace Netcd.Ctl.Tools.Archive;
 /// <summary>The part of <c>restore</c> that reads a continuous backup.</summary>
 internal static class ArchiveRestore
 {
-    /// <summary>Rebuilds the moment that the flags name, and passes it on with the amount by which to raise its revision.</summary>
+    /// <summary>Rebuilds the point in time that the flags name, and passes it on with the amount by which to raise its revision.</summary>
     /// <param name="call">The command.</param>
     /// <param name="output">Where the result is going.</param>
     /// <param name="write">Writes the result.</param>
     public static Task RunAsync(Invocation call, string output, Action<ArchiveReplay, ulong> write)
     {
-        var moment = ArchiveFlags.MomentOf(call);
+        var pointInTime = ArchiveFlags.PointInTimeOf(call);
         return ArchiveSession.RunAsync(call, session =>
         {
-            var history = session.ReadHistory();
-            using var replay = session.Replay(moment.FindIn(history), moment, output);
+            var timeline = session.ReadHistory();
+            using var replay = session.Replay(pointInTime.FindIn(timeline), pointInTime, output);
             var point = replay.Point;
             var margin = call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : RestoreBump.Margin;
-            write(replay, RestoreBump.Of(session.Store, history, point, margin));
-            ResultPrinter.Print(call, $"Restored {point} of history {history[0].Chain.HistoryId}.", json =>
+            write(replay, RestoreBump.Of(session.Store, timeline, point, margin));
+            ResultPrinter.Print(call, $"Restored {point} of history {timeline[0].Chain.TimelineId}.", json =>
             {
-                json.WriteString("history", history[0].Chain.HistoryId);
+                json.WriteString("history", timeline[0].Chain.TimelineId);
                 ArchiveCommands.WritePoint(json, point);
             });
             return Task.FromResult(ExitCode.Success);

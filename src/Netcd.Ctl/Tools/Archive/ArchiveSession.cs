@@ -26,23 +26,23 @@ internal sealed class ArchiveSession : IDisposable
 
     public ArchiveStore Store { get; }
 
-    /// <summary>The history that is meant among several: that of the cluster which the command writes to. Null if unknown.</summary>
-    public string? OwnHistory { get; set; }
+    /// <summary>The timeline that is meant among several: that of the cluster which the command writes to. Null if unknown.</summary>
+    public string? OwnTimeline { get; set; }
 
     /// <summary>Where a command without an output keeps its scratch file.</summary>
     public static string ScratchFolder => Path.GetTempPath();
 
-    /// <summary>The bases of every history, oldest history first.</summary>
-    public IReadOnlyList<IGrouping<string, BaseName>> AllHistories => field ??=
-        [.. Store.ListBases().GroupBy(static name => name.Chain.HistoryId)];
+    /// <summary>The bases of every timeline, oldest timeline first.</summary>
+    public IReadOnlyList<IGrouping<string, BaseName>> AllTimelines => field ??=
+        [.. Store.ListBases().GroupBy(static name => name.Chain.TimelineId)];
 
     /// <summary>Those that <c>--history</c> selects; at least one.</summary>
-    public IReadOnlyList<IGrouping<string, BaseName>> Histories => AllHistories.Count == 0
+    public IReadOnlyList<IGrouping<string, BaseName>> Timelines => AllTimelines.Count == 0
         ? throw ArchiveFlags.Error(DescribeAbsence())
-        : _call.Flags.Text("history") is not { Length: > 0 } wanted ? AllHistories
-        : AllHistories.Where(history => history.Key.Equals(wanted, StringComparison.OrdinalIgnoreCase)).ToList() is [_] found ? found
+        : _call.Flags.Text("history") is not { Length: > 0 } wanted ? AllTimelines
+        : AllTimelines.Where(timeline => timeline.Key.Equals(wanted, StringComparison.OrdinalIgnoreCase)).ToList() is [_] found ? found
         : throw ArchiveFlags.Error(
-            $"the backup has no history {wanted}, but {string.Join(", ", AllHistories.Select(static one => one.Key))}");
+            $"the backup has no history {wanted}, but {string.Join(", ", AllTimelines.Select(static one => one.Key))}");
 
     /// <summary>Runs a command on the backup that the flags name, and reports what cannot be read as its error.</summary>
     public static async Task<int> RunAsync(Invocation call, Func<ArchiveSession, Task<int>> run)
@@ -71,19 +71,19 @@ internal sealed class ArchiveSession : IDisposable
         }
     }
 
-    /// <summary>Reads the spans of the one history that is meant. The newest may be that of a cluster that has lost its data.</summary>
+    /// <summary>Reads the spans of the one timeline that is meant. The newest may be that of a cluster that has lost its data.</summary>
     public IReadOnlyList<ArchiveSpan> ReadHistory() =>
-        (Histories is [var only] ? only : Histories.FirstOrDefault(history => history.Key == OwnHistory)) is { } bases
+        (Timelines is [var only] ? only : Timelines.FirstOrDefault(timeline => timeline.Key == OwnTimeline)) is { } bases
         ? ArchiveSpan.Read(Store, bases)
         : throw ArchiveFlags.Error(
-            $"several clusters have written there. Choose with --history {string.Join(" or ", Histories.Select(static one => one.Key))}; "
+            $"several clusters have written there. Choose with --history {string.Join(" or ", Timelines.Select(static one => one.Key))}; "
             + "\"netcdctl archive list\" shows their times");
 
     public string DescribeAbsence() => $"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}";
 
-    public ArchiveReplay Replay(ArchiveSpan span, ArchiveMoment moment, string near)
+    public ArchiveReplay Replay(ArchiveSpan span, PointInTime pointInTime, string near)
     {
-        var replay = ArchiveReplay.Open(Store, span, moment, near, ShowProgress);
+        var replay = ArchiveReplay.Open(Store, span, pointInTime, near, ShowProgress);
         EndProgress();
         return replay;
     }

@@ -16,7 +16,7 @@ internal static class ChangesCommand
     {
         var prefix = ArgumentBytes.Encode(call.Argument(index: 0, "a key or a prefix is required"));
         var since = ArchiveFlags.TimeOf(call, "since");
-        var until = new ArchiveMoment { Time = ArchiveFlags.TimeOf(call, "until"), MayBeEarly = true };
+        var until = new PointInTime { Time = ArchiveFlags.TimeOf(call, "until"), MayBeEarly = true };
         var isV2 = ArchiveCommands.IsV2(call);
         return ArchiveSession.RunAsync(call, session =>
         {
@@ -50,7 +50,7 @@ internal static class ChangesCommand
         });
     }
 
-    private static IEnumerable<(string Key, bool IsDeletion)> ReadV3(ArchiveReplay replay, byte[] prefix, ArchiveMoment until)
+    private static IEnumerable<(string Key, bool IsDeletion)> ReadV3(ArchiveReplay replay, byte[] prefix, PointInTime until)
     {
         var range = V3KeyRange.Prefix(prefix);
         var keys = new KeyRange(range.Key.Memory, range.End.Memory);
@@ -67,7 +67,7 @@ internal static class ChangesCommand
         }
     }
 
-    private static IEnumerable<(string Key, bool IsDeletion)> ReadV2(ArchiveReplay replay, byte[] directory, ArchiveMoment until)
+    private static IEnumerable<(string Key, bool IsDeletion)> ReadV2(ArchiveReplay replay, byte[] directory, PointInTime until)
     {
         var path = V2Undo.PathOf(directory);
         for (var before = replay.V2Store.Peek(path); replay.MoveNext(until); before = replay.V2Store.Peek(path))

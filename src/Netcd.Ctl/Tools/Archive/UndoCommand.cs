@@ -7,7 +7,7 @@ using Netcd.Store.V2.Tree;
 
 namespace Netcd.Ctl.Tools.Archive;
 
-/// <summary>The <c>undo</c> command: writes the keys of a moment into the running cluster, as new changes.</summary>
+/// <summary>The <c>undo</c> command: writes the keys of a point in time into the running cluster, as new changes.</summary>
 /// <remarks>It reads the cluster before the backup, since a replay may take minutes. What changes from then on is left alone.</remarks>
 internal static class UndoCommand
 {
@@ -18,14 +18,14 @@ internal static class UndoCommand
         var prefix = call.Argument(index: 0, "a key or a prefix is required") is { Length: > 0 } text
             ? ArgumentBytes.Encode(text)
             : throw ArchiveFlags.Error("the prefix is empty. To put back all keys, use restore");
-        var (moment, isV2) = (ArchiveFlags.MomentOf(call), ArchiveCommands.IsV2(call));
-        return moment == new ArchiveMoment()
+        var (pointInTime, isV2) = (ArchiveFlags.PointInTimeOf(call), ArchiveCommands.IsV2(call));
+        return pointInTime == new PointInTime()
             ? throw ArchiveFlags.Error("give the moment with --at, --revision or --v2-index; \"netcdctl archive changes\" helps to find it")
             : ArchiveSession.RunAsync(call, async session =>
             {
                 try
                 {
-                    return await (isV2 ? RunV2Async(call, session, moment, prefix) : RunV3Async(call, session, moment, prefix));
+                    return await (isV2 ? RunV2Async(call, session, pointInTime, prefix) : RunV3Async(call, session, pointInTime, prefix));
                 }
                 catch (NetcdV3Exception problem)
                 {
@@ -38,28 +38,29 @@ internal static class UndoCommand
             });
     }
 
-    private static async Task<int> RunV2Async(Invocation call, ArchiveSession session, ArchiveMoment moment, byte[] prefix)
+    private static async Task<int> RunV2Async(Invocation call, ArchiveSession session, PointInTime pointInTime, byte[] prefix)
     {
         using var cluster = await V2Session.OpenAsync(call);
         var report = new UndoReport(call);
         var undo = new V2Undo(cluster.Client, prefix, report);
         var index = await undo.ReadStartAsync();
-        await ChooseHistoryAsync(session, cluster.Client, report);
-        var span = FindSpan(session, moment, end => index > end.V2Index);
-        var (point, wanted) = ReadV2(session, span, moment, prefix);
+        await ChooseTimelineAsync(session, cluster.Client, report);
+        var span = FindSpan(session, pointInTime, end => index > end.V2Index);
+        var (point, wanted) = ReadV2(session, span, pointInTime, prefix);
         if (!call.Flags.Switch("other-cluster") && !await UndoOrigin.IsOwnV2Async(session, span, cluster.Options, index))
         {
             RefuseOtherCluster(report, span);
         }
 
         var latest = ReadLatestV2(session, prefix, report);
-        await RunIfItFitsAsync(call, cluster.Client, report, () => undo.RunAsync(wanted, latest, moment.Time ?? point.Time));
+        await RunIfItFitsAsync(call, cluster.Client, report, () => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time));
         return report.Finish(point);
     }
 
-    private static (ArchivePoint Point, StoreNode? Node) ReadV2(ArchiveSession session, ArchiveSpan span, ArchiveMoment moment, byte[] key)
+    private static (ArchivePoint Point, StoreNode? Node) ReadV2(
+        ArchiveSession session, ArchiveSpan span, PointInTime pointInTime, byte[] key)
     {
-        using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);
+        using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
         return (replay.Point, replay.V2Store.Peek(V2Undo.PathOf(key)));
     }
 
@@ -68,7 +69,7 @@ internal static class UndoCommand
     {
         try
         {
-            return ReadV2(session, session.ReadHistory()[^1], new ArchiveMoment(), key).Node;
+            return ReadV2(session, session.ReadHistory()[^1], new PointInTime(), key).Node;
         }
         catch (ArchiveException damage)
         {
@@ -77,7 +78,7 @@ internal static class UndoCommand
         }
     }
 
-    private static async Task<int> RunV3Async(Invocation call, ArchiveSession session, ArchiveMoment moment, byte[] prefix)
+    private static async Task<int> RunV3Async(Invocation call, ArchiveSession session, PointInTime pointInTime, byte[] prefix)
     {
         var options = V2Session.OptionsOf(call);
         using var client = V3Clients.Open(options);
@@ -85,9 +86,9 @@ internal static class UndoCommand
         var undo = new V3Undo(client, prefix, report, call.Clock);
         var revision = await undo.ReadStartAsync();
         using var guest = V3Clients.OpenV2AsGuest(client);
-        await ChooseHistoryAsync(session, guest, report);
-        var span = FindSpan(session, moment, end => revision > end.Revision);
-        using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);
+        await ChooseTimelineAsync(session, guest, report);
+        var span = FindSpan(session, pointInTime, end => revision > end.Revision);
+        using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
         if (!call.Flags.Switch("other-cluster") && !await UndoOrigin.IsOwnV3Async(session, span, replay.V3Store, client, prefix))
         {
             RefuseOtherCluster(report, span);
@@ -100,7 +101,7 @@ internal static class UndoCommand
 
     private static void RefuseOtherCluster(UndoReport report, ArchiveSpan span) => report.Refuse(
         ExitCode.BadArguments,
-        $"the backup is history {span.Chain.HistoryId} of cluster {span.Chain.Cluster:x}. The cluster at the endpoints does not write it, "
+        $"the backup is history {span.Chain.TimelineId} of cluster {span.Chain.Cluster:x}. The cluster at the endpoints does not write it, "
             + "and shows no sign of being restored from it. Check --endpoints and --backup-url. If both are meant, add --other-cluster.");
 
     private static async Task RunIfItFitsAsync(Invocation call, NetcdClient cluster, UndoReport report, Func<Task> undo)
@@ -121,12 +122,12 @@ internal static class UndoCommand
         await undo();
     }
 
-    private static async Task ChooseHistoryAsync(ArchiveSession session, NetcdClient cluster, UndoReport report)
+    private static async Task ChooseTimelineAsync(ArchiveSession session, NetcdClient cluster, UndoReport report)
     {
         try
         {
-            session.OwnHistory = (await cluster.Statistics.GetNetcdInfoAsync())?.BackupHistory;
-            if (session.Histories.Count > 1 && session.OwnHistory is { } own)
+            session.OwnTimeline = (await cluster.Statistics.GetNetcdInfoAsync())?.BackupHistory;
+            if (session.Timelines.Count > 1 && session.OwnTimeline is { } own)
             {
                 report.Note($"This cluster writes history {own}. For another, give --history.");
             }
@@ -137,9 +138,9 @@ internal static class UndoCommand
         }
     }
 
-    /// <summary>The writes that the backup lacks may be older than the moment, and would be undone too.</summary>
-    private static ArchiveSpan FindSpan(ArchiveSession session, ArchiveMoment moment, Func<ArchivePoint, bool> hasWritesAfter) =>
-        moment.FindIn(session.ReadHistory()) is var span && moment.Time > span.Last.Time && hasWritesAfter(span.Last)
+    /// <summary>The writes that the backup lacks may be older than the point in time, and would be undone too.</summary>
+    private static ArchiveSpan FindSpan(ArchiveSession session, PointInTime pointInTime, Func<ArchivePoint, bool> hasWritesAfter) =>
+        pointInTime.FindIn(session.ReadHistory()) is var span && pointInTime.Time > span.Last.Time && hasWritesAfter(span.Last)
             ? throw new ArchiveException(
                 $"The backup ends at {span.Last}, and the cluster has later writes. Repeat the command when the backup has them. "
                     + $"To undo them all, give --at {span.Last.TimeText}.")

@@ -7,7 +7,7 @@ namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>Finds the leases of the keys that an undo puts back. It renews those that it grants until it is disposed of.</summary>
 /// <param name="client">The cluster.</param>
-/// <param name="archived">The state of the moment.</param>
+/// <param name="archived">The state of the point in time.</param>
 /// <param name="clock">Times the renewals.</param>
 internal sealed class UndoLeases(NetcdV3Client client, MvccReader archived, TimeProvider clock) : IAsyncDisposable
 {

@@ -40,7 +40,7 @@ internal static class UndoOrigin
             && pair.Equals(KeyValue.Parser.ParseFrom(record.ReadStored()));
     }
 
-    /// <summary>v2 has no history, so a raised index is the only trace of a restore.</summary>
+    /// <summary>v2 has no timeline, so a raised index is the only trace of a restore.</summary>
     public static async Task<bool> IsOwnV2Async(ArchiveSession session, ArchiveSpan span, NetcdClientOptions options, ulong index)
     {
         var reader = default(ClusterIdReader);
@@ -49,9 +49,9 @@ internal static class UndoOrigin
         return IsWriter(session, span, reader?.ClusterId) || index >= span.First.V2Index + RestoreBump.Margin;
     }
 
-    /// <summary>Clusters that were started with the same flags have the same ID, so the history comes first.</summary>
-    private static bool IsWriter(ArchiveSession session, ArchiveSpan span, string? clusterId) => session.OwnHistory is { } own
-        ? session.AllHistories.Any(history => history.Key == own) // Any other of them was chosen with --history.
+    /// <summary>Clusters that were started with the same flags have the same ID, so the timeline comes first.</summary>
+    private static bool IsWriter(ArchiveSession session, ArchiveSpan span, string? clusterId) => session.OwnTimeline is { } own
+        ? session.AllTimelines.Any(timeline => timeline.Key == own) // Any other of them was chosen with --history.
         : clusterId == $"{span.Chain.Cluster:x}";
 
     private static async Task<RangeResponse?> TryReadAsync(NetcdV3Client client, RangeRequest request)

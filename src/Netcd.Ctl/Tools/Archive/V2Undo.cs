@@ -8,7 +8,7 @@ using Netcd.Store.V2.Tree;
 
 namespace Netcd.Ctl.Tools.Archive;
 
-/// <summary>Compares a v2 key or directory of a cluster with that of a moment, and writes the difference.</summary>
+/// <summary>Compares a v2 key or directory of a cluster with that of a point in time, and writes the difference.</summary>
 /// <param name="client">The cluster.</param>
 /// <param name="top">The key or directory.</param>
 /// <param name="report">Gets each difference.</param>
@@ -21,7 +21,7 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
     private readonly Dictionary<string, DateTimeOffset?> _startExpirations = new(StringComparer.Ordinal);
     private ILookup<string, string>? _hiddenKeys;
     private ulong _startIndex;
-    private DateTimeOffset _moment;
+    private DateTimeOffset _pointInTime;
 
     private string TopKey => KeyPath.Parse(top).ToString();
 
@@ -40,12 +40,12 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         return _startIndex;
     }
 
-    /// <param name="wanted">The key or directory at the moment.</param>
+    /// <param name="wanted">The key or directory at the point in time.</param>
     /// <param name="latest">The same at the end of the backup.</param>
-    /// <param name="moment">Its time. A key gets the TTL that it had left then.</param>
-    public async Task RunAsync(StoreNode? wanted, StoreNode? latest, DateTimeOffset moment)
+    /// <param name="pointInTime">Its time. A key gets the TTL that it had left then.</param>
+    public async Task RunAsync(StoreNode? wanted, StoreNode? latest, DateTimeOffset pointInTime)
     {
-        _moment = moment;
+        _pointInTime = pointInTime;
         _hiddenKeys = FindHidden(wanted).Union(FindHidden(latest)).Order(StringComparer.Ordinal)
             .ToLookup(static key => key[..key.LastIndexOf('/')], StringComparer.Ordinal);
         await PutBackAsync(TopKey, (await ReadAsync(TopKey)).Node, wanted);
@@ -72,7 +72,7 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
             ? !present.IsDirectory && Utf8.IsValid(value) && present.Value == Encoding.UTF8.GetString(value)
             : present.IsDirectory);
 
-    /// <summary>Whether a node has the expiration of the moment, or a later one that an earlier undo could have given it.</summary>
+    /// <summary>Whether a node has the expiration of the point in time, or a later one that an earlier undo could have given it.</summary>
     private bool ExpiresAsWanted(KeyNode present, StoreNode wanted)
     {
         if (present.Expiration is not { } expiration || wanted.ExpirationNs == 0)
@@ -88,7 +88,7 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         DateTimeOffset.UnixEpoch.AddTicks(node.ExpirationNs / TimeSpan.NanosecondsPerTick);
 
     private TimeSpan? TtlOf(StoreNode node) =>
-        node.ExpirationNs == 0 ? null : TimeSpan.FromSeconds(Math.Max(1, Math.Ceiling((ExpirationOf(node) - _moment).TotalSeconds)));
+        node.ExpirationNs == 0 ? null : TimeSpan.FromSeconds(Math.Max(1, Math.Ceiling((ExpirationOf(node) - _pointInTime).TotalSeconds)));
 
     private async Task PutBackAsync(string key, KeyNode? present, StoreNode? wanted)
     {

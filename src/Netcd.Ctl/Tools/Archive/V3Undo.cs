@@ -9,7 +9,7 @@ using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Archive;
 
-/// <summary>Compares the v3 keys of a cluster with those of a moment, page by page, and writes the difference.</summary>
+/// <summary>Compares the v3 keys of a cluster with those of a point in time, page by page, and writes the difference.</summary>
 internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport report, TimeProvider clock)
 {
     public const int BatchKeys = 50; // Servers allow 128 operations in a transaction by default, nested ones included.

@@ -118,7 +118,7 @@ internal sealed record MemberHealthMetrics
     /// <summary>The quotas of prefixes, in bytes or keys; netcd only.</summary>
     public IReadOnlyList<(string Prefix, string Unit, double Used, double Limit)> PrefixQuotas { get; private init; } = [];
 
-    /// <summary>Returns the few values that gRPC tells.</summary>
+    /// <summary>Returns the few values that gRPC reports.</summary>
     public static MemberHealthMetrics Of(StatusResponse? status) => status is null ? new() : new()
     {
         HasLeader = status.Leader != 0,

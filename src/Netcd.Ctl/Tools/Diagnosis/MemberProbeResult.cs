@@ -15,13 +15,13 @@ internal sealed record MemberProbeResult(
     /// <summary>Which netcd it is; null for an etcd, or if that is not known.</summary>
     public NetcdInfo? Netcd { get; init; }
 
-    /// <summary>Whether it has said which netcd it is, or that it is none. gRPC does not tell.</summary>
+    /// <summary>Whether it has said which netcd it is, or that it is none. gRPC does not report it.</summary>
     public bool IsProgramKnown { get; init; }
 
     /// <summary>Whether v2 authentication is on; null if that is not known.</summary>
     public bool? HasV2Auth { get; init; }
 
-    /// <summary>Whether it was reached only over gRPC, which tells less.</summary>
+    /// <summary>Whether it was reached only over gRPC, which reports less.</summary>
     public bool IsGrpcOnly { get; init; }
 
     public bool ServesV3 => IsGrpcOnly || (Netcd?.ServesV3 ?? Version.Server is [>= '3', ..]);

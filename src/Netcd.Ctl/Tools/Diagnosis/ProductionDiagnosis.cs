@@ -99,6 +99,6 @@ internal static class ProductionDiagnosis
 
     /// <param name="Text">What holds if the item is met.</param>
     /// <param name="Advice">How to meet it.</param>
-    /// <param name="IsMetBy">Returns null if the member has not told. The operators of <c>bool?</c> pass that on.</param>
+    /// <param name="IsMetBy">Returns null if the member has not reported it. The operators of <c>bool?</c> pass that on.</param>
     private sealed record Item(string Text, string Advice, Func<ExaminedMember, bool?> IsMetBy);
 }

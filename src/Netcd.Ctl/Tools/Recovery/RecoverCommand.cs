@@ -102,16 +102,16 @@ internal static class RecoverCommand
     /// <summary>A forced cluster keeps its ID, so only the members know which timeline is theirs.</summary>
     private static int AddBackup(Invocation call, ArchiveSession session, List<SurvivingCopy> copies)
     {
-        if (copies.Count > 0 && session.AllHistories.Count == 0)
+        if (copies.Count > 0 && session.AllTimelines.Count == 0)
         {
             call.Console.Errors.WriteLine($"The backup is of no use: {session.DescribeAbsence()}.");
             return ExitCode.Success;
         }
 
-        var known = copies.SelectMany(static copy => copy.Histories).ToList();
+        var known = copies.SelectMany(static copy => copy.Timelines).ToList();
         var spans = copies.Count == 0 || call.Flags.IsGiven("history")
             ? session.ReadHistory()
-            : session.Histories.Where(history => known.Contains(history.Key)).SelectMany(own => ArchiveSpan.Read(session.Store, own));
+            : session.Timelines.Where(history => known.Contains(history.Key)).SelectMany(own => ArchiveSpan.Read(session.Store, own));
         if (spans.MaxBy(static span => span.Last.Id.Index) is { } newest)
         {
             copies.Add(SurvivingCopy.Of(newest));

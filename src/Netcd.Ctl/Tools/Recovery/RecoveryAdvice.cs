@@ -149,7 +149,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
             ]
             :
             [
-                $"Run this, and do what it says: netcdctl restore {backupFlags} --history {Source.Histories[0]} --initial-cluster "
+                $"Run this, and do what it says: netcdctl restore {backupFlags} --history {Source.Timelines[0]} --initial-cluster "
                     + $"{cluster} --output-dir recovered",
             ];
     }

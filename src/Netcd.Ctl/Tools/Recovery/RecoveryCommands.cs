@@ -48,7 +48,7 @@ internal static class RecoveryCommands
                 WalDirectory,
                 Snapshot,
                 .. ArchiveFlags.Source,
-                .. ArchiveFlags.Moment,
+                .. ArchiveFlags.PointInTime,
                 new(FlagKind.Text, "initial-cluster", "the new members, each as name=peer-URL", "default=http://localhost:2380"),
                 new(FlagKind.Text, "output-dir", "where to create a directory for each member, by its name"),
                 new(FlagKind.Text, "output-file", "with --backup-url: create this snapshot file, and no directories"),

@@ -29,9 +29,9 @@ internal static class RestoreCommand
         var output = SourceDirectory.Optional(call, "output-dir")
             ?? throw new CommandException(
                 ExitCode.BadArguments, "Error:  --output-dir is missing: where to create a directory for each member");
-        var targets = members.Select(founder => new DataDirectoryOptions
+        var targets = members.Select(initialMember => new DataDirectoryOptions
         {
-            Path = Path.Combine(output, founder.Name),
+            Path = Path.Combine(output, initialMember.Name),
             PathFlag = "--output-dir",
             Dialect = dialect,
         }).ToArray();
@@ -71,15 +71,15 @@ internal static class RestoreCommand
             throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}\nNothing was changed.");
         }
 
-        foreach (var (founder, target) in members.Zip(targets))
+        foreach (var (initialMember, target) in members.Zip(targets))
         {
-            ResultPrinter.Print(call, $"{target.Path}: member {founder.Id} of cluster {cluster}", json =>
+            ResultPrinter.Print(call, $"{target.Path}: member {initialMember.Id} of cluster {cluster}", json =>
             {
                 json.WriteString("directory", target.Path);
-                json.WriteString("name", founder.Name);
-                json.WriteString("member", $"{founder.Id}");
+                json.WriteString("name", initialMember.Name);
+                json.WriteString("member", $"{initialMember.Id}");
                 json.WriteString("cluster", $"{cluster}");
-                json.WriteTexts("peerURLs", founder.PeerUrls);
+                json.WriteTexts("peerURLs", initialMember.PeerUrls);
             });
         }
 
@@ -118,7 +118,7 @@ internal static class RestoreCommand
                     ? new DataCopy(content, members, dialect, v3, v2Bump: bump)
                     : new DataCopy(v2, content, members, dialect, v3, v2Bump: bump);
                 using var progress = new ProgressLine(call.Console, copy.EntryCount);
-                copy.WriteTo([.. targets.Zip(members.Select(founder => new WalMetadata(founder.Id, cluster)))], progress.Show);
+                copy.WriteTo([.. targets.Zip(members.Select(initialMember => new WalMetadata(initialMember.Id, cluster)))], progress.Show);
                 return counted;
             }
             finally
@@ -132,7 +132,8 @@ internal static class RestoreCommand
     private static bool IsFromArchive(Invocation call)
     {
         var isFromArchive = SourceDirectory.Optional(call, "backup-url") is not null;
-        string[] others = !isFromArchive ? [.. ArchiveFlags.Source.Concat(ArchiveFlags.Moment).Select(flag => flag.Name), "output-file"]
+        string[] others = !isFromArchive
+            ? [.. ArchiveFlags.Source.Concat(ArchiveFlags.PointInTime).Select(flag => flag.Name), "output-file"]
             : call.Flags.IsGiven("output-file")
                 ? ["data-dir", "wal-dir", "snapshot", "output-dir", "initial-cluster", "without-v3", "dialect"]
             : ["data-dir", "wal-dir", "snapshot"];
@@ -180,10 +181,10 @@ internal static class RestoreCommand
         call.Console.Output.WriteLine("Each directory has its own WAL, so leave out --wal-dir.");
         call.Console.Output.WriteLine(
             "Bring each directory to the machine of its member, and start all of them, with the usual flags and:");
-        foreach (var (founder, target) in members.Zip(targets))
+        foreach (var (initialMember, target) in members.Zip(targets))
         {
             call.Console.Output.WriteLine(
-                $"  --name {founder.Name} --data-dir {target.Path} --listen-peer-urls {string.Join(',', founder.PeerUrls)}");
+                $"  --name {initialMember.Name} --data-dir {target.Path} --listen-peer-urls {string.Join(',', initialMember.PeerUrls)}");
         }
     }
 }

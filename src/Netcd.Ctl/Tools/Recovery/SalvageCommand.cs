@@ -21,14 +21,14 @@ internal static class SalvageCommand
         var endsRepair = withoutPeers && new RepairFiles(SourceDirectory.Files, options).IsUnfinished;
         if (endsRepair)
         {
-            var preview = SalvagePreview.Read(SourceDirectory.Files, options, static founder => IdentityHash.OfCluster([founder]));
+            var preview = SalvagePreview.Read(SourceDirectory.Files, options, static member => IdentityHash.OfCluster([member]));
             hasPeers = Approve(call, preview.Backend, preview.Log);
             preview.Files.EndRepair();
             call.Console.Errors.WriteLine("The unfinished repair is given up. Start this member only with --force-new-cluster.");
         }
 
         var (repaired, losses) = DirectorySalvage.Run(
-            SourceDirectory.Files, options, commitsAll: withoutPeers, static founder => IdentityHash.OfCluster([founder]),
+            SourceDirectory.Files, options, commitsAll: withoutPeers, static member => IdentityHash.OfCluster([member]),
             static log => LogFolding.Fold(log, DateTimeOffset.UtcNow),
             log => hasPeers = Approve(call, new DirectoryReader(SourceDirectory.Files, options).Backend, log));
         if (repaired.Count == 0 && !endsRepair)

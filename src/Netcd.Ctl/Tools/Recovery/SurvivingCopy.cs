@@ -16,11 +16,11 @@ namespace Netcd.Ctl.Tools.Recovery;
 /// <param name="Commit">The last index that it knows to be committed.</param>
 /// <param name="Runs">The last entry of its snapshot, and then the entries that it has. Lost ones are left out.</param>
 /// <param name="Members">The members that it lists.</param>
-/// <param name="Histories">The cluster's timelines in the backup.</param>
+/// <param name="Timelines">The cluster's timelines in the backup.</param>
 /// <param name="Losses">What a salvage would drop.</param>
 internal sealed record SurvivingCopy(
     string Name, string Member, string Cluster, ulong Commit, IReadOnlyList<EntryRun> Runs, IReadOnlyList<CopyMember> Members,
-    IReadOnlyList<string> Histories, IReadOnlyList<string> Losses)
+    IReadOnlyList<string> Timelines, IReadOnlyList<string> Losses)
 {
     /// <summary>Null for the backup.</summary>
     public string? DataDirectory { get; init; }
@@ -68,7 +68,7 @@ internal sealed record SurvivingCopy(
         var preview = SalvagePreview.Read(files, options, static member => IdentityHash.OfCluster([member]));
         var copy = new SurvivingCopy(
             options.Path, Member: "", Cluster: "", preview.BackendIndex, [EntryRun.Of(EntryId.Zero)], Members: [],
-            new BackupHistoryMarkers(files, options).ListOwn(), ["its v2 keys, which only the log had"])
+            new BackupTimelineMarkers(files, options).ListOwn(), ["its v2 keys, which only the log had"])
         {
             DataDirectory = Path.GetFullPath(options.Path),
             WalDirectory = options.WalPath is { } wal ? Path.GetFullPath(wal) : null,
@@ -113,7 +113,7 @@ internal sealed record SurvivingCopy(
 
     public static SurvivingCopy Of(ArchiveSpan span) => new(
         "backup", Member: "", $"{span.Chain.Cluster:x}", span.Last.Id.Index, [EntryRun.Of(span.Last.Id)], Members: [],
-        [span.Chain.HistoryId], [$"the backup ends at {span.Last}"])
+        [span.Chain.TimelineId], [$"the backup ends at {span.Last}"])
     {
         LastV2Write = span.Last.Id.Index,
     };

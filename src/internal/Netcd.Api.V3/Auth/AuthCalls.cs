@@ -100,7 +100,7 @@ internal sealed class AuthCalls(
     /// <summary>Users may read themselves.</summary>
     public async ValueTask<V3Response> GetUserAsync(V3AuthChange request, V3Call call)
     {
-        await authorizer.RequireAsync(call, a => call.Identity.User == request.User ? null : a.CheckRoot(), isCurrent: true);
+        await authorizer.RequireAsync(call, a => call.Identity.User == request.User ? null : a.CheckRoot(), skipsRecheck: true);
         var user = Auth.Users.GetValueOrDefault(request.User) ?? throw RpcErrors.Of(V3Error.UserNotFound);
         return new NamesResponse(headers.AtCurrentRevision(), user.Roles);
     }
@@ -108,7 +108,7 @@ internal sealed class AuthCalls(
     /// <summary>Users may read the roles that they have.</summary>
     public async ValueTask<V3Response> GetRoleAsync(V3AuthChange request, V3Call call)
     {
-        await authorizer.RequireAsync(call, a => HasRole(call.Identity.User, request.Role) ? null : a.CheckRoot(), isCurrent: true);
+        await authorizer.RequireAsync(call, a => HasRole(call.Identity.User, request.Role) ? null : a.CheckRoot(), skipsRecheck: true);
         var role = Auth.Roles.GetValueOrDefault(request.Role) ?? throw RpcErrors.Of(V3Error.RoleNotFound);
         return new MessageResponse(
             new AuthRoleGetResponse { Header = headers.AtCurrentRevision(), Perm = { role.Permissions.Select(ToMessage) } });

@@ -36,8 +36,8 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
 
         if (access.Right is V3Right.User or V3Right.Root)
         {
-            var isCurrent = isLinearizable || access is { AllowsLearner: true, Right: V3Right.User }; // Status needs no quorum.
-            await RequireAsync(call, access.Right == V3Right.Root ? call.Method.RootCheck : static a => a.CheckUser(), isCurrent);
+            var skipsRecheck = isLinearizable || access is { AllowsLearner: true, Right: V3Right.User }; // Status needs no quorum.
+            await RequireAsync(call, access.Right == V3Right.Root ? call.Method.RootCheck : static a => a.CheckUser(), skipsRecheck);
         }
         else if (access.Right == V3Right.Keys && auth.IsEnabled)
         {
@@ -48,15 +48,15 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
     /// <summary>Applies a check, and sets <see cref="V3Call.Identity"/> for the call's log entries.</summary>
     /// <param name="call">The call.</param>
     /// <param name="check">The rule.</param>
-    /// <param name="isCurrent">
+    /// <param name="skipsRecheck">
     /// Whether the local state decides. Otherwise a denial is checked again after a read index, since this member may lag.
     /// </param>
-    public async ValueTask RequireAsync(V3Call call, PermissionCheck check, bool isCurrent)
+    public async ValueTask RequireAsync(V3Call call, PermissionCheck check, bool skipsRecheck)
     {
         call.Check = check;
         if (await FindDenialAsync(call, check) is { } denial)
         {
-            var isConfirmed = !isCurrent && await member.Proposals.ConfirmLeadershipAsync(call, call.CancellationToken) is null;
+            var isConfirmed = !skipsRecheck && await member.Proposals.ConfirmLeadershipAsync(call, call.CancellationToken) is null;
             if ((isConfirmed ? await FindDenialAsync(call, check) : denial) is { } error)
             {
                 throw RpcErrors.Of(error);
@@ -65,7 +65,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
     }
 
     /// <summary>Repeats the last check of a call, after users or roles have changed.</summary>
-    public ValueTask RecheckAsync(V3Call call) => RequireAsync(call, call.Check ?? (static a => a.CheckUser()), isCurrent: true);
+    public ValueTask RecheckAsync(V3Call call) => RequireAsync(call, call.Check ?? (static a => a.CheckUser()), skipsRecheck: true);
 
     /// <summary>Checks a stream that was served while authentication was off.</summary>
     /// <remarks>Its client may have a password but had no use for it. It logs in when it opens the stream again.</remarks>
@@ -73,7 +73,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
     {
         try
         {
-            await RequireAsync(call, check, isCurrent: true);
+            await RequireAsync(call, check, skipsRecheck: true);
         }
         catch (RpcException)
         {
@@ -91,7 +91,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
 
         call.Principal = call.Principal?.ToLasting();
         authenticator.TouchToken(call);
-        return RequireAsync(call, check, isCurrent: false);
+        return RequireAsync(call, check, skipsRecheck: false);
     }
 
     private async ValueTask<V3Error?> FindDenialAsync(V3Call call, PermissionCheck check)

@@ -43,10 +43,10 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
         }
     }
 
-    /// <summary>Returns an image with its size, and the hold of its values, which the caller owns.</summary>
-    private async Task<(BackendImage Image, ValueHold Values, long Bytes)> FreezeAsync(V3Call call)
+    /// <summary>Returns an image with its size, and the pin of its values, which the caller owns.</summary>
+    private async Task<(BackendImage Image, ValuePin Values, long Bytes)> FreezeAsync(V3Call call)
     {
-        var values = member.V3.Store.HoldValues().Tighten();
+        var values = member.V3.Store.PinValues().Tighten();
         try
         {
             var image = await member.V3.FreezeBackendAsync();

@@ -7,7 +7,7 @@ namespace Netcd.Api.V3.Calls;
 internal static class HttpStatus
 {
     /// <param name="code">The gRPC code.</param>
-    /// <param name="features">Those of the version that the member plays.</param>
+    /// <param name="features">Those of the version that the member reports.</param>
     public static int Of(StatusCode code, EtcdFeatures features = default) => code switch
     {
         StatusCode.OK => 200,

@@ -27,7 +27,7 @@ internal sealed class KvCalls(
     public async ValueTask<V3Result> PutAsync(PutRequest request, V3Call call)
     {
         KvRequestValidator.Check(request);
-        await AuthorizeAsync(request, isCurrent: false, call);
+        await AuthorizeAsync(request, skipsRecheck: false, call);
         using var room = new Reservation();
         await quota.ReserveAsync(room, request, call.CancellationToken);
         await PrefetchAsync(request, call);
@@ -37,7 +37,7 @@ internal sealed class KvCalls(
     public async ValueTask<V3Result> DeleteRangeAsync(DeleteRangeRequest request, V3Call call)
     {
         KvRequestValidator.Check(request);
-        await AuthorizeAsync(request, isCurrent: false, call);
+        await AuthorizeAsync(request, skipsRecheck: false, call);
         return await raft.ProposeKeysAsync(request, completeInline: true, call);
     }
 
@@ -77,7 +77,7 @@ internal sealed class KvCalls(
                 await raft.WaitForReadIndexAsync(call);
             }
 
-            await AuthorizeAsync(request, isCurrent: isOnlyCheck, call);
+            await AuthorizeAsync(request, skipsRecheck: isOnlyCheck, call);
             using var room = new Reservation();
             await quota.ReserveAsync(room, request, call.CancellationToken);
             if (await PrefetchAsync(request, call) == PrefetchResult.TooLarge)
@@ -123,7 +123,7 @@ internal sealed class KvCalls(
 
         var store = member.V3.Store;
         var auth = store.Auth;
-        await AuthorizeAsync(request, isCurrent: true, call);
+        await AuthorizeAsync(request, skipsRecheck: true, call);
         await PrefetchAsync(request, call);
         await call.Requester.Schedule(KvWorkEstimate.ForRead(store, request)).Unless(call.CancellationToken);
         call.CancellationToken.ThrowIfCancellationRequested();
@@ -162,9 +162,9 @@ internal sealed class KvCalls(
     }
 
     /// <summary>Checks the permissions, and only then the scan limit, which reveals how many keys there are.</summary>
-    private async ValueTask AuthorizeAsync(MvccRequest request, bool isCurrent, V3Call call)
+    private async ValueTask AuthorizeAsync(MvccRequest request, bool skipsRecheck, V3Call call)
     {
-        await authorizer.RequireAsync(call, a => a.Check(request), isCurrent);
+        await authorizer.RequireAsync(call, a => a.Check(request), skipsRecheck);
         if (request is TxnRequest txn && !member.V3.Store.IsWithinScanLimit(txn))
         {
             throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TxnScansTooMuch());

@@ -48,7 +48,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
 
     public async ValueTask<IMessage> RevokeAsync(LeaseRevokeRequest request, V3Call call)
     {
-        await authorizer.RequireAsync(call, CanWrite(request.ID), isCurrent: false);
+        await authorizer.RequireAsync(call, CanWrite(request.ID), skipsRecheck: false);
         var done = await raft.ProposeAsync<V3Result.Done>(EntryKind.LeaseRevoke, request, call);
         return new LeaseRevokeResponse { Header = headers.At(done.Revision) };
     }
@@ -69,7 +69,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
             await foreach (var request in call.ReadAllAsync<LeaseKeepAliveRequest>(stop))
             {
                 var check = CanWrite(request.ID);
-                await (isFirst ? authorizer.RequireAsync(call, check, isCurrent: false) : authorizer.RequireAgainAsync(call, check));
+                await (isFirst ? authorizer.RequireAsync(call, check, skipsRecheck: false) : authorizer.RequireAgainAsync(call, check));
                 isFirst = false;
                 member.Clients.ReportContention(); // A renewal waits for a read index, and so for the writes in flight.
                 yield return request.ID;
@@ -85,7 +85,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
 
         // Check the keys that the leader sent: this member may not have them all yet.
         await authorizer.RequireAsync(
-            call, a => a.CheckUser() ?? FirstDenial(time.Keys.Select(key => a.CheckRead(KeyRange.Of(key)))), isCurrent: false);
+            call, a => a.CheckUser() ?? FirstDenial(time.Keys.Select(key => a.CheckRead(KeyRange.Of(key)))), skipsRecheck: false);
         var response = new LeaseTimeToLiveResponse
         {
             Header = headers.AtCurrentRevision(),
@@ -101,7 +101,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
     {
         await raft.WaitForReadIndexAsync(call);
         await LongWork.ForResponse(member.V3.Store.Leases.Count, bytes: 0).Unless(call.CancellationToken);
-        await authorizer.RequireAsync(call, CheckAllLeases, isCurrent: true);
+        await authorizer.RequireAsync(call, CheckAllLeases, skipsRecheck: true);
         var response = new LeaseLeasesResponse { Header = headers.AtCurrentRevision() };
         var leases = member.V3.LeaseClocks.IsRunning
             ? member.V3.LeaseClocks.List()

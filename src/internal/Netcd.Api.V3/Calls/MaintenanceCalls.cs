@@ -73,7 +73,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
     public async ValueTask<IMessage> HashAsync(HashRequest request, V3Call call)
     {
         var startedAt = member.Clock.GetTimestamp();
-        using var values = member.V3.Store.HoldValues();
+        using var values = member.V3.Store.PinValues();
         var image = await member.V3.FreezeBackendAsync();
         await KvWorkEstimate.ForFullScan(member.V3.Store).Unless(call.CancellationToken);
         var hash = image.Hash();

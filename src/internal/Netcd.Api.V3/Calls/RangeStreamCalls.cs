@@ -18,7 +18,7 @@ internal sealed class RangeStreamCalls(MvccReader store, KvCalls keys, ResponseH
     {
         var request = (RangeRequest)call.Request!; // The dispatcher has decoded it.
         KvRequestValidator.CheckStream(request);
-        using var values = store.HoldValues();
+        using var values = store.PinValues();
         var left = request.Limit > 0 ? request.Limit : long.MaxValue;
         var found = (V3Result.Found)await keys.RangeAsync(request with { Limit = Math.Min(left, FirstReadKeys) }, call);
         var (revision, count) = (found.Revision, found.Count);

@@ -44,14 +44,14 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
             return lease;
         }
 
-        await authorizer.RequireAsync(call, static a => a.CheckUser(), isCurrent: false);
+        await authorizer.RequireAsync(call, static a => a.CheckUser(), skipsRecheck: false);
         return ((LeaseGrantResponse)await leases.GrantAsync(new LeaseGrantRequest { TTL = DefaultTtlSeconds }, call)).ID;
     }
 
     /// <summary>Requires the permission to read all keys under a name.</summary>
-    public async ValueTask RequireReadAsync(ByteString name, bool isCurrent, V3Call call)
+    public async ValueTask RequireReadAsync(ByteString name, bool skipsRecheck, V3Call call)
     {
-        await authorizer.RequireAsync(call, a => a.CheckRead(Contender.RangeOf(name)), isCurrent);
+        await authorizer.RequireAsync(call, a => a.CheckRead(Contender.RangeOf(name)), skipsRecheck);
 
         // Like a watch, a waiting call goes on for as long as its user has the permission, even if a JWT becomes outdated.
         call.Principal = call.Principal?.ToLasting();
@@ -65,7 +65,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
     /// <returns>Null if the key was deleted before its turn.</returns>
     public async Task<Acquisition?> AcquireAsync(ByteString name, long lease, ByteString? value, V3Call call)
     {
-        await RequireReadAsync(name, isCurrent: false, call);
+        await RequireReadAsync(name, skipsRecheck: false, call);
         lease = await EnsureLeaseAsync(lease, call);
         call.CancellationToken.ThrowIfCancellationRequested();
         var key = Contender.KeyOf(name, lease);
@@ -137,7 +137,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         while (true)
         {
             var (changed, position) = (waiter.Changed, waiter.Position);
-            await RequireReadAsync(name, isCurrent: true, call);
+            await RequireReadAsync(name, skipsRecheck: true, call);
             if (position is QueuePosition.First or QueuePosition.Gone)
             {
                 return position == QueuePosition.First;

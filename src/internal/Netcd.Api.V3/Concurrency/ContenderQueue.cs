@@ -207,7 +207,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
             return;
         }
 
-        using var values = store.HoldValues();
+        using var values = store.PinValues();
         var read = store.Range(new RangeRequest(KeyRange.Of(_ordered.Min.Key.Memory)) { Revision = _revision });
         if (read is not V3Result.Found { Keys: [var leader] })
         {

@@ -51,14 +51,14 @@ internal sealed class ElectionCalls(
     {
         var name = ((LeaderRequest)call.Request!).Name; // The dispatcher has received it.
         await raft.WaitForReadIndexAsync(call);
-        await contenders.RequireReadAsync(name, isCurrent: true, call);
+        await contenders.RequireReadAsync(name, skipsRecheck: true, call);
         var observer = new ElectionObserver(options.WatchQueueBytesMax);
         using var subscription = queues.Subscribe(name, observer);
         while (true)
         {
             var changed = observer.Changed;
             observer.TryTake(out var response);
-            await contenders.RequireReadAsync(name, isCurrent: true, call); // After the take: the value may be newer than a revocation.
+            await contenders.RequireReadAsync(name, skipsRecheck: true, call); // After the take: the value may be newer than a revocation.
             await (response is null ? changed.WaitAsync(call.CancellationToken) : call.SendAndFlushAsync(response));
         }
     }

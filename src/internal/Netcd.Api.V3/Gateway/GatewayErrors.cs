@@ -11,7 +11,7 @@ using Netcd.Raft;
 namespace Netcd.Api.V3.Gateway;
 
 /// <summary>Writes errors in the JSON forms of etcd's gateway, which differ by version.</summary>
-/// <param name="features">Those of the version that the member plays.</param>
+/// <param name="features">Those of the version that the member reports.</param>
 internal readonly struct GatewayErrors(EtcdFeatures features)
 {
     public int HttpStatusOf(StatusCode code) => HttpStatus.Of(code, features);

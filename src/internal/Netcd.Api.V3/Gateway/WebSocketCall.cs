@@ -15,7 +15,7 @@ namespace Netcd.Api.V3.Gateway;
 /// <param name="bytesMax">The size limits for a client message as JSON, and for a request as protobuf.</param>
 /// <param name="closed">Canceled when the client closes the connection.</param>
 /// <param name="memory">The memory reservation for the current client message.</param>
-/// <param name="features">Those of the version that the member plays.</param>
+/// <param name="features">Those of the version that the member reports.</param>
 internal sealed class WebSocketCall(
     WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed, RequestMemory.Share memory,
     EtcdFeatures features) : ICallTransport

@@ -162,7 +162,7 @@ internal sealed class MethodTable
 
         async ValueTask RespondAsync(object? request, V3Call call)
         {
-            using var values = _store.HoldValues();
+            using var values = _store.PinValues();
             await call.SendAsync(new KeyResponse(_headers, await handleAsync((TRequest)request!, call)));
         }
     }

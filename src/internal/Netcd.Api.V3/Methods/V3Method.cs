@@ -37,7 +37,7 @@ internal sealed record V3Method(
     /// <summary>Whether a call may last without limit, so that the transport must watch for its deadline and its client's close.</summary>
     public bool IsLongLived { get; init; } = Descriptor.IsServerStreaming;
 
-    /// <summary>Whether it keeps or frees what others wait for, so that it must not wait behind a flood.</summary>
+    /// <summary>Whether it keeps or frees what others wait for, so that it must not wait behind a heavy client.</summary>
     public bool IsUrgent { get; } = Descriptor.Name is "LeaseKeepAlive" or "LeaseRevoke" or "Compact" or "Unlock" or "Resign";
 
     /// <summary>Whether it streams changes, so that it must end on a member that cannot follow the cluster.</summary>

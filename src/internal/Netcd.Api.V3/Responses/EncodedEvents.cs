@@ -19,7 +19,7 @@ internal sealed class EncodedEvents
         for (var i = 0; i < changes.Count; i++)
         {
             var end = (long)offsets[i] + FieldWriter.SizeOf(EventsResponse.SizeOf(changes[i], withPrevious));
-            if (end > BytesMax || changes[i].NeedsHold(withPrevious))
+            if (end > BytesMax || changes[i].NeedsPin(withPrevious))
             {
                 return null;
             }

@@ -41,8 +41,8 @@ internal sealed class HistoryCache(MvccReader store, TimeProvider time)
     /// <param name="watch">The watch for which the batch was read.</param>
     /// <param name="batch">The batch.</param>
     /// <param name="compacted">The compacted revision before the read.</param>
-    /// <param name="values">The hold during the read. The caller disposes of it.</param>
-    public void Add(V3Watch watch, MvccChangeBatch batch, long compacted, ValueHold values)
+    /// <param name="values">The pin during the read. The caller disposes of it.</param>
+    public void Add(V3Watch watch, MvccChangeBatch batch, long compacted, ValuePin values)
     {
         var bytes = batch.Changes.Sum(static change => change.MemoryBytes);
         lock (_gate)
@@ -69,7 +69,7 @@ internal sealed class HistoryCache(MvccReader store, TimeProvider time)
     }
 
     private sealed record Entry(
-        KeyRange Keys, bool WithPrevious, long From, MvccChangeBatch Batch, long Bytes, long Compacted, ValueHold Values)
+        KeyRange Keys, bool WithPrevious, long From, MvccChangeBatch Batch, long Bytes, long Compacted, ValuePin Values)
     {
         public bool Covers(V3Watch watch) =>
             From <= watch.NextRevision && watch.NextRevision < Batch.Next && watch.WithPrevious == WithPrevious

@@ -27,7 +27,7 @@ internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, Member
     {
         try
         {
-            await authorizer.RequireAsync(call, a => a.CheckRead(keys), isCurrent: false);
+            await authorizer.RequireAsync(call, a => a.CheckRead(keys), skipsRecheck: false);
             return null;
         }
         catch (RpcException denied)

@@ -96,7 +96,7 @@ internal sealed class WatchHistoryReader(MvccReader revisions, V3Options options
     {
         LongReads++;
         var compacted = revisions.CompactedRevision;
-        using var values = revisions.HoldValues();
+        using var values = revisions.PinValues();
         var batch = revisions.ReadChanges(watch.Keys, watch.NextRevision, options.WatchBatchRevisionsMax, watch.WithPrevious);
         if (batch is not null)
         {

@@ -235,7 +235,7 @@ internal sealed class WatchStream(
     private async Task SendHistoryAsync(V3Watch watch, CancellationToken cancellationToken)
     {
         sender.Flush(); // The read may have to wait for the watches of other streams.
-        using var values = revisions.HoldValues();
+        using var values = revisions.PinValues();
         if (await historyReader.ReadAsync(watch, cancellationToken) is not { } history)
         {
             await CancelCompactedAsync(watch);

@@ -44,7 +44,7 @@ internal sealed class HealthEndpoint
             return;
         }
 
-        _member.Clients.ReportContention(); // The next check then finds no flood in flight.
+        _member.Clients.ReportContention(); // The next check then finds no heavy client in flight.
         var problem = await FindProblemAsync(ProbeQuery.Parse(exchange.RawQuery));
         var reason = _member.Cluster.Features.HasHealthReason ? $",\"reason\":\"{problem}\"" : "";
         var body = Encoding.ASCII.GetBytes($"{{\"health\":\"{(problem is null ? "true" : "false")}\"{reason}}}");

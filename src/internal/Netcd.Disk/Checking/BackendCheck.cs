@@ -55,7 +55,7 @@ public static class BackendCheck
             return damage with { Problem = $"{damage.Problem} (in the bucket \"{bucket}\")" };
         }
 
-        var records = FindUnsound(reader, tree);
+        var records = FindDamaged(reader, tree);
         return damage with
         {
             Revisions = records is [var first, ..] ? (first.Id, records[^1].Id) : RangeOf(tree),
@@ -68,8 +68,8 @@ public static class BackendCheck
         RevisionId.Read(tree.FirstKey, out _) ?? new RevisionId(Main: 1, Sub: 0),
         RevisionId.Read(tree.NextKey, out _)?.Previous ?? new RevisionId(long.MaxValue, Sub: 0));
 
-    /// <summary>Lists the records that are damaged in a leaf whose structure is whole. Empty if the node does not tell.</summary>
-    internal static List<(RevisionId Id, byte[]? Key)> FindUnsound(BoltReader reader, BoltSubtree tree)
+    /// <summary>Lists the records that are damaged in a leaf whose structure is whole. Empty if the node does not report it.</summary>
+    internal static List<(RevisionId Id, byte[]? Key)> FindDamaged(BoltReader reader, BoltSubtree tree)
     {
         var leaf = new NodeReader(reader);
         var (next, last) = RangeOf(tree);
@@ -86,7 +86,7 @@ public static class BackendCheck
                 return [];
             }
 
-            if (!leaf.IsSound(i))
+            if (!leaf.IsIntactAt(i))
             {
                 records.Add((id, KeyOf(leaf.ValueAt(i))));
             }

@@ -52,7 +52,7 @@ public interface IFileSystem
     /// <summary>Returns where the disks above a path are mounted, outermost first. The path need not exist.</summary>
     IReadOnlyList<string> ListMountPoints(string path) => [];
 
-    /// <summary>Returns how much of this process's files the system can cache; null if it does not tell.</summary>
+    /// <summary>Returns how much of this process's files the system can cache; null if it does not report it.</summary>
     long? MeasurePageCache() => null;
 
     /// <summary>Makes the directory's entries durable (fsync).</summary>

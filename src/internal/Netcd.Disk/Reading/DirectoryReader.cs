@@ -50,7 +50,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
 
     private MemberMarkers Markers => new(fileSystem, _layout.Member);
 
-    /// <summary>Refuses a directory whose member repairs itself: its files look sound, but lack data.</summary>
+    /// <summary>Refuses a directory whose member repairs itself: its files look intact, but lack data.</summary>
     /// <exception cref="DataDirectoryException">A repair is not finished.</exception>
     public void RequireNoRepair()
     {

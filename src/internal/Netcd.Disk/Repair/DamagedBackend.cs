@@ -27,23 +27,23 @@ internal sealed class DamagedBackend(IFileSystem fileSystem, string path)
            select new MemberId(id),
     ];
 
-    /// <summary>Returns the first sound revisions of a range, even from a leaf in which others are damaged.</summary>
+    /// <summary>Returns the first intact revisions of a range, even from a leaf in which others are damaged.</summary>
     /// <param name="first">The first revision.</param>
     /// <param name="last">The last one.</param>
-    /// <param name="log">If not null, it mends damaged values.</param>
+    /// <param name="log">If not null, it repairs damaged values.</param>
     public IReadOnlyList<RevisionCopy> Copy(RevisionId first, RevisionId last, LoggedPuts? log)
     {
-        var found = new List<(RevisionCopy Copy, Func<byte[], bool> IsSound)>();
+        var found = new List<(RevisionCopy Copy, Func<byte[], bool> IsIntact)>();
         var lowest = first.WriteTo(new byte[RevisionKey.BytesMax], isTombstone: false).ToArray();
         var highest = last.WriteTo(new byte[RevisionKey.BytesMax], isTombstone: true).ToArray(); // The greater of its two forms.
-        var (bytesLeft, nodesLeft) = (SoundPieces.BytesMax, NodesMax);
+        var (bytesLeft, nodesLeft) = (IntactPieces.BytesMax, NodesMax);
         _ = Read(reader =>
         {
             Visit(reader, reader.FindBucket(BackendSchema.KeyBucket), depth: 0);
             return found;
         });
-        log?.Mend(from next in found where !next.IsSound(next.Copy.Value) select (next.Copy.Value, next.IsSound));
-        return [.. from next in found where next.IsSound(next.Copy.Value) select next.Copy];
+        log?.RepairInPlace(from next in found where !next.IsIntact(next.Copy.Value) select (next.Copy.Value, next.IsIntact));
+        return [.. from next in found where next.IsIntact(next.Copy.Value) select next.Copy];
 
         void Visit(BoltReader reader, NodePlace? place, int depth)
         {
@@ -68,11 +68,11 @@ internal sealed class DamagedBackend(IFileSystem fileSystem, string path)
             var (key, sum) = (leaf.KeyAt(element).ToArray(), leaf.PairSumAt(element));
             if (RevisionId.Read(key, out var isTombstone) is { } id && !id.IsBefore(first) && !last.IsBefore(id))
             {
-                var isSound = !leaf.HasChecksum || leaf.IsSound(element);
+                var isIntact = !leaf.HasChecksum || leaf.IsIntactAt(element);
                 bytesLeft -= key.Length + leaf.ValueAt(element).Length;
                 found.Add((
                     new RevisionCopy(id, isTombstone, leaf.ValueAt(element).ToArray()),
-                    value => isSound || NodeChecksum.OfPair(key, Crc32C.Update(0, value)) == sum));
+                    value => isIntact || NodeChecksum.OfPair(key, Crc32C.Update(0, value)) == sum));
             }
         }
     }

@@ -2,17 +2,17 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk.Repair;
 
-/// <summary>Collects the committed entries between a member's snapshot and the sound tail of its log, from the newest back.</summary>
+/// <summary>Collects the committed entries between a member's snapshot and the intact tail of its log, from the newest back.</summary>
 public sealed class LogPatch
 {
-    private readonly SoundTail _tail;
+    private readonly IntactTail _tail;
     private readonly EntryId _snapshot;
     private readonly SnapshotMetadata? _members;
     private readonly Dictionary<ulong, Entry> _own = [];
     private readonly Stack<Entry> _found = [];
     private long _bytesLeft;
 
-    private LogPatch(SoundTail tail, EntryId snapshot, SnapshotMetadata? members, long bytesMax) =>
+    private LogPatch(IntactTail tail, EntryId snapshot, SnapshotMetadata? members, long bytesMax) =>
         (_tail, _snapshot, _members, _bytesLeft) = (tail, snapshot, members, bytesMax);
 
     /// <summary>The newest entries that are missing, and the one after them; null if none is.</summary>
@@ -24,11 +24,11 @@ public sealed class LogPatch
 
     /// <summary>Returns null if the log cannot be made whole in this way.</summary>
     /// <param name="tail">The end of the log.</param>
-    /// <param name="snapshot">The newest sound snapshot.</param>
+    /// <param name="snapshot">The newest intact snapshot.</param>
     /// <param name="members">Its members in a cluster of version 3.5 or later, otherwise null.</param>
     /// <param name="own">Has the rest of the log.</param>
     /// <param name="bytesMax">It collects no more than about this.</param>
-    public static LogPatch? Begin(SoundTail tail, EntryId snapshot, SnapshotMetadata? members, SoundPieces own, long bytesMax)
+    public static LogPatch? Begin(IntactTail tail, EntryId snapshot, SnapshotMetadata? members, IntactPieces own, long bytesMax)
     {
         ArgumentNullException.ThrowIfNull(tail);
         ArgumentNullException.ThrowIfNull(own);
@@ -74,7 +74,7 @@ public sealed class LogPatch
     }
 
     /// <summary>Returns the whole log from the snapshot on. Nothing may be <see cref="Wanted"/>.</summary>
-    public SoundTail Finish() => _tail.From(_snapshot, _members, _found);
+    public IntactTail Finish() => _tail.From(_snapshot, _members, _found);
 
     private void AddOwn()
     {

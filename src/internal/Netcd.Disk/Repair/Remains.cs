@@ -58,12 +58,12 @@ public sealed class Remains : IDisposable
     /// <summary>Whether a repair has taken any file away.</summary>
     public bool HasFilesAside => List(_layout.Wal).Concat(List(_layout.Snapshots)).Any(RepairFiles.IsAside);
 
-    /// <summary>The last entry and the members of the newest sound snapshot, or null.</summary>
+    /// <summary>The last entry and the members of the newest intact snapshot, or null.</summary>
     public SnapshotMetadata? Snapshot => _snapshot?.Metadata;
 
     public IEnumerable<ReadOnlyMemory<byte>>? ReadSnapshotData() => _snapshot?.ReadData(_fileSystem);
 
-    /// <summary>Returns the members that <c>db</c> and the newest sound snapshot name, as far as they can be read.</summary>
+    /// <summary>Returns the members that <c>db</c> and the newest intact snapshot name, as far as they can be read.</summary>
     public IReadOnlyList<(string Path, IReadOnlyList<MemberId> Members)> ListStates()
     {
         var backend = Path.Combine(_layout.Snapshots, BackendFile.Name);
@@ -77,7 +77,7 @@ public sealed class Remains : IDisposable
     }
 
     /// <summary>
-    /// Returns the oldest snapshot marker from which the log is sound to its end, or null. From <see cref="EntryId.Zero"/>, the log
+    /// Returns the oldest snapshot marker from which the log is intact to its end, or null. From <see cref="EntryId.Zero"/>, the log
     /// alone rebuilds the state. Otherwise, the older it is, the further behind a peer may be that supplies the state.
     /// </summary>
     /// <param name="bytesMax">More log than this is read only if no later marker will do.</param>
@@ -100,12 +100,12 @@ public sealed class Remains : IDisposable
 
     /// <summary>Returns what follows the damage in the part of the log that a start reads, or null if that is of no use.</summary>
     /// <param name="bytesMax">If its entries take more, it begins at a later snapshot.</param>
-    public SoundTail? FindSoundTail(long bytesMax) =>
-        SoundTail.Find(LogFrom(FirstSegmentOf(_markers.DefaultIfEmpty().MaxBy(static marker => marker.Index))), bytesMax);
+    public IntactTail? FindIntactTail(long bytesMax) =>
+        IntactTail.Find(LogFrom(FirstSegmentOf(_markers.DefaultIfEmpty().MaxBy(static marker => marker.Index))), bytesMax);
 
     public void Dispose() => _segments.ForEach(static segment => segment.Dispose());
 
-    /// <summary>Returns the newest sound snapshot of a directory, or null.</summary>
+    /// <summary>Returns the newest intact snapshot of a directory, or null.</summary>
     internal static SnapshotFile? OpenSnapshot(IFileSystem fileSystem, string directory) =>
         (fileSystem.DirectoryExists(directory) ? fileSystem.List(directory) : []).Where(static name => SnapshotName.Parse(name) is not null)
             .Reverse().Select(name => Damage.UnlessFound(() => SnapshotFile.Open(fileSystem, Path.Combine(directory, name))))

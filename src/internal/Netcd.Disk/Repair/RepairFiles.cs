@@ -121,7 +121,7 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
         AttemptAt(now.ToUnixTimeMilliseconds()).Set(value: true); // Last, so that a call that fails does not count.
     }
 
-    /// <summary>Call it only if a sound copy is known to exist. Thread-safe.</summary>
+    /// <summary>Call it only if an intact copy is known to exist. Thread-safe.</summary>
     public void DeleteAside()
     {
         foreach (var path in ListAside())
@@ -155,7 +155,7 @@ public sealed class RepairFiles(IFileSystem fileSystem, DataDirectoryOptions opt
     public void SetLogAside() => SetAside(_layout.Wal, IsSegment);
 
     /// <summary>Writes a tail as the newest segment, which a start prefers at once. Then sets the others aside.</summary>
-    public void ReplaceLog(SoundTail tail, WalMetadata identity)
+    public void ReplaceLog(IntactTail tail, WalMetadata identity)
     {
         var sequence = fileSystem.List(_layout.Wal).Max(static name => SegmentName.Parse(name)?.Sequence) ?? 0;
         var newest = new SegmentName(sequence + 1, tail.Start.Index).ToString();

@@ -8,7 +8,7 @@ namespace Netcd.Disk.Repair;
 /// <summary>What an unfinished repair has to do next.</summary>
 public enum RepairStage
 {
-    /// <summary>The log is sound. <c>db</c> and the snapshots are to be replaced.</summary>
+    /// <summary>The log is intact. <c>db</c> and the snapshots are to be replaced.</summary>
     FetchState = 1,
 
     /// <summary>The log is damaged. All files are to be set aside.</summary>

@@ -29,7 +29,7 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
     /// <param name="file">The file, which must stay open while the buckets are read.</param>
     /// <param name="logStart">The entry after which the log begins.</param>
     /// <param name="isLogWhole">Whether the log has every entry after that.</param>
-    /// <param name="puts">Mends damaged records.</param>
+    /// <param name="puts">Repairs damaged records.</param>
     public static BackendSalvage Read(IFile file, ulong logStart, bool isLogWhole, LoggedPuts puts)
     {
         var commits = FindCommits(file);
@@ -152,7 +152,7 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
             }
             catch (IOException failure) when (Damage.Of(failure) is not null)
             {
-                // Another root may be sound.
+                // Another root may be intact.
             }
         }
     }
@@ -167,7 +167,7 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
         });
     }
 
-    /// <summary>Reads the sound pairs of a small bucket.</summary>
+    /// <summary>Reads the intact pairs of a small bucket.</summary>
     private static BackendBucket Copy(BoltReader reader, string name, List<SalvageLoss> losses)
     {
         var pairs = new List<(byte[] Key, byte[] Value)>();
@@ -189,7 +189,7 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
             for (var i = 0; i < leaf.Count; i++)
             {
                 var key = leaf.KeyAt(i).ToArray();
-                if (leaf.IsSound(i))
+                if (leaf.IsIntactAt(i))
                 {
                     pairs.Add((key, leaf.ValueAt(i).ToArray()));
                 }

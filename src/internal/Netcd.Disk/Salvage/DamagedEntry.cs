@@ -6,7 +6,7 @@ using Netcd.Wire;
 
 namespace Netcd.Disk.Salvage;
 
-/// <summary>Tells what a log entry with a wrong checksum seems to have been. It shows no value.</summary>
+/// <summary>Reports what a log entry with a wrong checksum seems to have been. It shows no value.</summary>
 internal static class DamagedEntry
 {
     private const int V2PathField = 3;

@@ -12,7 +12,7 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk.Salvage;
 
-/// <summary>Rewrites the damaged files of a stopped member with all that is sound in them, and keeps the old ones beside.</summary>
+/// <summary>Rewrites the damaged files of a stopped member with all that is intact in them, and keeps the old ones beside.</summary>
 /// <remarks>
 /// After a loss, the log no longer leads to what <c>db</c> has. So a snapshot replaces the entries that <c>db</c> includes, and nobody can
 /// replay or replicate them.
@@ -81,14 +81,14 @@ public static class DirectorySalvage
             }
         }
 
-        var histories = new BackupHistoryMarkers(fileSystem, layout.Member);
-        if (losses.Count > 0 && histories.ListOwn().Count > 0)
+        var timelines = new BackupTimelineMarkers(fileSystem, layout.Member);
+        if (losses.Count > 0 && timelines.ListOwn().Count > 0)
         {
             // The same entries no longer give the state that the backup has.
-            histories.StartAfter(log!.LastIndex); // Checked above.
+            timelines.StartAfter(log!.LastIndex); // Checked above.
         }
 
-        wal?.Write(log!, folded); // Before db: after a crash, a new db beside the old log would look sound.
+        wal?.Write(log!, folded); // Before db: after a crash, a new db beside the old log would look intact.
         if (repaired.Count > 0 && fileSystem.FileExists(reader.Backend))
         {
             fileSystem.Rename(reader.Backend, reader.Backend + SegmentSet.BrokenSuffix);

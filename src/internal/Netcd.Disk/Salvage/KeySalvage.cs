@@ -8,15 +8,15 @@ using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Salvage;
 
-/// <summary>The sound records of a damaged bucket <c>key</c>.</summary>
+/// <summary>The intact records of a damaged bucket <c>key</c>.</summary>
 /// <remarks>
-/// A revision never changes. So where the tree has a gap, any sound record of a revision in it is right, in whatever page it lies. Only
+/// A revision never changes. So where the tree has a gap, any intact record of a revision in it is right, in whatever page it lies. Only
 /// a compaction may have discarded it since.
 /// </remarks>
 internal sealed class KeySalvage
 {
     /// <summary>Each costs a search of the whole log.</summary>
-    private const int MendedMax = 256;
+    private const int RepairedMax = 256;
 
     private static readonly Comparer<RevisionId> Order =
         Comparer<RevisionId>.Create(static (left, right) => (left.Main, left.Sub).CompareTo((right.Main, right.Sub)));
@@ -29,7 +29,7 @@ internal sealed class KeySalvage
 
     /// <param name="reader">The commit.</param>
     /// <param name="hasRoot">If false, the whole bucket is one gap.</param>
-    /// <param name="log">Mends damaged records.</param>
+    /// <param name="log">Repairs damaged records.</param>
     public KeySalvage(BoltReader reader, bool hasRoot, LoggedPuts log)
     {
         _reader = reader;
@@ -41,7 +41,7 @@ internal sealed class KeySalvage
             AddStrays(leaf);
         }
 
-        AddMended(log);
+        AddRepaired(log);
     }
 
     /// <summary>The newest revision that is saved; 0 for none. Known after <see cref="ListLosses"/>.</summary>
@@ -53,7 +53,7 @@ internal sealed class KeySalvage
     /// <summary>Whether later revisions than those may be lost. Known after <see cref="ListLosses"/>.</summary>
     public bool HasOpenEnd { get; private set; }
 
-    /// <summary>Visits the sound records in order.</summary>
+    /// <summary>Visits the intact records in order.</summary>
     public void Read(PairVisitor visit)
     {
         var leaf = new NodeReader(_reader);
@@ -63,14 +63,15 @@ internal sealed class KeySalvage
         {
             for (var last = BackendCheck.RangeOf(gap).Last; hasStray && !last.IsBefore(strays.Current.Key); hasStray = strays.MoveNext())
             {
-                var (offset, element, _, mended) = strays.Current.Value;
-                if (mended is var (revision, record))
+                var (offset, element, _, repaired) = strays.Current.Value;
+                if (repaired is var (revision, record))
                 {
                     visit(revision, record);
                     continue;
                 }
 
-                if (leaf.Offset != offset && !(leaf.TryParse(new NodePlace(offset, Sum: null, IsInline: false)) && leaf.IsSound(element)))
+                if (leaf.Offset != offset
+                    && !(leaf.TryParse(new NodePlace(offset, Sum: null, IsInline: false)) && leaf.IsIntactAt(element)))
                 {
                     throw _reader.Malformed(offset, $"the page at byte {offset} reads differently each time");
                 }
@@ -89,7 +90,7 @@ internal sealed class KeySalvage
         var savedByGap = _strays.Keys.CountBy(GapOf).ToDictionary();
         foreach (var (number, gap) in _gaps.Index())
         {
-            var unsound = BackendCheck.FindUnsound(_reader, gap);
+            var unsound = BackendCheck.FindDamaged(_reader, gap);
             dropped.AddRange(unsound.Where(record => !_strays.ContainsKey(record.Id)));
             if (unsound.Count == 0)
             {
@@ -125,10 +126,10 @@ internal sealed class KeySalvage
     {
         for (var i = 0; i < leaf.Count; i++)
         {
-            if (RevisionId.Read(leaf.KeyAt(i), out _) is { } id && GapOf(id) >= 0 && leaf.IsSound(i))
+            if (RevisionId.Read(leaf.KeyAt(i), out _) is { } id && GapOf(id) >= 0 && leaf.IsIntactAt(i))
             {
                 var isInTree = !leaf.IsIntact && leaf.Offset == _gaps[GapOf(id)].Root.Offset;
-                var stray = new Stray(leaf.Offset, i, isInTree, Mended: null);
+                var stray = new Stray(leaf.Offset, i, isInTree, Repaired: null);
                 if (!_strays.TryAdd(id, stray) && stray.IsInTree)
                 {
                     _strays[id] = stray;
@@ -137,26 +138,26 @@ internal sealed class KeySalvage
         }
     }
 
-    private void AddMended(LoggedPuts log)
+    private void AddRepaired(LoggedPuts log)
     {
         var leaf = new NodeReader(_reader);
-        var damaged = new List<(RevisionId Id, byte[] Revision, byte[] Record, Func<byte[], bool> IsSound)>();
+        var damaged = new List<(RevisionId Id, byte[] Revision, byte[] Record, Func<byte[], bool> IsIntact)>();
         foreach (var _ in _gaps.Where(gap => leaf.TryParse(gap.Root) && leaf.IsLeaf))
         {
-            for (var i = 0; i < leaf.Count && damaged.Count < MendedMax; i++)
+            for (var i = 0; i < leaf.Count && damaged.Count < RepairedMax; i++)
             {
                 var revision = leaf.KeyAt(i).ToArray();
-                if (!leaf.IsSound(i) && leaf.PairSumAt(i) is { } sum && RevisionId.Read(revision, out var _) is { } id && GapOf(id) >= 0)
+                if (!leaf.IsIntactAt(i) && leaf.PairSumAt(i) is { } sum && RevisionId.Read(revision, out var _) is { } id && GapOf(id) >= 0)
                 {
-                    damaged.Add((id, revision, [.. leaf.ValueAt(i)], IsSound));
+                    damaged.Add((id, revision, [.. leaf.ValueAt(i)], IsIntact));
 
-                    bool IsSound(byte[] record) => NodeChecksum.OfPair(revision, Crc32C.Update(0, record)) == sum;
+                    bool IsIntact(byte[] record) => NodeChecksum.OfPair(revision, Crc32C.Update(0, record)) == sum;
                 }
             }
         }
 
-        log.Mend(damaged.Select(static next => (next.Record, next.IsSound)));
-        foreach (var (id, revision, record, _) in damaged.Where(static next => next.IsSound(next.Record)))
+        log.RepairInPlace(damaged.Select(static next => (next.Record, next.IsIntact)));
+        foreach (var (id, revision, record, _) in damaged.Where(static next => next.IsIntact(next.Record)))
         {
             _strays[id] = new Stray(Offset: 0, Element: 0, IsInTree: true, (revision, record));
         }
@@ -220,8 +221,8 @@ internal sealed class KeySalvage
 
     private SalvageLoss Loss(string description, byte[]? key) => new(_reader.File.Path, description) { Key = key };
 
-    /// <summary>A sound record in a gap. It is in the tree if it lies in the damaged leaf itself.</summary>
-    private readonly record struct Stray(long Offset, int Element, bool IsInTree, (byte[] Revision, byte[] Record)? Mended);
+    /// <summary>An intact record in a gap. It is in the tree if it lies in the damaged leaf itself.</summary>
+    private readonly record struct Stray(long Offset, int Element, bool IsInTree, (byte[] Revision, byte[] Record)? Repaired);
 
     private sealed record Record(RevisionId Id, bool IsTombstone);
 }

@@ -4,7 +4,7 @@ using Netcd.Wire;
 
 namespace Netcd.Disk.Salvage;
 
-/// <summary>Mends a damaged record of <c>db</c> from the put that made it, if any segment still has that.</summary>
+/// <summary>Repairs a damaged record of <c>db</c> from the put that made it, if any segment still has that.</summary>
 /// <remarks>A put begins with its key and value. Where one of them matches, the other is tried against the record's checksum.</remarks>
 internal sealed class LoggedPuts(IFileSystem fileSystem, IReadOnlyList<string> segments)
 {
@@ -13,8 +13,8 @@ internal sealed class LoggedPuts(IFileSystem fileSystem, IReadOnlyList<string> s
     private const int RecordValueField = 5;
     private const int WindowBytes = 1 << 20;
 
-    /// <summary>Changes those records that it can mend, in place.</summary>
-    public void Mend(IEnumerable<(byte[] Record, Func<byte[], bool> IsSound)> damaged)
+    /// <summary>Changes those records that it can repair, in place.</summary>
+    public void RepairInPlace(IEnumerable<(byte[] Record, Func<byte[], bool> IsIntact)> damaged)
     {
         var left = damaged.ToList();
         foreach (var path in segments.Reverse().TakeWhile(_ => left.Count > 0))
@@ -24,12 +24,12 @@ internal sealed class LoggedPuts(IFileSystem fileSystem, IReadOnlyList<string> s
             {
                 // A put is shorter than its record, so each is whole in the window in which it begins.
                 var log = TolerantFile.ReadPart(file, start, WindowBytes + left.Max(static next => next.Record.Length));
-                left.RemoveAll(next => TryMend(next.Record, log, next.IsSound));
+                left.RemoveAll(next => TryRepairInPlace(next.Record, log, next.IsIntact));
             }
         }
     }
 
-    private static bool TryMend(byte[] record, ReadOnlySpan<byte> log, Func<byte[], bool> isSound)
+    private static bool TryRepairInPlace(byte[] record, ReadOnlySpan<byte> log, Func<byte[], bool> isIntact)
     {
         if (FindFields(record) is not var (key, value))
         {
@@ -44,13 +44,13 @@ internal sealed class LoggedPuts(IFileSystem fileSystem, IReadOnlyList<string> s
         writer.Bytes(PutValueField, record.AsSpan(value));
         var put = buffer.WrittenSpan;
         var valueStart = put.Length - record.AsSpan(value).Length;
-        return TryReplace(record, value, log, put[..valueStart], distance: valueStart, isSound)
-            || TryReplace(record, key, log, put[keyEnd..], distance: keyStart - keyEnd, isSound);
+        return TryReplace(record, value, log, put[..valueStart], distance: valueStart, isIntact)
+            || TryReplace(record, key, log, put[keyEnd..], distance: keyStart - keyEnd, isIntact);
     }
 
     /// <summary>Tries the bytes at a distance from each match of a pattern as a field of the record.</summary>
     private static bool TryReplace(
-        byte[] record, Range field, ReadOnlySpan<byte> log, ReadOnlySpan<byte> pattern, int distance, Func<byte[], bool> isSound)
+        byte[] record, Range field, ReadOnlySpan<byte> log, ReadOnlySpan<byte> pattern, int distance, Func<byte[], bool> isIntact)
     {
         var candidate = record.ToArray();
         var target = candidate.AsSpan(field);
@@ -60,7 +60,7 @@ internal sealed class LoggedPuts(IFileSystem fileSystem, IReadOnlyList<string> s
             if (start >= 0 && start + target.Length <= log.Length)
             {
                 log.Slice(start, target.Length).CopyTo(target);
-                if (isSound(candidate))
+                if (isIntact(candidate))
                 {
                     candidate.CopyTo(record, 0);
                     return true;

@@ -11,7 +11,7 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Disk.Salvage;
 
-/// <summary>The sound records of a damaged log. An entry that is lost becomes an empty one, so that all others keep their index.</summary>
+/// <summary>The intact records of a damaged log. An entry that is lost becomes an empty one, so that all others keep their index.</summary>
 internal sealed class WalSalvage
 {
     /// <summary>The empty entries of a gap are in memory.</summary>
@@ -40,7 +40,7 @@ internal sealed class WalSalvage
         }
     }
 
-    /// <summary>The newest sound snapshot.</summary>
+    /// <summary>The newest intact snapshot.</summary>
     public EntryId Start => _snapshot?.Metadata.Id ?? EntryId.Zero;
 
     /// <summary>Returns the log without gaps, up to an entry that <c>db</c> includes at least, and what it lacks.</summary>

@@ -2,7 +2,7 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>Searches a part of a segment for frames, which need not be sound. It reads only their heads.</summary>
+/// <summary>Searches a part of a segment for frames, which need not be intact. It reads only their heads.</summary>
 /// <param name="file">The segment.</param>
 /// <param name="start">Where the first frame may begin.</param>
 /// <param name="end">Where the last one must end.</param>

@@ -47,7 +47,7 @@ public sealed record TokenRecord(string Digest, string User, string PasswordDige
     }
 
     /// <summary>Decodes the Authenticate entry of an etcd. Returns null if it has no simple token.</summary>
-    internal static (string User, string Letters)? DecodeEtcdLogin(ReadOnlySpan<byte> body)
+    internal static (string User, string TokenPrefix)? DecodeEtcdLogin(ReadOnlySpan<byte> body)
     {
         var (user, letters) = ("", "");
         var reader = new ProtoReader(body);

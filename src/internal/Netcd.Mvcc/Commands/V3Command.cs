@@ -53,7 +53,7 @@ public abstract record V3Command
         public ulong Index { get; init; }
 
         /// <summary>The user and the token's letters of a login at an etcd.</summary>
-        public (string User, string Letters)? AtEtcd { get; init; }
+        public (string User, string TokenPrefix)? AtEtcd { get; init; }
 
         /// <summary>Leaves out the token.</summary>
         public override string ToString() => $"Login {Index}";

@@ -8,14 +8,14 @@ public sealed class CompactedHistory
 {
     private readonly BlockList _blocks;
 
-    internal CompactedHistory(BlockList blocks, long revision, ValueHolders readers) =>
+    internal CompactedHistory(BlockList blocks, long revision, ValuePins readers) =>
         (_blocks, Revision, Readers) = (blocks, revision, readers);
 
     /// <summary>The compacted revision. All records from it on are left.</summary>
     public long Revision { get; }
 
     /// <summary>Those who may still read the values that the compaction removes.</summary>
-    public ValueHolders Readers { get; }
+    public ValuePins Readers { get; }
 
     /// <summary>Lists the records below <see cref="Revision"/> that are left, in order.</summary>
     public IEnumerable<Revision> ListSurvivors(long from)

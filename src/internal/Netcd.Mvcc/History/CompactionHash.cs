@@ -10,7 +10,7 @@ public sealed class CompactionHash
     private readonly Lazy<uint?> _hash;
     private volatile bool _isComputed;
 
-    internal CompactionHash(BlockList blocks, long revision, long previous, ValueHold values)
+    internal CompactionHash(BlockList blocks, long revision, long previous, ValuePin values)
     {
         (Revision, Previous) = (revision, previous);
         _hash = new(() =>

@@ -42,7 +42,7 @@ public readonly record struct MvccChange
     public void Deconstruct(out KeyRecord record, out KeyRecord? previous) => (record, previous) = (Record, Previous);
 
     /// <summary>Whether sending the change reads a value from the store, which needs a hold and may wait for the disk.</summary>
-    public bool NeedsHold(bool withPrevious) => Record.IsExternal || (withPrevious && Previous is { IsExternal: true });
+    public bool NeedsPin(bool withPrevious) => Record.IsExternal || (withPrevious && Previous is { IsExternal: true });
 
     /// <summary>
     /// Copies changes that may wait for a slow client, since a stored record keeps its whole block alive. The readers of a huge revision

@@ -3,7 +3,7 @@ using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.Records;
 
-/// <summary>A reference to one stored version of a key. A long value is elsewhere, and may need a <see cref="ValueHold"/>.</summary>
+/// <summary>A reference to one stored version of a key. A long value is elsewhere, and may need a <see cref="ValuePin"/>.</summary>
 /// <remarks>
 /// It starts with five words: the address of the key's previous version, the main revision, the main revision of its next version (0
 /// for none), the sub revision with the inline length, and a jump pointer with its level. The inline bytes are the encoded

@@ -18,7 +18,7 @@ public sealed class ChangeFeed : IDisposable
     private long _largestBytes;
     private long? _firstMissed;
     private Dictionary<RangeItems<ChangeFeed>, long>? _missedRanges;
-    private ValueHold? _values;
+    private ValuePin? _values;
 
     /// <param name="store">The store to watch.</param>
     /// <param name="bytesMax">The queue's size limit, not counting its largest revision. Revisions beyond it are marked as missed.</param>
@@ -94,7 +94,7 @@ public sealed class ChangeFeed : IDisposable
 
         (_revisions ??= []).Add(revision.Changes);
         (_bytes, _largestBytes) = (_bytes + revision.Bytes, largestBytes);
-        _values ??= revision.NeedsHold ? _store.HoldValues() : null;
+        _values ??= revision.NeedsPin ? _store.PinValues() : null;
         _wake();
         return true;
     }

@@ -188,23 +188,23 @@ internal sealed class ChangePublisher
         }
 
         var bytes = MvccChange.Detach(changes);
-        return new QueuedRevision(changes, bytes, changes.Exists(static change => change.NeedsHold(withPrevious: true)));
+        return new QueuedRevision(changes, bytes, changes.Exists(static change => change.NeedsPin(withPrevious: true)));
     }
 
     private QueuedRevision PackChanges(MvccView view, WorkMeter? work)
     {
         var changes = new PackedChanges(_count, view.Data.Log.Values);
         var bytes = 0L;
-        var needsHold = false;
+        var needsPin = false;
         foreach (var record in new RecordCursor(view.Data.Log.Blocks, view.Current, view.Current))
         {
             work?.CountKey();
             var change = new MvccChange(record, view.Before(record));
             changes.Add(record, change.Previous);
             bytes += change.MemoryBytes;
-            needsHold |= change.NeedsHold(withPrevious: true);
+            needsPin |= change.NeedsPin(withPrevious: true);
         }
 
-        return new QueuedRevision(changes, bytes, needsHold);
+        return new QueuedRevision(changes, bytes, needsPin);
     }
 }

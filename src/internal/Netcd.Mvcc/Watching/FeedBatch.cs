@@ -8,7 +8,7 @@ namespace Netcd.Mvcc.Watching;
 /// <param name="FirstMissed">The first revision that must be read from the history, or null if none was missed.</param>
 /// <param name="Next">The revision at which the feed continues.</param>
 /// <param name="Values">Keeps the previous values readable.</param>
-public readonly record struct FeedBatch(IReadOnlyList<IReadOnlyList<MvccChange>> Revisions, long? FirstMissed, long Next, ValueHold Values)
+public readonly record struct FeedBatch(IReadOnlyList<IReadOnlyList<MvccChange>> Revisions, long? FirstMissed, long Next, ValuePin Values)
     : IDisposable
 {
     /// <summary>The subscribed ranges that have missed changes, each with its first missed revision. Null if any range may have.</summary>

@@ -4,15 +4,15 @@ namespace Netcd.Raft.Roles;
 
 /// <summary>Keeps a member that has lost its log from breaking the promises that were in it (decision 72).</summary>
 /// <remarks>
-/// It is silent until every other voter has told its term, and then begins a later one. It has promised nothing in that term, and no
+/// It is silent until every other voter has reported its term, and then begins a later one. It has promised nothing in that term, and no
 /// leader of that term counts on its old entries. It votes again once it has applied an entry from such a leader.
 /// </remarks>
-internal sealed class Abstention(RaftNodeState member, IEnumerable<MemberId> witnesses)
+internal sealed class Abstention(RaftNodeState member, IEnumerable<MemberId> polledVoters)
 {
     /// <summary>Every etcd and netcd rejects a pre-vote of the first term, and names its own term.</summary>
     private const ulong FirstTerm = 1;
 
-    private readonly SortedSet<MemberId> _unheard = member.Term == 0 ? [.. witnesses] : [];
+    private readonly SortedSet<MemberId> _unheard = member.Term == 0 ? [.. polledVoters] : [];
     private ulong _highestTerm;
     private ulong _safeTerm = member.Term; // 0 until all are heard. After a restart, the stored term is at least as high.
 
@@ -25,9 +25,9 @@ internal sealed class Abstention(RaftNodeState member, IEnumerable<MemberId> wit
 
     public void Poll()
     {
-        foreach (var witness in _unheard)
+        foreach (var voter in _unheard)
         {
-            member.Outbox.Send(member.NewMessage(MessageType.PreVote, witness) with { Term = FirstTerm });
+            member.Outbox.Send(member.NewMessage(MessageType.PreVote, voter) with { Term = FirstTerm });
         }
     }
 

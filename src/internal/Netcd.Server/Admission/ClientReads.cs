@@ -16,7 +16,7 @@ internal sealed class ClientReads(ReadScheduler scheduler)
     public int ExpectedBytes => _responseBytes;
 
     /// <summary>Its reads that wait. It changes only under the scheduler's lock.</summary>
-    public int Held { get; set; }
+    public int Queued { get; set; }
 
     public void OnResponse(long bytes) => _responseBytes = (int)Math.Min(bytes, ResponseBytesMax);
 

@@ -62,7 +62,7 @@ public sealed class ClientTable
         return new Requester(client, connection, Limits.Find(user, certificate, from?.Address), isMetered);
     }
 
-    /// <summary>Holds floods back for a while, because of a request that must not wait behind one.</summary>
+    /// <summary>Queues heavy clients for a while, because of a request that must not wait behind one.</summary>
     public void ReportContention() => Contention.Report();
 
     /// <summary>Returns the usage of all clients, that with the most requests first.</summary>
@@ -73,7 +73,7 @@ public sealed class ClientTable
     ];
 
     /// <summary>Logs the client that is held back most, unless that was done recently. Driver thread.</summary>
-    internal void LogHeld((object Client, int Count) longest)
+    internal void LogQueued((object Client, int Count) longest)
     {
         Guards?.Report(Guard.Fairness);
         if (_loggedAt is not { } loggedAt || Limits.Time.GetElapsedTime(loggedAt) >= ClientLimits.LogInterval)
@@ -89,7 +89,7 @@ public sealed class ClientTable
         Contention.Tick();
         if (_reads.Tick() is { } longest)
         {
-            LogHeld(longest);
+            LogQueued(longest);
         }
 
         if (++_ticksSinceSweep < SweepPeriods * _periodTicks)

@@ -7,23 +7,23 @@ internal sealed class ClientWrites
     public const int ConnectionSlots = 251;
 
     private const int QuietWritesMax = 2;
-    private const int FloodWritesMin = 8;
+    private const int HeavyWritesMin = 8;
 
     private readonly (int Count, long Cost, long BusyUntil)[] _connections = new (int, long, long)[ConnectionSlots];
-    private long _floodsUntil;
+    private long _heavyUntil;
 
     public int Count { get; private set; }
 
     /// <summary>Those of them that were urgent, and so took no turn.</summary>
     public int UrgentCount { get; set; }
 
-    /// <summary>Adds a write. Returns whether it is that of a quiet connection beside one that floods.</summary>
+    /// <summary>Adds a write. Returns whether it is that of a quiet connection beside one that is heavy.</summary>
     /// <param name="connection">The connection's slot.</param>
     /// <param name="cost">The cost of the write.</param>
-    /// <param name="floodCost">The unfinished cost from which a connection floods.</param>
+    /// <param name="heavyCost">The unfinished cost from which a connection is heavy.</param>
     /// <param name="tick">The current tick.</param>
     /// <param name="untilTick">Until when a busy connection is remembered as such.</param>
-    public bool Add(int connection, long cost, long floodCost, long tick, long untilTick)
+    public bool Add(int connection, long cost, long heavyCost, long tick, long untilTick)
     {
         ref var own = ref _connections[connection];
         Count++;
@@ -31,10 +31,10 @@ internal sealed class ClientWrites
         if (++own.Count > QuietWritesMax)
         {
             own.BusyUntil = untilTick;
-            _floodsUntil = own.Count >= FloodWritesMin && own.Cost > floodCost ? untilTick : _floodsUntil;
+            _heavyUntil = own.Count >= HeavyWritesMin && own.Cost > heavyCost ? untilTick : _heavyUntil;
         }
 
-        return tick < _floodsUntil && tick >= own.BusyUntil;
+        return tick < _heavyUntil && tick >= own.BusyUntil;
     }
 
     public void Remove(int connection, long cost)

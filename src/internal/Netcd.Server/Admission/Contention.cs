@@ -1,14 +1,16 @@
 namespace Netcd.Server.Admission;
 
-/// <summary>Knows whether a flood would delay somebody else now. Any thread may call it: a race only moves a start or an end.</summary>
+/// <summary>
+/// Knows whether a heavy client would delay somebody else now. Any thread may call it: a race only moves a start or an end.
+/// </summary>
 /// <param name="periodTicks">How long a contention lasts after a sign of it, at least.</param>
 internal sealed class Contention(int periodTicks)
 {
     /// <summary>A sign that recurs within so many periods is expected again, as with a probe or a lease that is renewed.</summary>
     internal const int RecurrencePeriodsMax = 15;
 
-    /// <summary>A connection with so many requests in a period floods.</summary>
-    internal const int FloodRequestsMin = 1000;
+    /// <summary>A connection with so many requests in a period is heavy.</summary>
+    internal const int HeavyRequestsMin = 1000;
 
     /// <summary>A connection is quiet beside one that has so many times its requests.</summary>
     private const int QuietFactor = 16;
@@ -36,7 +38,9 @@ internal sealed class Contention(int periodTicks)
     }
 
     /// <summary>Records a sign of contention.</summary>
-    /// <remarks>The request that gives the first sign finds the flood already in flight. The next one of its kind does not.</remarks>
+    /// <remarks>
+    /// The request that gives the first sign finds the heavy client already in flight. The next one of its kind does not.
+    /// </remarks>
     public void Report()
     {
         var tick = Volatile.Read(ref _tick);
@@ -58,7 +62,7 @@ internal sealed class Contention(int periodTicks)
         }
 
         var most = _requestsByConnection.Max();
-        if (most >= FloodRequestsMin && _requestsByConnection.AsSpan().ContainsAnyInRange(1, most / QuietFactor))
+        if (most >= HeavyRequestsMin && _requestsByConnection.AsSpan().ContainsAnyInRange(1, most / QuietFactor))
         {
             Report();
         }

@@ -13,19 +13,19 @@ internal sealed class ReadScheduler
     /// <summary>The cost of the smallest round: less than a millisecond of work.</summary>
     internal const long RoundCost = 32 * Requester.RequestCost;
 
-    /// <summary>A client's reads are held from this cost on, if no round has begun meanwhile.</summary>
-    internal const long UnheldCostMax = 4 * RoundCost;
+    /// <summary>A client's reads are queued from this cost on, if no round has begun meanwhile.</summary>
+    internal const long UnqueuedCostMax = 4 * RoundCost;
 
-    /// <summary>A round has at least this fraction of the held reads, so that a client that never waits cannot pile them up.</summary>
+    /// <summary>A round has at least this fraction of the queued reads, so that a client that never waits cannot pile them up.</summary>
     private const int RoundsMax = 64;
 
     private static readonly int WorkersMax = Math.Max(1, Environment.ProcessorCount - 1);
 
     private readonly Lock _gate = new();
-    private readonly ClientQueue<(TaskCompletionSource Turn, ClientReads Client, long Cost)> _held = new();
+    private readonly ClientQueue<(TaskCompletionSource Turn, ClientReads Client, long Cost)> _queued = new();
     private readonly Contention _contention;
     private readonly PoolWorkers _workers;
-    private long _heldCost;
+    private long _queuedCost;
     private int _round;
 
     /// <remarks>A yield also reaches the simulator's scheduler.</remarks>
@@ -45,7 +45,7 @@ internal sealed class ReadScheduler
 
         var reads = client.Reads;
         var used = reads.Use(Volatile.Read(ref _round), cost);
-        var turn = reads.Held > 0 || used >= UnheldCostMax ? new TaskCompletionSource() : null;
+        var turn = reads.Queued > 0 || used >= UnqueuedCostMax ? new TaskCompletionSource() : null;
         if (turn is null && (used + cost <= RoundCost || _workers.Count > 0))
         {
             return Task.CompletedTask;
@@ -56,26 +56,28 @@ internal sealed class ReadScheduler
         {
             if (turn is not null)
             {
-                _held.Enqueue(client, connection, (turn, reads, cost), cost);
-                _heldCost += cost;
-                reads.Held++;
-                client.CountHeld();
+                _queued.Enqueue(client, connection, (turn, reads, cost), cost);
+                _queuedCost += cost;
+                reads.Queued++;
+                client.CountQueued();
             }
 
-            rounds = (_heldCost / RoundCost) + 1;
+            rounds = (_queuedCost / RoundCost) + 1;
         }
 
         _workers.Wake(Math.Min(rounds, WorkersMax));
         return turn?.Task ?? Task.CompletedTask;
     }
 
-    /// <summary>Begins a round, so that a slow client never needs a worker. Returns the client with the most held reads, if any.</summary>
+    /// <summary>
+    /// Begins a round, so that a slow client never needs a worker. Returns the client with the most queued reads, if any.
+    /// </summary>
     public (object Client, int Count)? Tick()
     {
         Interlocked.Increment(ref _round);
         lock (_gate)
         {
-            return _held.Count > 0 ? _held.FindLongest() : null;
+            return _queued.Count > 0 ? _queued.FindLongest() : null;
         }
     }
 
@@ -85,12 +87,12 @@ internal sealed class ReadScheduler
         Interlocked.Increment(ref _round);
         lock (_gate)
         {
-            var costLeft = Math.Max(RoundCost, _heldCost / RoundsMax);
-            while (costLeft > 0 && _held.TryDequeue(out var read))
+            var costLeft = Math.Max(RoundCost, _queuedCost / RoundsMax);
+            while (costLeft > 0 && _queued.TryDequeue(out var read))
             {
                 costLeft -= read.Cost;
-                _heldCost -= read.Cost;
-                read.Client.Held--;
+                _queuedCost -= read.Cost;
+                read.Client.Queued--;
                 turns.Add(read.Turn);
             }
         }
@@ -102,7 +104,7 @@ internal sealed class ReadScheduler
     {
         lock (_gate)
         {
-            return _held.Count > 0;
+            return _queued.Count > 0;
         }
     }
 }

@@ -36,7 +36,7 @@ internal sealed class TrackedClient(string name, ReadScheduler reads)
 
     public void CountTime(TimeSpan time) => Interlocked.Add(ref _timeTicks, time.Ticks);
 
-    public void CountHeld() => Interlocked.Increment(ref _held);
+    public void CountQueued() => Interlocked.Increment(ref _held);
 
     public void CountOverLimit() => Interlocked.Increment(ref _overLimit);
 

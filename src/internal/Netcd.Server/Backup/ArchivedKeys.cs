@@ -22,12 +22,12 @@ public sealed class ArchivedKeys
 
     private readonly MemberOptions _options;
     private readonly ArchiveOptions _archive;
-    private readonly BackupHistoryMarkers _markers;
+    private readonly BackupTimelineMarkers _markers;
     private readonly TimeProvider _time;
     private readonly MvccReader _store;
     private int _isReading;
 
-    internal ArchivedKeys(MemberOptions options, ArchiveOptions archive, BackupHistoryMarkers markers, MvccReader store, TimeProvider time)
+    internal ArchivedKeys(MemberOptions options, ArchiveOptions archive, BackupTimelineMarkers markers, MvccReader store, TimeProvider time)
     {
         _options = options;
         _archive = archive;
@@ -53,7 +53,7 @@ public sealed class ArchivedKeys
         try
         {
             return await Task.Factory.StartNew(
-                () => Read(new ArchiveMoment { Time = time }, new KeyRange(start, end), cancellationToken),
+                () => Read(new PointInTime { Time = time }, new KeyRange(start, end), cancellationToken),
                 cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
         finally
@@ -62,13 +62,13 @@ public sealed class ArchivedKeys
         }
     }
 
-    private (long, IReadOnlyList<ArchivedKey>) Read(ArchiveMoment moment, KeyRange range, CancellationToken cancellationToken)
+    private (long, IReadOnlyList<ArchivedKey>) Read(PointInTime pointInTime, KeyRange range, CancellationToken cancellationToken)
     {
         var currentRevision = _store.CurrentRevision;
         using var archive = ArchiveStore.Open(
             _archive.ForReading(RetryTimeout, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)), _time);
-        var span = FindSpan(archive, moment);
-        if (moment.Time > span.Last.Time && currentRevision > span.Last.Revision)
+        var span = FindSpan(archive, pointInTime);
+        if (pointInTime.Time > span.Last.Time && currentRevision > span.Last.Revision)
         {
             throw new ArchiveException($"The backup ends at {span.Last}, and the cluster has later writes. Try again when it has them.");
         }
@@ -76,7 +76,7 @@ public sealed class ArchivedKeys
         var roomBytes = Math.Min(
             (_options.Memory.BodyHeapBytesMax - GC.GetTotalMemory(forceFullCollection: false)) / MemoryPerByte,
             DiskReserve.ForScratch.RoomIn(DataCopy.Files, _options.DataDirectory) / 2);
-        using var replay = ArchiveReplay.Open(archive, span, moment, _options.DataDirectory, bytes =>
+        using var replay = ArchiveReplay.Open(archive, span, pointInTime, _options.DataDirectory, bytes =>
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (Interlocked.Add(ref roomBytes, -bytes) < 0)
@@ -88,11 +88,11 @@ public sealed class ArchivedKeys
     }
 
     /// <summary>It reads no deleted object: those may be older than the retention, and only the bucket's owner may have them.</summary>
-    private ArchiveSpan FindSpan(ArchiveStore archive, ArchiveMoment moment)
+    private ArchiveSpan FindSpan(ArchiveStore archive, PointInTime pointInTime)
     {
         try
         {
-            return moment.FindIn(ReadOwnHistory(archive));
+            return pointInTime.FindIn(ReadOwnTimeline(archive));
         }
         catch (ArchiveException failure)
         {
@@ -105,7 +105,7 @@ public sealed class ArchivedKeys
         }
     }
 
-    private IReadOnlyList<ArchiveSpan> ReadOwnHistory(ArchiveStore archive)
+    private IReadOnlyList<ArchiveSpan> ReadOwnTimeline(ArchiveStore archive)
     {
         var timeline = ClusterTimeline.ReadTag(_markers)?.History;
         return archive.ListBases().Where(name => name.Chain.History == timeline).ToList() is [_, ..] bases

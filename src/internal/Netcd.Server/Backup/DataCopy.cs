@@ -56,13 +56,13 @@ public sealed class DataCopy
         }
 
         var start = content.Snapshot?.Id ?? new EntryId(Term: 1, Index: 1); // Index 0 means no snapshot.
-        _snapshot = new SnapshotMetadata { Id = start, Voters = [.. initialMembers.Select(founder => founder.Id).Order()] };
+        _snapshot = new SnapshotMetadata { Id = start, Voters = [.. initialMembers.Select(initialMember => initialMember.Id).Order()] };
         _v2Store = store.Freeze();
         V2Keys = CountKeys(store);
         var cluster = RestoredMember.ClusterOf(store, initialMembers);
 
         // As after etcdutl's restore, db keeps a version of 3.6 or later. Without it, netcd would write entries that stop those etcds.
-        var stored = dialect == Dialect.Etcd34 && v3.StorageVersion is { } version ? $"{AnnouncedVersion.ClusterVersionOf(version)}" : null;
+        var stored = dialect == Dialect.Etcd34 && v3.StorageVersion is { } version ? $"{ReportedVersion.ClusterVersionOf(version)}" : null;
         _cluster = cluster with { Version = cluster.Version ?? stored, Term = start.Term };
         _v3Buckets = [.. v3.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)]; // A restore must not revive them.
         _v3Entries =

@@ -22,12 +22,12 @@ public sealed record RestoredMember(string Name, IReadOnlyList<string> PeerUrls)
             store.Delete(old, directory: true, recursive: true, nowNs: 0);
         }
 
-        foreach (var founder in members)
+        foreach (var initialMember in members)
         {
-            Create(ClusterKeys.RaftAttributes(founder.Id), MemberJson.WriteRaftAttributes(founder.Record));
-            if (founder.IsPublished)
+            Create(ClusterKeys.RaftAttributes(initialMember.Id), MemberJson.WriteRaftAttributes(initialMember.Record));
+            if (initialMember.IsPublished)
             {
-                Create(ClusterKeys.Attributes(founder.Id), MemberJson.WriteAttributes(founder.Name, clientUrls: []));
+                Create(ClusterKeys.Attributes(initialMember.Id), MemberJson.WriteAttributes(initialMember.Name, clientUrls: []));
             }
         }
 
@@ -45,7 +45,7 @@ public sealed record RestoredMember(string Name, IReadOnlyList<string> PeerUrls)
 
     /// <summary>Builds the membership as etcd 3 stores it in the backend, in addition to the v2 store.</summary>
     public static BackendMembership ClusterOf(V2Store store, IReadOnlyList<RestoredMember> members) => new(
-        members.ToDictionary(founder => founder.Id, founder => MemberJson.WriteContext(founder.Record)),
+        members.ToDictionary(initialMember => initialMember.Id, initialMember => MemberJson.WriteContext(initialMember.Record)),
         Removed: [],
         store.Peek(ClusterKeys.Version)?.Value is { } version ? Encoding.UTF8.GetString(version) : null);
 

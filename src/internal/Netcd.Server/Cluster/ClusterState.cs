@@ -92,7 +92,7 @@ internal sealed class ClusterState(V2Store store)
         }
     }
 
-    /// <summary>Returns the state for <c>db</c>. A founder has no name until it publishes one, as after a snapshot.</summary>
+    /// <summary>Returns the state for <c>db</c>. An initial member has no name until it publishes one, as after a snapshot.</summary>
     /// <param name="term">The term of the last applied entry.</param>
     public BackendMembership ToBackend(ulong term)
     {

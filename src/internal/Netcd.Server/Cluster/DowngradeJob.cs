@@ -12,7 +12,7 @@ public sealed record DowngradeJob(bool IsEnabled, string TargetVersion)
 {
     public static DowngradeJob Ended { get; } = new(IsEnabled: false, TargetVersion: "");
 
-    public static DowngradeJob To(Version target) => new(IsEnabled: true, AnnouncedVersion.ClusterVersionOf(target).ToString());
+    public static DowngradeJob To(Version target) => new(IsEnabled: true, ReportedVersion.ClusterVersionOf(target).ToString());
 
     /// <summary>Reads the value that etcd stores in <c>db</c>.</summary>
     /// <exception cref="JsonException">The text is not JSON.</exception>

@@ -19,7 +19,7 @@ namespace Netcd.Server.Compatibility;
 /// <summary>Wires up what a member needs only beside an etcd or an older netcd. Thread-safe.</summary>
 internal sealed class MixedCluster
 {
-    private readonly PlayedVersion _played;
+    private readonly VersionChoice _versionChoice;
     private readonly AppliedState _state;
     private readonly V3Gate _v3Gate;
     private readonly V3EntryFilter _v3Filter;
@@ -28,7 +28,7 @@ internal sealed class MixedCluster
     public MixedCluster(
         ClusterMembership membership,
         AppliedState state,
-        PlayedVersion played,
+        VersionChoice versionChoice,
         DataDirectory directory,
         RaftNode node,
         IPeerTransport transport,
@@ -38,13 +38,13 @@ internal sealed class MixedCluster
         ILogger logger,
         CancellationToken stopping)
     {
-        (_played, _state, _logger) = (played, state, logger);
+        (_versionChoice, _state, _logger) = (versionChoice, state, logger);
         var writer = new MarkerWriter(postToDriver);
         Releases = new EtcdReleaseHistory(directory.EtcdReleases);
         Rules = new ApplyRuleChoice(Releases, membership);
         Prober = new PeerProber(membership, transport, inquiry, new V3PeerMarks(directory, writer), time, logger, stopping);
-        Etcds = new EtcdMembers(membership, Releases, played, node, writer, directory.KeepsV3Data);
-        V2Gate = new V2Gate(membership, played, Releases, Etcds, Prober, state.V2Store);
+        Etcds = new EtcdMembers(membership, Releases, versionChoice, node, writer, directory.KeepsV3Data);
+        V2Gate = new V2Gate(membership, versionChoice, Releases, Etcds, Prober, state.V2Store);
         _v3Gate = new V3Gate(membership, state.V3Store, Prober);
         _v3Filter = new V3EntryFilter(Prober, state.V3Store, directory.KeepsV3Data, logger);
         Prober.Observed += Etcds.Observe;
@@ -75,5 +75,5 @@ internal sealed class MixedCluster
     /// <param name="receiver">Learns of a withheld snapshot.</param>
     /// <param name="discardThrough">Discards the log up to an index. It must wait for the end of the current Ready.</param>
     public SendFilter CreateSendFilter(IPeerReceiver receiver, Action<ulong> discardThrough) =>
-        new(new V2EntryFilter(V2Gate, _played, Prober, _state.V2Store, discardThrough, _logger), _v3Filter, receiver);
+        new(new V2EntryFilter(V2Gate, _versionChoice, Prober, _state.V2Store, discardThrough, _logger), _v3Filter, receiver);
 }

@@ -7,7 +7,7 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>Tells Raft what the connections reveal about the leader, which speeds up the next election. Driver thread only.</summary>
+/// <summary>Reports to Raft what the connections reveal about the leader, which speeds up the next election. Driver thread only.</summary>
 internal sealed class LeaderFailureDetector(
     RaftNode node, IPeerTransport peers, PeerProber prober, InFlightProposals inFlight, ILogger logger)
 {

@@ -24,7 +24,7 @@ internal sealed class MessageStepper(
         inFlight.OnMessageFrom(message.From);
         if (message is { Type: MessageType.HeartbeatResponse, IsForRepair: true })
         {
-            if (repairer.IsSound)
+            if (repairer.IsIntact)
             {
                 transfers.Offer(message);
             }

@@ -33,7 +33,7 @@ internal sealed class RaftLogWriter(
         }
     }
 
-    /// <summary>Tells Raft what is written and synced. A full disk fails the waiting requests; any other failure is thrown.</summary>
+    /// <summary>Reports to Raft what is written and synced. A full disk fails the waiting requests; any other failure is thrown.</summary>
     public void ReportProgress()
     {
         while (wal.TryTakeProgress(out var progress))

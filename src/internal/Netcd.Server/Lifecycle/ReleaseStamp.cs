@@ -8,8 +8,8 @@ public static class ReleaseStamp
 {
     /// <summary>Returns the release, or null in netcd's own packages.</summary>
     /// <remarks>Do not keep the result in a static field: the native compiler would calculate it before the file is stamped.</remarks>
-    public static AnnouncedVersion? Read() =>
-        Stamp()[^1] is >= (byte)'5' and <= (byte)'7' and var minor ? AnnouncedVersion.Playing(new Version(3, minor - '0')) : null;
+    public static ReportedVersion? Read() =>
+        Stamp()[^1] is >= (byte)'5' and <= (byte)'7' and var minor ? ReportedVersion.ForCluster(new Version(3, minor - '0')) : null;
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static ReadOnlySpan<byte> Stamp() => "netcd's release stamp: etcd 3.-"u8;

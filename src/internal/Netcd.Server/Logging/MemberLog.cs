@@ -574,7 +574,7 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3983, Level = LogLevel.Warning,
         Message = "repair: writing a new snapshot, so that the next start does not need the damaged file")]
-    public static partial void RepairRenews(ILogger logger);
+    public static partial void RepairRewrites(ILogger logger);
 
     [LoggerMessage(EventId = 3984, Level = LogLevel.Warning, Message = "repair: db is damaged, so this leader hands over to {Successor}")]
     public static partial void RepairHandsOver(ILogger logger, MemberId successor);

@@ -12,7 +12,7 @@ namespace Netcd.Server.Membership;
 /// <remarks>etcd 3.4 panics at the entries of 3.5, and etcd 3.7 at the v2 puts that they replace.</remarks>
 internal sealed class ClusterProposer(
     ClusterMembership membership,
-    PlayedVersion played,
+    VersionChoice versionChoice,
     EtcdMembers etcds,
     Proposer proposals,
     LeaderObserver leaders,
@@ -26,22 +26,22 @@ internal sealed class ClusterProposer(
     /// <summary>Waits until the command is applied, or the member stops. Failures are returned, not thrown.</summary>
     public async Task<ProposalResult> ProposeAsync(ClusterCommand command)
     {
-        if (played.Current.Features.HasV3Api && !EtcdFeatures.Of(played.Cluster).IsDecided && !membership.IsAlone)
+        if (versionChoice.Current.Features.HasV3Api && !EtcdFeatures.Of(versionChoice.Cluster).IsDecided && !membership.IsAlone)
         {
-            return await ProposeToFoundersAsync(command);
+            return await ProposeToInitialMembersAsync(command);
         }
 
         return await proposals.ProposeAsync(command, asV2Put: !AllHaveEntries(command), CancellationToken.None);
     }
 
     private bool AllHaveEntries(ClusterCommand command) =>
-        EtcdFeatures.Of(played.Cluster).HasClusterEntries
+        EtcdFeatures.Of(versionChoice.Cluster).HasClusterEntries
         || etcds.WithoutV2 is not null // It proposes such entries itself.
-        || (membership.IsAlone && played.Current.Features.HasClusterEntries)
+        || (membership.IsAlone && versionChoice.Current.Features.HasClusterEntries)
         || (command is ClusterCommand.SetVersion set && EtcdFeatures.Of(Version.Parse(set.Version)).HasClusterEntries);
 
     /// <summary>Without a cluster version, any release may be a member. Once there is a leader, a quorum runs and can be asked.</summary>
-    private async Task<ProposalResult> ProposeToFoundersAsync(ClusterCommand command)
+    private async Task<ProposalResult> ProposeToInitialMembersAsync(ClusterCommand command)
     {
         if (!await WaitForLeaderAsync())
         {
@@ -59,8 +59,8 @@ internal sealed class ClusterProposer(
             return ProposalResult.Stopped;
         }
 
-        // A founder that starts later gets a snapshot instead of the puts, if it needs one.
-        var lowest = EtcdFeatures.Of(survey.Peers.Select(static peer => peer.Release).Append(played.Current.Server).Min());
+        // An initial member that starts later gets a snapshot instead of the puts, if it needs one.
+        var lowest = EtcdFeatures.Of(survey.Peers.Select(static peer => peer.Release).Append(versionChoice.Current.Server).Min());
         var haveEntries = AllHaveEntries(command) || survey.Peers.Any(static peer => peer.LacksV2) || lowest.LacksV2
             || (lowest.HasClusterEntries && survey.Peers.Count == others.Count);
         return await proposals.ProposeAsync(command, asV2Put: !haveEntries, CancellationToken.None);

@@ -15,7 +15,7 @@ namespace Netcd.Server.Membership;
 /// <remarks>Only a downgrade lowers it. A single-member cluster raises it when the member publishes its attributes.</remarks>
 internal sealed class ClusterVersionMonitor(
     ClusterMembership membership,
-    PlayedVersion played,
+    VersionChoice versionChoice,
     ClusterProposer proposals,
     LeaderObserver leaders,
     MemberLifetime life,
@@ -67,7 +67,7 @@ internal sealed class ClusterVersionMonitor(
 
         if (view.Version is null)
         {
-            var first = versions?.Min() ?? played.Current.MinCluster;
+            var first = versions?.Min() ?? versionChoice.Current.MinCluster;
             var formatted = Format(first);
             MemberLog.SetsInitialVersion(logger, formatted);
             await ProposeAsync(new ClusterCommand.SetVersion(first.ToString()));
@@ -119,7 +119,7 @@ internal sealed class ClusterVersionMonitor(
     {
         var others = view.Members.Values.Where(other => other.Id != membership.Id).ToArray();
         var releases = await Task.WhenAll(others.Select(FetchVersionAsync));
-        var own = played.Current;
+        var own = versionChoice.Current;
         List<Version> versions = [own.Cluster];
         for (var i = 0; i < others.Length; i++)
         {
@@ -128,7 +128,7 @@ internal sealed class ClusterVersionMonitor(
                 return null;
             }
 
-            versions.Add(AnnouncedVersion.ClusterVersionOf(release));
+            versions.Add(ReportedVersion.ClusterVersionOf(release));
             if (versions[^1] > own.MaxCluster)
             {
                 MemberLog.NotUpToDate(logger, own.Server.ToString());

@@ -15,7 +15,7 @@ namespace Netcd.Server.Membership;
 /// <summary>Proposes membership changes and returns their results.</summary>
 internal sealed class MembershipChanges(
     MemberId self,
-    AnnouncedVersion announced,
+    ReportedVersion reported,
     ClusterMembership membership,
     IPeerTransport peers,
     PeerUrlCheck urls,
@@ -204,7 +204,7 @@ internal sealed class MembershipChanges(
     private bool IsLearner(MemberId member) =>
         membership.Current.Members.TryGetValue(member, out var known) && known.IsLearner;
 
-    private bool SupportsLearners(ClusterView view) => announced.Features.HasLearners && view.Features.HasLearners;
+    private bool SupportsLearners(ClusterView view) => reported.Features.HasLearners && view.Features.HasLearners;
 
     private async ValueTask<MembershipResult.Failed?> ValidateAddAsync(
         ClusterView view, IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellationToken)

@@ -11,7 +11,7 @@ internal static class AdmissionInstruments
     {
         meter.CreateObservableGauge("netcd_clients", () => (long)clients.Count, unit: null, "The clients that were recently active.");
         meter.CreateObservableCounter(
-            "netcd_client_writes_held_total", () => writes.HeldCount, unit: null, "The writes that waited for those of other clients.");
+            "netcd_client_writes_held_total", () => writes.QueuedCount, unit: null, "The writes that waited for those of other clients.");
         meter.CreateObservableCounter(
             "netcd_client_over_limit_total",
             () => Enum.GetValues<LimitKind>().Select(kind => new Measurement<long>(

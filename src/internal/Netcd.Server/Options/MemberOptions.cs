@@ -112,7 +112,7 @@ public sealed record MemberOptions
     public Version? RequestedVersion { get; init; }
 
     /// <summary>The etcd release that this member's package stands for (decision 81), or null.</summary>
-    public AnnouncedVersion? StandsFor { get; init; }
+    public ReportedVersion? StandsFor { get; init; }
 
     /// <summary>Whether v3 requests that this member cannot apply are skipped; without <see cref="ServesV3"/>, all of an etcd's.</summary>
     public bool AllowV3Keys { get; init; }

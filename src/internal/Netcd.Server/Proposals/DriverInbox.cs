@@ -58,7 +58,7 @@ internal sealed class DriverInbox
     }
 
     /// <summary>Queues a linearizable read. Returns false if the queue is full.</summary>
-    public bool TryRead(IndexReader reader)
+    public bool TryRead(PendingRead reader)
     {
         lock (_gate)
         {

@@ -11,7 +11,7 @@ internal sealed class InboxBatch
     public List<Message> Messages { get; } = [];
 
     /// <summary>The linearizable reads.</summary>
-    public List<IndexReader> Readers { get; } = [];
+    public List<PendingRead> Readers { get; } = [];
 
     public List<Action> Calls { get; } = [];
 

@@ -193,7 +193,7 @@ public sealed class Proposer
         var requestId = _requestIds.Next();
         request?.BeginReadIndex();
         var result = _pending.Add(requestId, completeInline: false, request); // Register before posting, or the result could be missed.
-        if (!_inbox.TryRead(new IndexReader(requestId, kind, leases)))
+        if (!_inbox.TryRead(new PendingRead(requestId, kind, leases)))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
         }

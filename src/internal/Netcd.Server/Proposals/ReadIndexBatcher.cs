@@ -36,7 +36,7 @@ internal sealed class ReadIndexBatcher(
     private const int BackgroundContextBytes = sizeof(ulong) + 1;
 
     private readonly List<Request> _requests = []; // Oldest first. Those that have their index precede those that do not.
-    private List<IndexReader> _waiting = [];
+    private List<PendingRead> _waiting = [];
     private (ulong Term, MemberId Leader) _requestedFrom;
     private int _inFlightCount;
     private int _ticksWaited; // Since the last response.
@@ -45,7 +45,7 @@ internal sealed class ReadIndexBatcher(
     private bool _mayProbe = true; // During the fallback, read index is tried at most once per tick.
 
     /// <summary>Queues a reader for the next request.</summary>
-    public void Add(IndexReader reader)
+    public void Add(PendingRead reader)
     {
         _isBackground = reader.Kind == ReadKind.Background && (_isBackground || (_waiting.Count == 0 && _inFlightCount == 0));
         _waiting.Add(reader);
@@ -107,7 +107,7 @@ internal sealed class ReadIndexBatcher(
             request.Readers.FindAll(IsDue).ForEach(renewal => pending.Complete(renewal.RequestId, ProposalResult.Done));
             request.Readers.RemoveAll(IsDue);
 
-            bool IsDue(IndexReader reader) =>
+            bool IsDue(PendingRead reader) =>
                 reader.Kind == ReadKind.Renewal && request.Index is { } index && areCurrent(reader.RenewedLeases, index);
         }
 
@@ -143,7 +143,7 @@ internal sealed class ReadIndexBatcher(
         }
     }
 
-    private bool IsAbandoned(IndexReader reader) => !pending.IsAwaited(reader.RequestId);
+    private bool IsAbandoned(PendingRead reader) => !pending.IsAwaited(reader.RequestId);
 
     /// <summary>Gives an index to a request in flight and to all before it: it was sent after their readers had arrived.</summary>
     private void Resolve(ulong requestId, ulong index)
@@ -195,7 +195,7 @@ internal sealed class ReadIndexBatcher(
         }
     }
 
-    private sealed record Request(ulong Id, List<IndexReader> Readers)
+    private sealed record Request(ulong Id, List<PendingRead> Readers)
     {
         /// <summary>The readers may go on once this index is applied. Null while the request is in flight.</summary>
         public ulong? Index { get; set; }

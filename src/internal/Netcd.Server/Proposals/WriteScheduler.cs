@@ -3,7 +3,9 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Proposals;
 
-/// <summary>Decides when a client's proposal enters the driver's inbox, so that a flood does not delay others. Thread-safe.</summary>
+/// <summary>
+/// Decides when a client's proposal enters the driver's inbox, so that a heavy client does not delay others. Thread-safe.
+/// </summary>
 /// <remarks>
 /// The log is first come, first served, so a write waits for all that are in flight. While clients compete, those are limited to a
 /// window, and the rest wait in a fair queue. Nothing is refused here, and without competition nothing waits.
@@ -17,26 +19,26 @@ namespace Netcd.Server.Proposals;
 internal sealed class WriteScheduler(
     DriverInbox inbox, PendingProposals pending, ClientTable clients, int periodTicks, Func<TimeSpan> readSyncTime, TimeProvider time)
 {
-    /// <summary>Further urgent writes of a client in flight are a flood themselves, and take turns.</summary>
+    /// <summary>Further urgent writes of a client in flight are a heavy client themselves, and take turns.</summary>
     internal const int UrgentWritesMax = 64;
 
     /// <summary>Other members' clients count as quiet if they send this many times less than those of this member write.</summary>
     private const int QuietFactor = 8;
 
     private readonly Lock _gate = new();
-    private readonly ClientQueue<HeldWrite> _held = new();
-    private readonly Queue<HeldWrite> _byAge = new(); // The held writes again, oldest first.
+    private readonly ClientQueue<QueuedWrite> _queued = new();
+    private readonly Queue<QueuedWrite> _byAge = new(); // The queued writes again, oldest first.
     private readonly WriteWindow _window = new();
     private long _inFlightCost;
-    private long _unfinishedCost; // In flight or held.
+    private long _unfinishedCost; // In flight or queued.
     private long _tick;
     private long _writesInTick;
     private long _foreignWritesSeen;
     private long _foreignReadsInTick;
-    private long _heldCount;
-    private bool _heldInTick;
+    private long _queuedCount;
+    private bool _queuedInTick;
 
-    public long HeldCount => Volatile.Read(ref _heldCount);
+    public long QueuedCount => Volatile.Read(ref _queuedCount);
 
     private bool HasRoom => !clients.Contention.IsActive || _window.HasRoom(_inFlightCost, _unfinishedCost);
 
@@ -64,21 +66,21 @@ internal sealed class WriteScheduler(
             _unfinishedCost += cost;
             isUrgent = !from.IsMetered && writes.UrgentCount < UrgentWritesMax;
             writes.UrgentCount += isUrgent ? 1 : 0;
-            if (!isUrgent && writes.Count > 1 && (_held.Count > 0 || !HasRoom)) // A client's only write never waits.
+            if (!isUrgent && writes.Count > 1 && (_queued.Count > 0 || !HasRoom)) // A client's only write never waits.
             {
-                var held = new HeldWrite(proposal, cost, _tick + periodTicks);
-                _held.Enqueue(client, from.Connection, held, cost);
-                _byAge.Enqueue(held);
-                _heldCount++;
-                _heldInTick = true;
-                client.CountHeld();
-                return new Turn(this, writes, from.Connection, cost, PostedAt: 0, held, IsUrgent: false);
+                var queued = new QueuedWrite(proposal, cost, _tick + periodTicks);
+                _queued.Enqueue(client, from.Connection, queued, cost);
+                _byAge.Enqueue(queued);
+                _queuedCount++;
+                _queuedInTick = true;
+                client.CountQueued();
+                return new Turn(this, writes, from.Connection, cost, PostedAt: 0, queued, IsUrgent: false);
             }
 
             _inFlightCost += cost;
         }
 
-        var turn = new Turn(this, writes, from.Connection, cost, time.GetTimestamp(), Held: null, isUrgent);
+        var turn = new Turn(this, writes, from.Connection, cost, time.GetTimestamp(), Queued: null, isUrgent);
         Post(proposal);
         return turn;
     }
@@ -92,7 +94,7 @@ internal sealed class WriteScheduler(
         clients.Tick();
         lock (_gate)
         {
-            // Every member applies every write. So it sees without a message that its own flood delays a quiet client elsewhere.
+            // Every member applies every write. So it sees without a message that its own heavy client delays a quiet client elsewhere.
             var foreignWrites = pending.ForeignResults - _foreignWritesSeen;
             _foreignWritesSeen += foreignWrites;
             if (foreignWrites + _foreignReadsInTick is > 0 and var foreign && foreign * QuietFactor < _writesInTick)
@@ -100,14 +102,14 @@ internal sealed class WriteScheduler(
                 clients.ReportContention();
             }
 
-            _window.Tick(clients.Contention.IsActive, isHolding: _heldInTick || _held.Count > 0, _inFlightCost, readSyncTime());
+            _window.Tick(clients.Contention.IsActive, isHolding: _queuedInTick || _queued.Count > 0, _inFlightCost, readSyncTime());
             _tick++;
-            _heldInTick = false;
+            _queuedInTick = false;
             (_writesInTick, _foreignReadsInTick) = (0, 0);
-            PostHeld();
-            if (_held.Count > 0)
+            PostQueued();
+            if (_queued.Count > 0)
             {
-                clients.LogHeld(_held.FindLongest());
+                clients.LogQueued(_queued.FindLongest());
             }
         }
     }
@@ -120,33 +122,33 @@ internal sealed class WriteScheduler(
             turn.Writes.Remove(turn.Connection, turn.Cost);
             turn.Writes.UrgentCount -= turn.IsUrgent ? 1 : 0;
             _unfinishedCost -= turn.Cost;
-            if (turn.Held is { IsWaiting: true } abandoned)
+            if (turn.Queued is { IsWaiting: true } abandoned)
             {
                 abandoned.IsWaiting = false;
                 return;
             }
 
-            _window.OnCompleted(time.GetElapsedTime(turn.Held?.PostedAt ?? turn.PostedAt, now));
+            _window.OnCompleted(time.GetElapsedTime(turn.Queued?.PostedAt ?? turn.PostedAt, now));
             _inFlightCost -= turn.Cost;
-            PostHeld();
+            PostQueued();
         }
     }
 
     /// <summary>Posts what fits the window, and what is overdue: then the disk is the bottleneck, and larger batches help.</summary>
-    private void PostHeld()
+    private void PostQueued()
     {
         while (_byAge.TryPeek(out var oldest) && (!oldest.IsWaiting || oldest.DueTick <= _tick))
         {
             Release(_byAge.Dequeue());
         }
 
-        while (_held.Count > 0 && (HasRoom || !_held.Peek().IsWaiting) && _held.TryDequeue(out var next))
+        while (_queued.Count > 0 && (HasRoom || !_queued.Peek().IsWaiting) && _queued.TryDequeue(out var next))
         {
             Release(next);
         }
     }
 
-    private void Release(HeldWrite write)
+    private void Release(QueuedWrite write)
     {
         if (write.IsWaiting)
         {
@@ -166,13 +168,13 @@ internal sealed class WriteScheduler(
 
     /// <summary>A write's place in the window or the queue. The default has none.</summary>
     internal readonly record struct Turn(
-        WriteScheduler? Scheduler, ClientWrites Writes, int Connection, long Cost, long PostedAt, HeldWrite? Held, bool IsUrgent)
+        WriteScheduler? Scheduler, ClientWrites Writes, int Connection, long Cost, long PostedAt, QueuedWrite? Queued, bool IsUrgent)
         : IDisposable
     {
         public void Dispose() => Scheduler?.End(this);
     }
 
-    internal sealed record HeldWrite(Proposal Proposal, long Cost, long DueTick)
+    internal sealed record QueuedWrite(Proposal Proposal, long Cost, long DueTick)
     {
         public bool IsWaiting { get; set; } = true;
 

@@ -20,7 +20,9 @@ internal sealed class WriteWindow
     /// <summary>A grown window adds this part of itself in a tick. That much may queue at the member.</summary>
     private const double Growth = 0.125;
 
-    /// <summary>The full window grows to this fraction of all unfinished writes, which bounds the round trips that a flood waits.</summary>
+    /// <summary>
+    /// The full window grows to this fraction of all unfinished writes, which bounds the round trips that a heavy client waits.
+    /// </summary>
     private const int RoundsMax = 16;
 
     private TimeSpan? _fastestInTick; // The shortest time in flight: that of a commit without the queue before it.

@@ -29,15 +29,15 @@ public static class DamageAdvice
         var places = damage.Part == DamagedPart.Backend && files.FileExists(damage.File) ? BackendCheck.Run(files, damage.File) : [];
         var keys = places.Take(PlacesMax).Select(place => place.Offset == damage.Offset ? place.DescribeKeys() : $" {place.Describe()}");
         var more = places.Count > PlacesMax ? $" \"netcdctl verify\" lists all {places.Count} places." : "";
-        var histories = new BackupHistoryMarkers(files, new DataDirectoryOptions { Path = options.DataDirectory });
-        return $"{string.Concat(keys)}{more} {Remedies(options, histories)}".TrimStart();
+        var timelines = new BackupTimelineMarkers(files, new DataDirectoryOptions { Path = options.DataDirectory });
+        return $"{string.Concat(keys)}{more} {Remedies(options, timelines)}".TrimStart();
     }
 
-    /// <summary>Returns the command that saves what is sound in a directory.</summary>
+    /// <summary>Returns the command that saves what is intact in a directory.</summary>
     public static string SalvageCommand(string dataDirectory, string? walDirectory) =>
         $"netcdctl repair --salvage --data-dir {Quote(dataDirectory)}{(walDirectory is null ? "" : $" --wal-dir {Quote(walDirectory)}")}";
 
-    internal static string Remedies(MemberOptions options, BackupHistoryMarkers histories)
+    internal static string Remedies(MemberOptions options, BackupTimelineMarkers timelines)
     {
         var directory = Path.GetFullPath(options.DataDirectory);
         var salvage = SalvageCommand(directory, options.WalDirectory is { } wal ? Path.GetFullPath(wal) : null);
@@ -51,7 +51,7 @@ public static class DamageAdvice
         var output = Path.Combine(directory, "restored");
         var source = archive.Url.Contains("://", StringComparison.Ordinal) ? archive.Url : Path.GetFullPath(archive.Url);
         var restore = $"netcdctl restore --backup-url {Quote(source)}"
-            + HistoryFlag(histories)
+            + TimelineFlag(timelines)
             + (archive.KeyFile is "" ? "" : $" --backup-key-file {Quote(Path.GetFullPath(archive.KeyFile))}")
             + (urls.IsEmpty ? "" : $" --initial-cluster {Quote(string.Join(',', urls.Select(url => $"{options.Name}={url}")))}")
             + $" --output-dir {Quote(output)}";
@@ -61,11 +61,11 @@ public static class DamageAdvice
     }
 
     /// <summary>After an earlier restore, the backup has several histories.</summary>
-    private static string HistoryFlag(BackupHistoryMarkers histories)
+    private static string TimelineFlag(BackupTimelineMarkers timelines)
     {
         try
         {
-            return histories.ListOwn() is [var own] ? $" --history {Quote(own)}" : "";
+            return timelines.ListOwn() is [var own] ? $" --history {Quote(own)}" : "";
         }
         catch (IOException)
         {

@@ -123,7 +123,7 @@ internal sealed record PieceRequest(WalMetadata Sender, bool IsForEntries, Revis
     }
 
     /// <summary>Reads what the files have of the range, and returns the response.</summary>
-    public byte[] Serve(SoundPieces pieces)
+    public byte[] Serve(IntactPieces pieces)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new ProtoWriter(output);

@@ -6,8 +6,8 @@ using Netcd.Wire;
 namespace Netcd.Server.Repair;
 
 /// <summary>Sends revisions of <c>db</c> and entries of the WAL to a member whose own are damaged. Thread-safe.</summary>
-/// <remarks>It needs only the files, and sends only what is sound. So a member that cannot start helps the others too.</remarks>
-internal sealed class PieceSource(SoundPieces pieces, ClusterId cluster, Func<MemberId, bool> isAdmitted, IMemberThreads threads)
+/// <remarks>It needs only the files, and sends only what is intact. So a member that cannot start helps the others too.</remarks>
+internal sealed class PieceSource(IntactPieces pieces, ClusterId cluster, Func<MemberId, bool> isAdmitted, IMemberThreads threads)
 {
     /// <summary>Further requests are refused while so many are being served. Their senders repeat them.</summary>
     private const int RequestsMax = 8;

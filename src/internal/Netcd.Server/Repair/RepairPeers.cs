@@ -120,8 +120,8 @@ internal sealed record RepairPeers(
                 IsLearner = views.All(static view => view.IsLearner),
             }),
         ];
-        var answered = responses.Where(response => response.Cluster.Id == self.Cluster).Select(static response => response.Url).ToList();
-        var running = members.Where(peer => peer.Id != self.Member && peer.PeerUrls.Any(answered.Contains)).ToList();
+        var responded = responses.Where(response => response.Cluster.Id == self.Cluster).Select(static response => response.Url).ToList();
+        var running = members.Where(peer => peer.Id != self.Member && peer.PeerUrls.Any(responded.Contains)).ToList();
         var programs = await Task.WhenAll(
             running.Select(peer => PeerProgram.QueryAsync(peer, inquiry, options.ElectionTimeout, cancellationToken)));
         var sources = running.Zip(programs).Where(static pair => EtcdVersion.TryParse(pair.Second?.Cluster, out _)).ToList();

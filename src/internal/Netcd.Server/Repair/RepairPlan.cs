@@ -15,7 +15,7 @@ namespace Netcd.Server.Repair;
 /// <param name="Survey">What the peers said about their versions.</param>
 internal sealed record RepairPlan(RepairStage Stage, WalMetadata Identity, ImmutableArray<MemberRecord> Members, PeerSurvey Survey)
 {
-    /// <summary>The snapshot marker from which a sound log is read.</summary>
+    /// <summary>The snapshot marker from which an intact log is read.</summary>
     public EntryId LogStart { get; init; }
 
     public MemberId[] OtherVoters =>

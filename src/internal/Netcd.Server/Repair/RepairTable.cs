@@ -14,7 +14,7 @@ internal enum RepairStep
     Patch,
 
     /// <summary>Begin a segment and take a snapshot. Memory has all that the damaged file had.</summary>
-    Renew,
+    Rewrite,
     FetchState,
     FetchLog,
     Wait,
@@ -88,7 +88,7 @@ internal static class RepairTable
             { CanPatch: true } => (RepairStep.Patch, null),
             { MayPass: true } => (RepairStep.Wait, "the read error may pass"),
             { CanReplay: true } => (RepairStep.Replay, null),
-            { IsRunning: true } => (found.NeedsState ? RepairStep.FetchState : RepairStep.Renew, null),
+            { IsRunning: true } => (found.NeedsState ? RepairStep.FetchState : RepairStep.Rewrite, null),
             { Peers: null, NameMismatch: { } mismatch } => (waitOrRefuse, mismatch),
             { Peers.Self.IsEmpty: true } => (waitOrRefuse,
                 $"the other members do not list it, so it was removed, or had another name or URL. To add it again, move {Rejoin}"),

@@ -64,7 +64,7 @@ internal sealed class Repairer(
     private long _expiredAt = time.GetTimestamp();
 
     /// <summary>Whether the state may be copied to a member that repairs itself.</summary>
-    public bool IsSound => !node.IsRestoring && !node.Abstains && !damage.List().Any(IsInBackend) && !_alarm.CastsDoubt;
+    public bool IsIntact => !node.IsRestoring && !node.Abstains && !damage.List().Any(IsInBackend) && !_alarm.CastsDoubt;
 
     /// <summary>Whether an entry that needs a damaged value can wait for it.</summary>
     public bool WillFetch => CanFetch && damage.List().Any(IsInBackend) && _step != RepairStep.Refuse;
@@ -164,7 +164,7 @@ internal sealed class Repairer(
             Enter(step, reason);
         }
 
-        if (step == RepairStep.Renew)
+        if (step == RepairStep.Rewrite)
         {
             Renew();
         }
@@ -210,8 +210,8 @@ internal sealed class Repairer(
             case RepairStep.FetchState:
                 MemberLog.RepairFetchesState(logger);
                 break;
-            case RepairStep.Renew:
-                MemberLog.RepairRenews(logger);
+            case RepairStep.Rewrite:
+                MemberLog.RepairRewrites(logger);
                 _renewed = [.. damage.List().Where(static place => !IsInBackend(place))];
                 _hasNewSegment = false;
                 RequestSnapshot();
@@ -332,10 +332,10 @@ internal sealed class Repairer(
             }));
             Finish();
         }
-        else if (node.UnheardWitnesses.Count > 0 && _ticks > PollTimeoutsMax * options.ElectionTicks)
+        else if (node.UnheardVoters.Count > 0 && _ticks > PollTimeoutsMax * options.ElectionTicks)
         {
             throw Restart("this member has lost its log, and must hear from every other voter before it goes on. No response from "
-                + $"{string.Join(", ", node.UnheardWitnesses)}: start them, or remove them from the cluster");
+                + $"{string.Join(", ", node.UnheardVoters)}: start them, or remove them from the cluster");
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class StartRepair(
         + "\"netcdctl recover\" finds the newest copy, and gives the steps with --force-new-cluster or a restore.";
 
     private readonly RepairFiles _repairs = new(files, directory);
-    private readonly SoundPieces _pieces = new(files, directory);
+    private readonly IntactPieces _pieces = new(files, directory);
     private readonly HashSet<DamagedPart> _patched = [];
     private bool _hasPassed; // Whether a read error has. The next one counts as damage.
     private bool _isLastTry; // Only after a patch may a start find another file damaged.
@@ -83,7 +83,7 @@ internal sealed class StartRepair(
         var isLogLost = note is { Stage: not RepairStage.FetchState }
             || (damage is { Part: DamagedPart.Wal, Offset: null } && failure is DataDirectoryException);
         var marker = isLogLost ? null : remains.FindLogStart(options.Memory.ReplayBytesMax);
-        var tail = isLogLost || marker is not null ? null : remains.FindSoundTail(options.Memory.ReplayBytesMax);
+        var tail = isLogLost || marker is not null ? null : remains.FindIntactTail(options.Memory.ReplayBytesMax);
         var logStart = marker ?? tail?.Start;
         var urls = note is { Identity: not null } ? note.PeerUrls : RepairPeers.ListUrls(remains, options);
         var owner = new RepairOwnerCheck(remains, options);
@@ -189,7 +189,7 @@ internal sealed class StartRepair(
 
     private bool HasPassed(Damage? damage) => !_hasPassed && damage is not null && _repairs.HasPassed(damage);
 
-    private LogPatch? BeginLogPatch(Remains remains, SoundTail tail)
+    private LogPatch? BeginLogPatch(Remains remains, IntactTail tail)
     {
         var hasMembers = RepairPeers.ReadView(remains).Features.StoresRaftState;
         var snapshot = remains.Snapshot;
@@ -202,7 +202,7 @@ internal sealed class StartRepair(
         _repairs.SetStateAside();
     }
 
-    private void ReplaceLog(SoundTail? tail, WalMetadata self)
+    private void ReplaceLog(IntactTail? tail, WalMetadata self)
     {
         if (tail is not null)
         {

@@ -84,7 +84,7 @@ internal sealed class ValueFetcher(
                         copies[copy.Id] = copy.Value;
                     }
 
-                    missing = directory.Backend.Mend(leaf, copies, Keep);
+                    missing = directory.Backend.RepairInPlace(leaf, copies, Keep);
                 }
                 catch (IOException)
                 {

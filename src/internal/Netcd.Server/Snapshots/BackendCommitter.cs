@@ -34,7 +34,7 @@ internal sealed class BackendCommitter
     private readonly CollectionTrigger? _collector;
     private BackendStore _file;
     private CompactionRelease _compactions;
-    private (ValueHolders?[] Readers, long Since)? _replaced;
+    private (ValuePins?[] Readers, long Since)? _replaced;
     private Task<bool> _running = Task.FromResult(true);
     private ulong _lastV3Index;
     private long? _dirtySince;
@@ -88,7 +88,7 @@ internal sealed class BackendCommitter
     /// <summary>Moves on to the file of a snapshot that was installed.</summary>
     public void OnSnapshotInstalled()
     {
-        _replaced = ([_compactions.Readers, _state.V3Store.CloseHolds()], _time.GetTimestamp());
+        _replaced = ([_compactions.Readers, _state.V3Store.ClosePins()], _time.GetTimestamp());
         _file = _directory.Backend;
         _compactions = new CompactionRelease(_state.V3Store, _file, _options.Guards, _time, _logger);
         _dirtySince = null;
@@ -141,7 +141,7 @@ internal sealed class BackendCommitter
 
     private bool IsUpkeepPaused => _failedAt is { } at && _time.GetElapsedTime(at) < UpkeepPause;
 
-    private bool HasUpkeep => !IsUpkeepPaused && (_compactions.Poll() is not null || _file.IsUntidy);
+    private bool HasUpkeep => !IsUpkeepPaused && (_compactions.Poll() is not null || _file.NeedsShrinking);
 
     private void WatchRunning()
     {
@@ -157,7 +157,7 @@ internal sealed class BackendCommitter
         var commit = new BackendCommit(applied.Index, _state.Cluster.ToBackend(applied.Term), frozen.Buckets)
         {
             Compaction = IsUpkeepPaused ? null : _compactions.Poll(),
-            MayTidy = !IsUpkeepPaused && !isFinal,
+            MayShrink = !IsUpkeepPaused && !isFinal,
         };
         commit = _shrinking.BeginStep(commit, HasUpkeep);
         var (file, neededIndex, isQuiet) = (_file, isFinal ? _lastV3Index : ulong.MaxValue, IsUpkeepPaused);
@@ -210,7 +210,7 @@ internal sealed class BackendCommitter
     private void CloseReplaced()
     {
         if (_replaced is var (readers, since)
-            && (readers.All(static holders => holders?.AreGone != false) || _time.GetElapsedTime(since) >= CompactionRelease.HoldTimeMax))
+            && (readers.All(static pins => pins?.AreGone != false) || _time.GetElapsedTime(since) >= CompactionRelease.PinTimeMax))
         {
             _replaced = null;
             _ = _options.Threads.Run(_directory.TakeReplacedBackend().Dispose); // Freeing its blocks takes long.

@@ -12,17 +12,17 @@ namespace Netcd.Server.Snapshots;
 /// <remarks>It waits for the reads that began before the compaction, but they may neither grow the file much nor take for ever.</remarks>
 internal sealed class CompactionRelease(MvccStore store, BackendStore file, GuardCounters guards, TimeProvider time, ILogger logger)
 {
-    public static readonly TimeSpan HoldTimeMax = TimeSpan.FromMinutes(15);
+    public static readonly TimeSpan PinTimeMax = TimeSpan.FromMinutes(15);
 
     /// <summary>Readers may let the used pages grow by this much, or by half.</summary>
     private const long GrowthBytesMin = 64 * MemoryBudget.MiB;
 
     private CompactedHistory? _history;
     private KeyCompaction? _released;
-    private (long At, long UsedBytes) _heldSince;
+    private (long At, long UsedBytes) _pinnedSince;
 
     /// <summary>The readers that it waits for, if any.</summary>
-    public ValueHolders? Readers => _released is null ? _history?.Readers : null;
+    public ValuePins? Readers => _released is null ? _history?.Readers : null;
 
     /// <summary>Returns the compaction that commits should work on now, if any.</summary>
     public KeyCompaction? Poll()
@@ -34,7 +34,7 @@ internal sealed class CompactionRelease(MvccStore store, BackendStore file, Guar
 
         if (_history is null && store.CompactedRevision > file.CompactedRevision)
         {
-            (_history, _heldSince) = (store.FreezeCompaction(), (time.GetTimestamp(), file.UsedBytes));
+            (_history, _pinnedSince) = (store.FreezeCompaction(), (time.GetTimestamp(), file.UsedBytes));
         }
 
         if (_released is null && _history is { } history
@@ -49,8 +49,8 @@ internal sealed class CompactionRelease(MvccStore store, BackendStore file, Guar
 
     private bool HasWaitedEnough(long revision)
     {
-        var grownBytes = file.UsedBytes - _heldSince.UsedBytes;
-        if (grownBytes <= Math.Max(GrowthBytesMin, _heldSince.UsedBytes / 2) && time.GetElapsedTime(_heldSince.At) < HoldTimeMax)
+        var grownBytes = file.UsedBytes - _pinnedSince.UsedBytes;
+        if (grownBytes <= Math.Max(GrowthBytesMin, _pinnedSince.UsedBytes / 2) && time.GetElapsedTime(_pinnedSince.At) < PinTimeMax)
         {
             return false;
         }

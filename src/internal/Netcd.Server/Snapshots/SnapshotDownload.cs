@@ -36,7 +36,7 @@ public sealed class SnapshotDownload
     private readonly BackgroundPacer _pacer;
     private readonly TimeProvider _time;
     private readonly CancellationToken _cancellationToken;
-    private ValueHold _values;
+    private ValuePin _values;
     private Stage _stage;
     private bool _hasSpool;
     private Task? _room;
@@ -70,8 +70,8 @@ public sealed class SnapshotDownload
 
     /// <summary>Writes the image. The task ends when the last blob is queued, or soon after a cancellation.</summary>
     /// <param name="image">The image.</param>
-    /// <param name="values">A firm hold from before the image was captured. This method disposes of it.</param>
-    public Task RunAsync(BackendImage image, ValueHold values)
+    /// <param name="values">A firm pin from before the image was captured. This method disposes of it.</param>
+    public Task RunAsync(BackendImage image, ValuePin values)
     {
         _values = values;
         return Task.Factory.StartNew(() => Run(image), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

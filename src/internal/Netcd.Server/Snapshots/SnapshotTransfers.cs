@@ -98,7 +98,7 @@ internal sealed class SnapshotTransfers(
         };
         var cluster = state.Cluster.ToBackend(metadata.Id.Term);
         var frozen = state.Freeze();
-        var transfer = new Transfer(message.To, index) { Values = state.V3Store.HoldValues(), ProgressedAt = time.GetTimestamp() };
+        var transfer = new Transfer(message.To, index) { Values = state.V3Store.PinValues(), ProgressedAt = time.GetTimestamp() };
         _transfers.Add(transfer);
         MemberLog.SendsSnapshot(logger, index, message.To);
         peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
@@ -133,7 +133,7 @@ internal sealed class SnapshotTransfers(
         public bool IsRunning => EndedAt is null;
 
         /// <summary>Keeps the snapshot's values readable until it is sent.</summary>
-        public ValueHold Values { get; set; }
+        public ValuePin Values { get; set; }
 
         /// <summary>A timestamp. Any thread.</summary>
         public long ProgressedAt

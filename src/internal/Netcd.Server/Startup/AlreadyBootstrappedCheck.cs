@@ -19,8 +19,9 @@ internal sealed class AlreadyBootstrappedCheck(IClusterInquiry inquiry)
     {
         var self = bootstrap.Identity.Member;
         var running = new Dictionary<MemberId, MemberRecord>();
-        foreach (var (founder, url) in bootstrap.InitialMembers.Where(founder => founder.Id != self)
-            .SelectMany(founder => founder.PeerUrls, (founder, url) => (founder, url)).OrderBy(pair => pair.url, StringComparer.Ordinal))
+        foreach (var (initialMember, url) in bootstrap.InitialMembers.Where(initialMember => initialMember.Id != self)
+            .SelectMany(initialMember => initialMember.PeerUrls, (initialMember, url) => (initialMember, url))
+            .OrderBy(pair => pair.url, StringComparer.Ordinal))
         {
             var cluster = await inquiry.GetMembersAsync(url, Timeout, cancellationToken);
             if (cluster?.Members.Any(member => member.Id == self && !member.ClientUrls.IsEmpty) == true) // null: probably not started yet.
@@ -33,7 +34,7 @@ internal sealed class AlreadyBootstrappedCheck(IClusterInquiry inquiry)
 
             if (cluster is not null)
             {
-                running[founder.Id] = founder;
+                running[initialMember.Id] = initialMember;
             }
         }
 

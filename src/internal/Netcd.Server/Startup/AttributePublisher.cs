@@ -16,7 +16,7 @@ namespace Netcd.Server.Startup;
 /// <summary>Publishes this member's name and client URLs to the cluster, retrying until it succeeds.</summary>
 internal sealed class AttributePublisher(
     ClusterMembership membership,
-    PlayedVersion played,
+    VersionChoice versionChoice,
     ClusterProposer proposals,
     SnapshotInstaller snapshots,
     LeaderObserver leaders,
@@ -38,7 +38,7 @@ internal sealed class AttributePublisher(
         var publishing = PublishAsync();
         var version = membership.IsAlone ? RaiseVersionAsync() : Task.CompletedTask; // Proposed in the same batch.
         await publishing;
-        played.OnCaughtUp();
+        versionChoice.OnCaughtUp();
         await version;
         var attributes = $"{{Name:{options.Name} ClientURLs:[{string.Join(' ', options.AdvertiseClientUrls)}]}}";
         MemberLog.Published(logger, attributes, membership.ClusterId);
@@ -59,7 +59,7 @@ internal sealed class AttributePublisher(
     /// </summary>
     private async Task RaiseVersionAsync()
     {
-        var own = played.Current.Cluster;
+        var own = versionChoice.Current.Cluster;
         if (EtcdVersion.TryParse(membership.Current.Version, out var known) && (known >= own || membership.Current.IsDowngrading))
         {
             return;

@@ -25,15 +25,15 @@ internal sealed record ClusterBootstrap(WalMetadata Identity, ImmutableArray<Mem
         InitialClusterCheck.RequireAdvertised(options, own);
         ImmutableArray<MemberRecord> members =
         [
-            .. options.InitialCluster.Select(founder => new MemberRecord
+            .. options.InitialCluster.Select(initialMember => new MemberRecord
             {
-                Id = IdentityHash.OfInitialMember(founder.PeerUrls, options.InitialClusterToken),
-                Name = founder.Name,
-                PeerUrls = [.. founder.PeerUrls.Order(StringComparer.Ordinal)],
-            }).OrderBy(founder => founder.Id),
+                Id = IdentityHash.OfInitialMember(initialMember.PeerUrls, options.InitialClusterToken),
+                Name = initialMember.Name,
+                PeerUrls = [.. initialMember.PeerUrls.Order(StringComparer.Ordinal)],
+            }).OrderBy(initialMember => initialMember.Id),
         ];
-        var self = members.Single(founder => founder.Name == own.Name);
-        var cluster = IdentityHash.OfCluster(members.Select(founder => founder.Id));
+        var self = members.Single(initialMember => initialMember.Name == own.Name);
+        var cluster = IdentityHash.OfCluster(members.Select(initialMember => initialMember.Id));
         return new ClusterBootstrap(new WalMetadata(self.Id, cluster), members);
     }
 
@@ -54,7 +54,7 @@ internal sealed record ClusterBootstrap(WalMetadata Identity, ImmutableArray<Mem
     /// <summary>Writes the bootstrap entries to the new directory and returns the state to start Raft with.</summary>
     public PersistedRaftState Write(DataDirectory directory)
     {
-        Entry[] entries = [.. InitialMembers.Select((founder, position) => BootstrapEntry(founder, (ulong)position + 1))];
+        Entry[] entries = [.. InitialMembers.Select((initialMember, position) => BootstrapEntry(initialMember, (ulong)position + 1))];
         var state = new HardState(BootstrapTerm, MemberId.None, Commit: (ulong)entries.Length);
         directory.Wal.Save(state, entries);
         return new PersistedRaftState { HardState = state, Entries = entries };

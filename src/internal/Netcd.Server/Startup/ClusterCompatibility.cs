@@ -9,12 +9,12 @@ internal static class ClusterCompatibility
     /// <exception cref="MemberStartException">This member does not support the cluster's version.</exception>
     public static Dialect ChooseDialect(IReadOnlyList<Version> versions, Dialect? requested)
     {
-        foreach (var announced in new[] { AnnouncedVersion.Etcd3, AnnouncedVersion.Etcd2 })
+        foreach (var reported in new[] { ReportedVersion.Etcd3, ReportedVersion.Etcd2 })
         {
-            if (versions.Count > 0 && versions.All(announced.CanJoin))
+            if (versions.Count > 0 && versions.All(reported.CanJoin))
             {
-                return requested is null || requested == announced.Dialect
-                    ? announced.Dialect
+                return requested is null || requested == reported.Dialect
+                    ? reported.Dialect
                     : throw Incompatible(
                         $"its version is {versions[0]}; start without --dialect, and the member uses the cluster's dialect");
             }

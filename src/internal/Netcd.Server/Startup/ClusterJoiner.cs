@@ -35,8 +35,8 @@ internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inqui
 
     private async Task<RemoteCluster> FetchAsync(InitialMember own, CancellationToken cancellationToken)
     {
-        var urls = options.InitialCluster.Where(founder => founder.Name != own.Name)
-            .SelectMany(founder => founder.PeerUrls).Order(StringComparer.Ordinal).ToArray();
+        var urls = options.InitialCluster.Where(initialMember => initialMember.Name != own.Name)
+            .SelectMany(initialMember => initialMember.PeerUrls).Order(StringComparer.Ordinal).ToArray();
         RemoteCluster? first = null;
         foreach (var url in urls)
         {
@@ -72,8 +72,8 @@ internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inqui
         foreach (var member in known)
         {
             // Names and their addresses sort differently, so the position tells nothing.
-            var match = listed.Find(founder => founder.PeerUrls.ToHashSet().SetEquals(member.PeerUrls))
-                ?? listed.Find(founder => PeerUrlSets.AreSame(member.PeerUrls, founder.PeerUrls))
+            var match = listed.Find(initialMember => initialMember.PeerUrls.ToHashSet().SetEquals(member.PeerUrls))
+                ?? listed.Find(initialMember => PeerUrlSets.AreSame(member.PeerUrls, initialMember.PeerUrls))
                 ?? throw ValidationError(
                     remote,
                     $"unmatched member while checking PeerURLs: member {member.Id} has {string.Join(',', member.PeerUrls)}, but "

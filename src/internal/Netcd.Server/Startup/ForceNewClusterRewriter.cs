@@ -37,7 +37,7 @@ internal static class ForceNewClusterRewriter
         var entries = changes.Select((change, position) => CreateEntry(
             change, new EntryId(state.HardState.Term, commit + (ulong)position + 1))).ToArray();
         var forced = state.HardState with { Commit = commit + (ulong)entries.Length };
-        directory.BackupHistories.StartAfter(forced.Commit); // The old cluster may live on, with the same ID and log.
+        directory.BackupTimelines.StartAfter(forced.Commit); // The old cluster may live on, with the same ID and log.
         directory.Wal.Save(forced, entries);
         if (!options.ForcesOnce)
         {

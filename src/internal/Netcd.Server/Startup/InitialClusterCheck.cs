@@ -10,11 +10,11 @@ internal static class InitialClusterCheck
     /// <summary>Returns this member's entry, after the checks that apply to both bootstrapping and joining.</summary>
     public static InitialMember GetLocalMember(MemberOptions options)
     {
-        var own = options.InitialCluster.FirstOrDefault(founder => founder.Name == options.Name)
+        var own = options.InitialCluster.FirstOrDefault(initialMember => initialMember.Name == options.Name)
             ?? throw new MemberStartException(
                 $"couldn't find local name \"{options.Name}\" in the initial cluster configuration; "
                 + $"add it to --initial-cluster ({Format(options)}) or correct --name");
-        var urls = options.InitialCluster.SelectMany(founder => founder.PeerUrls).ToArray();
+        var urls = options.InitialCluster.SelectMany(initialMember => initialMember.PeerUrls).ToArray();
         return urls.Distinct(StringComparer.Ordinal).Count() == urls.Length
             ? own
             : throw new MemberStartException(
@@ -38,6 +38,6 @@ internal static class InitialClusterCheck
     /// <summary>Formats the initial cluster as a value of --initial-cluster.</summary>
     public static string Format(MemberOptions options) => string.Join(
         ',',
-        options.InitialCluster.OrderBy(founder => founder.Name, StringComparer.Ordinal)
-            .SelectMany(founder => founder.PeerUrls.Select(url => $"{founder.Name}={url}")));
+        options.InitialCluster.OrderBy(initialMember => initialMember.Name, StringComparer.Ordinal)
+            .SelectMany(initialMember => initialMember.PeerUrls.Select(url => $"{initialMember.Name}={url}")));
 }

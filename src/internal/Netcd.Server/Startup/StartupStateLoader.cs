@@ -59,7 +59,7 @@ internal sealed class StartupStateLoader(
             State = state with
             {
                 Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous),
-                Witnesses = plan.Stage == RepairStage.FetchLog ? plan.OtherVoters : [],
+                PolledVoters = plan.Stage == RepairStage.FetchLog ? plan.OtherVoters : [],
             },
             Applied = applied,
             LastAmbiguousIndex = lastAmbiguous,
@@ -205,7 +205,7 @@ internal sealed class StartupStateLoader(
         {
             if (version is not null)
             {
-                VersionGate.Check(version, AnnouncedVersion.For(directory.Dialect));
+                VersionGate.Check(version, ReportedVersion.For(directory.Dialect));
                 recovered = recovered with { View = recovered.View with { Version = version } };
             }
         }

@@ -96,10 +96,10 @@ public sealed class LostWriteTests
         }
 
         model.Restart(model.Disk);
-        Assert.True(model.Store.IsUntidy);
+        Assert.True(model.Store.NeedsShrinking);
         model.Commit();
 
-        Assert.False(model.Store.IsUntidy);
+        Assert.False(model.Store.NeedsShrinking);
         model.Check();
         using var committed = model.Disk.Open(ModelBackend.Path, FileOpenMode.Read);
         Assert.NotNull(new BoltReader(committed).FindBucket("key")!.Value.Sum);

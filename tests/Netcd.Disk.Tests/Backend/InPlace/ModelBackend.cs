@@ -79,7 +79,7 @@ internal sealed class ModelBackend : IDisposable
         {
             Compaction = state.Compacted <= Store.CompactedRevision ? null : new KeyCompaction(
                 state.Compacted, from => state.Live.Select(static record => record.Id).Where(id => id.Main >= from)),
-            MayTidy = true,
+            MayShrink = true,
             StepBytesMax = StepBytesMax,
         });
     }
@@ -89,7 +89,7 @@ internal sealed class ModelBackend : IDisposable
     public int Settle()
     {
         var commits = 0;
-        for (; commits == 0 || Store.IsUntidy || Store.CompactedRevision < State.Compacted; commits++)
+        for (; commits == 0 || Store.NeedsShrinking || Store.CompactedRevision < State.Compacted; commits++)
         {
             Assert.True(commits < 100, "the upkeep does not end");
             Commit();

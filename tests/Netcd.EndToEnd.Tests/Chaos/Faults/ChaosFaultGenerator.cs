@@ -116,7 +116,7 @@ internal sealed class ChaosFaultGenerator(
 
     private ChaosFault DamageFile(ProcessMember victim, int file, bool isStopped)
     {
-        var pattern = file == 0 && cluster.Netcds().Count > 1 ? "db" : file == 1 ? "*.snap" : "*.wal"; // Only a netcd can mend a db.
+        var pattern = file == 0 && cluster.Netcds().Count > 1 ? "db" : file == 1 ? "*.snap" : "*.wal"; // Only a netcd can repair a db.
         var (kill, places) = (Kill(isStopped ? [victim] : []), new Random(random.Next()));
         return new ChaosFault(
             $"damage to {pattern}",

@@ -98,12 +98,12 @@ internal sealed class BusyCluster : IAsyncDisposable
         var wanted = $"3.{Minor = minor}.0";
         foreach (var member in Members)
         {
-            JsonNode? told = null;
+            JsonNode? reported = null;
             await Poll.UntilAsync(
                 $"{member.Name} is at {wanted}",
-                async () => $"{(told = await member.TryReadAsync("/version"))?["etcdcluster"]}" == wanted
-                    && (minor < 5 || $"{told?["storage"] ?? wanted}" == wanted) ? told : null,
-                () => $"{told?.ToJsonString()}\n{Processes.LogTails()}");
+                async () => $"{(reported = await member.TryReadAsync("/version"))?["etcdcluster"]}" == wanted
+                    && (minor < 5 || $"{reported?["storage"] ?? wanted}" == wanted) ? reported : null,
+                () => $"{reported?.ToJsonString()}\n{Processes.LogTails()}");
         }
     }
 

@@ -84,7 +84,7 @@ internal sealed class NodeReader(BoltReader reader)
     public uint ValueCrcAt(int element) => _elements[element].ValueCrc;
 
     /// <summary>Returns whether a pair of a leaf is as it was written, even if the leaf is not intact.</summary>
-    public bool IsSound(int element) => IsIntact || PairSumAt(element) == NodeChecksum.OfPair(KeyAt(element), ValueCrcAt(element));
+    public bool IsIntactAt(int element) => IsIntact || PairSumAt(element) == NodeChecksum.OfPair(KeyAt(element), ValueCrcAt(element));
 
     /// <summary>Returns the sum that a leaf stores for a pair; null if it has none.</summary>
     public uint? PairSumAt(int element)

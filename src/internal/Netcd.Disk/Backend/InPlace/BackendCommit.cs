@@ -12,7 +12,7 @@ public sealed record BackendCommit(ulong Index, BackendMembership Cluster, IRead
     public KeyCompaction? Compaction { get; init; }
 
     /// <summary>Whether it may take one step in shrinking the file, or in adding checksums.</summary>
-    public bool MayTidy { get; init; }
+    public bool MayShrink { get; init; }
 
     /// <summary>Limits what that step reads or truncates. It may read as much again as the commit appends, and so keeps up.</summary>
     public long StepBytesMax { get; init; } = long.MaxValue;

@@ -109,8 +109,8 @@ public sealed class BackendStore : IDisposable
     /// <summary>Whether more commits would shrink the file, if it had no <see cref="SpareBytes"/>.</summary>
     public bool IsOversized => _current.IsOversized(sparePages: 0);
 
-    /// <summary>Whether a commit with <see cref="BackendCommit.MayTidy"/> has work.</summary>
-    public bool IsUntidy => _current.IsOversized(SparePages) || !_current.Keys.HasChecksums || (_hadV3Data && !_current.Meta.HasSums);
+    /// <summary>Whether a commit with <see cref="BackendCommit.MayShrink"/> has work.</summary>
+    public bool NeedsShrinking => _current.IsOversized(SparePages) || !_current.Keys.HasChecksums || (_hadV3Data && !_current.Meta.HasSums);
 
     /// <summary>Called on the thread of a read or a commit that meets a damaged value.</summary>
     internal Action<Damage>? OnDamage { get; set; }
@@ -226,10 +226,11 @@ public sealed class BackendStore : IDisposable
     /// <param name="copies">Values from other members. One that has the wrong checksum is ignored.</param>
     /// <param name="keep">Gets the offset and the old bytes of the leaf, before they are overwritten.</param>
     /// <returns>The values that it needs first, or none if it is done. Null if the damage cannot be repaired in this way.</returns>
-    public IReadOnlyList<RevisionId>? Mend(Damage damage, IReadOnlyDictionary<RevisionId, byte[]> copies, Action<long, byte[]> keep)
+    public IReadOnlyList<RevisionId>? RepairInPlace(
+        Damage damage, IReadOnlyDictionary<RevisionId, byte[]> copies, Action<long, byte[]> keep)
     {
         using var scope = _gate.EnterScope();
-        var missing = _isClosed ? null : new LeafMender(_file, _current.Keys, _current.Meta.PageBytes).Mend(damage, copies, keep);
+        var missing = _isClosed ? null : new LeafRepair(_file, _current.Keys, _current.Meta.PageBytes).RepairInPlace(damage, copies, keep);
         if (missing is [])
         {
             _current = _current with { Keys = new KeyTree(_current.Keys.Groups) }; // Readers drop what they have read ahead.
@@ -273,7 +274,7 @@ public sealed class BackendStore : IDisposable
         }
 
         var length = _current.FileBytes - (TruncatedSteps * stepBytes);
-        while (commit.MayTidy && _current.HasTail(sparePages) && _current.FileBytes > length)
+        while (commit.MayShrink && _current.HasTail(sparePages) && _current.FileBytes > length)
         {
             Truncate(Math.Max(_current.NeededBytes(sparePages), _current.FileBytes - TruncatedBytesMax));
         }
@@ -309,7 +310,7 @@ public sealed class BackendStore : IDisposable
         var readKeys = commit.Buckets.FirstOrDefault(static bucket => bucket.Name == BackendSchema.KeyBucket)?.ReadAfter;
         editor.Append(visit => readKeys?.Invoke(last.LastMain, visit));
         var appendedBytes = Math.Max(batch.WrittenBytes - batch.FreedBytes, 0);
-        var pageLimit = commit.MayTidy && last.IsSparse(sparePages)
+        var pageLimit = commit.MayShrink && last.IsSparse(sparePages)
             ? last.UsedPages + sparePages + (last.UsedPages / FreeShare / 4)
             : long.MaxValue;
         var next = TakeStep(commit, last, editor, pageLimit, stepBytes + batch.WrittenBytes);
@@ -346,7 +347,7 @@ public sealed class BackendStore : IDisposable
             AppendedBytes = last.AppendedBytes + appendedBytes,
             WrittenBytes = last.WrittenBytes + batch.WrittenBytes,
         };
-        var isStuck = pageLimit < long.MaxValue && commit.Compaction is null && next.TidyFrom == default && !next.HasMoved;
+        var isStuck = pageLimit < long.MaxValue && commit.Compaction is null && next.ShrinkFrom == default && !next.HasMoved;
         var stuckPages = isStuck ? Math.Max(next.FreePages - sparePages, 0) : Math.Min(next.StuckPages, next.FreePages);
         _current = next with { StuckPages = stuckPages };
     }
@@ -357,24 +358,24 @@ public sealed class BackendStore : IDisposable
         OnDamage?.Invoke(damage with { Revisions = (value.Id, value.Id) });
     }
 
-    /// <summary>Takes one step in the compaction, or else in tidying. Returns the state with the place of the next step.</summary>
+    /// <summary>Takes one step in the compaction, or else in shrinking. Returns the state with the place of the next step.</summary>
     private static Committed TakeStep(BackendCommit commit, Committed last, KeyTreeEditor editor, long pageLimit, long bytesMax)
     {
         if (commit.Compaction is { } compaction)
         {
             var next = editor.Compact(compaction, last.CompactFrom, bytesMax);
             var compacted = next is null ? compaction.Revision : last.Compacted;
-            return last with { CompactFrom = next ?? default, Compacted = compacted, TidyFrom = default, StuckPages = 0 };
+            return last with { CompactFrom = next ?? default, Compacted = compacted, ShrinkFrom = default, StuckPages = 0 };
         }
 
-        if (pageLimit == long.MaxValue && (!commit.MayTidy || last.Keys.HasChecksums))
+        if (pageLimit == long.MaxValue && (!commit.MayShrink || last.Keys.HasChecksums))
         {
-            return last with { TidyFrom = default };
+            return last with { ShrinkFrom = default };
         }
 
         // Adding checksums rewrites a whole file and is not urgent, so it takes smaller steps.
-        var from = editor.Tidy(pageLimit, last.TidyFrom, pageLimit == long.MaxValue ? Math.Min(bytesMax, StepBytesMin / 4) : bytesMax);
-        return last with { TidyFrom = from ?? default, HasMoved = editor.HasMoved || (last.HasMoved && last.TidyFrom != default) };
+        var from = editor.Shrink(pageLimit, last.ShrinkFrom, pageLimit == long.MaxValue ? Math.Min(bytesMax, StepBytesMin / 4) : bytesMax);
+        return last with { ShrinkFrom = from ?? default, HasMoved = editor.HasMoved || (last.HasMoved && last.ShrinkFrom != default) };
     }
 
     private static void AddKeys(KeyTree keys, BoltTreeBuilder tree, int pageBytes)
@@ -446,9 +447,9 @@ public sealed class BackendStore : IDisposable
     {
         public RevisionId CompactFrom { get; init; }
 
-        public RevisionId TidyFrom { get; init; }
+        public RevisionId ShrinkFrom { get; init; }
 
-        /// <summary>Whether the last pass of tidying has moved a leaf.</summary>
+        /// <summary>Whether the last pass of shrinking has moved a leaf.</summary>
         public bool HasMoved { get; init; }
 
         /// <summary>The free pages that a pass could not fill, because they lie in small runs.</summary>
@@ -470,7 +471,7 @@ public sealed class BackendStore : IDisposable
 
         /// <summary>Whether a pass to shrink the file is due, or under way.</summary>
         public bool IsSparse(long sparePages) =>
-            FreePages > sparePages + StuckPages + FreePagesMin + (UsedPages / FreeShare / (TidyFrom == default ? 1 : 4));
+            FreePages > sparePages + StuckPages + FreePagesMin + (UsedPages / FreeShare / (ShrinkFrom == default ? 1 : 4));
 
         public bool HasTail(long sparePages) => FileBytes - NeededBytes(sparePages) > (long)FreePagesMin * Meta.PageBytes;
 

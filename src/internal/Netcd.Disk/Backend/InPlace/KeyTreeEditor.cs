@@ -19,7 +19,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch, Action<Stored
     private readonly List<LeafGroup> _groups = [.. tree.Groups];
     private readonly LeafPacker _packer = new(batch, onDamage);
 
-    /// <summary>Whether <see cref="Tidy"/> has rewritten a leaf.</summary>
+    /// <summary>Whether <see cref="Shrink"/> has rewritten a leaf.</summary>
     public bool HasMoved { get; private set; }
 
     /// <summary>Adds the revisions that a function passes on. They follow all that the tree has.</summary>
@@ -103,7 +103,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch, Action<Stored
 
     /// <summary>Takes one step in rewriting the leaves that lack a checksum, and those from a page on that fit in lower pages.</summary>
     /// <returns>Where the next step begins; null if this was the last.</returns>
-    public RevisionId? Tidy(long pageLimit, RevisionId from, long bytesMax) =>
+    public RevisionId? Shrink(long pageLimit, RevisionId from, long bytesMax) =>
         Step(from, new RevisionId(long.MaxValue, long.MaxValue), bytesMax, pageLimit, leaf =>
         {
             var page = leaf.Offset / batch.PageBytes;

@@ -17,7 +17,7 @@ internal sealed class IndexLookup(IFile file, IndexSlots slots, HeaderVisitor vi
 
     /// <summary>Returns the entry of a branch whose children are leaves.</summary>
     /// <param name="branch">The branch.</param>
-    /// <param name="first">Its first revision; null if its parent does not tell.</param>
+    /// <param name="first">Its first revision; null if its parent does not report it.</param>
     public IndexEntry? FindBranch(BoltPointer branch, RevisionId? first) =>
         slots.Find(branch) is { } slot && slot.First == (first ?? slot.First) ? Read(slot) : null;
 

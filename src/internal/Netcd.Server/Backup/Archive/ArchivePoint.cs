@@ -3,7 +3,7 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Server.Backup.Archive;
 
-/// <summary>A moment in a history: the state after one entry.</summary>
+/// <summary>A point in time in a timeline: the state after one entry.</summary>
 /// <param name="Id">The entry.</param>
 /// <param name="RequestId">That of the entry. Unlike its term and index, no other cluster has it.</param>
 /// <param name="TimeMs">When the archiving member applied it, in Unix time.</param>

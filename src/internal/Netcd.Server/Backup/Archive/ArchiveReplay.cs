@@ -49,7 +49,7 @@ public sealed class ArchiveReplay : IDisposable
         }
     }
 
-    /// <summary>The moment that the stores have.</summary>
+    /// <summary>The point in time that the stores have.</summary>
     public ArchivePoint Point { get => field with { Revision = V3Store.CurrentRevision, V2Index = V2Store.CurrentIndex }; private set; }
 
     public V2Store V2Store => _replay.V2Store;
@@ -62,25 +62,25 @@ public sealed class ArchiveReplay : IDisposable
 
     private bool IsVerifying { get; init; }
 
-    /// <summary>Rebuilds a moment.</summary>
+    /// <summary>Rebuilds a point in time.</summary>
     /// <param name="archive">The archive.</param>
-    /// <param name="span">The span that has the moment.</param>
-    /// <param name="moment">The moment.</param>
+    /// <param name="span">The span that has the point in time.</param>
+    /// <param name="pointInTime">The point in time.</param>
     /// <param name="near">A path on a disk with room for the v3 data.</param>
     /// <param name="onRead">Gets the size of each object that was read.</param>
     /// <exception cref="IOException">An object cannot be read or used.</exception>
-    public static ArchiveReplay Open(ArchiveStore archive, ArchiveSpan span, ArchiveMoment moment, string near, Action<long> onRead)
+    public static ArchiveReplay Open(ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead)
     {
-        var replay = OpenBase(archive, span, moment, near, onRead);
+        var replay = OpenBase(archive, span, pointInTime, near, onRead);
         try
         {
-            while (replay.MoveNext(moment))
+            while (replay.MoveNext(pointInTime))
             {
                 // It applies one write.
             }
 
-            return moment.V2Index is { } index && replay.V2Store.CurrentIndex != index
-                ? throw new ArchiveException($"The backup has no moment with {moment}. The nearest is {replay.Point}.")
+            return pointInTime.V2Index is { } index && replay.V2Store.CurrentIndex != index
+                ? throw new ArchiveException($"The backup has no moment with {pointInTime}. The nearest is {replay.Point}.")
                 : replay;
         }
         catch
@@ -102,7 +102,7 @@ public sealed class ArchiveReplay : IDisposable
             replay.RequireStateOf(span.Bases[i]);
             var next = i + 1 < span.Bases.Count ? span.Bases[i + 1] : (BaseName?)null;
             var end = next is { } name ? archive.ReadManifest(name).Point.Id.Index : ulong.MaxValue;
-            while (replay.Point.Id.Index < end && replay.MoveNext(new ArchiveMoment()))
+            while (replay.Point.Id.Index < end && replay.MoveNext(new PointInTime()))
             {
                 writes++;
             }
@@ -116,9 +116,11 @@ public sealed class ArchiveReplay : IDisposable
         return writes;
     }
 
-    /// <summary>Applies the next write, unless the stores have a moment already. Returns false then, and at the end of the span.</summary>
+    /// <summary>
+    /// Applies the next write, unless the stores have a point in time already. Returns false then, and at the end of the span.
+    /// </summary>
     /// <exception cref="ArchiveException">The next write may have been made before or after that time.</exception>
-    public bool MoveNext(ArchiveMoment until)
+    public bool MoveNext(PointInTime until)
     {
         if (V3Store.CurrentRevision >= until.Revision || V2Store.CurrentIndex >= until.V2Index || FindNext(until) is not { } stored)
         {
@@ -143,7 +145,7 @@ public sealed class ArchiveReplay : IDisposable
         return true;
     }
 
-    /// <summary>Returns the v3 data of this moment. Do not move on while it is read.</summary>
+    /// <summary>Returns the v3 data of this point in time. Do not move on while it is read.</summary>
     public V3Data FreezeV3() => V3Store is { CurrentRevision: <= 1, Leases.Count: 0, Auth.IsUsed: false }
         ? V3Data.None with { StorageVersion = StorageVersion }
         : new V3Data(_replay.FreezeBuckets(), Entries: []) { StorageVersion = StorageVersion };
@@ -156,14 +158,14 @@ public sealed class ArchiveReplay : IDisposable
 
     private Version? StorageVersion => _replay.State.Cluster.View is { Features.HasStorageVersion: true } view ? view.ParsedVersion : null;
 
-    /// <summary>Loads the newest base before a moment that is whole.</summary>
-    private static ArchiveReplay OpenBase(ArchiveStore archive, ArchiveSpan span, ArchiveMoment moment, string near, Action<long> onRead)
+    /// <summary>Loads the newest base before a point in time that is whole.</summary>
+    private static ArchiveReplay OpenBase(ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead)
     {
         foreach (var name in span.Bases.Skip(1).Reverse())
         {
             try
             {
-                if (moment.Follows(span.Clocks.Correct(archive.ReadManifest(name).Point)))
+                if (pointInTime.Follows(span.Clocks.Correct(archive.ReadManifest(name).Point)))
                 {
                     return new ArchiveReplay(archive, span, name, near, onRead);
                 }
@@ -177,7 +179,7 @@ public sealed class ArchiveReplay : IDisposable
         return new ArchiveReplay(archive, span, span.Bases[0], near, onRead);
     }
 
-    private void RequireLater(ArchivedEntry next, ArchiveMoment until)
+    private void RequireLater(ArchivedEntry next, PointInTime until)
     {
         var known = Point with { TimeMs = Math.Max(Point.TimeMs, next.EarliestMs) };
         if (until.Time > known.Time && !until.MayBeEarly)
@@ -191,8 +193,8 @@ public sealed class ArchiveReplay : IDisposable
         }
     }
 
-    /// <summary>The moment before a damaged segment does not need it.</summary>
-    private ArchivedEntry? FindNext(ArchiveMoment until)
+    /// <summary>The point in time before a damaged segment does not need it.</summary>
+    private ArchivedEntry? FindNext(PointInTime until)
     {
         try
         {

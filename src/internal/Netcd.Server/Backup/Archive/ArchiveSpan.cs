@@ -1,14 +1,14 @@
 namespace Netcd.Server.Backup.Archive;
 
-/// <summary>A chain as its readers see it: every moment from the first to the last can be restored.</summary>
+/// <summary>A chain as its readers see it: every point in time from the first to the last can be restored.</summary>
 /// <param name="Bases">Its bases, oldest first.</param>
-/// <param name="First">The oldest moment.</param>
-/// <param name="Last">The newest moment.</param>
+/// <param name="First">The oldest point in time.</param>
+/// <param name="Last">The newest point in time.</param>
 public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint First, ArchivePoint Last)
 {
     public ChainName Chain => Bases[0].Chain;
 
-    /// <summary>When its history began. Unlike <see cref="First"/>, the retention does not move that.</summary>
+    /// <summary>When its timeline began. Unlike <see cref="First"/>, the retention does not move that.</summary>
     public DateTimeOffset HistoryStart { get; private init; }
 
     /// <summary>The fault of an object with later writes, if there is one.</summary>
@@ -23,7 +23,7 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
     /// <summary>The clocks of its whole timeline.</summary>
     internal TimelineClocks Clocks { get; private init; } = new([], nowMs: 0);
 
-    /// <summary>Reads the spans of an archive, oldest first. A damaged object takes only the moments that need it.</summary>
+    /// <summary>Reads the spans of an archive, oldest first. A damaged object takes only the points in time that need it.</summary>
     /// <param name="archive">The archive.</param>
     /// <param name="bases">Those of its bases to consider.</param>
     /// <param name="onFault">Gets the fault of each object that was skipped. A key that a later chain has replaced is none.</param>
@@ -46,7 +46,7 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
         return spans;
     }
 
-    /// <summary>Reads the spans of another history. There are none if it has another key.</summary>
+    /// <summary>Reads the spans of another timeline. There are none if it has another key.</summary>
     internal static IReadOnlyList<ArchiveSpan> TryRead(ArchiveStore archive, IEnumerable<BaseName> bases)
     {
         try

@@ -8,7 +8,7 @@ namespace Netcd.Server.Backup.Archive;
 /// <param name="Bytes">The size of their content.</param>
 /// <param name="LeaseTtlSecondsMin">The least TTL that the cluster grants; 0 if it skips all v3 entries.</param>
 /// <param name="StateHash">What the member has computed with <see cref="StateHashes.OfState"/>.</param>
-/// <param name="HistoryStartMs">When the first chain of the history began, which the retention may have deleted. 0 if absent.</param>
+/// <param name="HistoryStartMs">When the first chain of the timeline began, which the retention may have deleted. 0 if absent.</param>
 internal sealed record BaseManifest(
     ArchivePoint Point, ChainHead Head, int V2Parts, int Parts, long Bytes, long LeaseTtlSecondsMin, ulong StateHash, long HistoryStartMs)
 {

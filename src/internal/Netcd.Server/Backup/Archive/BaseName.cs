@@ -16,8 +16,8 @@ public readonly record struct BaseName(ChainName Chain, ulong Index, long TakenM
 
     /// <summary>Parses the name of a manifest or a part. Returns null for any other.</summary>
     internal static BaseName? Parse(string name) =>
-        ChainName.ReadNumbers(name) is [var cluster, var history, var start, var index, var taken, .. var rest]
-            && new BaseName(new ChainName(cluster, (uint)history, (long)start), index, (long)taken) is var parsed
+        ChainName.ReadNumbers(name) is [var cluster, var timeline, var start, var index, var taken, .. var rest]
+            && new BaseName(new ChainName(cluster, (uint)timeline, (long)start), index, (long)taken) is var parsed
             && name == (rest is [var number] ? parsed.PartName((int)number) : parsed.ManifestName)
             ? parsed
             : null;

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Netcd.Server.Backup.Archive;
 
-/// <summary>Names a chain: bases, and segments without a gap. After a gap, a history goes on in a new chain.</summary>
+/// <summary>Names a chain: bases, and segments without a gap. After a gap, a timeline goes on in a new chain.</summary>
 /// <param name="Cluster">The cluster ID.</param>
 /// <param name="History">A random number. Clusters that were started with the same flags have the same ID.</param>
 /// <param name="StartMs">When the chain began, in Unix time.</param>
 public readonly record struct ChainName(ulong Cluster, uint History, long StartMs)
 {
-    /// <summary>What users call the history.</summary>
-    public string HistoryId => $"{History:x8}";
+    /// <summary>What users call the timeline.</summary>
+    public string TimelineId => $"{History:x8}";
 
     public override string ToString() => $"{Cluster:x16}-{History:x8}-{StartMs:x16}";
 

@@ -31,9 +31,9 @@ internal readonly record struct LogSegmentName(ChainName Chain, long Number, ulo
     {
         LogSegmentName? parsed = ChainName.ReadNumbers(name) switch
         {
-            [var cluster, var history, var start, var first] => OfVersion1(new ChainName(cluster, (uint)history, (long)start), first),
-            [var cluster, var history, var start, _, var number, var first, var last, var writer, var parent] when first <= last => new(
-                new ChainName(cluster, (uint)history, (long)start), (long)number, first, last, (uint)writer, (uint)parent),
+            [var cluster, var timeline, var start, var first] => OfVersion1(new ChainName(cluster, (uint)timeline, (long)start), first),
+            [var cluster, var timeline, var start, _, var number, var first, var last, var writer, var parent] when first <= last => new(
+                new ChainName(cluster, (uint)timeline, (long)start), (long)number, first, last, (uint)writer, (uint)parent),
             _ => null,
         };
         return parsed?.ToString() == name ? parsed : null;

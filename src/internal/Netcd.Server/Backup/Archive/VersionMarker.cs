@@ -12,14 +12,14 @@ internal static class VersionMarker
     public static bool Is(BaseName name) => name == NameOf(name.Chain.History);
 
     /// <summary>Stores it, unless it exists: a bucket with a retention policy may refuse a second upload.</summary>
-    public static void Create(ArchiveStore archive, uint history)
+    public static void Create(ArchiveStore archive, uint timeline)
     {
-        var name = NameOf(history).ManifestName;
+        var name = NameOf(timeline).ManifestName;
         if (!archive.Objects.List(ArchiveStore.BaseFolder, after: "").Contains(name)) // It may be too old to be read.
         {
             archive.Objects.TryCreate(name, ObjectSeal.SealVersion(name, Version));
         }
     }
 
-    private static BaseName NameOf(uint history) => new(new ChainName(Cluster: 0, history, StartMs: long.MaxValue), Index: 0, TakenMs: 0);
+    private static BaseName NameOf(uint timeline) => new(new ChainName(Cluster: 0, timeline, StartMs: long.MaxValue), Index: 0, TakenMs: 0);
 }

@@ -19,7 +19,7 @@ internal readonly record struct WriterClaim(ulong Cluster, uint History, uint Wr
     /// <summary>Whether this object says that the writer has stopped, and was its cluster's only member.</summary>
     public bool IsReleased { get; init; }
 
-    public static string FolderOf(ulong cluster, uint history) => $"{ArchiveStore.ClaimFolder}{cluster:x16}-{history:x8}/";
+    public static string FolderOf(ulong cluster, uint timeline) => $"{ArchiveStore.ClaimFolder}{cluster:x16}-{timeline:x8}/";
 
     /// <summary>Leaves out the objects of void writers.</summary>
     public static IEnumerable<WriterClaim> Valid(List<WriterClaim> claims) =>

@@ -2,11 +2,11 @@ using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Deletes the objects of one timeline that no kept moment needs, under whichever key. It blocks.</summary>
+/// <summary>Deletes the objects of one timeline that no kept point in time needs, under whichever key. It blocks.</summary>
 /// <param name="archive">The archive.</param>
 /// <param name="chain">The chain that is being written.</param>
 /// <param name="held">For how long the member has had that chain.</param>
-/// <param name="cancellationToken">Ends the work early, which leaves every kept moment whole.</param>
+/// <param name="cancellationToken">Ends the work early, which leaves every kept point in time whole.</param>
 internal sealed class ArchiveRetention(ArchiveStore archive, OpenChain chain, TimeSpan held, CancellationToken cancellationToken)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromHours(1);
@@ -19,7 +19,7 @@ internal sealed class ArchiveRetention(ArchiveStore archive, OpenChain chain, Ti
     /// <summary>A clock that has jumped ahead must not expire the backup, so only time that the member has seen pass counts.</summary>
     private readonly long _nowMs = Math.Min(archive.NowMs, chain.FromMs + (long)held.TotalMilliseconds);
 
-    /// <param name="retention">How far back moments are kept.</param>
+    /// <param name="retention">How far back points in time are kept.</param>
     /// <param name="ownIndex">The latest write in the member's claim; 0 if it has none.</param>
     public void Run(TimeSpan retention, ulong ownIndex)
     {

@@ -55,7 +55,7 @@ internal sealed class Archiver(
     /// <summary>Any thread. It stays true while a call to the store hangs: what that call uploads counts as missing.</summary>
     public ArchiveStatus Status => _status with { IsWriter = choice.IsChosen, Lag = _lag?.Read(time), LastWriteAge = _last?.Read(time) };
 
-    /// <summary>What the member tells its peers: its tag, and its claim once that is confirmed. Any thread.</summary>
+    /// <summary>What the member reports to its peers: its tag, and its claim once that is confirmed. Any thread.</summary>
     public string Announcement => timeline.Tag is { } tag ? $"{tag}-{_status.Writer:x8}" : "";
 
     private ArchiverState State => _session is { } session
@@ -73,7 +73,7 @@ internal sealed class Archiver(
         await job.ConfigureAwait(IgnoreFailure);
     }
 
-    /// <summary>Gives the last writes of a stopped member a moment to reach the store, and warns if they have not.</summary>
+    /// <summary>Gives the last writes of a stopped member a point in time to reach the store, and warns if they have not.</summary>
     public Task WaitForStopAsync() => _stopWait ??= AwaitLastWritesAsync();
 
     private async Task AwaitLastWritesAsync()
@@ -221,7 +221,7 @@ internal sealed class Archiver(
             _session.Check.Set(writer.IsOnTrial ? options.TrialTime : options.CheckInterval);
             if (chain.Base is not null)
             {
-                MemberLog.ArchiveContinued(logger, chain.Name.HistoryId, chain.From.Index);
+                MemberLog.ArchiveContinued(logger, chain.Name.TimelineId, chain.From.Index);
             }
 
             return true;

@@ -31,7 +31,7 @@ internal sealed class BaseWriter(
         var (name, manifest) = await AddPartsAsync(upload, chain, nowMs, cancellationToken);
         manifest = manifest with { Writer = claim.Writer };
         await upload.FinishAsync(name.ManifestName, archive.Seal(name.ManifestName, bytesHint: 0, manifest.Write), claim);
-        MemberLog.ArchiveBaseSaved(logger, chain.Name.HistoryId, name.Index);
+        MemberLog.ArchiveBaseSaved(logger, chain.Name.TimelineId, name.Index);
         return (name, manifest);
     }
 
@@ -40,16 +40,16 @@ internal sealed class BaseWriter(
         BaseUpload upload, OpenChain chain, long nowMs, CancellationToken cancellationToken)
     {
         var head = chain.Head;
-        using var hold = state.V3Store.HoldValues();
+        using var pin = state.V3Store.PinValues();
         Image? captured = null;
         inbox.Post(() => captured = Capture());
         await lifetime.DrainInboxAsync();
         var image = captured ?? throw new IOException("the member has not caught up with its own files yet.");
-        return await threads.CallAsync(() => AddParts(upload, hold, chain, head, image, nowMs, cancellationToken));
+        return await threads.CallAsync(() => AddParts(upload, pin, chain, head, image, nowMs, cancellationToken));
     }
 
     private (BaseName, BaseManifest) AddParts(
-        BaseUpload upload, ValueHold hold, OpenChain chain, ChainHead head, Image image, long nowMs, CancellationToken cancellationToken)
+        BaseUpload upload, ValuePin pin, OpenChain chain, ChainHead head, Image image, long nowMs, CancellationToken cancellationToken)
     {
         Invariant.Holds(image.Index >= head.Last.Id.Index); // A restore reads only the segments after the head.
         Invariant.Holds(image.Index >= image.Last.Entry.Index);
@@ -59,7 +59,7 @@ internal sealed class BaseWriter(
         var bytes = 0L;
         var output = new ChunkWriter(BaseManifest.PartBytes, part =>
         {
-            upload.Add(name.PartName(parts++), part.Span, isUrgent: hold.IsAwaited);
+            upload.Add(name.PartName(parts++), part.Span, isUrgent: pin.IsAwaited);
             bytes += part.Length;
         });
         image.State.WriteTo(output);
@@ -72,7 +72,7 @@ internal sealed class BaseWriter(
         head = head with { Clocks = head.ClocksWith(last) };
         return (name, new BaseManifest(last.Point, head, v2Parts, parts, bytes, leaseTtlSecondsMin, hash, chain.HistoryStartMs));
 
-        bool IsUrgent() => hold.IsAwaited;
+        bool IsUrgent() => pin.IsAwaited;
     }
 
     private Image? Capture() => node.AppliedIndex >= state.ConsistentIndex && tail.Last is { } last

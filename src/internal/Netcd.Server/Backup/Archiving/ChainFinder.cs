@@ -57,7 +57,8 @@ internal sealed class ChainFinder(
                 && await threads.CallAsync(() => TimelineEnd.Read(archive, newest)) is { Chain: null, Fault.HasOtherKey: true })
             {
                 throw new ArchiveException(
-                    $"history {newest[0].Chain.HistoryId} of this cluster is encrypted, and this member has no key, so it uploads nothing. "
+                    $"history {newest[0].Chain.TimelineId} of this cluster is encrypted, and this member has no key, "
+                    + "so it uploads nothing. "
                     + "Give it that --backup-key-file, or another --backup-url.");
             }
 
@@ -73,7 +74,7 @@ internal sealed class ChainFinder(
                     "it is encrypted, and this member has no key, so it uploads nothing. Give it the --backup-key-file of the others.");
             }
 
-            MemberLog.ArchiveNewChain(logger, tag.HistoryId, end.Fault!.Message); // An end without a chain has a fault.
+            MemberLog.ArchiveNewChain(logger, tag.TimelineId, end.Fault!.Message); // An end without a chain has a fault.
             return Start(tag, last, end, claims);
         }
 
@@ -102,7 +103,7 @@ internal sealed class ChainFinder(
     /// entry from this member's own time in the cluster.
     /// </summary>
     /// <returns>The timelines that it has skipped, and whether their last entry is in its log.</returns>
-    public async Task<List<(string HistoryId, bool? IsInLog)>> AdoptAsync()
+    public async Task<List<(string TimelineId, bool? IsInLog)>> AdoptAsync()
     {
         var others = new List<(string, bool?)>();
         foreach (var bases in (await ListTimelinesAsync()).Take(TimelinesMax))
@@ -110,13 +111,13 @@ internal sealed class ChainFinder(
             var end = await threads.CallAsync(() => TimelineEnd.Read(archive, bases));
             var mark = end.Chain?.From ?? NewestOf(await judge.ListAsync(end.Name.History));
             var isInLog = await wal.ContainsAsync(mark);
-            if (isInLog != false && (timeline.HasRecordOf(end.Name.HistoryId) || (isInLog == true && tail.WasMemberAt(mark.Index))))
+            if (isInLog != false && (timeline.HasRecordOf(end.Name.TimelineId) || (isInLog == true && tail.WasMemberAt(mark.Index))))
             {
                 await timeline.TakeAsync(new TimelineTag(end.Name.History, Term: 0, mark.Index));
                 break;
             }
 
-            others.Add((end.Name.HistoryId, isInLog));
+            others.Add((end.Name.TimelineId, isInLog));
         }
 
         return others;

@@ -111,7 +111,7 @@ internal sealed class ClaimJudge(
     /// <summary>Gives the cluster a new timeline, since another has its last.</summary>
     public Task LeaveAsync(string reason)
     {
-        MemberLog.ArchiveNotContinued(logger, $"history {timeline.Tag?.HistoryId}: {reason}");
+        MemberLog.ArchiveNotContinued(logger, $"history {timeline.Tag?.TimelineId}: {reason}");
         return BeginTimelineAsync();
     }
 

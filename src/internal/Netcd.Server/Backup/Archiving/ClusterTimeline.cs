@@ -9,7 +9,7 @@ namespace Netcd.Server.Backup.Archiving;
 /// <summary>The timeline that this member's cluster writes. The member keeps its tag on disk, and the members tell it each other.</summary>
 /// <remarks>A forced or restored cluster has no tag, and no peer that could tell it the original's.</remarks>
 internal sealed class ClusterTimeline(
-    BackupHistoryMarkers markers, ClusterMembership membership, PeerStatusReader statuses, IMemberThreads threads,
+    BackupTimelineMarkers markers, ClusterMembership membership, PeerStatusReader statuses, IMemberThreads threads,
     CancellationToken stopping)
 {
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(1);
@@ -33,17 +33,17 @@ internal sealed class ClusterTimeline(
     public bool IsConfirmed { get; set; }
 
     /// <summary>Returns the tag that a directory has; null if it has none.</summary>
-    public static TimelineTag? ReadTag(BackupHistoryMarkers markers) => markers.ReadTags().Select(TimelineTag.Parse).OfType<TimelineTag>()
+    public static TimelineTag? ReadTag(BackupTimelineMarkers markers) => markers.ReadTags().Select(TimelineTag.Parse).OfType<TimelineTag>()
         .Aggregate((TimelineTag?)null, static (newest, tag) => tag.Replaces(newest) ? tag : newest);
 
     /// <summary>Whether this directory has a record that a timeline is its cluster's. netcd 0.2.0 keeps nothing else.</summary>
-    public bool HasRecordOf(string historyId) => markers.Contains(historyId);
+    public bool HasRecordOf(string timelineId) => markers.Contains(timelineId);
 
     /// <summary>Makes a tag this member's, durably. A member that has stopped no longer owns its directory.</summary>
     public async Task TakeAsync(TimelineTag tag)
     {
         stopping.ThrowIfCancellationRequested();
-        await threads.Run(() => markers.SetTag($"{tag}", tag.HistoryId));
+        await threads.Run(() => markers.SetTag($"{tag}", tag.TimelineId));
         using var scope = _gate.EnterScope();
         _tag = tag;
     }
@@ -65,9 +65,9 @@ internal sealed class ClusterTimeline(
 
         foreach (var response in responses.Values)
         {
-            if (response?.Tag is { } told && told.Replaces(Tag))
+            if (response?.Tag is { } reported && reported.Replaces(Tag))
             {
-                await TakeAsync(told);
+                await TakeAsync(reported);
             }
         }
 

@@ -10,7 +10,7 @@ namespace Netcd.Server.Backup.Archiving;
 /// <param name="Index">The index at that time.</param>
 internal readonly record struct TimelineTag(uint History, ulong Term, ulong Index)
 {
-    public string HistoryId => $"{History:x8}";
+    public string TimelineId => $"{History:x8}";
 
     /// <summary>Returns null for any other text.</summary>
     public static TimelineTag? Parse(string text) =>
@@ -26,5 +26,5 @@ internal readonly record struct TimelineTag(uint History, ulong Term, ulong Inde
     public bool Replaces(TimelineTag? other) =>
         other is not { } old || (Term, Index, History).CompareTo((old.Term, old.Index, old.History)) > 0;
 
-    public override string ToString() => $"{HistoryId}-{Term:x16}-{Index:x16}";
+    public override string ToString() => $"{TimelineId}-{Term:x16}-{Index:x16}";
 }

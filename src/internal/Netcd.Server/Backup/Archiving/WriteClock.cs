@@ -11,7 +11,7 @@ namespace Netcd.Server.Backup.Archiving;
 /// A leader applies the entries of its term at once. Any other entry may be old, as after a restart or a partition: it is only known to be
 /// newer than the member's last linearizable read. The times are the system's, since the cluster's clock takes days to correct an hour.
 /// </remarks>
-/// <param name="node">Tells whether this member leads.</param>
+/// <param name="node">Reports whether this member leads.</param>
 /// <param name="time">The system clock.</param>
 /// <param name="firstId">A random number for that clock in this process.</param>
 internal sealed class WriteClock(RaftNode node, TimeProvider time, uint firstId)

@@ -2,10 +2,10 @@ namespace Netcd.Server.Compatibility.Applying;
 
 /// <summary>A login at an etcd member, whose token the client may bring here.</summary>
 /// <param name="User">The user's name.</param>
-/// <param name="Letters">The token without its number.</param>
+/// <param name="TokenPrefix">The token without its number.</param>
 /// <param name="PasswordHash">The user's hash at the login.</param>
 /// <param name="AppliedAt">When this member applied it, as a timestamp. The entry has no time.</param>
-public readonly record struct EtcdLogin(string User, string Letters, string PasswordHash, long AppliedAt)
+public readonly record struct EtcdLogin(string User, string TokenPrefix, string PasswordHash, long AppliedAt)
 {
     /// <summary>Leaves out the secrets.</summary>
     public override string ToString() => User;

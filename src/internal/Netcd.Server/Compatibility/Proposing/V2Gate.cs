@@ -9,11 +9,11 @@ namespace Netcd.Server.Compatibility.Proposing;
 
 /// <summary>Decides whether a v2 entry may be proposed where an etcd 3.6 or later is, or was (decision 58). Thread-safe.</summary>
 internal sealed class V2Gate(
-    ClusterMembership membership, PlayedVersion played, EtcdReleaseHistory etcdReleases, EtcdMembers etcds, PeerProber prober,
+    ClusterMembership membership, VersionChoice versionChoice, EtcdReleaseHistory etcdReleases, EtcdMembers etcds, PeerProber prober,
     V2StoreReader store)
 {
     /// <summary>Whether a member that has not responded may be such an etcd. Otherwise there is nothing to check.</summary>
-    public bool IsActive => played.Current.Features.LacksV2 || etcds.WithoutV2 is not null
+    public bool IsActive => versionChoice.Current.Features.LacksV2 || etcds.WithoutV2 is not null
         || membership.Current.Downgrade is not null || EtcdFeatures.Of(etcdReleases.Latest).LacksV2;
 
     public bool IsWayBackClosed => membership.Current.Features.LacksV2 && V2WayBack.IsClosed(store);

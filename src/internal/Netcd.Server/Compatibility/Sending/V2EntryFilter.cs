@@ -14,21 +14,23 @@ namespace Netcd.Server.Compatibility.Sending;
 
 /// <summary>Withholds the messages at which an etcd 3.6 or later would panic, or lose v2 data (decision 58). Driver thread only.</summary>
 /// <param name="gate">Knows whether such an etcd may be a member.</param>
-/// <param name="played">Has the cluster version.</param>
+/// <param name="versionChoice">Has the cluster version.</param>
 /// <param name="prober">Knows the peers.</param>
 /// <param name="store">The v2 store.</param>
 /// <param name="discardThrough">Discards the log up to an index, after this Ready. A follower that lacks it gets a snapshot.</param>
 /// <param name="logger">Logs for the operator.</param>
 internal sealed class V2EntryFilter(
-    V2Gate gate, PlayedVersion played, PeerProber prober, V2StoreReader store, Action<ulong> discardThrough, ILogger logger)
+    V2Gate gate, VersionChoice versionChoice, PeerProber prober, V2StoreReader store, Action<ulong> discardThrough, ILogger logger)
 {
     private readonly HashSet<MemberId> _excluded = []; // Raft retries at each heartbeat, and one log line is enough.
 
     /// <summary>Whether there is anything to check.</summary>
     public bool IsActive => gate.IsActive || IsBeingFounded;
 
-    /// <summary>Whether a founder of any release may still start, after the others have published themselves with v2 puts.</summary>
-    private bool IsBeingFounded => played.Current.Features.HasV3Api && !EtcdFeatures.Of(played.Cluster).IsDecided;
+    /// <summary>
+    /// Whether an initial member of any release may still start, after the others have published themselves with v2 puts.
+    /// </summary>
+    private bool IsBeingFounded => versionChoice.Current.Features.HasV3Api && !EtcdFeatures.Of(versionChoice.Cluster).IsDecided;
 
     /// <summary>Whether an entry is one for v2 that a release does not apply. Null stands for any release.</summary>
     private static bool IsFatal(Entry entry, PeerProgram? etcd)

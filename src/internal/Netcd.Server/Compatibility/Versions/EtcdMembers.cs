@@ -8,7 +8,8 @@ namespace Netcd.Server.Compatibility.Versions;
 /// <summary>Follows the releases of the etcds among the members: in the log's history, the played version and proposals.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class EtcdMembers(
-    ClusterMembership membership, EtcdReleaseHistory history, PlayedVersion played, RaftNode node, MarkerWriter writer, bool keepsV3Data)
+    ClusterMembership membership, EtcdReleaseHistory history, VersionChoice versionChoice, RaftNode node, MarkerWriter writer,
+    bool keepsV3Data)
 {
     private volatile Version? _release;
     private volatile PeerProgram? _withoutV2;
@@ -21,7 +22,7 @@ internal sealed class EtcdMembers(
         {
             var release = HasPeers ? _release : null;
             return membership.Current.Features.ChecksTxnRanges && !EtcdFeatures.Of(release).ChecksTxnRanges
-                ? EtcdApplyRules.Of(AnnouncedVersion.Etcd37.Server)
+                ? EtcdApplyRules.Of(ReportedVersion.Etcd37.Server)
                 : release is null ? ApplyRules.SkipsRangeErrors : EtcdApplyRules.Of(release);
         }
     }
@@ -49,7 +50,7 @@ internal sealed class EtcdMembers(
         _withoutV2 = etcds.Find(static etcd => etcd.LacksV2);
         if (etcds.Count > 0 || !hasUnseenPeer)
         {
-            played.FollowEtcds(etcds.Min(static etcd => etcd.Release));
+            versionChoice.FollowEtcds(etcds.Min(static etcd => etcd.Release));
         }
     }
 }

@@ -23,8 +23,8 @@ public sealed class LeaseTtlService
     private readonly LeaseClocks _clocks;
     private readonly Proposer _proposals;
     private readonly TimeProvider _time;
-    private readonly LeaderQueue<long> _renewals;
-    private readonly LeaderQueue<(long Lease, bool WithKeys)> _reads;
+    private readonly LeaseRequestQueue<long> _renewals;
+    private readonly LeaseRequestQueue<(long Lease, bool WithKeys)> _reads;
     private readonly GuardCounters _guards;
 
     internal LeaseTtlService(

@@ -8,8 +8,8 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Disk.Repair;
 
-/// <summary>Reads sound revisions and entries from files that may be damaged elsewhere, or in use. Thread-safe.</summary>
-public sealed class SoundPieces(IFileSystem fileSystem, DataDirectoryOptions options)
+/// <summary>Reads intact revisions and entries from files that may be damaged elsewhere, or in use. Thread-safe.</summary>
+public sealed class IntactPieces(IFileSystem fileSystem, DataDirectoryOptions options)
 {
     /// <summary>A result ends with the piece that reaches this size.</summary>
     public const int BytesMax = 4 << 20;

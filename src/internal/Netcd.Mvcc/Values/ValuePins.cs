@@ -1,13 +1,13 @@
 namespace Netcd.Mvcc.Values;
 
-/// <summary>Counts the holds that were taken in one period. Thread-safe.</summary>
-public sealed class ValueHolders
+/// <summary>Counts the pins that were taken in one period. Thread-safe.</summary>
+public sealed class ValuePins
 {
     private int _count;
     private int _firmCount;
     private volatile bool _areAwaited;
 
-    internal ValueHolders()
+    internal ValuePins()
     {
     }
 
@@ -17,10 +17,10 @@ public sealed class ValueHolders
 
     internal bool AreAwaited => _areAwaited;
 
-    internal ValueHold Add()
+    internal ValuePin Add()
     {
         Interlocked.Increment(ref _count);
-        return new ValueHold(this, isFirm: false);
+        return new ValuePin(this, isFirm: false);
     }
 
     internal void AddFirm(int count) => Interlocked.Add(ref _firmCount, count);

@@ -1,9 +1,9 @@
 namespace Netcd.Raft;
 
 /// <summary>The etcd release that a member claims to be, and what peers and clients may therefore expect. Immutable.</summary>
-public sealed record AnnouncedVersion
+public sealed record ReportedVersion
 {
-    public static AnnouncedVersion Etcd2 { get; } = new()
+    public static ReportedVersion Etcd2 { get; } = new()
     {
         Dialect = Dialect.Etcd23,
         Server = new Version(2, 3, 8),
@@ -11,7 +11,7 @@ public sealed record AnnouncedVersion
         MaxCluster = new Version(2, 3, 0),
     };
 
-    public static AnnouncedVersion Etcd3 { get; } = new()
+    public static ReportedVersion Etcd3 { get; } = new()
     {
         Dialect = Dialect.Etcd34,
         Server = new Version(3, 4, 23),
@@ -19,20 +19,20 @@ public sealed record AnnouncedVersion
         MaxCluster = new Version(3, 7, 0),
     };
 
-    /// <summary>What a member tells its peers in a cluster of version 3.5, and its clients in one of 3.5 or earlier.</summary>
-    public static AnnouncedVersion Etcd35 { get; } = Etcd3 with { Server = new Version(3, 5, 33) };
+    /// <summary>What a member reports to its peers in a cluster of version 3.5, and its clients in one of 3.5 or earlier.</summary>
+    public static ReportedVersion Etcd35 { get; } = Etcd3 with { Server = new Version(3, 5, 33) };
 
-    public static AnnouncedVersion Etcd36 { get; } = Etcd3 with { Server = new Version(3, 6, 14) };
+    public static ReportedVersion Etcd36 { get; } = Etcd3 with { Server = new Version(3, 6, 14) };
 
-    public static AnnouncedVersion Etcd37 { get; } = Etcd3 with { Server = new Version(3, 7, 1) };
+    public static ReportedVersion Etcd37 { get; } = Etcd3 with { Server = new Version(3, 7, 1) };
 
     /// <summary>The format that this release reads and writes.</summary>
     public required Dialect Dialect { get; init; }
 
-    /// <summary>The version that peers are told. They derive the cluster version from it.</summary>
+    /// <summary>The version that is reported to peers. They derive the cluster version from it.</summary>
     public required Version Server { get; init; }
 
-    /// <summary>The version that clients are told. They choose features by it.</summary>
+    /// <summary>The version that is reported to clients. They choose features by it.</summary>
     public Version ForClients => Features.HasV3Api && Server < Etcd35.Server ? Etcd35.Server : Server;
 
     /// <summary>What the announced release has.</summary>
@@ -48,10 +48,10 @@ public sealed record AnnouncedVersion
     public Version Cluster => ClusterVersionOf(Server);
 
     /// <summary>Returns what a member with this dialect announces in a new cluster.</summary>
-    public static AnnouncedVersion For(Dialect dialect) => dialect == Dialect.Etcd23 ? Etcd2 : Etcd3;
+    public static ReportedVersion For(Dialect dialect) => dialect == Dialect.Etcd23 ? Etcd2 : Etcd3;
 
-    /// <summary>Returns the release of etcd 3 that a member announces to play a version.</summary>
-    public static AnnouncedVersion Playing(Version? version) => version switch
+    /// <summary>Returns the release of etcd 3 that a member reports to play a version.</summary>
+    public static ReportedVersion ForCluster(Version? version) => version switch
     {
         { Major: 3, Minor: 5 } => Etcd35,
         { Major: 3, Minor: 6 } => Etcd36,

@@ -5,7 +5,7 @@ namespace Netcd.Disk.Repair;
 
 /// <summary>The records after the last damage in a log. If they begin with a committed entry, they hold all of its promises.</summary>
 /// <remarks>Later records replace earlier ones, so the vote and the entries from that one on are exactly those of the whole log.</remarks>
-public sealed class SoundTail
+public sealed class IntactTail
 {
     private readonly List<Entry> _entries = [];
     private readonly long _bytesMax;
@@ -13,7 +13,7 @@ public sealed class SoundTail
     private SnapshotMetadata? _members; // For the marker of the start.
     private ulong _floor; // The tail must begin after this index.
 
-    private SoundTail(long bytesMax) => _bytesMax = bytesMax;
+    private IntactTail(long bytesMax) => _bytesMax = bytesMax;
 
     /// <summary>A committed entry. Any snapshot from here on replaces all that is lost.</summary>
     public EntryId Start => _entries[0].Id;
@@ -28,9 +28,9 @@ public sealed class SoundTail
     /// <summary>Returns null if the damage is too near the end.</summary>
     /// <param name="log">The last segments of the log.</param>
     /// <param name="bytesMax">If the entries take more, the tail begins at a later snapshot.</param>
-    internal static SoundTail? Find(DamagedLog log, long bytesMax)
+    internal static IntactTail? Find(DamagedLog log, long bytesMax)
     {
-        var tail = new SoundTail(bytesMax);
+        var tail = new IntactTail(bytesMax);
         foreach (var record in log.Read())
         {
             tail.Accept(record);
@@ -46,9 +46,9 @@ public sealed class SoundTail
     /// <param name="snapshot">A committed entry.</param>
     /// <param name="members">Its members in a cluster of version 3.5 or later, otherwise null.</param>
     /// <param name="between">The entries after it and before <see cref="Start"/>.</param>
-    internal SoundTail From(EntryId snapshot, SnapshotMetadata? members, IEnumerable<Entry> between)
+    internal IntactTail From(EntryId snapshot, SnapshotMetadata? members, IEnumerable<Entry> between)
     {
-        var longer = new SoundTail(_bytesMax) { _state = _state, _members = members };
+        var longer = new IntactTail(_bytesMax) { _state = _state, _members = members };
         longer._entries.Add(new Entry { Type = EntryType.Normal, Id = snapshot });
         longer._entries.AddRange(between.Concat(_entries.Where(entry => entry.Index > snapshot.Index)));
         Invariant.Holds(longer._entries.Index().All(next => next.Item.Index == snapshot.Index + (ulong)next.Index));

@@ -5,7 +5,7 @@ namespace Netcd.Disk;
 
 /// <summary>Records which timeline of a continuous backup is this cluster's, in the names of empty files.</summary>
 /// <remarks>Thread-safe. Every change is durable on return.</remarks>
-public sealed class BackupHistoryMarkers
+public sealed class BackupTimelineMarkers
 {
     private const string Prefix = "backup-";
     private const string ForcedPrefix = "backup-after-";
@@ -14,12 +14,12 @@ public sealed class BackupHistoryMarkers
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
 
-    public BackupHistoryMarkers(IFileSystem fileSystem, DataDirectoryOptions directory)
+    public BackupTimelineMarkers(IFileSystem fileSystem, DataDirectoryOptions directory)
         : this(fileSystem, new DirectoryLayout(fileSystem, directory).Member)
     {
     }
 
-    internal BackupHistoryMarkers(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
+    internal BackupTimelineMarkers(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
 
     /// <summary>Whether there is a record such as <c>backup-5e1f03a7</c>, which is all that netcd 0.2.0 knows.</summary>
     public bool Contains(string history) => Marker(Prefix + history).IsSet;
@@ -41,7 +41,7 @@ public sealed class BackupHistoryMarkers
         }
     }
 
-    /// <summary>Forgets all histories, and records the last entry that another cluster may have too.</summary>
+    /// <summary>Forgets all timelines, and records the last entry that another cluster may have too.</summary>
     public void StartAfter(ulong forcedIndex)
     {
         var forced = $"{ForcedPrefix}{forcedIndex:x16}";

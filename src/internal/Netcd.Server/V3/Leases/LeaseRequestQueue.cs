@@ -12,7 +12,7 @@ namespace Netcd.Server.V3.Leases;
 /// <param name="timeout">How long a request is retried.</param>
 /// <param name="time">The clock.</param>
 /// <param name="completionOptions">The options for the callers' tasks.</param>
-internal sealed class LeaderQueue<TRequest>(
+internal sealed class LeaseRequestQueue<TRequest>(
     LeaderObserver leaders,
     Func<(int WorkersMax, int BatchMax)> readLimits,
     Func<TRequest[], CancellationToken, Task<LeaseTtl[]?>> send,

@@ -7,7 +7,7 @@ using Netcd.Store.V2;
 
 namespace Netcd.Server.Compatibility.Versions;
 
-/// <summary>Decides which etcd version this member plays (decision 58). Thread-safe.</summary>
+/// <summary>Decides which etcd version this member reports (decision 58). Thread-safe.</summary>
 /// <remarks>
 /// Peers derive the cluster version from it: less than that would make an etcd 3.5 leader lower it, and block an upgrade or a
 /// downgrade. More would raise it.
@@ -19,19 +19,19 @@ namespace Netcd.Server.Compatibility.Versions;
 /// <param name="v2">The v2 store.</param>
 /// <param name="survey">What the peers said at the start.</param>
 /// <param name="logger">Logs for the operator.</param>
-internal sealed class PlayedVersion(
-    Dialect dialect, Version? requested, AnnouncedVersion? package, ClusterMembership membership, V2StoreReader v2, PeerSurvey survey,
+internal sealed class VersionChoice(
+    Dialect dialect, Version? requested, ReportedVersion? package, ClusterMembership membership, V2StoreReader v2, PeerSurvey survey,
     ILogger logger)
 {
     private volatile Version? _requested = requested;
     private volatile Version? _reported = survey.ClusterVersions.Max();
     private volatile Version? _lowestEtcd = survey.LowestEtcd;
-    private AnnouncedVersion? _logged; // Driver thread only.
+    private ReportedVersion? _logged; // Driver thread only.
 
-    public AnnouncedVersion Current =>
-        dialect == Dialect.Etcd23 ? AnnouncedVersion.Etcd2
-        : package is not null ? AnnouncedVersion.Playing(Max(Cluster, Packaged(package)))
-        : AnnouncedVersion.Playing(membership.Current.IsDowngrading ? Cluster : Max(Cluster, Max(_requested, Followed)));
+    public ReportedVersion Current =>
+        dialect == Dialect.Etcd23 ? ReportedVersion.Etcd2
+        : package is not null ? ReportedVersion.ForCluster(Max(Cluster, Packaged(package)))
+        : ReportedVersion.ForCluster(membership.Current.IsDowngrading ? Cluster : Max(Cluster, Max(_requested, Followed)));
 
     /// <summary>The cluster version. A member that is still catching up knows it from its peers.</summary>
     public Version? Cluster => Max(membership.Current.ParsedVersion, _reported);
@@ -55,23 +55,23 @@ internal sealed class PlayedVersion(
     private static Version? Max(Version? left, Version? right) => left > right ? left : right;
 
     /// <summary>Returns the package's release, or null in an older cluster which that etcd would not raise.</summary>
-    private Version? Packaged(AnnouncedVersion release) =>
+    private Version? Packaged(ReportedVersion release) =>
         Cluster is { } cluster && cluster < release.Cluster && EtcdFeatures.Of(cluster).IsDecided
             && !release.WouldRaise(cluster, V2WayBack.HasData(v2)) ? null : release.Server;
 
     private void LogIfNotAsPackaged()
     {
-        if (package is null || Current is var played && played == _logged)
+        if (package is null || Current is var versionChoice && versionChoice == _logged)
         {
             return;
         }
 
-        _logged = played;
-        if (played.Server > package.Server)
+        _logged = versionChoice;
+        if (versionChoice.Server > package.Server)
         {
-            MemberLog.PackageIsOlder(logger, package.Server, played.Server);
+            MemberLog.PackageIsOlder(logger, package.Server, versionChoice.Server);
         }
-        else if (played.Server < package.Server)
+        else if (versionChoice.Server < package.Server)
         {
             MemberLog.PackageIsHeldBack(logger, package.Server, package.Cluster.ToString(fieldCount: 2));
         }

@@ -7,10 +7,11 @@ namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>Writes a damaged leaf again, as it was. Memory has its keys and checksums, so only values are needed.</summary>
 /// <remarks>No commit may run meanwhile.</remarks>
-internal sealed class LeafMender(IFile file, KeyTree keys, int pageBytes)
+internal sealed class LeafRepair(IFile file, KeyTree keys, int pageBytes)
 {
-    /// <inheritdoc cref="BackendStore.Mend"/>
-    public IReadOnlyList<RevisionId>? Mend(Damage damage, IReadOnlyDictionary<RevisionId, byte[]> copies, Action<long, byte[]> keep)
+    /// <inheritdoc cref="BackendStore.RepairInPlace"/>
+    public IReadOnlyList<RevisionId>? RepairInPlace(
+        Damage damage, IReadOnlyDictionary<RevisionId, byte[]> copies, Action<long, byte[]> keep)
     {
         if (damage.Revisions is not var (first, _) || keys.FindLeaf(first) is not { HasChecksum: true, Pages: > 0 } leaf)
         {
@@ -26,10 +27,10 @@ internal sealed class LeafMender(IFile file, KeyTree keys, int pageBytes)
         foreach (var value in leaf.Values)
         {
             var own = old.AsSpan(value.Offset, value.Bytes);
-            var isSound = IsContentOf(value, own);
-            var content = isSound ? own : copies.GetValueOrDefault(value.Id);
-            hasLostValues |= !isSound;
-            if (isSound || IsContentOf(value, content))
+            var isIntact = IsContentOf(value, own);
+            var content = isIntact ? own : copies.GetValueOrDefault(value.Id);
+            hasLostValues |= !isIntact;
+            if (isIntact || IsContentOf(value, content))
             {
                 node.AddPair(value.WriteKey(key), content, value.Crc);
             }

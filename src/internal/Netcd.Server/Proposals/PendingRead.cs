@@ -1,7 +1,7 @@
 namespace Netcd.Server.Proposals;
 
 /// <summary>A request that waits for a read index.</summary>
-internal readonly record struct IndexReader(ulong RequestId, ReadKind Kind, long[] RenewedLeases);
+internal readonly record struct PendingRead(ulong RequestId, ReadKind Kind, long[] RenewedLeases);
 
 internal enum ReadKind
 {

@@ -1,0 +1,81 @@
+namespace Netcd.Server.Backup.Archive;
+
+/// <summary>A point in time that a user asks for. At most one property is set; none for the latest.</summary>
+public sealed record PointInTime
+{
+    public DateTimeOffset? Time { get; init; }
+
+    public long? Revision { get; init; }
+
+    public ulong? V2Index { get; init; }
+
+    /// <summary>Whether a replay may stop before writes that could be older than <see cref="Time"/>, instead of refusing it.</summary>
+    public bool MayBeEarly { get; init; }
+
+    public override string ToString() => Time is { } time ? new ArchivePoint { TimeMs = time.ToUnixTimeMilliseconds() }.TimeText
+        : Revision is { } revision ? $"revision {revision}"
+        : V2Index is { } index ? $"v2 index {index}"
+        : "the latest moment";
+
+    /// <summary>Whether a point is later than this point in time.</summary>
+    public bool IsBefore(ArchivePoint point) => Time < point.Time || Revision < point.Revision || V2Index < point.V2Index;
+
+    /// <summary>Whether a replay from a point reaches this point in time. A point with its very revision may have later leases.</summary>
+    internal bool Follows(ArchivePoint point) => !IsBefore(point) && Revision != point.Revision && V2Index != point.V2Index;
+
+    /// <summary>Reads the timeline that clients used at this time. Each restore begins one, so it is the newest that had begun.</summary>
+    /// <remarks>A clone or a restore drill begins one too. It has not replaced an older timeline that has outlived it.</remarks>
+    /// <param name="archive">The archive.</param>
+    /// <param name="timelines">The bases of each timeline, oldest timeline first; at least one.</param>
+    /// <returns>Its spans, which may no longer have this point in time.</returns>
+    public IReadOnlyList<ArchiveSpan> ChooseTimeline(ArchiveStore archive, IReadOnlyList<IEnumerable<BaseName>> timelines)
+    {
+        var position = timelines.Count - 1;
+        var timeline = ArchiveSpan.Read(archive, timelines[position]);
+        while (position > 0 && BeginsLater(timeline))
+        {
+            timeline = ArchiveSpan.Read(archive, timelines[--position]);
+        }
+
+        foreach (var older in timelines.Take(position).Select(bases => ArchiveSpan.TryRead(archive, bases)))
+        {
+            if (older is [.., var end] && end.Last.Time > timeline[^1].Last.Time && !end.Clocks.Doubts(end.Last.Id.Index)
+                && !BeginsLater(older))
+            {
+                timeline = older;
+            }
+        }
+
+        return timeline;
+
+        bool BeginsLater(IReadOnlyList<ArchiveSpan> spans) => IsBefore(spans[0].First) && Time < spans[0].HistoryStart;
+    }
+
+    /// <summary>Finds the span that has this point in time.</summary>
+    /// <param name="timeline">The spans of one timeline, oldest first.</param>
+    /// <exception cref="ArchiveException">There is none. The message names the nearest points in time.</exception>
+    public ArchiveSpan FindIn(IReadOnlyList<ArchiveSpan> timeline)
+    {
+        var count = timeline.TakeWhile(span => !IsBefore(span.First)).Count();
+        if (count == 0)
+        {
+            throw new ArchiveException($"The backup does not go back to {this}. It starts at {timeline[0].First}."
+                + DescribeStart(timeline[0]));
+        }
+
+        // After the last write, an idle cluster stays as it is. Before a gap or a damaged object, it is known to have changed.
+        var (found, isLast) = (timeline[count - 1], count == timeline.Count);
+        var isLater = Revision > found.Last.Revision || (found.Last.V2Index > 0 && V2Index > found.Last.V2Index)
+            || ((Time > found.Last.Time || this == new PointInTime()) && (!isLast || found.Damage is not null));
+        return !isLater ? found : throw new ArchiveException($"The backup does not have {this}. " + (
+            !isLast ? $"It has a gap between {found.Last} and {timeline[count].First}.{DescribeStart(timeline[count])}"
+            : found.Damage is { } damage ? $"{damage} For the last moment before it, give --at {found.Last.TimeText}."
+            : $"It ends at {found.Last}."));
+    }
+
+    private static string DescribeStart(ArchiveSpan span) =>
+        span.IsAfterOtherKey
+            ? " Earlier moments have another key: add it to --backup-key-file as a further line. If they have none, leave out that flag."
+        : span.Clocks.Doubts(span.First.Id.Index) ? " The clock of its first writes may be wrong: give --revision or --v2-index."
+        : "";
+}

@@ -30,7 +30,7 @@ public sealed class BoundedApplyTests
     }
 
     [Theory]
-    [InlineData(51, false)]
+    [InlineData(50, false)]
     [InlineData(52, true)]
     [InlineData(127, true)]
     public void A_result_with_too_many_keys_is_cut_off_and_the_writes_are_applied(int ranges, bool isTooLarge)

@@ -85,6 +85,7 @@ public static class DirectorySalvage
         if (losses.Count > 0 && histories.ListOwn().Count > 0)
         {
             // The same entries no longer give the state that the backup has.
+            histories.SetParent(new ParentTimeline(histories.ListOwn()[0], EntryId.Zero));
             histories.StartAfter(log!.LastIndex); // Checked above.
         }
 

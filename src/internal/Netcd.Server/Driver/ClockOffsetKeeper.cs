@@ -23,6 +23,7 @@ internal sealed class ClockOffsetKeeper(
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
+    private readonly (long Timestamp, DateTimeOffset Time) _start = (system.GetTimestamp(), system.GetUtcNow());
     private (long Timestamp, DateTimeOffset Time) _lastStep = (system.GetTimestamp(), system.GetUtcNow());
     private TimeSpan _saved = markers.ReadClockOffset().Offset;
     private TimeSpan _published;
@@ -83,7 +84,7 @@ internal sealed class ClockOffsetKeeper(
         if (sync.FollowsEtcd)
         {
             // An etcd expires keys by its system clock, which was probably set together with this one.
-            if ((system.GetUtcNow() - _lastStep.Time - system.GetElapsedTime(_lastStep.Timestamp)).Duration() >= Tolerance)
+            if (WasSetSince(_lastStep))
             {
                 _lastStep = (system.GetTimestamp(), system.GetUtcNow());
                 clock.Reset();
@@ -109,12 +110,17 @@ internal sealed class ClockOffsetKeeper(
         }
 
         _published = offset.Duration() < Tolerance ? TimeSpan.Zero : offset;
-        clock.OffsetNs = _published.Ticks * TimeSpan.NanosecondsPerTick;
+
+        // A clock that only differs from the peers' may be the wrong one, so such a member responds as they do.
+        clock.OffsetNs = membership.IsAlone || WasSetSince(_start) ? _published.Ticks * TimeSpan.NanosecondsPerTick : 0;
         if (change > 2 * Tolerance && _published != TimeSpan.Zero) // Slewing is no news.
         {
             MemberLog.ClockDiffers(logger, (long)Math.Round(offset.TotalSeconds));
         }
     }
+
+    private bool WasSetSince((long Timestamp, DateTimeOffset Time) reading) =>
+        (system.GetUtcNow() - reading.Time - system.GetElapsedTime(reading.Timestamp)).Duration() >= Tolerance;
 
     private void Save()
     {

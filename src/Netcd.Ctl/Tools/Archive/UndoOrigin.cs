@@ -26,7 +26,7 @@ internal static class UndoOrigin
             return true;
         }
 
-        // Keys keep their revisions. Unless those were raised, two young clusters may share one by chance.
+        // Keys keep their revisions. Unless those were raised, two young clusters may have an identical one.
         var old = (await SampleAsync(V3KeyRange.All) ?? await SampleAsync(range))?.Kvs ?? [];
         return old.Any(IsArchived) && (header.Revision >= span.First.Revision + Margin || old.All(IsArchived));
 

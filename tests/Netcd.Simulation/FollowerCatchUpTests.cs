@@ -64,6 +64,33 @@ public sealed class FollowerCatchUpTests(ITestOutputHelper output)
             Assert.All(simulation.Hosts, static host => Assert.InRange(host.Files.List(Wal).Count, 1, 10));
         });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Members_that_have_restarted_serve_their_wal_unless_its_description_is_damaged(bool isDamaged) => Run(
+        static options => options with { CatchUpBytesMax = 10_000_000, WalsMax = 1, SegmentBytes = 2048 },
+        (simulation, follower) => simulation.Timeline.At(LeavesAt + TimeSpan.FromSeconds(2), () =>
+        {
+            foreach (var host in simulation.Hosts.Where(host => host != follower))
+            {
+                host.Stop(then: () =>
+                {
+                    if (isDamaged)
+                    {
+                        using var file = host.Files.Open("/data/member/catch-up", FileOpenMode.Edit);
+                        file.Write(offset: 20, [1]);
+                    }
+
+                    simulation.Timeline.After(TimeSpan.Zero, host.Start);
+                });
+            }
+        }),
+        (simulation, follower) =>
+        {
+            Assert.Equal(isDamaged ? 1 : 0, simulation.Network.Counters.Snapshots);
+            Assert.True(follower.Member!.Published.IsCompletedSuccessfully);
+        });
+
     [Fact]
     public void A_follower_that_lacks_more_than_the_limit_gets_a_snapshot_and_no_segment_is_kept_for_it() => Run(
         static options => options with { CatchUpBytesMax = 4000, WalsMax = 1, SegmentBytes = 2048 },

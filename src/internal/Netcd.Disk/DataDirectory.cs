@@ -58,6 +58,7 @@ public sealed class DataDirectory : IDisposable
         Markers = new MemberMarkers(fileSystem, layout.Member);
         _recovery = new BackendRecovery(_backend, Markers, logger);
         Index = new SavedIndex(fileSystem, layout.Member);
+        Runs = new SavedRuns(fileSystem, layout.Member);
         Repairs = new RepairFiles(fileSystem, options);
         Pieces = new IntactPieces(fileSystem, options);
         EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);
@@ -79,6 +80,8 @@ public sealed class DataDirectory : IDisposable
     public MemberMarkers Markers { get; }
 
     public SavedIndex Index { get; }
+
+    public SavedRuns Runs { get; }
 
     public RepairFiles Repairs { get; }
 
@@ -205,6 +208,7 @@ public sealed class DataDirectory : IDisposable
         Invariant.Holds(snapshot.Metadata is not null);
         var id = snapshot.Metadata!.Id; // Checked just above.
         Invariant.Holds(state.Commit >= id.Index);
+        Runs.Delete();
         Wal.MarkSnapshot(id, isApplied: false, cluster.Features.StoresRaftState ? snapshot.Metadata : null);
         if (backend is not null)
         {

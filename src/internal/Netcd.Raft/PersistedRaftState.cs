@@ -19,6 +19,9 @@ public sealed record PersistedRaftState
     /// <summary>The contiguous entries after the snapshot.</summary>
     public IReadOnlyList<Entry> Entries { get; init; } = [];
 
+    /// <summary>What <see cref="RaftNode.ListRuns"/> has returned. It is ignored unless it ends at the snapshot.</summary>
+    public IReadOnlyList<LogRun> Runs { get; init; } = [];
+
     /// <summary>Whether the state machine at <see cref="Snapshot"/> is lost. See <see cref="RaftNode.AwaitState"/>.</summary>
     public bool LacksState { get; init; }
 

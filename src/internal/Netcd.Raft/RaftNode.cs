@@ -416,6 +416,9 @@ public sealed class RaftNode
     /// <summary>Sets how many bytes of entries a follower may lack, and still get them from the disk. At first, none.</summary>
     public void LimitCatchUp(long bytesMax) => _member.Log.LimitCatchUp(bytesMax);
 
+    /// <summary>Describes the applied entries after an index that a follower may get from the disk, for the next start.</summary>
+    public IReadOnlyList<LogRun> ListRuns(ulong after) => _member.Log.ListRuns(after);
+
     /// <summary>Reports the entries of a read, or none if it has failed. A follower that lacks them then gets a snapshot.</summary>
     public void OnLogRead(LogRead read, IReadOnlyList<Entry> entries)
     {

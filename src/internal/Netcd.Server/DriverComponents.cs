@@ -21,6 +21,7 @@ internal sealed class DriverComponents
     private readonly StartupState _start;
     private readonly MembershipLogger _membershipLog;
     private readonly PeerRoster _roster;
+    private readonly WalCatchUp _catchUp;
     private readonly ClockOffsetKeeper _clockOffset;
 
     public DriverComponents(SharedComponents shared, StartupState start, MembershipComponents members, V3Components v3)
@@ -64,8 +65,8 @@ internal sealed class DriverComponents
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
         var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));
-        var catchUp = new WalCatchUp(node, directory, transfers, peers, shared.Inbox, options, shared.Time, logger);
-        var sender = new MessageSender(peers, shared.ClockSync, transfers, catchUp, filter);
+        _catchUp = new WalCatchUp(node, directory, transfers, peers, shared.Inbox, options, shared.Time, logger);
+        var sender = new MessageSender(peers, shared.ClockSync, transfers, _catchUp, filter);
         var reads = new ReadIndexBatcher(
             node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.Features.HasReadIndex,
             mayUseLog: () => !membership.Current.Features.AdmitsEtcd36 && !shared.Mixed.V2Gate.IsActive, shared.Delays);
@@ -108,7 +109,7 @@ internal sealed class DriverComponents
                 TickRaft,
                 .. CreateBackgroundJobs(members, v3, backend),
                 transfers.Tick,
-                () => catchUp.Tick(storeBytes: Snapshots.LastBytes + state.V3Store.ReadSize().Bytes),
+                TickCatchUp,
                 repairer.Tick,
                 reads.Tick,
                 inFlight.Tick,
@@ -153,11 +154,14 @@ internal sealed class DriverComponents
         }
 
         _roster.Reset(_shared.Membership.Current);
+        TickCatchUp(); // The first iteration may compact the log and purge the WAL.
         if (_shared.Node.Configuration.IsSoleVoter(_shared.Id))
         {
             _shared.Node.Campaign(); // No other member can be the leader, so do not wait for an election timeout.
         }
     }
+
+    private void TickCatchUp() => _catchUp.Tick(storeBytes: Snapshots.LastBytes + _shared.State.V3Store.ReadSize().Bytes);
 
     private Applier CreateApplier(V3Components v3) => new(
         new V2Applier(_shared.State.V2Store, _shared.State.Cluster),

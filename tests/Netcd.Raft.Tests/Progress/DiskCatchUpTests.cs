@@ -66,12 +66,28 @@ public sealed class DiskCatchUpTests
         Assert.Equal(MessageType.Snapshot, Assert.Single(Finish(count: cause == "a failed read" ? 0 : 1)).Type);
     }
 
-    [Fact]
-    public void What_was_committed_before_the_start_is_not_read()
+    [Theory]
+    [InlineData(10, EntryType.Normal, 4)]
+    [InlineData(9, EntryType.Normal, 10)] // Those of another snapshot.
+    [InlineData(10, EntryType.ConfChange, 11)] // It may have been forced.
+    public void A_start_continues_from_the_runs_of_its_snapshot(ulong runsEnd, EntryType next, ulong floor)
     {
-        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34, new HardState(1, MemberId.None, Commit: 3), 1, 1, 1, 1);
+        var log = new RaftLog(new EntryId(2, 10), [new Entry { Id = new EntryId(2, 11), Type = next, Data = default }]);
 
-        Assert.Equal(3UL, member.Node.CatchUpFloor);
+        log.RecoverOnDisk([new(new EntryId(1, 4), 0), new(new EntryId(1, 6), 100), new(new EntryId(2, runsEnd), 100)]);
+
+        Assert.Equal(floor, log.OnDisk.Floor);
+    }
+
+    [Fact]
+    public void The_runs_for_the_next_start_leave_out_what_must_not_be_sent()
+    {
+        _leader.Do(static node => node.DiscardThrough(7));
+
+        Assert.Equal(7UL, _leader.Node.ListRuns(after: 0)[0].Last.Index);
+        Assert.Equal(8UL, _leader.Node.ListRuns(after: 8)[0].Last.Index);
+        Assert.Equal(_leader.Node.LastApplied, _leader.Node.ListRuns(after: 0)[^1].Last);
+        Assert.Empty(_leader.Node.ListRuns(after: _leader.Node.AppliedIndex));
     }
 
     [Fact]

@@ -88,6 +88,11 @@ public static class DirectorySalvage
             timelines.StartAfter(log!.LastIndex); // Checked above.
         }
 
+        if (wal is not null)
+        {
+            new SavedRuns(fileSystem, layout.Member).Delete();
+        }
+
         wal?.Write(log!, folded); // Before db: after a crash, a new db beside the old log would look intact.
         if (repaired.Count > 0 && fileSystem.FileExists(reader.Backend))
         {

@@ -13,7 +13,7 @@ internal sealed class CompactedLog(EntryId compacted)
     /// <summary>Each term begins a run.</summary>
     private const int RunsMax = 1024;
 
-    private readonly List<Run> _runs = [];
+    private readonly List<LogRun> _runs = [];
     private EntryId _beforeRuns = compacted;
     private long _bytes;
 
@@ -25,6 +25,30 @@ internal sealed class CompactedLog(EntryId compacted)
 
     public static long BytesOf(long dataBytes, int count) => dataBytes + ((long)count * EntryOverheadBytes);
 
+    /// <summary>Continues from a result of <see cref="ListRuns"/>.</summary>
+    public static CompactedLog Of(IReadOnlyList<LogRun> runs)
+    {
+        var log = new CompactedLog(runs[0].Last);
+        log._runs.AddRange(runs.Skip(1));
+        log._bytes = log._runs.Sum(static run => run.Bytes);
+        return log;
+    }
+
+    /// <summary>Describes these entries and the ones that follow them, without those up to the floor or another index.</summary>
+    public IReadOnlyList<LogRun> ListRuns(IEnumerable<Entry> following, ulong after)
+    {
+        var all = Of([new LogRun(_beforeRuns, Bytes: 0), .. _runs]);
+        all.BytesMax = BytesMax;
+        foreach (var entry in following)
+        {
+            all.Add(entry);
+        }
+
+        var floor = Math.Max(Floor, after);
+        var readable = all._runs.FindAll(run => run.Last.Index > floor);
+        return readable is [] ? [] : [new LogRun(all.IdAt(floor), Bytes: 0), .. readable];
+    }
+
     /// <summary>Adds the entry that follows the last one.</summary>
     public void Add(Entry entry)
     {
@@ -32,11 +56,11 @@ internal sealed class CompactedLog(EntryId compacted)
         _bytes += bytes;
         if (_runs is [.., var last] && last.Last.Term == entry.Term && last.Bytes < BytesMax / RunsPerLimit)
         {
-            _runs[^1] = new Run(entry.Id, last.Bytes + bytes);
+            _runs[^1] = new LogRun(entry.Id, last.Bytes + bytes);
         }
         else
         {
-            _runs.Add(new Run(entry.Id, bytes));
+            _runs.Add(new LogRun(entry.Id, bytes));
         }
     }
 
@@ -74,7 +98,4 @@ internal sealed class CompactedLog(EntryId compacted)
 
     /// <summary>Returns the last index of a term among these entries.</summary>
     public ulong LastIndexOf(ulong term) => _runs.Last(run => run.Last.Term == term).Last.Index;
-
-    /// <summary>Consecutive entries of one term.</summary>
-    private readonly record struct Run(EntryId Last, long Bytes);
 }

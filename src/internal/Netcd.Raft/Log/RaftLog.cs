@@ -31,7 +31,7 @@ internal sealed class RaftLog
     public EntryId Compacted { get; private set; }
 
     /// <summary>The entries up to <see cref="Compacted"/> that a follower may still get.</summary>
-    public CompactedLog OnDisk { get; }
+    public CompactedLog OnDisk { get; private set; }
 
     /// <summary>The highest index known to be replicated on a majority (Raft §5.3).</summary>
     public ulong Committed { get; private set; }
@@ -219,6 +219,22 @@ internal sealed class RaftLog
         Remove(position: 0, count);
         LimitCatchUp(OnDisk.BytesMax);
     }
+
+    /// <summary>Sets which entries of an earlier process may be read from the disk (decision 76).</summary>
+    public void RecoverOnDisk(IReadOnlyList<LogRun> runs)
+    {
+        if (runs is [.., var last] && last.Last == Compacted)
+        {
+            OnDisk = CompactedLog.Of(runs);
+        }
+
+        // --force-new-cluster overwrites entries with its changes in the same term, so there the term does not tell the records apart.
+        OnDisk.RaiseFloor(_entries.Where(static entry => entry.Type == EntryType.ConfChange).Max(static entry => (ulong?)entry.Index) ?? 0);
+    }
+
+    /// <inheritdoc cref="RaftNode.ListRuns"/>
+    public IReadOnlyList<LogRun> ListRuns(ulong after) =>
+        OnDisk.BytesMax == 0 ? [] : OnDisk.ListRuns(_entries.Take((int)(Applied - Compacted.Index)), after);
 
     /// <inheritdoc cref="RaftNode.LimitCatchUp"/>
     public void LimitCatchUp(long bytesMax)

@@ -22,7 +22,7 @@ internal sealed class RaftNodeState
         }
 
         Log.CommitWrittenTo(Log.Committed);
-        Log.OnDisk.RaiseFloor(Log.Committed); // Only an earlier process knew which of them must not be sent (decision 76).
+        Log.RecoverOnDisk(state.Runs);
         Writes = new WriteTracker(Log, HardState);
         Abstention = state.PolledVoters.Count > 0 ? new Abstention(this, state.PolledVoters) : null;
         if (state.LacksState)

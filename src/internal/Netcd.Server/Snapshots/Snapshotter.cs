@@ -119,6 +119,7 @@ internal sealed class Snapshotter(
     private async Task SaveAsync(SnapshotMetadata metadata, BackendMembership cluster, FrozenState frozen)
     {
         var id = metadata.Id;
+        var runs = node.ListRuns(after: Barrier.Index);
         var commit = backend?.CommitAsync(id, frozen);
         if (!await (MarksLast(cluster) ? wal.WhenSyncedAsync() : MarkAsync(metadata, cluster))) // No snapshot may be ahead of the WAL.
         {
@@ -132,8 +133,7 @@ internal sealed class Snapshotter(
         }
 
         var bytes = 0L;
-        if (!await TryWriteAsync(id, () => bytes = directory.SaveSnapshot(metadata, cluster, frozen.WriteTo))
-            || (MarksLast(cluster) && !await MarkAsync(metadata, cluster)))
+        if (!await TryWriteAsync(id, WriteFiles) || (MarksLast(cluster) && !await MarkAsync(metadata, cluster)))
         {
             return;
         }
@@ -145,6 +145,12 @@ internal sealed class Snapshotter(
             directory.ReleaseWal(id.Index);
             directory.Purge();
         });
+
+        void WriteFiles()
+        {
+            bytes = directory.SaveSnapshot(metadata, cluster, frozen.WriteTo);
+            directory.Runs.TrySave(runs);
+        }
     }
 
     private Task<bool> MarkAsync(SnapshotMetadata metadata, BackendMembership cluster) =>

@@ -32,6 +32,7 @@ internal sealed class WalCatchUp(
     private readonly Dictionary<MemberId, long> _lastReadTicks = [];
     private readonly Dictionary<MemberId, ulong> _positions = []; // How far each peer is believed to have the log.
     private readonly BackgroundJob _purging = new("purging the WAL", JobFailure.StopsMember, time, logger);
+    private readonly ulong _startIndex = node.Last.Index;
     private long _ticks;
 
     /// <param name="storeBytes">About the size of a snapshot.</param>
@@ -77,6 +78,10 @@ internal sealed class WalCatchUp(
             if (position >= node.CatchUpFloor)
             {
                 oldest = Math.Min(oldest, position);
+            }
+            else if (position == 0 && node.CatchUpFloor <= _startIndex) // It left at some point before this member started.
+            {
+                oldest = node.CatchUpFloor;
             }
         }
 

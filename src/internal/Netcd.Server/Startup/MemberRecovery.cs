@@ -47,6 +47,7 @@ internal static class MemberRecovery
             },
             HardState = RaiseCommit(recovery, applied.ConsistentIndex),
             Entries = recovery.Entries,
+            Runs = directory.Runs.Read(),
         };
         return (recovery.Metadata, state, applied);
     }

@@ -351,6 +351,17 @@ public sealed class RaftNode
         };
     }
 
+    /// <summary>Reports that this process has applied an entry of its own, and so all that any earlier process has.</summary>
+    public void OnCaughtUp() => _member.HasCaughtUp = true;
+
+    /// <summary>Call it before each batch of input while a Ready is being applied. A read may then get a second, lower index.</summary>
+    /// <param name="hiddenIndex">The entry that is being applied, if no client can see any of it; otherwise 0.</param>
+    public void OnLongEntry(ulong hiddenIndex)
+    {
+        Invariant.Holds(_member.IsApplying);
+        _member.HiddenIndex = hiddenIndex;
+    }
+
     /// <summary>Takes what may leave while a Ready is being applied: nothing to apply, and no snapshot to send.</summary>
     public Outgoing TakeOutgoing()
     {
@@ -365,6 +376,7 @@ public sealed class RaftNode
     {
         Invariant.Holds(_member.IsApplying);
         _member.IsApplying = false;
+        _member.HiddenIndex = 0;
         if (ready.Snapshot is { } restored)
         {
             _member.Log.AppliedTo(restored.Id);

@@ -492,7 +492,10 @@ public sealed class Member : IAsyncDisposable
         _parts.Options.Threads.Start(_loop);
         var publisher = new AttributePublisher(
             _parts.Membership, _parts.VersionChoice, proposer, _installer, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock,
-            _parts.Logger);
+            _parts.Logger)
+        {
+            OnCaughtUp = () => _parts.Inbox.Post(_parts.Node.OnCaughtUp),
+        };
         StartedWithoutQuorum = publisher.StartedWithoutQuorum;
         if (!Repair.Started.IsCompleted)
         {

@@ -57,6 +57,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
         var revision = _leader.V3.Store.CurrentRevision;
         Member[] slow = isLeaderSlow ? [_leader] : [.. Followers];
         await BeginAsync(kind, slow);
+        await Poll.UntilAsync("a member shows it", () => _cluster.Members.Any(member => member.V3.Store.CurrentRevision > revision));
         var read = slow[0].Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask();
         var renewal = _leader.V3.LeaseTimes.RenewLocalAsync([LargeLease, OtherLease], CancellationToken.None).AsTask();
 
@@ -69,6 +70,46 @@ public sealed class LargeDeletionTests : IAsyncLifetime
         _slow.ForEach(static store => store.Dispose());
         Assert.Null(await _cluster.TickUntilDoneAsync(read));
         Assert.Equal(revision + 1, slow[0].V3.Store.CurrentRevision);
+    }
+
+    [Fact]
+    public async Task Reads_go_on_until_a_member_shows_the_deletion()
+    {
+        var revision = _leader.V3.Store.CurrentRevision;
+        await BeginAsync(EntryKind.DeleteRange, [.. Followers, _leader]);
+        var early = ReadAtSlowMembers();
+
+        await PassSlicesAsync(10);
+
+        await Poll.UntilAsync("the reads are confirmed", () => early.TrueForAll(static read => read.IsCompleted));
+        Assert.All(await Task.WhenAll(early), Assert.Null);
+        Assert.All(_cluster.Members, member => Assert.Equal(revision, member.V3.Store.CurrentRevision));
+        _slow[0].Dispose();
+        await _slow[0].Member.DrainInboxAsync();
+        _slow.RemoveAt(0);
+        var late = ReadAtSlowMembers();
+
+        await PassSlicesAsync(25);
+
+        Assert.DoesNotContain(late, static read => read.IsCompleted);
+    }
+
+    [Theory]
+    [InlineData(EntryKind.LeaseRevoke, false)] // Renewals show it.
+    [InlineData(EntryKind.DeleteRange, true)]
+    public async Task Reads_wait_if_a_client_may_have_seen_the_entry(EntryKind kind, bool isOneCutOff)
+    {
+        await BeginAsync(kind, [.. Followers, _leader]);
+        if (isOneCutOff)
+        {
+            _cluster.Network.Isolate(_slow[0].Member.Id);
+        }
+
+        var reads = ReadAtSlowMembers();
+
+        await PassSlicesAsync(25);
+
+        Assert.DoesNotContain(reads, static read => read.IsCompleted);
     }
 
     [Fact]
@@ -127,6 +168,9 @@ public sealed class LargeDeletionTests : IAsyncLifetime
         _slow.ForEach(static store => store.Dispose());
         Assert.Null(await _cluster.TickUntilDoneAsync(renewal));
     }
+
+    private List<Task<ProposalResult.Failed?>> ReadAtSlowMembers() =>
+        _slow.ConvertAll(static store => store.Member.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask());
 
     /// <summary>Proposes the large entry, and waits until the slow members have begun to apply it.</summary>
     /// <param name="kind">A deletion or a revocation.</param>

@@ -36,6 +36,9 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
     /// <summary>The last heartbeat round that it acknowledged, for linearizable reads.</summary>
     public ulong AckedRound { get; set; }
 
+    /// <summary>The last round in which it had yet to show the leader's long entry.</summary>
+    public ulong EarlyRound { get; set; }
+
     /// <summary>
     /// Whether it echoed the last heartbeat's context, as netcd and etcd 3.4 do and 2.3 does not. Reset when it is unreachable, since
     /// it may restart as a different program.

@@ -73,13 +73,14 @@ internal sealed class Replicator(RaftNodeState member)
     }
 
     /// <summary>Sends a heartbeat, with the commit index capped at the follower's match index.</summary>
-    public void SendHeartbeat(FollowerProgress follower, ReadOnlyMemory<byte> context) =>
+    public void SendHeartbeat(FollowerProgress follower, ReadOnlyMemory<byte> context, ulong askedIndex) =>
         member.Outbox.Send(new Message
         {
             Type = MessageType.Heartbeat,
             To = follower.Id,
             From = member.Id,
             Term = member.Term,
+            Previous = new EntryId(Term: 0, askedIndex),
             Commit = Math.Min(follower.Match, _log.Committed),
             Context = context,
         });

@@ -24,11 +24,12 @@ internal sealed class PendingReads(RaftNodeState member, ProgressTracker followe
 
     private const ulong EveryRound = ulong.MaxValue; // The leader implicitly acknowledges every round.
 
-    private readonly Queue<Read> _reads = [];
-    private readonly List<Read> _postponed = [];
+    private readonly Queue<IndexRequest> _reads = [];
+    private readonly List<IndexRequest> _postponed = [];
     private ulong _round;
 
-    private readonly record struct Read(MemberId From, ReadOnlyMemory<byte> Context, ulong Index, ulong Round);
+    /// <summary>The reads that may get a second, lower index.</summary>
+    public EarlyReads Early { get; } = new(member, followers);
 
     /// <summary>Adds a read. Returns true if it needs a new round of heartbeats.</summary>
     public bool Request(MemberId from, ReadOnlyMemory<byte> context)
@@ -41,20 +42,21 @@ internal sealed class PendingReads(RaftNodeState member, ProgressTracker followe
         if (member.Log.TermAt(member.Log.Committed) != member.Term)
         {
             // The leader knows what earlier leaders committed only once an entry of its own term is committed (Raft §8).
-            _postponed.Add(new Read(from, context, Index: 0, Round: 0));
+            _postponed.Add(new IndexRequest(from, context, Index: 0, Round: 0));
             return false;
         }
 
-        var read = new Read(from, context, member.Log.Committed, _round + 1);
+        var read = new IndexRequest(from, context, member.Log.Committed, _round + 1);
+        var mayBeEarly = Early.TryAdd(read);
         if (IsQuorumWith(from))
         {
             Respond(read);
-            return false;
+            return mayBeEarly;
         }
 
         _reads.Enqueue(read);
         Release();
-        return _reads.Count > 0;
+        return mayBeEarly || _reads.Count > 0;
     }
 
     /// <summary>
@@ -77,7 +79,7 @@ internal sealed class PendingReads(RaftNodeState member, ProgressTracker followe
     public ReadOnlyMemory<byte> BeginRound()
     {
         _round++;
-        if (_reads.Count == 0)
+        if (_reads.Count == 0 && Early.AskedIndex == 0)
         {
             return ReadOnlyMemory<byte>.Empty;
         }
@@ -88,12 +90,17 @@ internal sealed class PendingReads(RaftNodeState member, ProgressTracker followe
     }
 
     /// <summary>Records a follower's heartbeat response.</summary>
-    public void RecordAck(FollowerProgress follower, ReadOnlySpan<byte> context)
+    public void RecordAck(FollowerProgress follower, Message response)
     {
-        if (BinaryPrimitives.TryReadUInt64BigEndian(context, out var round) && round <= _round)
+        if (BinaryPrimitives.TryReadUInt64BigEndian(response.Context.Span, out var round) && round <= _round)
         {
             follower.AckedRound = Math.Max(follower.AckedRound, round);
             Release();
+            Early.RecordAck(follower, round, response.Previous.Index);
+            while (Early.TakeConfirmed() is { } read)
+            {
+                Respond(read);
+            }
         }
     }
 
@@ -120,7 +127,7 @@ internal sealed class PendingReads(RaftNodeState member, ProgressTracker followe
     private bool IsQuorumWith(MemberId sender) => sender != member.Id && member.Configuration.Quorum <= 2
         && member.Configuration.IsVoter(sender) && member.Configuration.IsVoter(member.Id);
 
-    private void Respond(Read read)
+    private void Respond(IndexRequest read)
     {
         if (read.From == member.Id)
         {

@@ -63,6 +63,7 @@ internal sealed class FollowerHandler(RaftNodeState member)
         member.Outbox.Send(member.NewMessage(MessageType.HeartbeatResponse, heartbeat.From) with
         {
             Context = heartbeat.Context,
+            Previous = member.HasYetToShow(heartbeat.Previous.Index) ? heartbeat.Previous : EntryId.Zero,
             AvoidsLeadership = member.Config.AvoidsLeadership || member.IsUnfitToLead,
         });
     }

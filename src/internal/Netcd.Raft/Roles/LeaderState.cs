@@ -135,7 +135,7 @@ internal sealed class LeaderState
             Retransmit(follower);
         }
 
-        _reads.RecordAck(follower, response.Context.Span);
+        _reads.RecordAck(follower, response);
     }
 
     public void ReportUnreachable(MemberId member) => _followers.Find(member)?.ReportUnreachable();
@@ -164,6 +164,7 @@ internal sealed class LeaderState
     {
         _followers.Reconfigure(_member.Configuration, _log.LastIndex + 1, isActive: true);
         _transfer.Reconfigure();
+        _reads.Early.OnReconfigured();
         TryCommit();
         _reads.Release();
     }
@@ -194,7 +195,7 @@ internal sealed class LeaderState
             var context = _reads.BeginRound();
             foreach (var follower in _followers.All)
             {
-                _replicator.SendHeartbeat(follower, context);
+                _replicator.SendHeartbeat(follower, context, _reads.Early.AskedIndex);
             }
         }
 

@@ -66,7 +66,16 @@ internal sealed class RaftNodeState
     /// <summary>Whether a Ready is taken and not yet advanced. The state machine may then be between two entries' states.</summary>
     public bool IsApplying { get; set; }
 
+    /// <summary>The long entry that is being applied, if no client can see any of it; otherwise 0.</summary>
+    public ulong HiddenIndex { get; set; }
+
+    /// <summary>Whether this process has applied all that earlier ones may have. A power cut can take the commit index back.</summary>
+    public bool HasCaughtUp { get; set; }
+
     public HardState HardState => new(Term, Vote, Log.Committed);
+
+    /// <summary>Whether it is certain that no client has seen an entry, or a later one, at this member.</summary>
+    public bool HasYetToShow(ulong index) => HasCaughtUp && (IsApplying ? HiddenIndex != 0 && HiddenIndex <= index : Log.Applied < index);
 
     /// <summary>Changes the role and draws a new election timeout. A new term starts without a vote (Raft §5.2).</summary>
     public void Become(RaftRole role, ulong term, MemberId leader)

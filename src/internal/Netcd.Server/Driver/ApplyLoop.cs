@@ -11,6 +11,7 @@ using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.State;
 using Netcd.Server.Time;
+using Netcd.Wire;
 
 namespace Netcd.Server.Driver;
 
@@ -34,6 +35,7 @@ internal sealed class ApplyLoop(
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(5);
 
     private long _sliceStartedAt;
+    private ulong _applyingIndex;
 
     public UnappliedLeaseChanges Leases { get; } = new(node);
 
@@ -45,6 +47,9 @@ internal sealed class ApplyLoop(
 
     /// <summary>Whether this member's removal from the cluster was applied.</summary>
     public bool IsRemoved { get; private set; }
+
+    /// <summary>Within a long entry: its index, if no client can see any of it. 0 for a revocation, whose lease is gone at once.</summary>
+    public ulong HiddenIndex => EntryEnvelope.Decode(node.EntryAt(_applyingIndex).Data).Kind == EntryKind.LeaseRevoke ? 0 : _applyingIndex;
 
     /// <summary>Switches to a received snapshot that is on disk.</summary>
     public void Restore(SnapshotMetadata? snapshot)
@@ -80,6 +85,7 @@ internal sealed class ApplyLoop(
             var revision = store.CurrentRevision;
             Invariant.Holds(entry.Index == committed[0].Index + (ulong)count);
             inFlight.OnApplying(entry.Term);
+            _applyingIndex = entry.Index;
             Leases.OnApplying(entry.Index);
             try
             {

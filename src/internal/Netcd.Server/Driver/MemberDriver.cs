@@ -95,7 +95,7 @@ internal sealed class MemberDriver(
         return _end ?? (batch.Stop ? MemberStopReason.Stopped : null);
     }
 
-    /// <summary>Keeps heartbeats and lease renewals going within a large deletion or revocation (decision 54).</summary>
+    /// <summary>Keeps heartbeats, renewals and reads going within a large deletion or revocation (decisions 54 and 84).</summary>
     /// <remarks>The store is between two revisions, so nothing here may apply an entry or freeze the state.</remarks>
     public void ServeHeartbeats()
     {
@@ -104,6 +104,8 @@ internal sealed class MemberDriver(
             return;
         }
 
+        var hiddenIndex = applied.HiddenIndex;
+        node.OnLongEntry(hiddenIndex);
         var batch = inbox.TakeUrgent(withTick: node.Role == RaftRole.Leader); // A follower takes no votes now, so it must not campaign.
         batch.Messages.ForEach(messages.Step);
         if (batch.Tick)
@@ -116,7 +118,7 @@ internal sealed class MemberDriver(
         batch.Readers.ForEach(reads.Add);
         reads.Advance();
         Dispatch(node.TakeOutgoing());
-        reads.CompleteRenewals(applied.Leases.AreCurrent);
+        reads.CompleteEarly(hiddenIndex, applied.Leases.AreCurrent);
     }
 
     /// <summary>Handles what the disk has done, and no other input. For a member that stops.</summary>

@@ -209,7 +209,7 @@ internal sealed class DriverInbox
         }
     }
 
-    /// <summary>Takes only heartbeats, their responses and renewals. The batch from <see cref="TakeAll"/> stays valid.</summary>
+    /// <summary>Takes only reads and the messages that confirm them. The batch from <see cref="TakeAll"/> stays valid.</summary>
     /// <param name="withTick">Whether to take a tick too.</param>
     /// <remarks>The caller owns the batch until the next call.</remarks>
     public InboxBatch TakeUrgent(bool withTick)
@@ -221,18 +221,15 @@ internal sealed class DriverInbox
             TickIfDue();
             urgent.Tick = withTick && _arriving.Tick;
             _arriving.Tick &= !withTick;
-            Move(_arriving.Readers, urgent.Readers, static reader => reader.Kind == ReadKind.Renewal);
-            Move(
-                _arriving.Messages, urgent.Messages,
-                static message => message is { Type: MessageType.Heartbeat or MessageType.HeartbeatResponse, IsForRepair: false });
+            urgent.Readers.AddRange(_arriving.Readers);
+            _arriving.Readers.Clear();
+            urgent.Messages.AddRange(_arriving.Messages.FindAll(IsUrgent));
+            _arriving.Messages.RemoveAll(IsUrgent);
             return urgent;
         }
 
-        static void Move<T>(List<T> from, List<T> to, Predicate<T> isUrgent)
-        {
-            to.AddRange(from.FindAll(isUrgent));
-            from.RemoveAll(isUrgent);
-        }
+        static bool IsUrgent(Message message) => !message.IsForRepair && message.Type
+            is MessageType.Heartbeat or MessageType.HeartbeatResponse or MessageType.ReadIndex or MessageType.ReadIndexResponse;
     }
 
     /// <summary>Requeues proposals that cannot be made yet.</summary>

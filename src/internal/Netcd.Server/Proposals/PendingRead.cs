@@ -12,4 +12,7 @@ internal enum ReadKind
 
     /// <summary>It reads only its leases, so it need not wait for an entry that leaves them alone.</summary>
     Renewal,
+
+    /// <summary>It reads the keys of a lease, which a deletion takes away one by one.</summary>
+    LeaseKeys,
 }

@@ -35,11 +35,15 @@ internal sealed class ReadIndexBatcher(
     /// <summary>A byte after the request ID marks a request that no client waits for. Any leader echoes the context unread.</summary>
     private const int BackgroundContextBytes = sizeof(ulong) + 1;
 
+    /// <summary>A request may have reached the leader before that began the long entry. It is repeated after so many slices.</summary>
+    private const int RetrySlices = 10;
+
     private readonly List<Request> _requests = []; // Oldest first. Those that have their index precede those that do not.
     private List<PendingRead> _waiting = [];
     private (ulong Term, MemberId Leader) _requestedFrom;
     private int _inFlightCount;
     private int _ticksWaited; // Since the last response.
+    private int _slicesSinceRequest;
     private bool _isBackground; // Whether all readers that wait or are in flight are.
     private bool _usesLogFallback;
     private bool _mayProbe = true; // During the fallback, read index is tried at most once per tick.
@@ -98,20 +102,43 @@ internal sealed class ReadIndexBatcher(
         }
     }
 
-    /// <summary>Completes renewals before their index is applied.</summary>
+    /// <summary>Within a long entry: completes the readers that need not wait for it.</summary>
+    /// <param name="hiddenIndex">The entry, if the store still shows the state before it; otherwise 0.</param>
     /// <param name="areCurrent">Whether the store has all changes to some leases up to an index.</param>
-    public void CompleteRenewals(Func<long[], ulong, bool> areCurrent)
+    public void CompleteEarly(ulong hiddenIndex, Func<long[], ulong, bool> areCurrent)
     {
+        var hasClients = false;
         foreach (var request in _requests)
         {
-            request.Readers.FindAll(IsDue).ForEach(renewal => pending.Complete(renewal.RequestId, ProposalResult.Done));
-            request.Readers.RemoveAll(IsDue);
-
-            bool IsDue(PendingRead reader) =>
-                reader.Kind == ReadKind.Renewal && request.Index is { } index && areCurrent(reader.RenewedLeases, index);
+            for (var i = request.Readers.Count - 1; i >= 0; i--)
+            {
+                var reader = request.Readers[i];
+                if (IsDue(reader, request))
+                {
+                    request.Readers.RemoveAt(i);
+                    pending.Complete(reader.RequestId, ProposalResult.Done);
+                }
+                else
+                {
+                    hasClients |= reader.Kind == ReadKind.Client;
+                }
+            }
         }
 
-        _requests.RemoveAll(static request => request is { Index: not null, Readers: [] });
+        // A later request without readers stays: its second response serves those before it.
+        while (_requests is [{ Index: not null, Readers: [] }, ..])
+        {
+            _requests.RemoveAt(0);
+        }
+
+        if (hasClients && hiddenIndex != 0 && ++_slicesSinceRequest >= RetrySlices && !_usesLogFallback && node.Leader != MemberId.None)
+        {
+            SendRequest();
+        }
+
+        bool IsDue(PendingRead reader, Request request) => reader.Kind == ReadKind.Renewal
+            ? request.Index is { } index && areCurrent(reader.RenewedLeases, index)
+            : reader.Kind == ReadKind.Client && request.LowestIndex < hiddenIndex;
     }
 
     /// <summary>Counts one tick, and retries if no request has a response.</summary>
@@ -145,17 +172,21 @@ internal sealed class ReadIndexBatcher(
 
     private bool IsAbandoned(PendingRead reader) => !pending.IsAwaited(reader.RequestId);
 
-    /// <summary>Gives an index to a request in flight and to all before it: it was sent after their readers had arrived.</summary>
+    /// <summary>Gives an index to a request and to all before it: it was sent after their readers had arrived.</summary>
     private void Resolve(ulong requestId, ulong index)
     {
-        var first = _requests.Count - _inFlightCount;
-        var last = first;
-        while (last < _requests.Count && _requests[last].Id != requestId)
+        var last = _requests.Count - 1;
+        while (last >= 0 && _requests[last].Id != requestId)
         {
-            last++;
+            last--;
         }
 
-        for (var i = first; i <= last && last < _requests.Count; i++)
+        for (var i = last; i >= 0 && index < _requests[i].LowestIndex; i--)
+        {
+            _requests[i].LowestIndex = index;
+        }
+
+        for (var i = _requests.Count - _inFlightCount; i <= last; i++)
         {
             _requests[i].Index = index;
             _inFlightCount--;
@@ -181,6 +212,7 @@ internal sealed class ReadIndexBatcher(
         var requestId = requestIds.Next();
         _requests.Add(new Request(requestId, _waiting));
         _waiting = [];
+        _slicesSinceRequest = 0;
         if (!_usesLogFallback || _mayProbe)
         {
             _mayProbe = false;
@@ -199,5 +231,8 @@ internal sealed class ReadIndexBatcher(
     {
         /// <summary>The readers may go on once this index is applied. Null while the request is in flight.</summary>
         public ulong? Index { get; set; }
+
+        /// <summary>The lowest index of all responses. During a long entry, a second one may name the entry before it.</summary>
+        public ulong LowestIndex { get; set; } = ulong.MaxValue;
     }
 }

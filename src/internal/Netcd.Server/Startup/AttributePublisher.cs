@@ -32,6 +32,9 @@ internal sealed class AttributePublisher(
     /// <summary>See <see cref="Member.StartedWithoutQuorum"/>.</summary>
     public Task StartedWithoutQuorum => _startedWithoutQuorum.Task;
 
+    /// <summary>Called once the attributes are applied, and with them all that was committed before the start.</summary>
+    public required Action OnCaughtUp { get; init; }
+
     /// <summary>Completes when the attributes are applied. Throws if the member stops first.</summary>
     public async Task RunAsync()
     {
@@ -39,6 +42,7 @@ internal sealed class AttributePublisher(
         var version = membership.IsAlone ? RaiseVersionAsync() : Task.CompletedTask; // Proposed in the same batch.
         await publishing;
         versionChoice.OnCaughtUp();
+        OnCaughtUp();
         await version;
         var attributes = $"{{Name:{options.Name} ClientURLs:[{string.Join(' ', options.AdvertiseClientUrls)}]}}";
         MemberLog.Published(logger, attributes, membership.ClusterId);

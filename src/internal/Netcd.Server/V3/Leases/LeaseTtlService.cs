@@ -142,7 +142,7 @@ public sealed class LeaseTtlService
     /// <summary>Reads a lease's TTL if this member is the leader. Otherwise returns null.</summary>
     private async ValueTask<LeaseTtl?> ReadLocalAsync(long lease, bool withKeys, CancellationToken cancellationToken)
     {
-        if (!await ConfirmLeadAsync(cancellationToken))
+        if (!await ConfirmLeadAsync(withKeys ? ReadKind.LeaseKeys : ReadKind.Client, cancellationToken))
         {
             return null;
         }
@@ -161,6 +161,6 @@ public sealed class LeaseTtlService
     }
 
     /// <summary>Waits for a read index: another member may have acknowledged a grant or a revocation, or may lead by now.</summary>
-    private async ValueTask<bool> ConfirmLeadAsync(CancellationToken cancellationToken) =>
-        _clocks.IsRunning && await _proposals.ConfirmLeadershipAsync(cancellationToken) is null && _clocks.IsRunning;
+    private async ValueTask<bool> ConfirmLeadAsync(ReadKind kind, CancellationToken cancellationToken) =>
+        _clocks.IsRunning && await _proposals.ConfirmLeadershipAsync(kind, cancellationToken) is null && _clocks.IsRunning;
 }

@@ -130,10 +130,14 @@ internal sealed class MvccState
     {
         var newest = KeySorter.Sort(Log, records);
         Log.Replay((record, address) => Link(record, address));
-        Index.Load(newest);
-        foreach (var address in Leases.Count > 0 ? newest : [])
+        Index.Load(newest, Leases.Count > 0 ? AttachToLease : null);
+    }
+
+    private void AttachToLease(KeyRecord record)
+    {
+        var fields = KeyValueFields.Read(record.Inline);
+        if (fields.Lease != 0)
         {
-            var fields = Log.At(address).Header;
             Leases.Move(fields.Key, from: 0, fields.Lease);
         }
     }

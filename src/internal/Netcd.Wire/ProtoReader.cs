@@ -150,6 +150,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
     /// <summary>
     /// Reads the varint at <paramref name="position"/> and advances past it. Returns false if it is truncated or exceeds 64 bits.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryReadVarint(ReadOnlySpan<byte> input, ref int position, out ulong value)
     {
         value = 0;

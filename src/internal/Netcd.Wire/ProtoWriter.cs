@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Netcd.Wire;
 
@@ -45,6 +46,7 @@ public readonly ref struct ProtoWriter(IBufferWriter<byte> output)
     public static int VarintBytes(ulong value) => (BitOperations.Log2(value | 1) / 7) + 1;
 
     /// <summary>Writes one base-128 varint at the start of <paramref name="span"/> and returns its length in bytes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int PutVarint(Span<byte> span, ulong value)
     {
         var length = 0;

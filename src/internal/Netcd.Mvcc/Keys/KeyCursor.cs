@@ -16,7 +16,6 @@ internal ref struct KeyCursor
     private int _slot;
     private int _count;
     private Slots _slots;
-    private int _prefetched; // Keeps the compiler from dropping the loads.
 
     /// <param name="index">The index.</param>
     /// <param name="from">The start key.</param>
@@ -39,11 +38,11 @@ internal ref struct KeyCursor
     public readonly KeyPosition Position => new(_branch, _leaf, _slot, IsFound: true);
 
     /// <summary>At the start of a leaf, loads all of its keys into the processor's cache. Their cache misses then overlap.</summary>
-    public void PrefetchLeaf()
+    public readonly void PrefetchLeaf()
     {
-        for (var slot = 0; _slot == 0 && slot < _count; slot++)
+        if (_slot == 0)
         {
-            _prefetched += _log.At(_slots[slot]).Key is [.., var last] ? last : 0;
+            _log.Prefetch(_slots[.._count]);
         }
     }
 

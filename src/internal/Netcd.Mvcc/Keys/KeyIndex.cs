@@ -16,17 +16,21 @@ internal sealed class KeyIndex(RecordLog log)
     public RecordLog Log => log;
 
     /// <summary>Fills an empty index with the newest record of each key, in key order.</summary>
-    public void Load(ReadOnlySpan<long> newest)
+    /// <param name="newest">Their addresses.</param>
+    /// <param name="visit">Gets each record while it is in the processor's cache.</param>
+    public void Load(ReadOnlySpan<long> newest, Action<KeyRecord>? visit)
     {
         var leaves = new List<KeyLeaf>();
         for (var start = 0; start < newest.Length; start += KeyLeaf.Capacity)
         {
             var slots = newest[start..Math.Min(start + KeyLeaf.Capacity, newest.Length)];
+            log.Prefetch(slots);
             var leaf = new KeyLeaf(start == 0 ? [] : log.At(slots[0]).Key.ToArray(), slots);
             foreach (var address in slots)
             {
                 var record = log.At(address);
                 leaf.AddLiveKeys(record.IsTombstone ? 0 : 1, record.Main);
+                visit?.Invoke(record);
             }
 
             leaves.Add(leaf);

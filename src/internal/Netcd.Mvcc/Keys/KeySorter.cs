@@ -6,11 +6,12 @@ namespace Netcd.Mvcc.Keys;
 /// <summary>Sorts the records of a loaded log by key, and links the versions of each.</summary>
 /// <remarks>
 /// Inserting keys one by one misses the cache at each comparison. This sorts an array of their next seven bytes, and then each run of
-/// equal ones by the seven after them.
+/// equal ones by the seven after all that they have in common.
 /// </remarks>
 internal static class KeySorter
 {
     private const int DigitBytes = 7;
+    private const int PrefetchedRecords = 128;
 
     /// <summary>Sets each record's <see cref="KeyRecord.Previous"/>. Returns each key's newest address, in key order.</summary>
     /// <param name="log">The records. None has moved, so their addresses ascend.</param>
@@ -20,8 +21,8 @@ internal static class KeySorter
         var addresses = ListAddresses(log.Blocks, count);
         var digits = GC.AllocateUninitializedArray<ulong>(count);
         var keys = 0;
-        var runs = new Stack<(int End, int Depth)>([(count, 0)]); // Each is sorted by its digits. The innermost is on top.
-        SortRun(log, addresses, digits, depth: 0);
+        var runs = new Stack<(int End, int Depth)>(); // Each is sorted by its digits. The innermost is on top.
+        runs.Push((count, SortRun(log, addresses, digits, depth: 0)));
         for (var start = 0; start < count;)
         {
             while (runs.Peek().End == start)
@@ -38,8 +39,7 @@ internal static class KeySorter
 
             if (end - start > 1 && (byte)digits[start] > DigitBytes)
             {
-                runs.Push((end, depth + DigitBytes));
-                SortRun(log, addresses.AsSpan(start..end), digits.AsSpan(start..end), depth + DigitBytes);
+                runs.Push((end, SortRun(log, addresses.AsSpan(start..end), digits.AsSpan(start..end), depth + DigitBytes)));
             }
             else
             {
@@ -68,17 +68,33 @@ internal static class KeySorter
         return addresses;
     }
 
-    private static void SortRun(RecordLog log, Span<long> addresses, Span<ulong> digits, int depth)
+    /// <returns>The depth at which the digits were taken.</returns>
+    private static int SortRun(RecordLog log, Span<long> addresses, Span<ulong> digits, int depth)
     {
-        for (var i = 0; i < addresses.Length; i++)
+        var common = addresses.IsEmpty ? [] : log.At(addresses[0]).Key[depth..];
+        for (var i = 0; i < addresses.Length && !common.IsEmpty; i++)
         {
-            digits[i] = DigitOf(log.At(addresses[i]).Key[depth..]);
+            common = common[..common.CommonPrefixLength(KeyAt(log, addresses, i)[depth..])];
         }
 
-        if (!digits.IsEmpty && digits.ContainsAnyExcept(digits[0]))
+        depth += common.Length;
+        for (var i = 0; i < addresses.Length; i++)
         {
-            digits.Sort(addresses);
+            digits[i] = DigitOf(KeyAt(log, addresses, i)[depth..]);
         }
+
+        RadixSort.Sort(digits, addresses);
+        return depth;
+    }
+
+    private static ReadOnlySpan<byte> KeyAt(RecordLog log, ReadOnlySpan<long> addresses, int position)
+    {
+        if (position % PrefetchedRecords == 0)
+        {
+            log.Prefetch(addresses.Slice(position, Math.Min(PrefetchedRecords, addresses.Length - position)));
+        }
+
+        return log.At(addresses[position]).Key;
     }
 
     /// <summary>Returns the first seven bytes, and then the length up to eight. So a key sorts before one that adds zeros to it.</summary>

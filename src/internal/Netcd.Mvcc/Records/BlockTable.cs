@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Netcd.Mvcc.Records;
 
 /// <summary>Maps block IDs to blocks. IDs are never reused, so a stale address finds nothing.</summary>
@@ -11,6 +13,7 @@ internal sealed class BlockTable
     private int _lastPage;
 
     /// <summary>Returns null if the block was removed.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public RecordBlock? Find(int id) => Volatile.Read(ref _pages)[id >> PageBits]?[id & (PageBlocks - 1)];
 
     /// <param name="block">A block with a higher ID than all earlier ones.</param>

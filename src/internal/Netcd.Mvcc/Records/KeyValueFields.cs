@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Values;
 
@@ -34,6 +35,7 @@ public readonly ref struct KeyValueFields
         BytesOf(Key) + BytesOf(CreateRevision) + BytesOf(ModRevision) + BytesOf(Version) + BytesOf(Value) + BytesOf(Lease);
 
     /// <summary>Reads only the key from encoded fields.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> stored)
     {
         if (stored is not [KeyTag, ..])
@@ -120,10 +122,13 @@ public readonly ref struct KeyValueFields
         return position;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int BytesOf(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? 0 : 1 + Varint.BytesOf(bytes.Length) + bytes.Length;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int BytesOf(long number) => number == 0 ? 0 : 1 + Varint.BytesOf(number);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Write(Span<byte> target, ref int at, byte tag, ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty)
@@ -137,6 +142,7 @@ public readonly ref struct KeyValueFields
         at += bytes.Length;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Write(Span<byte> target, ref int at, byte tag, long number)
     {
         if (number != 0)
@@ -146,15 +152,18 @@ public readonly ref struct KeyValueFields
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ReadOnlySpan<byte> Slice(ReadOnlySpan<byte> source, scoped ref int at, long length)
     {
         if ((ulong)length > (ulong)(source.Length - at))
         {
-            throw new MvccFormatException($"a field of {(ulong)length} bytes extends past the end of its record");
+            throw TooLong(length);
         }
 
         var slice = source.Slice(at, (int)length);
         at += slice.Length;
         return slice;
     }
+
+    private static MvccFormatException TooLong(long length) => new($"a field of {(ulong)length} bytes extends past the end of its record");
 }

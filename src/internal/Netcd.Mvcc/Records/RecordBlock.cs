@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.Records;
@@ -49,6 +50,15 @@ internal sealed class RecordBlock(int id, int words, long firstMain, ValueReader
     public bool HasRoomFor(int words) => _words.Length - _usedWords >= words;
 
     public KeyRecord At(int start) => new(_words, start, values);
+
+    /// <summary>Reads a word from each cache line of a record with a short key.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public long Touch(int start)
+    {
+        const int LineWords = 8;
+        var words = _words;
+        return words[start] + (start + (2 * LineWords) <= words.Length ? words[start + LineWords] + words[start + (3 * LineWords / 2)] : 0);
+    }
 
     /// <summary>Adds the record that was written at <see cref="UsedWords"/>.</summary>
     public void Publish(KeyRecord record)

@@ -126,6 +126,20 @@ internal sealed class RecordLog
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public KeyRecord At(long address) => TryFind(address, out var record) ? record : throw Removed(address);
 
+    /// <summary>Loads some records into the processor's cache. No load waits for another, so their cache misses overlap.</summary>
+    /// <returns>A number without meaning, which keeps the compiler from dropping the loads.</returns>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public long Prefetch(ReadOnlySpan<long> addresses)
+    {
+        var sum = 0L;
+        foreach (var address in addresses)
+        {
+            sum += _table.Find((int)(address >> 32))?.Touch((int)address) ?? 0;
+        }
+
+        return sum;
+    }
+
     /// <summary>Marks the record at <paramref name="address"/> as superseded by a newer one.</summary>
     public void Replace(long address, long main)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Mvcc.Persistence;
 using Netcd.Wire;
 
@@ -8,10 +9,13 @@ internal static class Varint
 {
     public static int BytesOf(long number) => ProtoWriter.VarintBytes((ulong)number);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Write(Span<byte> target, ref int at, long number) => at += ProtoWriter.PutVarint(target[at..], (ulong)number);
 
     /// <exception cref="MvccFormatException">There is no complete varint at that offset.</exception>
-    public static long Read(ReadOnlySpan<byte> source, ref int at) => ProtoReader.TryReadVarint(source, ref at, out var number)
-        ? (long)number
-        : throw new MvccFormatException("a varint is truncated");
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static long Read(ReadOnlySpan<byte> source, ref int at) =>
+        ProtoReader.TryReadVarint(source, ref at, out var number) ? (long)number : throw Truncated();
+
+    private static MvccFormatException Truncated() => new("a varint is truncated");
 }

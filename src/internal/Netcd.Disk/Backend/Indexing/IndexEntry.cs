@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
@@ -167,6 +168,7 @@ internal sealed class IndexEntry
 
     private static RevisionId ReadRevision(ReadOnlySpan<byte> entry, ref int at) => new(Read(entry, ref at), Read(entry, ref at));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static long Read(ReadOnlySpan<byte> entry, ref int at)
     {
         var isRead = ProtoReader.TryReadVarint(entry, ref at, out var number);

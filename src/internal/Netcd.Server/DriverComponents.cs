@@ -65,7 +65,7 @@ internal sealed class DriverComponents
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
         var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));
-        _catchUp = new WalCatchUp(node, directory, transfers, peers, shared.Inbox, options, shared.Time, logger);
+        _catchUp = new WalCatchUp(node, directory, transfers, peers, shared.Pacer, shared.Inbox, options, shared.Time, logger);
         var sender = new MessageSender(peers, shared.ClockSync, transfers, _catchUp, filter);
         var reads = new ReadIndexBatcher(
             node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.Features.HasReadIndex,
@@ -94,7 +94,7 @@ internal sealed class DriverComponents
             applied,
             reads,
             inFlight,
-            new ProposalDelay(node, shared.Clock),
+            new ProposalDelay(node, shared.Clock) { OnCommitted = shared.Pacer.OnCommitted },
             shared.WriteSteps,
             CreateLeaderDuties(v3),
             shared.Disk,

@@ -1,4 +1,6 @@
 using Netcd.Disk.Backend;
+using Netcd.Raft.Log;
+using Netcd.Server.Snapshots;
 using Netcd.Server.Storage;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
@@ -97,6 +99,45 @@ public sealed class BackgroundPacerTests
         var steps = Work(ticks: 100, static _ => 200);
 
         Assert.Equal((_pacer.StepBytesMin, BackgroundPacer.FullStepBytes), (steps.Min(), steps[^1]));
+    }
+
+    [Theory]
+    [InlineData(4, 2)]
+    [InlineData(60, 16)] // The followers are far away.
+    public void Steps_halve_while_commits_are_slower_than_usual_although_syncs_are_fast(int usualMs, int stepMiB)
+    {
+        for (var tick = 0; tick < 50; tick++)
+        {
+            _pacer.OnCommitted(TimeSpan.FromMilliseconds(usualMs));
+            Write(ticks: 1, syncMs: 0.5);
+        }
+
+        var steps = Work(ticks: 4, _ =>
+        {
+            _pacer.OnCommitted(TimeSpan.FromMilliseconds(60));
+            return 0.5;
+        });
+
+        Assert.Equal(stepMiB * MiB, steps[^1]);
+    }
+
+    [Fact]
+    public void A_catch_up_gets_a_step_in_each_tick_beyond_what_was_committed()
+    {
+        Write(ticks: 50, syncMs: 3);
+        var budget = new CatchUpBudget(_pacer);
+        Entry[] read = [new() { Id = default, Type = EntryType.Normal, Data = new byte[_pacer.StepBytesMin] }];
+        foreach (var committed in new ulong[] { 0, 20, 0 })
+        {
+            budget.Tick(committed);
+            var reads = 0UL;
+            for (; reads < 100 && budget.TryBeginRead(); reads++)
+            {
+                budget.Charge(read);
+            }
+
+            Assert.Equal(committed + 1, reads);
+        }
     }
 
     [Fact]

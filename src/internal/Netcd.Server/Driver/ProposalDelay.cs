@@ -21,6 +21,9 @@ internal sealed class ProposalDelay(RaftNode node, TimeProvider time)
     /// <summary>Whether a small batch of proposals should wait.</summary>
     public bool IsActive => _score > 0 && IsCommitting;
 
+    /// <summary>Gets the duration of each commit that was timed.</summary>
+    public Action<TimeSpan>? OnCommitted { get; init; }
+
     private bool IsCommitting => node.Role == RaftRole.Leader && node.Last.Index > node.CommitIndex;
 
     /// <summary>Call it after the disk's progress and the messages, before proposing.</summary>
@@ -40,6 +43,7 @@ internal sealed class ProposalDelay(RaftNode node, TimeProvider time)
         {
             _score = Math.Clamp(_score + (IsDiskBound(sample) ? 1 : -1), -ScoreMax, ScoreMax);
             _sample = null;
+            OnCommitted?.Invoke(time.GetElapsedTime(sample.ProposedAt));
         }
     }
 

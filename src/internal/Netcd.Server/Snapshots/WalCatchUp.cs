@@ -8,6 +8,7 @@ using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
+using Netcd.Server.Storage;
 using Netcd.Transport;
 
 namespace Netcd.Server.Snapshots;
@@ -18,6 +19,7 @@ internal sealed class WalCatchUp(
     DataDirectory directory,
     SnapshotTransfers transfers,
     IPeerTransport peers,
+    BackgroundPacer pacer,
     DriverInbox inbox,
     MemberOptions options,
     TimeProvider time,
@@ -31,14 +33,18 @@ internal sealed class WalCatchUp(
 
     private readonly Dictionary<MemberId, long> _lastReadTicks = [];
     private readonly Dictionary<MemberId, ulong> _positions = []; // How far each peer is believed to have the log.
+    private readonly Dictionary<MemberId, CatchUpBudget> _budgets = [];
+    private readonly Queue<LogRead> _delayed = []; // Raft asks for one at a time for each follower.
     private readonly BackgroundJob _purging = new("purging the WAL", JobFailure.StopsMember, time, logger);
     private readonly ulong _startIndex = node.Last.Index;
+    private ulong _commitAtTick;
     private long _ticks;
 
     /// <param name="storeBytes">About the size of a snapshot.</param>
     public void Tick(long storeBytes)
     {
         _ticks++;
+        BeginDelayed();
         var hasPeers = node.Configuration.Voters.Count + node.Configuration.Learners.Count > 1;
 
         // A follower writes an entry twice, to its WAL and to db, and a snapshot once.
@@ -88,8 +94,33 @@ internal sealed class WalCatchUp(
         return oldest;
     }
 
+    private void BeginDelayed()
+    {
+        foreach (var budget in _budgets.Values)
+        {
+            budget.Tick(committedEntries: node.CommitIndex - _commitAtTick);
+        }
+
+        _commitAtTick = node.CommitIndex;
+        for (var left = _delayed.Count; left > 0; left--)
+        {
+            Begin(_delayed.Dequeue());
+        }
+    }
+
     private void Begin(LogRead read)
     {
+        if (!_budgets.TryGetValue(read.To, out var budget))
+        {
+            _budgets[read.To] = budget = new CatchUpBudget(pacer);
+        }
+
+        if (!budget.TryBeginRead())
+        {
+            _delayed.Enqueue(read);
+            return;
+        }
+
         if (!_lastReadTicks.TryGetValue(read.To, out var last) || _ticks - last > PauseTimeoutsMin * options.ElectionTicks)
         {
             MemberLog.CatchesUpFromWal(logger, read.To, read.First.Index);
@@ -99,7 +130,11 @@ internal sealed class WalCatchUp(
         _ = options.Threads.Run(() =>
         {
             var entries = TryRead(read);
-            inbox.Post(() => node.OnLogRead(read, entries));
+            inbox.Post(() =>
+            {
+                budget.Charge(entries);
+                node.OnLogRead(read, entries);
+            });
         });
     }
 

@@ -5,10 +5,10 @@ using Netcd.Wire.Buckets;
 
 namespace Netcd.Server.Storage;
 
-/// <summary>Sizes the steps of background work, so that it does not slow the WAL's syncs (decision 66). Thread-safe.</summary>
+/// <summary>Sizes the steps of background work, so that it does not slow writes (decision 66). Thread-safe.</summary>
 /// <remarks>
 /// Each job takes a step per tick. As with TCP's congestion window, steps start small and double. They halve in a tick whose slowest
-/// sync took much longer than usual, and grow slowly afterwards. The disk may stall for other reasons, so each job keeps
+/// sync or commit took much longer than usual, and grow slowly afterwards. There may be other reasons, so each job keeps
 /// a lowest rate.
 /// </remarks>
 /// <param name="tickInterval">The heartbeat interval.</param>
@@ -30,19 +30,16 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     /// <summary>A job makes up for at most this much time in one step.</summary>
     private static readonly TimeSpan CatchUpTimeMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>A sync is slow if it takes this much more than twice the usual time.</summary>
-    private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(10);
-
     /// <summary>On a faster disk, work starts with full steps.</summary>
     private static readonly TimeSpan FastSyncTime = TimeSpan.FromMilliseconds(1);
 
     private readonly object _gate = new(); // Streams wait on it.
     private readonly double _growth = Math.Min(tickInterval / GrowthTime, 1);
+    private readonly LatencyBaseline _syncs = new();
+    private readonly LatencyBaseline _commits = new();
     private long _stepBytes = Math.Max(FullStepBytes, BytesMinIn(tickInterval));
     private bool _isSlowStart = true;
     private long? _syncStartedAt;
-    private TimeSpan? _slowestInTick;
-    private TimeSpan _usual; // The slowest sync of a tick without background work. It follows peaks, so that noise slows no work.
     private long _tick = QuietTicks;
     private long _lastSyncTick;
     private long _lastStepTick;
@@ -72,6 +69,16 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
         {
             ObserveSync();
             _syncStartedAt = null;
+        }
+    }
+
+    /// <summary>Takes the time from a leader's proposal to its commit, which also shows a busy network or processor.</summary>
+    /// <remarks>One that has not ended does not count: it may wait for the very member that the work is for.</remarks>
+    public void OnCommitted(TimeSpan elapsed)
+    {
+        lock (_gate)
+        {
+            _commits.Add(elapsed);
         }
     }
 
@@ -132,8 +139,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
         lock (_gate)
         {
             ObserveSync(); // One that still runs counts too.
-            Adjust(_slowestInTick ?? TimeSpan.Zero);
-            _slowestInTick = null;
+            Adjust();
             _tick++;
             Monitor.PulseAll(_gate);
         }
@@ -145,27 +151,24 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     {
         if (_syncStartedAt is { } startedAt)
         {
-            var elapsed = time.GetElapsedTime(startedAt);
-            _slowestInTick = _slowestInTick > elapsed ? _slowestInTick : elapsed;
+            _syncs.Add(time.GetElapsedTime(startedAt));
             _lastSyncTick = _tick;
         }
     }
 
-    private void Adjust(TimeSpan slowest)
+    private void Adjust()
     {
         var isIdle = _tick - _lastSyncTick >= QuietTicks;
         var isWorking = _tick - _lastStepTick < QuietTicks;
-        if (_lastSyncTick == _tick && (!isWorking || _stepBytes == StepBytesMin)) // The smallest steps are not what slows a disk.
-        {
-            _usual += (slowest - _usual) / (slowest > _usual ? 4 : 32);
-        }
-
+        var isUsual = !isWorking || _stepBytes == StepBytesMin; // The smallest steps are not what slows a disk.
+        var hasSlowSync = _syncs.EndTick(isUsual);
+        var hasSlowCommit = _commits.EndTick(isUsual);
         if (isIdle || !isWorking)
         {
-            _stepBytes = isIdle || _usual < FastSyncTime ? StepBytesMax : StepBytesMin;
+            _stepBytes = isIdle || _syncs.Usual < FastSyncTime ? StepBytesMax : StepBytesMin;
             _isSlowStart = true;
         }
-        else if (slowest > (2 * _usual) + Tolerance)
+        else if (hasSlowSync || hasSlowCommit)
         {
             _stepBytes = Math.Max(_stepBytes / 2, StepBytesMin);
             _isSlowStart = false;

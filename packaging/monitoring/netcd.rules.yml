@@ -234,6 +234,14 @@ groups:
       summary: '{{ $labels.instance }} does not see the backup that another member writes.'
       description: 'Give all members the same bucket, or mount the same directory on all.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupapart'
+  - alert: NetcdHistoryLeftBehind
+    expr: netcd_backup_histories_left_behind > 0
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The backup of {{ $labels.instance }} may have writes that its cluster lacks.'
+      description: 'Bring them back with netcdctl recover, or give them up with netcdctl archive dismiss.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdhistoryleftbehind'
   - alert: NetcdBackupGap
     expr: increase(netcd_backup_gaps_total[1h]) > 0
     labels: {severity: warning}

@@ -220,12 +220,6 @@ internal static class SettingsValidator
 
     private static IEnumerable<string> CheckRecoveryFlags(NetcdSettings settings)
     {
-        if (settings is { Member.ForceNewCluster: true, Rejoin.Count: > 0 })
-        {
-            yield return $"{settings.NameOf(EtcdFlags.ForceNewCluster)} and {settings.NameOf(EtcdFlags.Rejoin)} exclude each " +
-                "other (force one member to continue alone, and have the others rejoin it)";
-        }
-
         if (settings is { RootPasswordFile.Length: > 0 } and ({ V3: null } or { RunsAsProxy: true }))
         {
             yield return $"{settings.NameOf(EtcdFlags.RootPasswordFile)} turns on v3 authentication, and needs a member with the v3 API";

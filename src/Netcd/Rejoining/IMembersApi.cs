@@ -12,7 +12,7 @@ internal interface IMembersApi
 
     /// <summary>Adds a member. Returns null on success, otherwise the reason to retry.</summary>
     /// <exception cref="MemberStartException">There is no response.</exception>
-    Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken);
+    Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken);
 
     /// <summary>Removes a member. Returns null on success, otherwise the reason to retry.</summary>
     /// <exception cref="MemberStartException">There is no response.</exception>

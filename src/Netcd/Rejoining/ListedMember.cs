@@ -8,4 +8,7 @@ internal sealed record ListedMember(MemberId Id, string Name, ImmutableArray<str
 {
     /// <summary>Whether it has ever run.</summary>
     public bool IsStarted => Name.Length > 0;
+
+    /// <summary>Whether it is a learner that is meant to stay one. Only v3 tells.</summary>
+    public bool IsStandby { get; init; }
 }

@@ -5,6 +5,7 @@ using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using Netcd.Server.Startup;
 using Netcd.Transport;
 
 namespace Netcd.Rejoining;
@@ -88,7 +89,11 @@ internal sealed class MemberRejoiner(
     public async Task<MemberOptions> PrepareAsync(CancellationToken cancellationToken)
     {
         // After a power failure the cluster may start later than this member.
-        await RetryAsync(() => cluster.PingAsync(cancellationToken), cancellationToken);
+        while (await TryForAsync(RetryTimeout, () => cluster.PingAsync(cancellationToken), cancellationToken) is not null)
+        {
+            // Each round logs the reason again.
+        }
+
         var (id, members) = await cluster.ListAsync(cancellationToken);
         return await RejoinAsync(id, members, cancellationToken);
     }
@@ -99,14 +104,19 @@ internal sealed class MemberRejoiner(
     private async Task<MemberOptions> RejoinAsync(ClusterId id, ImmutableArray<ListedMember> members, CancellationToken cancellationToken)
     {
         var identity = _directory.ReadIdentity();
-        if (identity is not null && identity.Cluster != id)
+        var verdict = identity is null ? PeerVerdict.None
+            : identity.Cluster != id ? PeerVerdict.OtherCluster
+            : members.Any(member => member.Id == identity.Member) ? PeerVerdict.Known
+            : PeerVerdict.Removed;
+        var (step, _) = StartTable.Choose(new StartFindings { HasData = identity is not null, Rejoins = true, Peers = verdict });
+        if (identity is not null && step == StartStep.Refuse)
         {
             throw new MemberStartException(
                 $"--rejoin: the data directory {options.DataDirectory} belongs to cluster {identity.Cluster}, and the one "
                 + $"that is running is {id}; if it is the right one, move the directory away and start again");
         }
 
-        if (identity is not null && members.Any(member => member.Id == identity.Member))
+        if (identity is not null && step == StartStep.Continue)
         {
             HostLog.NothingToRejoin(logger, identity.Member, id);
             return JoinOptionsOf(options, members);
@@ -154,7 +164,7 @@ internal sealed class MemberRejoiner(
             await RetryAsync(() => cluster.RemoveAsync(own.Id, cancellationToken), cancellationToken);
         }
 
-        await RetryAsync(() => cluster.AddAsync(_peerUrls, cancellationToken), cancellationToken);
+        await RetryAsync(() => cluster.AddAsync(_peerUrls, asStandby: own is { IsStandby: true }, cancellationToken), cancellationToken);
         HostLog.Registered(logger, urlList);
     }
 

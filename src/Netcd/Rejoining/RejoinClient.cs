@@ -39,8 +39,8 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     public Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(CancellationToken cancellationToken) =>
         CallAsync(api => api.ListAsync(cancellationToken), cancellationToken);
 
-    public Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken) =>
-        CallAsync(api => api.AddAsync(peerUrls, cancellationToken), cancellationToken);
+    public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken) =>
+        CallAsync(api => api.AddAsync(peerUrls, asStandby, cancellationToken), cancellationToken);
 
     public Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken) =>
         CallAsync(api => api.RemoveAsync(member, cancellationToken), cancellationToken);

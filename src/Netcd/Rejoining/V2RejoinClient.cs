@@ -93,7 +93,7 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         }
     }
 
-    public async Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken)
+    public async Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken)
     {
         var content = new ByteArrayContent(SerializeMember(peerUrls));
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");

@@ -4,6 +4,7 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Host.Ports;
 using Netcd.Raft;
+using Netcd.Server.Cluster;
 using Netcd.Transport;
 
 namespace Netcd.Rejoining;
@@ -29,11 +30,16 @@ internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login
         var list = await SendAsync((client, stop) => client.Members.ListAsync(request, stop), cancellationToken);
         return (
             new ClusterId(list.Header?.ClusterId ?? 0),
-            [.. list.Members.Select(static member => new ListedMember(new MemberId(member.ID), member.Name, [.. member.PeerURLs]))]);
+            [
+                .. list.Members.Select(static member => new ListedMember(new MemberId(member.ID), member.Name, [.. member.PeerURLs])
+                {
+                    IsStandby = member.IsLearner && !AutoPromotionMark.IsOn(new MemberId(member.ID)),
+                }),
+            ]);
     }
 
-    public Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken) => ChangeAsync(
-        (client, stop) => client.Members.AddAsync(new MemberAddRequest { PeerURLs = { peerUrls } }, stop),
+    public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken) => ChangeAsync(
+        (client, stop) => client.Members.AddAsync(new MemberAddRequest { PeerURLs = { peerUrls }, IsLearner = asStandby }, stop),
         alreadyDone: "etcdserver: Peer URLs already exists",
         cancellationToken);
 

@@ -4,6 +4,7 @@ using Netcd.Raft;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
+using Netcd.Server.Startup;
 
 namespace Netcd.StatefulSets;
 
@@ -23,19 +24,20 @@ internal static class BackupFounding
         return Examine(archive, store =>
         {
             var timelines = store.ListBases().GroupBy(static name => name.Chain.TimelineId).ToList();
-            switch (timelines.Count, pointInTime)
+            var backup = timelines.Count > 0 ? BackupLead.Newer : BackupLead.None;
+            switch (StartTable.Choose(new() { HasData = false, IsPod = true, Restores = pointInTime is not null, Backup = backup }).Step)
             {
-                case (0, null):
+                case StartStep.Found:
                     return null;
-                case (0, _) when archive?.KeepsDeletedBases() == true:
-                    return $"--restore-at finds no backup there. {DeletedAdvice}";
-                case (0, _):
-                    return "--restore-at finds no backup there. Correct the URL, or leave the flag out to start empty";
-                case (_, null):
+                case StartStep.Restore:
+                    HostLog.PodRestored(logger, Restore(store, timelines, pointInTime!, options)); // That step was asked for.
+                    return null;
+                case StartStep.Refuse when pointInTime is null:
                     return "no pod has data, but the backup has. Set --restore-at, or another --backup-url to start without it";
+                case StartStep.Refuse when archive?.KeepsDeletedBases() == true:
+                    return $"--restore-at finds no backup there. {DeletedAdvice}";
                 default:
-                    HostLog.PodRestored(logger, Restore(store, timelines, pointInTime, options));
-                    return null;
+                    return "--restore-at finds no backup there. Correct the URL, or leave the flag out to start empty";
             }
         });
     }
@@ -80,10 +82,13 @@ internal static class BackupFounding
         var v3 = replay.FreezeV3().Bump(bump, scratch, out var bumped);
         using (bumped)
         {
-            new DataCopy(
+            var copy = new DataCopy(
                 replay.V2Store, SavedSnapshot.LogFor(members: 1), [initialMember], Dialect.Etcd34,
                 v3 ?? throw new IOException("its revision is too high to be raised"), v2Bump: bump)
-                .WriteTo([(target, new WalMetadata(initialMember.Id, new ClusterId(DataCopy.NewId())))], onEntriesWritten: static _ => { });
+            {
+                Parent = replay.AsParent,
+            };
+            copy.WriteTo([(target, new WalMetadata(initialMember.Id, new ClusterId(DataCopy.NewId())))], onEntriesWritten: static _ => { });
         }
 
         return $"{point} of history {timeline[0].Chain.TimelineId}";

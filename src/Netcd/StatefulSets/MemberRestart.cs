@@ -72,21 +72,23 @@ internal sealed class MemberRestart(
     /// <summary>A survivor has its flag at every start until the value is unset. It forces once, and never against a quorum.</summary>
     private async Task<bool> ShouldForceAsync(StoredMembership volume, CancellationToken cancellationToken)
     {
-        if (!options.ForceNewCluster || options.ForceDespiteQuorum)
+        var found = new StartFindings
         {
-            return options.ForceNewCluster;
-        }
-
-        var objection = volume.WasForced ? "an earlier start has had it"
-            : await HasQuorumAsync(volume, cancellationToken) ? "the running members have a quorum with this one"
-            : null;
+            HasData = true,
+            IsPod = true,
+            Forcing = options.Forcing,
+            LastForcing = volume.WasForced ? Forcing.UnlessQuorum : Forcing.None,
+        };
+        var withQuorum = found with { Peers = PeerVerdict.Quorum };
+        var matters = StartTable.Choose(found) != StartTable.Choose(withQuorum);
+        var (step, objection) = StartTable.Choose(matters && await HasQuorumAsync(volume, cancellationToken) ? withQuorum : found);
         if (objection is not null && !_hasLoggedObjection)
         {
             _hasLoggedObjection = true;
             HostLog.SurvivorDoesNotForce(logger, objection);
         }
 
-        return objection is null;
+        return step == StartStep.Force;
     }
 
     private async Task<bool> HasQuorumAsync(StoredMembership volume, CancellationToken cancellationToken)

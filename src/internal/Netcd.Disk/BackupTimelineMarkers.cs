@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Disk.Files;
+using Netcd.Raft.Log;
 
 namespace Netcd.Disk;
 
@@ -10,6 +11,8 @@ public sealed class BackupTimelineMarkers
     private const string Prefix = "backup-";
     private const string ForcedPrefix = "backup-after-";
     private const string TagPrefix = "backup-tag-";
+    private const string ParentPrefix = "parent-";
+    private const string KeyName = "had-backup-key";
 
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
@@ -20,6 +23,43 @@ public sealed class BackupTimelineMarkers
     }
 
     internal BackupTimelineMarkers(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
+
+    /// <summary>Whether the member has ever started with a key.</summary>
+    public bool HadKey => Marker(KeyName).IsSet;
+
+    public void RecordKey()
+    {
+        try
+        {
+            Marker(KeyName).Set(value: true);
+        }
+        catch (DiskFailedException failure) when (failure.Error == DiskError.Full)
+        {
+            // A member starts on a full disk too. Its next start records it.
+        }
+    }
+
+    /// <summary>Returns null unless the directory was forced or restored from a known timeline.</summary>
+    public ParentTimeline? ReadParent() => List(ParentPrefix).LastOrDefault()?.Split('-') is [_, var history, var termText, var indexText]
+        && ulong.TryParse(termText, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var term)
+        && ulong.TryParse(indexText, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var index)
+            ? new ParentTimeline(history, new EntryId(term, index))
+            : null;
+
+    public void SetParent(ParentTimeline parent)
+    {
+        foreach (var name in List(ParentPrefix))
+        {
+            Marker(name).Set(value: false);
+        }
+
+        Marker($"{ParentPrefix}{parent.History}-{parent.Last.Term:x16}-{parent.Last.Index:x16}").Set(value: true);
+    }
+
+    /// <summary>Returns what a copy of this directory inherits.</summary>
+    public ParentTimeline? ParentOfCopy(RecoveredState log) => ListOwn() is [var own]
+        ? new ParentTimeline(own, log.Entries is [.., var last] ? last.Id : log.Snapshot?.Id ?? EntryId.Zero)
+        : ReadParent();
 
     /// <summary>Whether there is a record such as <c>backup-5e1f03a7</c>, which is all that netcd 0.2.0 knows.</summary>
     public bool Contains(string history) => Marker(Prefix + history).IsSet;
@@ -63,3 +103,8 @@ public sealed class BackupTimelineMarkers
 
     private MarkerFile Marker(string name) => new(_fileSystem, _directory, name);
 }
+
+/// <summary>The timeline from which a forced or restored cluster has its data.</summary>
+/// <param name="History">Its ID.</param>
+/// <param name="Last">The last entry that the cluster has of it.</param>
+public sealed record ParentTimeline(string History, EntryId Last);

@@ -55,7 +55,7 @@ public sealed class DirectoryStartup
     /// <summary>Whether the directory already holds a member. If so, call <see cref="Read"/>; otherwise <see cref="CreateIn"/>.</summary>
     public bool IsInitialized { get; private set; }
 
-    /// <summary>Whether the last start used <c>--force-new-cluster</c> to form a single-member cluster. Survives a crash.</summary>
+    /// <summary>Whether the last start had <c>--force-new-cluster</c>, so that it is left over now. Survives a crash.</summary>
     public bool WasForced
     {
         get => _directory.Markers.Forced.IsSet;

@@ -26,6 +26,13 @@ public sealed class MemberMarkers
         set => AlarmHandled.Set(value);
     }
 
+    /// <summary>Whether the last start had <c>--force-despite-quorum</c> too.</summary>
+    public bool WasForcedDespiteQuorum
+    {
+        get => Marker("forced-despite-quorum").IsSet;
+        set => Marker("forced-despite-quorum").Set(value);
+    }
+
     /// <summary>--force-new-cluster is meant for one start only, so the same flag at the next start is a leftover.</summary>
     internal MarkerFile Forced => Marker("forced");
 

@@ -19,7 +19,7 @@ internal static partial class MemberHostLog
     [LoggerMessage(EventId = 5026, Level = LogLevel.Warning,
         Message = "serving client requests without a leader: plain reads from what this member holds, /health, "
             + "/netcd/members and statistics; writes and quorum reads fail until there is a leader. Start the other members "
-            + "or, if a majority of them is lost for good, see \"Half the cluster is gone\" in docs/operations.md")]
+            + "or, if a majority of them is lost for good, run \"netcdctl recover\"")]
     public static partial void ServesWithoutLeader(ILogger logger);
 
     [LoggerMessage(EventId = 5310, Level = LogLevel.Information,

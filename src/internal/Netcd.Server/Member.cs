@@ -302,11 +302,16 @@ public sealed class Member : IAsyncDisposable
             }
 
             var isRestart = directory.Startup.IsInitialized && repair is null;
-            var loader = new StartupStateLoader(options, directory, new WalOwnerCheck(options, files, directory), inquiry, logger);
+            var loader = new StartupStateLoader(options, directory, new WalOwnerCheck(options, files, directory), inquiry, time, logger);
             var start = repair is null ? await loader.LoadAsync(cancellationToken) : loader.Load(repair);
             if (options.ServesV3 && !ReportedVersion.For(directory.Dialect).Features.HasV3Api)
             {
                 MemberLog.V3OffByDialect(logger);
+            }
+
+            if (archive?.KeyId is not null)
+            {
+                directory.BackupTimelines.RecordKey();
             }
 
             var shared = SharedSettings.Of(options, archive?.KeyId);
@@ -502,7 +507,11 @@ public sealed class Member : IAsyncDisposable
             _parts.Lifetime.ReportHeldUp();
         }
 
-        Published = AfterRepairAsync(publisher.RunAsync);
+        Published = AfterRepairAsync(async () =>
+        {
+            await publisher.RunAsync();
+            _parts.Votes.Open();
+        });
         RunInBackground("publication", () => Published);
         RunInBackground("check of v3 access", WarnIfV3IsOpenAsync);
         RunInBackground("cluster version", monitor.RunAsync);

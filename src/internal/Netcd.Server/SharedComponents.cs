@@ -69,7 +69,8 @@ internal sealed class SharedComponents
         Damage.Found += AdviseIfAlone;
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
-        Receiver = new PeerReceiver(Id, Membership, Inbox);
+        Votes = new EmptyVoterGate(start, Membership, inquiry, Inbox, time, logger);
+        Receiver = new PeerReceiver(Id, Membership, Inbox) { Admits = Votes.Admits };
         VersionChoice = new VersionChoice(
             directory.Dialect, options.RequestedVersion, options.StandsFor, Membership, State.V2Store, start.Survey, logger);
         Peers = connect(
@@ -156,6 +157,8 @@ internal sealed class SharedComponents
 
     /// <summary>Receives messages from other members.</summary>
     public PeerReceiver Receiver { get; }
+
+    public EmptyVoterGate Votes { get; }
 
     public IClusterInquiry Inquiry { get; }
 

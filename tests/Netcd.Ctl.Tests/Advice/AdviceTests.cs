@@ -52,7 +52,10 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         _cluster.Kill("n2");
 
         var report = await _cluster.UntilAsync("n1", "doctor", "lost for good");
-        await _cluster.StartWithAsync("n1", Read(report, @"restart the survivor once with (\S+)\.")[0]);
+        _cluster.Kill("n1");
+        var recover = $"{Read(report, "run \"netcdctl (recover)\"")[0]} {_cluster.DataOf("n1")}";
+        var without = Read(await _cluster.SucceedAsync("n1", recover), "run this command again with (--without n2)")[0];
+        await RecoverySteps.FollowAsync(_cluster, await _cluster.SucceedAsync("n1", $"{recover} {without}"), ["n1"]);
 
         await _cluster.AssertKeysAndUsersAsync("n1");
     }
@@ -139,30 +142,16 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AssertKeysAndUsersAsync("n1");
         await AddSecondAsync();
 
-        // n1 waits two seconds for n2, which a busy machine can exceed.
-        const string Heard = "(can elect a leader with this one.*Take --force-new-cluster away, and this member continues)";
-        await Poll.UntilAsync(
-            "n1 hears n2",
-            async () =>
-            {
-                _cluster.Start("n1", "--force-new-cluster");
-                return (await _cluster.AwaitLogAsync("n1", $"{Heard}|joined since.*for good, add")) is [not ""] ? "" : null;
-            },
-            explain: static () => "");
         _cluster.Kill("n2");
         _cluster.Start("n1", "--force-new-cluster");
-        var flag = (await _cluster.AwaitLogAsync("n1", @"joined since.*Take --force-new-cluster away.*for good, add (\S+);"))[0];
+        await _cluster.AwaitLogAsync("n1", "--force-new-cluster does nothing, since an earlier start has had it");
         _cluster.Start("n2");
+        await _cluster.AssertKeysAndUsersAsync("n2");
         await (settings is null ? Task.CompletedTask : File.WriteAllTextAsync(_cluster.FileOf("n1"), settings));
         _cluster.Start("n1");
 
         await _cluster.AssertKeysAndUsersAsync("n1");
         await _cluster.AssertKeysAndUsersAsync("n2");
-
-        _cluster.Kill("n2");
-        _cluster.Set("n1", "--force-new-cluster=true", $"{flag}=true");
-        _cluster.Start("n1");
-        await _cluster.AssertKeysAndUsersAsync("n1");
     }
 
     [Fact]

@@ -161,12 +161,17 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
     /// <summary>Starts a member with <c>--rejoin</c> and with what root has to log in.</summary>
     public void Rejoin(string name, string url)
     {
+        SetRejoin(name, url);
+        Start(name);
+    }
+
+    public void SetRejoin(string name, string url)
+    {
         File.WriteAllText(PathOf("login"), _variables.GetValueOrDefault("ETCDCTL_USER"));
         Set(name, $"--rejoin={url}");
         Set(name, setup == AdviceSetup.CertificateRoot
             ? [$"--client-cert-file={_variables["ETCDCTL_CERT"]}", $"--client-key-file={_variables["ETCDCTL_KEY"]}"]
             : [$"--rejoin-login-file={PathOf("login")}"]);
-        Start(name);
     }
 
     public async Task RemoveAsync(string name, string through)

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
@@ -45,18 +44,16 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
 
         var advice = await _cluster.SucceedAsync("n1", $"recover {string.Join(' ', Three.Select(_cluster.PathOf))}");
 
-        Read(advice, "(?s)copy is n2.*Restart the clients.*--rejoin-login-file, or root's --client-cert-file.*put them into that file");
+        Read(advice, "(?s)copy is n2.*Restart the clients");
         Read(await FollowAsync(advice), "(?s)only with --force-new-cluster.*is ready to start.*Restart the clients");
         await _cluster.AssertStoredAsync(Three);
 
-        Directory.Delete((await _cluster.AwaitLogAsync("n1", @"is kept in (\S+); delete it"))[0], recursive: true);
-        _cluster.Start("n1");
-        await _cluster.AssertStoredAsync("n1");
-
         _cluster.KillAll();
-        _cluster.Set("n1", "--force-new-cluster=true"); // The steps have left nothing that excludes it.
-        _cluster.Start("n1");
-        await _cluster.AssertStoredAsync("n1");
+        _cluster.MoveAway(_cluster.DataOf("n3"));
+        advice = await _cluster.SucceedAsync("n1", $"recover {_cluster.DataOf("n1")} {_cluster.DataOf("n2")}");
+        Read(advice, "(?s)n3: no copy.*--rejoin-login-file, or root's --client-cert-file.*put them into that file");
+        await FollowAsync(advice);
+        await _cluster.AssertStoredAsync("n3");
     }
 
     [Fact]
@@ -75,7 +72,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         var from = Read(await _cluster.SucceedAsync("n1", $"{recover} --from n1 {older}"), @"that copy instead, add (--from \S+)\.")[0];
         var advice = await _cluster.SucceedAsync("n1", $"{recover} {from} {older}");
 
-        const string Restore = "do what it says: netcdctl (restore .* --output-dir) recovered";
+        const string Restore = "run: netcdctl (restore .* --output-dir) recovered";
         var command = Read(advice, Restore)[0];
         Assert.Equal(command, Read(await _cluster.SucceedAsync("n1", $"{recover} {_cluster.DataOf("n1")}"), Restore)[0]);
         _cluster.StartOn(Read(await _cluster.SucceedAsync("n1", $"{command} {_cluster.NewPath()}"), @"--data-dir (\S+)")[0]);
@@ -83,19 +80,18 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
-    public async Task One_of_two_that_has_lost_its_log_comes_back_by_force_and_rejoin()
+    public async Task One_of_two_that_has_lost_its_log_comes_back_by_recover()
     {
         await FillAndKillAsync(["n1", "n2"]);
         CutLog("n1", "<first>");
         _cluster.Start("n2");
 
-        var flag = (await _cluster.ProvokeAsync("n1", @"Restart that one with (\S+)\. Then move this member's data directory and its"))[0];
+        await _cluster.ProvokeAsync("n1", "alone is none. \"netcdctl recover\" gives the steps");
 
-        await _cluster.StartWithAsync("n2", flag);
-        await _cluster.AssertStoredAsync("n2");
-        _cluster.MoveAway(_cluster.DataOf("n1"));
-        _cluster.Rejoin("n1", _cluster.UrlOf("n2"));
-        await _cluster.AssertStoredAsync("n1");
+        _cluster.KillAll();
+        var advice = await _cluster.SucceedAsync("n1", $"recover {_cluster.DataOf("n1")} {_cluster.DataOf("n2")}");
+        await RecoverySteps.FollowAsync(_cluster, advice, ["n1", "n2"]);
+        await _cluster.AssertStoredAsync("n1", "n2");
     }
 
     [Fact]
@@ -128,6 +124,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.UntilAsync("n1", $"member add n3 --learner --peer-urls {_cluster.PeerUrlOf("n3")}", "ETCD_");
         _cluster.Rejoin("n3", _cluster.UrlOf("n1"));
         await _cluster.UntilAsync("n1", "member list", "started, n3,");
+        Directory.Delete((await _cluster.AwaitLogAsync("n3", @"is kept in (\S+); delete it"))[0], recursive: true);
         await _cluster.StoreAsync();
         _cluster.KillAll();
         CutLog("n2", "<first>");
@@ -136,6 +133,13 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
 
         await _cluster.AssertStoredAsync("n1", "n2");
         Read(await _cluster.UntilAsync("n1", "member list", "started, n3,"), "started, n3, .*, true");
+
+        _cluster.KillAll();
+        _cluster.MoveAway(_cluster.DataOf("n3"));
+        await FollowAsync(await _cluster.SucceedAsync("n1", $"recover {_cluster.DataOf("n1")} {_cluster.DataOf("n2")}"));
+        await _cluster.UntilAsync("n3", "get key --consistency s", "precious");
+        var id = Read(await _cluster.UntilAsync("n1", "member list", "started, n3,"), @"(\w+), started, n3, .*, true")[0];
+        Assert.False(Server.Cluster.AutoPromotionMark.IsOn(new(Convert.ToUInt64(id, fromBase: 16))));
     }
 
     [Fact]
@@ -231,6 +235,27 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AssertStoredAsync(Three);
     }
 
+    [Fact]
+    [Trait("Runs", "Release")]
+    public async Task A_history_that_an_empty_start_has_left_behind_is_recovered_and_the_other_dismissed()
+    {
+        const string Warning = "may have writes that this cluster lacks";
+        await _cluster.BootstrapAsync(["n1"]);
+        await _cluster.AwaitBackupAsync();
+        _cluster.Kill("n1");
+        _cluster.MoveAway(_cluster.DataOf("n1"));
+        await _cluster.ProvokeAsync("n1", $"(?s){Warning}.*saved a base");
+        var recover = $"recover --backup-url {_cluster.Backup} {_cluster.DataOf("n1")}";
+
+        var from = Read((await _cluster.RunAsync("n1", recover)).Output, @"that history instead, add (--from \w+)")[0];
+        await RecoverySteps.FollowAsync(_cluster, await _cluster.SucceedAsync("n1", $"{recover} {from}"), ["n1"]);
+
+        await _cluster.AssertKeysAndUsersAsync("n1");
+        var dismiss = Read(await _cluster.UntilAsync("n1", "doctor", Warning), @"run (archive dismiss --history \w+)")[0];
+        await _cluster.SucceedAsync("n1", $"{dismiss} --backup-url {_cluster.Backup}");
+        await _cluster.RepeatAsync("n1", "doctor", api: "", static result => !result.Output.Contains(Warning, StringComparison.Ordinal));
+    }
+
     /// <summary>Rolls n2 and n3 back to before the writes that n1 keeps, and lets them commit others.</summary>
     /// <returns>The command that compares them.</returns>
     private async Task<string> ForkAsync(int otherWrites, params string[] flags)
@@ -270,50 +295,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         _cluster.KillAll();
     }
 
-    /// <returns>What the salvage has printed.</returns>
-    private async Task<string> FollowAsync(string advice)
-    {
-        var notes = "";
-        foreach (var step in Regex.Matches(advice, @"(?m)^  \d+\. (.*)$").Select(static match => match.Groups[1].Value))
-        {
-            switch (step.Split(' '))
-            {
-                case ["Stop", "all", ..]:
-                    _cluster.KillAll();
-                    break;
-                case ["For", var name, "run:", "netcdctl", .. var command]:
-                    var salvaged = await _cluster.RunAsync(name.TrimEnd(','), string.Join(' ', command));
-                    Read(salvaged.Output, "is ready to start with --force-new-cluster");
-                    notes += salvaged.Errors + salvaged.Output;
-                    break;
-                case ["Start", var name, .., "--force-new-cluster"]:
-                    _cluster.Set(name, "--force-new-cluster=true");
-                    _cluster.Start(name);
-                    break;
-                case ["Once", var name, ..]:
-                    await _cluster.UntilAsync(name, "get key", "precious");
-                    _cluster.Set(name, "--force-new-cluster");
-                    _cluster.Start(name);
-                    break;
-                case ["Start", var name, .., "--rejoin", var url]:
-                    _cluster.Rejoin(name, url);
-                    break;
-                case ["When", "the", "voters", ..]:
-                    await _cluster.AssertStoredAsync("n1", "n2");
-                    await _cluster.UntilAsync("n1", Read(step, "run: netcdctl (.*)")[0], "ETCD_", api: "");
-                    break;
-                case ["When", "all", "are", "healthy,", "take", var flag, ..]:
-                    await Task.WhenAll(Three.Select(name => _cluster.UntilAsync(name, "get key --consistency s", "precious")));
-                    Array.ForEach(Three, name => _cluster.Set(name, flag));
-                    break;
-                default:
-                    Assert.Fail($"cannot follow: {step}");
-                    break;
-            }
-        }
-
-        return notes;
-    }
+    private Task<string> FollowAsync(string advice) => RecoverySteps.FollowAsync(_cluster, advice, ["n3", "n2", "n1"]);
 
     /// <summary>The disk drops the log from a value on. <c>db</c> shows that.</summary>
     private void CutLog(string name, string value)

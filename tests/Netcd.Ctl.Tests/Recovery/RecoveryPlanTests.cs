@@ -100,7 +100,7 @@ public sealed class RecoveryPlanTests
     }
 
     [Fact]
-    public void A_restore_leaves_out_the_standby_and_asks_for_the_key()
+    public void A_restore_keeps_the_standby_and_asks_for_the_key()
     {
         var member = Intact("a", 90);
         var standby = new CopyMember("s", "s", IsVoter: false, ["http://s"], ClientUrls: []) { IsStandby = true };
@@ -108,7 +108,7 @@ public sealed class RecoveryPlanTests
 
         var steps = string.Join('\n', new RecoveryAdvice(plan, "--backup-url b", isEncrypted: true).ListSteps());
 
-        Assert.Matches("(?s)have --backup-key-file.*c=http://c --output-dir.*member add s --learner --peer-urls http://s", steps);
+        Assert.Matches("(?s)have --backup-key-file.*c=http://c,s=http://s --standby s --output-dir", steps);
     }
 
     [Theory]
@@ -120,6 +120,17 @@ public sealed class RecoveryPlanTests
     [Fact]
     public void A_report_has_all_of_a_copy() => Assert.All(
         [Gap("a", 41, 50), Flipped("a", 9), LoneBackend(76)], static copy => Assert.Equivalent(copy, Parse(copy.ToReport()), strict: true));
+
+    [Theory]
+    [InlineData("utf-16")]
+    [InlineData("utf-8")]
+    public void A_report_may_be_saved_by_PowerShell(string name)
+    {
+        var (copy, encoding) = (Intact("a", 9), Encoding.GetEncoding(name));
+        using var report = new MemoryStream([.. encoding.Preamble, .. encoding.GetBytes($"{copy.ToReport().Insert(80, "\r\n")}\r\n")]);
+
+        Assert.Equivalent(copy, SurvivingCopy.Parse(report), strict: true);
+    }
 
     private static SurvivingCopy? Parse(string text)
     {

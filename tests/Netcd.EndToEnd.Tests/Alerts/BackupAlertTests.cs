@@ -69,6 +69,29 @@ public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(outp
         await FixAsync(() => Member.RestartWithAsync(SharedBackup, "--avoid-leadership"));
     }
 
+    /// <summary>All members boot with empty disks.</summary>
+    [Fact]
+    public async Task NetcdHistoryLeftBehind()
+    {
+        Variables["BACKUP"] = $"{Cluster.Folder}/backup";
+        await StartAsync([SharedBackup]);
+        await Cluster.MoveLeaderAsync(Member);
+        await Member.WaitForMetricAsync("netcd_backup_last_write_age_seconds");
+        Variables["HISTORY"] = Directory.GetDirectories($"{Cluster.Folder}/backup/writers")[0][^8..];
+        await Task.WhenAll(Members.Select(static member => member.KillAsync()));
+        foreach (var member in Members)
+        {
+            member.Wipe();
+            member.Launch();
+        }
+
+        await Cluster.WaitUntilHealthyAsync();
+        await Cluster.MoveLeaderAsync(Member);
+        await Member.WaitForMetricAsync("netcd_backup_histories_left_behind");
+        await ConfirmWithDoctorAsync(Variables["HISTORY"]);
+        await FixAsync(RunFixesAsync);
+    }
+
     public void Dispose() => _store.Dispose();
 
     private async Task StartAndFillStoreAsync([CallerMemberName] string alert = "")

@@ -43,6 +43,7 @@ tests:
   - {series: 'netcd_certificate_expiry_timestamp_seconds{file="a.pem"}', values: '9000000x30'}
   - {series: 'netcd_backup_is_unreachable', values: '0x30'}
   - {series: 'netcd_backup_is_apart', values: '0x30'}
+  - {series: 'netcd_backup_histories_left_behind', values: '0x30'}
   - {series: 'netcd_backup_gaps_total', values: '1x30'}
   - {series: 'netcd_network_duplicate_peer{From="a"}', values: '0x30'}
   - {series: 'netcd_disk_scrub_end_timestamp_seconds', values: '0x30'}
@@ -94,6 +95,7 @@ tests:
   - {series: 'netcd_mvcc_leases', values: '200000x30'}
   - {series: 'netcd_backup_is_unreachable', values: '1x30'}
   - {series: 'netcd_backup_is_apart', values: '1x30'}
+  - {series: 'netcd_backup_histories_left_behind', values: '1x30'}
   - {series: 'netcd_backup_gaps_total', values: '0 1x30'}
   - {series: 'netcd_network_duplicate_peer{From="a"}', values: '1x30'}
   - {series: 'netcd_network_setting_differs{To="a",flag="b"}', values: '1x30'}
@@ -108,6 +110,7 @@ tests:
     exp_samples:
     - {labels: '{alertname="NetcdAlarmRaised"}', value: 1}
     - {labels: '{alertname="NetcdBackupApart"}', value: 1}
+    - {labels: '{alertname="NetcdHistoryLeftBehind"}', value: 1}
     - {labels: '{alertname="NetcdBackupGap"}', value: 1}
     - {labels: '{alertname="NetcdBackupUnreachable"}', value: 1}
     - {labels: '{alertname="NetcdCertificateExpires"}', value: 1}

@@ -77,7 +77,8 @@ public sealed class DataDirectoryErrorTests : IDisposable
         Assert.StartsWith($"C | etcdmain: WAL {segment} is damaged at byte ", line, StringComparison.Ordinal);
         Assert.EndsWith(
             "The file was not changed. Restore the data directory from a backup or, if it has peers, remove this member from its " +
-            "cluster and add it again with an empty directory. This member has no peers and no --backup-url. To save what is sound, " +
+            "cluster and add it again with an empty directory. \"netcdctl recover\" compares all copies, and gives the steps. " +
+            "This member has no peers and no --backup-url. To save what is sound, " +
             $"stop it and run: netcdctl repair --salvage --data-dir {DataDir}",
             line,
             StringComparison.Ordinal);

@@ -1,24 +1,18 @@
-using Netcd.Server.Lifecycle;
-
 namespace Netcd.Server.Tests.Cluster;
 
 /// <summary>--force-new-cluster, left over from a recovery or given on purpose, while the other members are healthy.</summary>
 public sealed class ForceNewClusterGuardTests
 {
     [Fact]
-    public async Task A_leftover_flag_is_refused_if_the_cluster_has_a_quorum_without_this_member()
+    public async Task A_leftover_flag_is_ignored_if_the_cluster_has_a_quorum_without_this_member()
     {
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         await cluster.PutAsync(cluster["b"], "/before", "x");
         await cluster.StopAsync("a");
 
-        var error = await Assert.ThrowsAsync<MemberStartException>(() => ForceAsync(cluster));
+        var again = await ForceAsync(cluster);
 
-        Assert.Contains("2 other members", error.Message, StringComparison.Ordinal);
-        Assert.Contains("(b, c)", error.Message, StringComparison.Ordinal);
-        Assert.Contains("Take --force-new-cluster away", error.Message, StringComparison.Ordinal);
         await cluster.PutAsync(cluster["b"], "/after", "y");
-        var again = await cluster.StartAsync("a", options => options with { ForceNewCluster = false });
         await cluster.TickUntilAsync(() => RunningCluster.Read(again, "/after") == "y", "it to go on with the others");
         Assert.Equal(3, again.Cluster.Members.Count);
     }
@@ -37,7 +31,7 @@ public sealed class ForceNewClusterGuardTests
 
     /// <summary>After a power failure all members start at once, so querying the others reveals nothing.</summary>
     [Fact]
-    public async Task A_leftover_flag_is_refused_if_members_have_joined_since_it_took_effect()
+    public async Task A_leftover_flag_is_ignored_if_members_have_joined_since_it_took_effect()
     {
         await using var cluster = await RunningCluster.BootstrapAsync("a");
         await cluster.StopAsync("a");
@@ -47,10 +41,9 @@ public sealed class ForceNewClusterGuardTests
         await cluster.StopAsync("b");
         await cluster.StopAsync("a");
 
-        var error = await Assert.ThrowsAsync<MemberStartException>(() => ForceAsync(cluster));
+        Assert.Equal(2, (await ForceAsync(cluster)).Cluster.Members.Count);
 
-        Assert.Contains("already used at the last start, and ", error.Message, StringComparison.Ordinal);
-        Assert.Contains(" at http://b:2380 joined since", error.Message, StringComparison.Ordinal);
+        await cluster.StopAsync("a");
         await cluster.StartAsync("a", options => options with { ForceNewCluster = false });
         await cluster.PutAsync(await cluster.RestartAsync("b"), "/after", "y");
         await cluster.StopAsync("b");
@@ -63,14 +56,12 @@ public sealed class ForceNewClusterGuardTests
     [Theory]
     [InlineData("b")]
     [InlineData("b c")]
-    public async Task The_flag_is_refused_if_this_member_would_restore_the_quorum(string otherNames)
+    public async Task The_flag_is_ignored_if_this_member_would_restore_the_quorum(string otherNames)
     {
         await using var cluster = await StartWithOneSurvivorAsync(otherNames);
 
-        var error = await Assert.ThrowsAsync<MemberStartException>(() => ForceAsync(cluster));
+        Assert.Empty((await ForceAsync(cluster)).Cluster.Removed);
 
-        Assert.Contains("1 other member of cluster", error.Message, StringComparison.Ordinal);
-        await cluster.StartAsync("a", options => options with { ForceNewCluster = false });
         await cluster.PutAsync(cluster["b"], "/after", "y");
     }
 
@@ -111,12 +102,14 @@ public sealed class ForceNewClusterGuardTests
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         await cluster.StopAsync("a");
 
-        await Assert.ThrowsAsync<MemberStartException>(() => cluster.StartAsync("a", options => options with
+        var member = await cluster.StartAsync("a", options => options with
         {
             ForceNewCluster = true,
             AdvertisePeerUrls = ["http://localhost:2380"],
             ListenPeerUrls = [listenUrl],
-        }));
+        });
+
+        Assert.Equal(3, member.Cluster.Members.Count);
     }
 
     /// <summary>Starts a cluster of "a" and the given members, then stops all but the first of those members.</summary>

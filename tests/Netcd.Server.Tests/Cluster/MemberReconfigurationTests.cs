@@ -153,7 +153,7 @@ public class MemberReconfigurationTests
     [Theory]
     [InlineData(Dialect.Etcd34)]
     [InlineData(Dialect.Etcd23)]
-    public async Task Force_new_cluster_drops_uncommitted_entries(Dialect dialect)
+    public async Task Force_new_cluster_keeps_the_entries_after_its_commit_index(Dialect dialect)
     {
         await using var cluster = await RunningCluster.BootstrapAsync(
             options => options with { Dialect = dialect }, "a", "b", "c");
@@ -161,7 +161,7 @@ public class MemberReconfigurationTests
         var (name, others) = (leader.Statistics.Self.Name, leader.Cluster.Members.Keys.Where(id => id != leader.Id).ToArray());
         await cluster.PutAsync(leader, "/k", "x");
         cluster.Network.Isolate(leader.Id);
-        var uncommitted = leader.Proposals.ProposeAsync(RunningMember.Put("/lost", "y"), CancellationToken.None).AsTask();
+        var uncommitted = leader.Proposals.ProposeAsync(RunningMember.Put("/tail", "y"), CancellationToken.None).AsTask();
         await cluster.TickAsync(1);
         foreach (var one in new[] { "a", "b", "c" })
         {
@@ -171,13 +171,13 @@ public class MemberReconfigurationTests
         Assert.IsNotType<ProposalResult.V2Applied>(await uncommitted);
         var disk = cluster.DiskOf(name);
         Assert.Contains(disk.List("/data/member/wal"), file => // The uncommitted entry is in the WAL.
-            disk.ReadAll($"/data/member/wal/{file}").AsSpan().IndexOf("/1/lost"u8) >= 0);
+            disk.ReadAll($"/data/member/wal/{file}").AsSpan().IndexOf("/1/tail"u8) >= 0);
 
         var alone = await cluster.StartAsync(name, options => options with { ForceNewCluster = true });
         await cluster.TickUntilAsync(() => alone.Published.IsCompletedSuccessfully, "it to publish itself");
 
         Assert.Equal("x", RunningCluster.Read(alone, "/k"));
-        Assert.Null(RunningCluster.Read(alone, "/lost"));
+        Assert.Equal("y", RunningCluster.Read(alone, "/tail"));
         Assert.Equal(others, alone.Cluster.Removed.Order());
     }
 

@@ -229,7 +229,7 @@ public sealed class StartRepairTests
         var whole = await cluster.RestartAsync("a");
         await cluster.TickUntilAsync(() => whole.Completion.IsCompleted, "the failure");
 
-        Assert.Matches("do not empty its data directory.*--force-new-cluster", whole.Completion.Exception!.InnerException!.Message);
+        Assert.Matches("do not empty its data directory.*netcdctl recover", whole.Completion.Exception!.InnerException!.Message);
         Assert.False(whole.StoppedForRepair);
         foreach (var name in (string[])["a", "b", "c"])
         {
@@ -246,12 +246,25 @@ public sealed class StartRepairTests
     }
 
     [Fact]
-    public async Task A_lost_log_among_two_voters_is_told_to_force_the_other()
+    public async Task A_lost_log_among_two_voters_is_sent_to_recover()
     {
         await using var cluster = await BootstrapAsync("a", "b");
         await LoseLogAsync(cluster, "a");
 
-        await AssertRefusedAsync(cluster, "a", "Restart that one with --force-new-cluster");
+        await AssertRefusedAsync(cluster, "a", "alone is none. \"netcdctl recover\" gives the steps");
+    }
+
+    [Fact]
+    public async Task A_repair_that_waits_names_its_own_wrong_peer_URL_first()
+    {
+        await using var cluster = await BootstrapAsync("a", "b", "c");
+        await LoseLogAsync(cluster, "a");
+        await cluster.StopAsync("b");
+
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => cluster.TickUntilDoneAsync(
+            cluster.StartAsync("a", static options => options with { ListenPeerUrls = ["http://a:2381"] })));
+
+        Assert.Matches("itself: its own peer URL may be wrong: .* at http://a:2380, .* is http://a:2381", refusal.Message);
     }
 
     [Fact]

@@ -320,7 +320,6 @@ public sealed class BackendCommitTests
             _files.Crash(CrashKind.LoseUnsynced, seed: 1), Options with { ForceNewCluster = true });
         await PutAsync(forced, "b", "2");
 
-        Assert.False(forced.Log.Has("discarding"), forced.Log.All);
         Assert.Equal(3, forced.Member.V3.Store.CurrentRevision);
     }
 

@@ -215,8 +215,13 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
         }
 
         var clone = new BackupCluster(run, original.Archive, original);
-        clone.AddHost(
-            host.Options.Name, host.CopyFiles(), static options => options with { ForceNewCluster = true, ForceDespiteQuorum = true });
+        var files = host.CopyFiles();
+        if (files.FileExists("/data/member/forced-despite-quorum"))
+        {
+            files.DeleteFile("/data/member/forced-despite-quorum"); // At the original's URL, the flags would look left over.
+        }
+
+        clone.AddHost(host.Options.Name, files, static options => options with { ForceNewCluster = true, ForceDespiteQuorum = true });
         After(duration, () => Grow(clone, then: static () => { }));
         if (random.Percent(30))
         {

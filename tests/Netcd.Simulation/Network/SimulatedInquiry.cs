@@ -17,6 +17,9 @@ internal sealed class SimulatedInquiry(
     /// <summary>Whether a member's status has its backup's tag.</summary>
     public bool TellsBackup { get; init; }
 
+    /// <summary>Whether members respond to the probe before a second learner is added.</summary>
+    public bool AllowsSecondLearner { get; init; }
+
     public Task<RemoteCluster?> GetMembersAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         QueryAsync(peerUrl, timeout, InquiryResponses.MembersOf);
 
@@ -25,7 +28,9 @@ internal sealed class SimulatedInquiry(
 
     public Task<RemoteHash?> GetHashAsync(
         string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult<RemoteHash?>(null); // The simulator compares the stores itself.
+        AllowsSecondLearner && revision < 0
+            ? QueryAsync(peerUrl, timeout, static _ => new RemoteHash(Hash: 0, Compacted: 0, Revision: 0))
+            : Task.FromResult<RemoteHash?>(null); // The simulator compares the stores itself.
 
     /// <summary>Returns the fields of the API's status response that other members read.</summary>
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(

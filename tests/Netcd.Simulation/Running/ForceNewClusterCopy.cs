@@ -48,10 +48,8 @@ internal sealed class ForceNewClusterCopy(Simulation simulation, Host original, 
                 Fail($"responds to a write with {response}");
             }
 
-            // If the flag is left set, it drops entries not known to be committed. Only a power failure may lose the commit index, so
-            // the flag is repeated only after a kill.
             var crashKind = random.Percent(50) ? CrashKind.KillProcess : CrashKind.LoseUnsynced;
-            var isForcedAgain = crashKind == CrashKind.KillProcess && random.Percent(50);
+            var isForcedAgain = random.Percent(50);
             Run(files.Crash(crashKind, seed: 0), isForcedAgain, async restarted =>
             {
                 await restarted.Published;

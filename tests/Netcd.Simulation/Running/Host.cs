@@ -188,6 +188,7 @@ internal sealed class Host
                 new SimulatedInquiry(_cluster.Network, Number, process, number => _cluster.Hosts[number].Member)
                 {
                     TellsBackup = _cluster.TellsBackup,
+                    AllowsSecondLearner = Options.AddsStandbyLearners,
                 },
                 CancellationToken.None);
             Member = member;

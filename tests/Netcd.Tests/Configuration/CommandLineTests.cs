@@ -119,11 +119,6 @@ public sealed class CommandLineTests
             "(clients and members need ports of their own)"
         },
 
-        {
-            "--force-new-cluster --rejoin http://localhost:2379", 1,
-            "--force-new-cluster and --rejoin exclude each other (force one member to continue alone, and have the others " +
-            "rejoin it)"
-        },
         { "--rejoin unix://a:1", 1, "--rejoin cannot use the socket file unix://a:1 (give an http or https URL)" },
         { "--rejoin http://a:1,http://b:1", 1, "--rejoin takes one URL (of a running member)" },
         {

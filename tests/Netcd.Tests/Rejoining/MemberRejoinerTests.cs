@@ -254,13 +254,11 @@ public sealed class MemberRejoinerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_that_never_starts_is_reported()
+    public async Task An_empty_member_waits_for_a_cluster_that_starts_much_later()
     {
-        _cluster.ConnectFailuresLeft = int.MaxValue;
+        _cluster.ConnectFailuresLeft = 130; // One a second.
 
-        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
-
-        Assert.Equal("--rejoin: connection refused, for 2 minutes; nothing was changed here", refused.Message);
+        Assert.True((await PrepareAsync()).JoinsExisting);
     }
 
     [Fact]
@@ -327,7 +325,7 @@ public sealed class MemberRejoinerTests : IDisposable
             CancellationToken cancellationToken) =>
             IsDenied ? throw new MemberStartException("denied") : Task.FromResult((Cluster, Members.ToImmutableArray()));
 
-        public Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken)
+        public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken)
         {
             if (RejectionsLeft-- > 0)
             {

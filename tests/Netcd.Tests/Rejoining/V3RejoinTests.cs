@@ -40,16 +40,16 @@ public sealed class V3RejoinTests : IDisposable
         Assert.Contains("(--rejoin-login-file has no valid name:password", await ProblemAsync(wrong), StringComparison.Ordinal);
         Assert.Contains("is it a client URL?", await ProblemAsync(misdirected, isChange: false), StringComparison.Ordinal);
         Assert.Null(await root.RemoveAsync(new MemberId(1), CancellationToken.None)); // As after an attempt that timed out.
-        Assert.Null(await root.AddAsync([options.PeerUrl], CancellationToken.None));
+        Assert.Null(await root.AddAsync([options.PeerUrl], asStandby: false, CancellationToken.None));
         var (cluster, members) = await root.ListAsync(CancellationToken.None);
         Assert.Equal(("n1", options.PeerUrl), (Assert.Single(members).Name, members[0].PeerUrls[0]));
         Assert.Contains($"{cluster}", etcd.Log, StringComparison.Ordinal);
 
-        Assert.Null(await root.AddAsync(urls, CancellationToken.None));
+        Assert.Null(await root.AddAsync(urls, asStandby: false, CancellationToken.None));
         Assert.Equal(urls, (await guest.ListAsync(CancellationToken.None)).Members.Single(member => !member.IsStarted).PeerUrls);
 
         async Task<string> ProblemAsync(RejoinClient client, bool isChange = true) => (await Assert.ThrowsAsync<MemberStartException>(
-            () => isChange ? client.AddAsync(urls, CancellationToken.None) : client.ListAsync(CancellationToken.None))).Message;
+            () => isChange ? client.AddAsync(urls, asStandby: false, default) : client.ListAsync(CancellationToken.None))).Message;
     }
 
     private RejoinClient ClientOf(int port, string? login)

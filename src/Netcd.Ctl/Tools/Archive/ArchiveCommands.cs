@@ -44,6 +44,13 @@ internal static class ArchiveCommands
                 ],
                 Run = ChangesCommand.RunAsync,
             },
+            new("dismiss", "end the warnings that today's clusters lack the writes of --history; it deletes nothing")
+            {
+                Arguments = " ",
+                IsEtcdctlCommand = false,
+                Flags = ArchiveFlags.Source,
+                Run = static call => ArchiveSession.RunAsync(call, session => Task.FromResult(Dismiss(call, session))),
+            },
         ],
     };
 
@@ -109,6 +116,16 @@ internal static class ArchiveCommands
             call.Console.Errors.WriteLine($"Error:  history {timeline}: {fault}");
             exitCode = ExitCode.ClusterNotHealthy;
         }
+    }
+
+    private static int Dismiss(Invocation call, ArchiveSession session)
+    {
+        var timeline = call.Flags.Text("history").Length > 0
+            ? session.Timelines[0].Key
+            : throw ArchiveFlags.Error("--history is missing: the one whose writes nobody needs");
+        new LeftTimelines(session.Store).Dismiss(timeline);
+        ResultPrinter.Print(call, $"Dismissed history {timeline}. It can still be restored.", json => json.WriteString("history", timeline));
+        return ExitCode.Success;
     }
 
     private static void List(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> timeline)

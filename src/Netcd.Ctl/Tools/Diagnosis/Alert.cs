@@ -24,6 +24,7 @@ internal enum Alert
     NetcdBackupWithoutWriter,
     NetcdBackupUnreachable,
     NetcdBackupApart,
+    NetcdHistoryLeftBehind,
     NetcdSettingsDiffer,
     NetcdDuplicatePeer,
     NetcdCertificateExpiresSoon,

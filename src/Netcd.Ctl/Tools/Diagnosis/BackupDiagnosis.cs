@@ -5,7 +5,13 @@ internal static class BackupDiagnosis
 {
     private const double LagSecondsMax = 10;
 
-    public static IEnumerable<Finding> Check(IReadOnlyList<MemberHealthMetrics> members) =>
+    public static IEnumerable<Finding> Check(IReadOnlyList<MemberHealthMetrics> members) => CheckWriter(members).Concat(
+        members.SelectMany(static member => member.HistoriesLeftBehind).Distinct().Select(static history => new Finding(
+            FindingLevel.Warning, $"History {history} of the backup may have writes that this cluster lacks",
+            $"\"netcdctl recover\" brings them back. If nobody needs them, run archive dismiss --history {history} with the --backup-url.",
+            Alert.NetcdHistoryLeftBehind)));
+
+    private static IEnumerable<Finding> CheckWriter(IReadOnlyList<MemberHealthMetrics> members) =>
         members.All(member => member.IsBackupWriter is null) ? [] : [members.FirstOrDefault(member => member.IsBackupWriter == true) switch
         {
             null => new(

@@ -188,7 +188,7 @@ internal static class DoctorCommand
             ? new(
                 FindingLevel.Fault,
                 $"{healthy} of {members} members are healthy; writes need {majority}",
-                "Start the others. If they are lost for good, restart the survivor once with --force-new-cluster.",
+                "Start the others. If they are lost for good, run \"netcdctl recover\".",
                 Alert.NetcdNoLeader)
             : new(
                 healthy == members ? FindingLevel.Good : FindingLevel.Warning,

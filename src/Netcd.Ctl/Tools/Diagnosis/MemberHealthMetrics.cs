@@ -106,6 +106,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether its requests to the backup's store fail, while another member writes.</summary>
     public bool? IsBackupUnreachable { get; private init; }
 
+    /// <summary>The histories of the backup with writes that its cluster may lack. Only the writer has them.</summary>
+    public IReadOnlyList<string> HistoriesLeftBehind { get; private init; } = [];
+
     /// <summary>When each of its certificate files expires, those of peers and CAs too; netcd only.</summary>
     public IReadOnlyList<(string File, DateTimeOffset End)> Certificates { get; private init; } = [];
 
@@ -189,6 +192,8 @@ internal sealed record MemberHealthMetrics
                 .Where(static parts => parts is ["netcd_guard_active{action=", _, ",guard=", _, "} 1"])
                 .Select(static parts => (parts[3], parts[1] == "refuse"))],
             IsBackupWriter = Flag("netcd_backup_is_writer"),
+            HistoriesLeftBehind = [.. lines.Select(static line => line.Split('"'))
+                .Where(static parts => parts is ["netcd_backup_history_left_behind{history=", _, "} 1"]).Select(static parts => parts[1])],
             DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],
         };

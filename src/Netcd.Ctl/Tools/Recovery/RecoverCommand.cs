@@ -5,7 +5,6 @@ using Netcd.Ctl.Tools.Archive;
 using Netcd.Disk;
 using Netcd.Disk.Reading;
 using Netcd.Server.Backup;
-using Netcd.Server.Backup.Archive;
 using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -26,20 +25,29 @@ internal static class RecoverCommand
         List<SurvivingCopy> copies =
             [.. call.Arguments.Select(path => Load(call, path)).Append(own is null ? null : Examine(call, own)).OfType<SurvivingCopy>()];
         RequireOneCluster(copies);
-        if (SourceDirectory.Optional(call, "backup-url") is not null)
+        var backup = SourceDirectory.Optional(call, "backup-url") is null ? SurvivingBackup.None : await ReadBackupAsync(call, copies);
+        List<SurvivingCopy> all = [.. copies.Append(backup.Own).OfType<SurvivingCopy>()];
+        RequireOneCluster(all);
+        all.AddRange(backup.Others);
+        if (all.Count == 0)
         {
-            await ArchiveSession.RunAsync(call, session => Task.FromResult(AddBackup(call, session, copies)));
-        }
-
-        if (copies.Count == 0)
-        {
+            backup.Unread.ToList().ForEach(unread => call.Console.Errors.WriteLine($"Could not read {unread}."));
             throw Error("no usable copy. Name the data directory or the report of each member, and --backup-url if there is one");
         }
 
         var wanted = SourceDirectory.Optional(call, "from") is not { } name ? null
-            : copies.Find(copy => copy.Name == name || copy.Member == name)
-                ?? throw Error($"--from must be one of {string.Join(", ", copies.Select(static copy => copy.Name))}");
-        var plan = RecoveryPlan.Of(copies, wanted);
+            : all.Find(copy => copy.Name == name || copy.Member == name || (copy.IsBackup && copy.Timelines[0] == name))
+                ?? throw Error($"--from must be one of {string.Join(", ", all.Select(static copy => copy.Name))}");
+        var plan = RecoveryPlan.Of(copies, backup, wanted) with
+        {
+            Gone = call.Flags.Text("without").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
+        };
+        var missing = plan.Missing.Select(static member => member.Name).ToList();
+        if (plan.Verdict != RecoveryVerdict.Choose && plan.Gone.Count > 0 && (plan.Gone.Except(missing).Any() || plan.NewMembers is []))
+        {
+            throw Error($"--without takes members without a copy ({string.Join(", ", missing.DefaultIfEmpty("none"))}), and one must stay");
+        }
+
         Print(call, plan);
         return plan.Verdict is RecoveryVerdict.Choose or RecoveryVerdict.Fork ? ExitCode.ClusterNotHealthy : ExitCode.Success;
     }
@@ -71,7 +79,7 @@ internal static class RecoverCommand
         var reason = "its log does not say whose it is, and it has no intact db with data.";
         try
         {
-            if (SurvivingCopy.Read(options) is { } copy)
+            if (SurvivingCopy.Read(SourceDirectory.Files, options) is { } copy)
             {
                 return copy;
             }
@@ -99,33 +107,71 @@ internal static class RecoverCommand
         }
     }
 
-    /// <summary>A forced cluster keeps its ID, so only the members know which timeline is theirs.</summary>
-    private static int AddBackup(Invocation call, ArchiveSession session, List<SurvivingCopy> copies)
+    /// <summary>A store that fails must not hide the members' copies.</summary>
+    private static async Task<SurvivingBackup> ReadBackupAsync(Invocation call, List<SurvivingCopy> copies)
     {
-        if (copies.Count > 0 && session.AllTimelines.Count == 0)
+        var backup = SurvivingBackup.None;
+        await ArchiveSession.RunAsync(call, session =>
         {
-            call.Console.Errors.WriteLine($"The backup is of no use: {session.DescribeAbsence()}.");
-            return ExitCode.Success;
-        }
+            try
+            {
+                var named = SourceDirectory.Optional(call, "history") is null ? null : session.Timelines[0].Key;
+                backup = session.AllTimelines.Count == 0
+                    ? SurvivingBackup.None with { Unread = [$"the backup: {session.DescribeAbsence()}"] }
+                    : SurvivingBackup.Read(session.Store, copies, named, ArchiveSession.ScratchFolder);
+            }
+            catch (IOException failure) when (copies.Count > 0)
+            {
+                backup = SurvivingBackup.Unreadable(failure.Message.TrimEnd('.'));
+            }
 
-        var known = copies.SelectMany(static copy => copy.Timelines).ToList();
-        var spans = copies.Count == 0 || call.Flags.IsGiven("history")
-            ? session.ReadHistory()
-            : session.Timelines.Where(history => known.Contains(history.Key)).SelectMany(own => ArchiveSpan.Read(session.Store, own));
-        if (spans.MaxBy(static span => span.Last.Id.Index) is { } newest)
-        {
-            copies.Add(SurvivingCopy.Of(newest));
-            RequireOneCluster(copies);
-        }
-        else
-        {
-            call.Console.Errors.WriteLine("The backup is of no use: the members know none of its histories. --history names one.");
-        }
-
-        return ExitCode.Success;
+            return Task.FromResult(ExitCode.Success);
+        });
+        return backup;
     }
 
     private static void Print(Invocation call, RecoveryPlan plan)
+    {
+        PrintCopies(call, plan);
+        var backupFlags = string.Join(' ',
+            from flag in (string[])["backup-url", "backup-key-file"]
+            where SourceDirectory.Optional(call, flag) is not null
+            select $"--{flag} {DamageAdvice.Quote(call.Flags.Text(flag))}");
+        var advice = new RecoveryAdvice(
+            plan, backupFlags + (call.Flags.Switch("include-deleted") ? " --include-deleted" : ""),
+            isEncrypted: SourceDirectory.Optional(call, "backup-key-file") is not null);
+        List<string> losses = [.. advice.ListLosses()];
+        List<string> steps = [.. advice.ListSteps()];
+        var timelines = plan.Backup.Others.Prepend(plan.Backup.Own).OfType<SurvivingCopy>().ToList();
+        string[] lines =
+        [
+            .. from member in plan.Missing select $"{member.Name}: no copy",
+            .. from timeline in timelines
+               let relation = ReferenceEquals(timeline, plan.Backup.Own) ? "the copy called backup"
+                   : plan.Backup.Rivals.Contains(timeline.Name) ? "may have other writes"
+                   : "superseded or dismissed"
+               select $"history {timeline.Timelines[0]} of cluster {timeline.Cluster}: {relation}; ends at {timeline.End}",
+            "",
+            advice.Summary + (losses.Count == 0 ? "" : " What may be lost:"),
+            .. losses.Select(static loss => $"  - {loss}."),
+            "",
+            "Nothing was changed." + (steps.Count == 0 ? "" : " To bring the cluster back:"),
+            .. steps.Select(static (step, position) => $"  {position + 1}. {step}"),
+            .. advice.Notes is { } notes ? (string[])["", notes] : [],
+        ];
+        ResultPrinter.Print(call, string.Join('\n', lines), json =>
+        {
+            json.WriteString("verdict", JsonNamingPolicy.KebabCaseLower.ConvertName($"{plan.Verdict}"));
+            json.WriteString("source", plan.Verdict == RecoveryVerdict.Start ? null : plan.Source.Name);
+            json.WriteTexts("withoutCopy", [.. plan.Missing.Select(static member => member.Name)]);
+            json.WriteTexts("histories", [.. timelines.Select(static timeline => timeline.Timelines[0])]);
+            json.WriteTexts("unread", plan.Backup.Unread);
+            json.WriteTexts("losses", losses);
+            json.WriteTexts("steps", steps);
+        });
+    }
+
+    private static void PrintCopies(Invocation call, RecoveryPlan plan)
     {
         foreach (var copy in plan.Copies)
         {
@@ -142,33 +188,6 @@ internal static class RecoverCommand
                 json.WriteNumber("commit", copy.Commit);
             });
         }
-
-        var backupFlags = string.Join(' ',
-            from flag in (string[])["backup-url", "backup-key-file"]
-            where SourceDirectory.Optional(call, flag) is not null
-            select $"--{flag} {DamageAdvice.Quote(call.Flags.Text(flag))}");
-        var advice = new RecoveryAdvice(
-            plan, backupFlags + (call.Flags.Switch("include-deleted") ? " --include-deleted" : ""),
-            isEncrypted: SourceDirectory.Optional(call, "backup-key-file") is not null);
-        List<string> losses = [.. advice.ListLosses()];
-        List<string> steps = [.. advice.ListSteps()];
-        string[] lines =
-        [
-            "",
-            advice.Summary + (losses.Count == 0 ? "" : " What may be lost:"),
-            .. losses.Select(static loss => $"  - {loss}."),
-            "",
-            "Nothing was changed." + (steps.Count == 0 ? "" : " To bring the cluster back:"),
-            .. steps.Select(static (step, position) => $"  {position + 1}. {step}"),
-            .. advice.Notes is { } notes ? (string[])["", notes] : [],
-        ];
-        ResultPrinter.Print(call, string.Join('\n', lines), json =>
-        {
-            json.WriteString("verdict", JsonNamingPolicy.KebabCaseLower.ConvertName($"{plan.Verdict}"));
-            json.WriteString("source", plan.Verdict == RecoveryVerdict.Start ? null : plan.Source.Name);
-            json.WriteTexts("losses", losses);
-            json.WriteTexts("steps", steps);
-        });
     }
 
     private static CommandException Error(string reason) => new(ExitCode.BadArguments, $"Error:  {reason}.");

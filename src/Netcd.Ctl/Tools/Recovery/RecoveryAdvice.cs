@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -10,8 +11,8 @@ namespace Netcd.Ctl.Tools.Recovery;
 internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool isEncrypted)
 {
     private const string FlagNotes =
-        "With authentication on, --rejoin needs --rejoin-login-file, or root's --client-cert-file and --client-key-file. It keeps the "
-        + "old data aside.\nA member with --config-file ignores flags: put them into that file, as in \"force-new-cluster: true\". "
+        "With authentication on, --rejoin needs --rejoin-login-file, or root's --client-cert-file and --client-key-file.\n"
+        + "A member with --config-file ignores flags: put them into that file, as in \"rejoin: URL\". "
         + "There, client-cert-file and client-key-file go under client-transport-security.";
 
     public string Summary => plan.Verdict switch
@@ -21,6 +22,8 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
             : "A quorum is intact, and no copy has committed further.",
         RecoveryVerdict.TryStart => "No quorum is intact, but the members may be able to repair each other.",
         RecoveryVerdict.Rebuild => $"The chosen copy is {Source.Name}.",
+        RecoveryVerdict.Choose when plan.Backup.Rivals.Count > 0 || plan.Backup.IsOwnUnread =>
+            $"The backup may have writes that {Source.Name} lacks, so you must choose.",
         RecoveryVerdict.Choose => $"Each copy may lack committed writes that another one has. The copy that loses least is {Source.Name}.",
         RecoveryVerdict.Fork => "The copies have forked: they have committed different writes, and only one side can go on.",
         _ => throw new UnreachableException($"{plan.Verdict} has no summary."),
@@ -32,18 +35,36 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
         RecoveryVerdict.Choose => $"To get the steps, run this command again with {From(Source)}",
         RecoveryVerdict.Fork => $"{Source.Name} loses the fewest entries, but only you know which writes matter more. To get the steps, "
             + $"run this command again with {From(Source)} or with the name of a copy of the other side.",
-        RecoveryVerdict.Rebuild when Source.Member != "" => FlagNotes,
-        _ => null,
+        RecoveryVerdict.Rebuild => GoneNote,
+        _ => plan.Rejoining.Any() ? $"{GoneNote}\n{FlagNotes}" : null,
     };
 
     private SurvivingCopy Source => plan.Source;
 
+    private string? GoneNote => plan.Missing.Select(static member => member.Name).Except(plan.Gone).ToList() is [_, ..] names
+        ? $"These steps need the machines of {string.Join(", ", names)}. For those that are gone, run this command again with --without "
+            + DamageAdvice.Quote(string.Join(',', plan.Gone.Concat(names)))
+        : null;
+
+    /// <summary>Terms and indexes say nothing across timelines.</summary>
+    private bool IsFromOtherTimeline => !plan.Copies.Contains(Source);
+
     private IEnumerable<(SurvivingCopy Copy, CopyComparison Comparison)> Others =>
-        from other in plan.Copies where !ReferenceEquals(other, Source) select (other, CopyComparison.Of(Source, other));
+        from other in plan.Copies
+        where !IsFromOtherTimeline && !ReferenceEquals(other, Source)
+        select (other, CopyComparison.Of(Source, other));
 
-    private IEnumerable<CopyMember> Voters => plan.Members.Where(static member => !member.IsStandby);
+    public IEnumerable<string> ListLosses() =>
+    [
+        .. from rival in plan.Backup.Rivals
+           where rival != Source.Name
+           select $"the writes that only history {rival} has. To go on from that history instead, add --from {rival}",
+        .. from unread in plan.Backup.Unread select $"what could not be read of {unread}",
+        .. from copy in plan.Copies where IsFromOtherTimeline select $"the writes of {copy.Name} that history {Source.Name} lacks",
+        .. ListLossesOfCopies(),
+    ];
 
-    public IEnumerable<string> ListLosses()
+    private IEnumerable<string> ListLossesOfCopies()
     {
         List<string> uncompared =
         [
@@ -69,8 +90,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
                    select $"{other.Copy.Name} has {other.Comparison.Missing} committed entries that {Source.Name} may lack, in whole or in "
                        + $"part. To go on from that copy instead, add {From(other.Copy)}",
                 .. uncompared,
-                .. from member in plan.Members
-                   where plan.Copies.All(copy => copy.Member != member.Id)
+                .. from member in plan.Missing
                    select $"{member.Name} may have newer writes: no copy that was given says that it is that member",
                 "the last writes, if every disk that has confirmed them is lost or has dropped them. Restart the clients that cache keys",
             ],
@@ -79,15 +99,10 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
 
     public IEnumerable<string> ListSteps() => plan.Verdict switch
     {
-        RecoveryVerdict.Start =>
-        [
-            .. ListCopySteps(),
-            "Start all members with their usual flags. The damaged ones repair themselves. Remove one that is lost for good.",
-        ],
+        RecoveryVerdict.Start => ListStartSteps(),
         RecoveryVerdict.TryStart =>
         [
-            .. ListCopySteps(),
-            "Start all members with their usual flags.",
+            .. ListStartSteps(),
             $"If they still wait for each other after some minutes, stop them, and run this command again with {From(Source)}",
         ],
         RecoveryVerdict.Rebuild => ListRebuildSteps(),
@@ -95,8 +110,6 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
     };
 
     private static string From(SurvivingCopy copy) => $"--from {DamageAdvice.Quote(copy.Name)}";
-
-    private static string Rejoin(CopyMember member, string url) => $"Start {member.Name} with its usual flags and: --rejoin {url}";
 
     /// <summary>A leader's snapshot overwrites a member that is behind. A repair of the whole log sets the files aside by itself.</summary>
     private IEnumerable<string> ListCopySteps() =>
@@ -106,68 +119,63 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
         select $"Keep a copy of {copy.DataDirectory}{(copy.WalDirectory is { } wal ? $" and {wal}" : "")} of {copy.Name}: a start may "
             + "overwrite writes that only it has.";
 
+    private IEnumerable<string> ListStartSteps()
+    {
+        var url = plan.Members.Except(plan.Missing).Where(static member => member.IsVoter).SelectMany(static member => member.ClientUrls)
+            .FirstOrDefault("CLIENT-URL");
+        return
+        [
+            .. ListCopySteps(),
+            .. from member in plan.Rejoining select $"Add this to the usual flags of {member.Name}, where it may stay: --rejoin {url}",
+            "Start all members with their usual flags. Any order will do, and the damaged ones repair themselves.",
+            .. from member in plan.Members
+               where plan.Gone.Contains(member.Name)
+               select $"For {member.Name}, run: ETCDCTL_API=3 netcdctl --endpoints {url} member remove {member.Id}",
+        ];
+    }
+
     private IEnumerable<string> ListRebuildSteps()
     {
         yield return "Stop all members. If any has taken writes meanwhile, run this command again.";
         if (isEncrypted)
         {
-            yield return "Make sure that each member's usual flags have --backup-key-file. The one that starts first needs it above all.";
+            yield return "Make sure that each member's usual flags have --backup-key-file.";
         }
 
-        var first = plan.Members.FirstOrDefault(member => member.Id == Source.Member) ?? Voters.FirstOrDefault();
-        var url = first?.ClientUrls is [var known, ..] ? known : "ITS-CLIENT-URL";
-        foreach (var step in Source.Member == "" ? ListRestoreSteps() : ListForceSteps(url))
+        var members = plan.NewMembers.Where(member => Source.LoneBackend is null || !member.IsStandby).ToList();
+        var pairs = string.Join(',', members.SelectMany(static member => member.PeerUrls.Select(url => $"{member.Name}={url}")));
+        var cluster = $"--initial-cluster {(pairs is "" ? "NAME=PEER-URL,..." : DamageAdvice.Quote(pairs))}";
+        if (Source.LoneBackend is { } db)
         {
-            yield return step;
-        }
-
-        // --rejoin alone would add a voter.
-        var standbys = plan.Members.Where(member => member.IsStandby && member != first).ToList();
-        foreach (var standby in standbys)
-        {
-            yield return $"When the voters are healthy, and {first?.Name} has --standby-learners, run: netcdctl --endpoints {url} "
-                + $"member add {DamageAdvice.Quote(standby.Name)} --learner --peer-urls {string.Join(',', standby.PeerUrls)}";
-            yield return Rejoin(standby, url);
-        }
-
-        if (standbys.Count > 0 || (Source.Member != "" && plan.Members.Count > 1))
-        {
-            yield return "When all are healthy, take --rejoin out of their flags or files: it excludes a later --force-new-cluster.";
-        }
-    }
-
-    private IEnumerable<string> ListRestoreSteps()
-    {
-        var pairs = string.Join(',', Voters.SelectMany(static member => member.PeerUrls.Select(url => $"{member.Name}={url}")));
-        var cluster = pairs is "" ? "NAME=PEER-URL,..." : DamageAdvice.Quote(pairs);
-        return Source.LoneBackend is { } db
-            ?
-            [
+            yield return
                 $"On each voter's machine, with a copy of this db, run: ETCDCTL_API=3 netcdctl snapshot restore {DamageAdvice.Quote(db)} "
-                    + $"--skip-hash-check --initial-cluster {cluster} --name NAME --initial-advertise-peer-urls PEER-URL --data-dir NEW",
-                "Move each voter's data directory and its log away, put NEW in their place, and start it with its usual flags.",
-            ]
-            :
-            [
-                $"Run this, and do what it says: netcdctl restore {backupFlags} --history {Source.Timelines[0]} --initial-cluster "
-                    + $"{cluster} --output-dir recovered",
-            ];
+                + $"--skip-hash-check {cluster} --name NAME --initial-advertise-peer-urls PEER-URL --data-dir NEW";
+            yield return "Move each voter's data directory and its log away, put NEW in their place, and start it with its usual flags.";
+            yield break;
+        }
+
+        if (Source is { IsDamaged: true, DataDirectory: { } damaged })
+        {
+            yield return $"For {Source.Name}, run: {DamageAdvice.SalvageCommand(damaged, Source.WalDirectory)} --without-peers";
+        }
+
+        var standbys = string.Join(',', members.Where(static member => member.IsStandby).Select(static member => member.Name));
+        yield return $"For {Source.Name}, run: netcdctl restore {DescribeSource()} {cluster}{Flag("standby", standbys)} "
+            + "--output-dir recovered";
+        yield return "Move each member's data directory away, and put recovered/NAME in its place, with the same owner. "
+            + "With a --wal-dir, do the same for that and the new member/wal.";
+        yield return "Start all members with their usual flags. Any order will do.";
     }
 
-    private IEnumerable<string> ListForceSteps(string url)
+    private string DescribeSource()
     {
-        // --force-new-cluster alone would drop the entries after the commit index, which the leader may have acknowledged.
-        if (Source.IsDamaged || Source.HasUncommittedEntries)
-        {
-            var salvage = DamageAdvice.SalvageCommand(Source.DataDirectory!, Source.WalDirectory); // Only the backup has none.
-            yield return $"For {Source.Name}, run: {salvage} --without-peers";
-        }
-
-        yield return $"Start {Source.Name} with its usual flags and: --force-new-cluster";
-        yield return $"Once {Source.Name} is healthy, restart it without that flag.";
-        foreach (var other in Voters.Where(member => member.Id != Source.Member))
-        {
-            yield return Rejoin(other, url);
-        }
+        var isEtcd23 = plan.Copies.Any(static copy => copy.IsEtcd23);
+        var dialect = isEtcd23 ? " --dialect 2.3" : "";
+        return Source.DataDirectory is { } directory
+            ? $"--data-dir {DamageAdvice.Quote(directory)}{Flag("wal-dir", Source.WalDirectory)}"
+                + (isEtcd23 ? dialect : $" --bump-revision {RestoreBump.Margin} --mark-compacted")
+            : $"{backupFlags} --history {Source.Timelines[0]}{Flag("at", Source.EndsBeforeDamageAt)}{dialect}";
     }
+
+    private static string Flag(string name, string? value) => string.IsNullOrEmpty(value) ? "" : $" --{name} {DamageAdvice.Quote(value)}";
 }

@@ -14,7 +14,7 @@ internal enum RecoveryVerdict
     /// <summary>From the source, which lacks nothing that another copy has committed, or which the operator has chosen.</summary>
     Rebuild,
 
-    /// <summary>Each copy may lack something that another one has committed, so the operator must choose.</summary>
+    /// <summary>Each copy may lack something that another one or the backup has, so the operator must choose.</summary>
     Choose,
 
     /// <summary>Two copies have committed different entries, so the operator must choose a side.</summary>
@@ -29,6 +29,39 @@ internal enum RecoveryVerdict
 internal sealed record RecoveryPlan(
     RecoveryVerdict Verdict, SurvivingCopy Source, IReadOnlyList<SurvivingCopy> Copies, IReadOnlyList<CopyMember> Members)
 {
+    public SurvivingBackup Backup { get; init; } = SurvivingBackup.None;
+
+    /// <summary>The names of the members that the operator has given up.</summary>
+    public IReadOnlyList<string> Gone { get; init; } = [];
+
+    /// <summary>The members of which no copy was given.</summary>
+    public IEnumerable<CopyMember> Missing => Members.Where(member => Copies.All(copy => copy.Member != member.Id));
+
+    /// <summary>Those that must start with <c>--rejoin</c>. A rebuild gives them data instead.</summary>
+    public IEnumerable<CopyMember> Rejoining => Missing.Where(member => Verdict != RecoveryVerdict.Rebuild && !Gone.Contains(member.Name));
+
+    /// <summary>The members after a rebuild. A learner that never came is left out, and standbys vote if nobody else is left.</summary>
+    public IReadOnlyList<CopyMember> NewMembers
+    {
+        get
+        {
+            var left = Members.Where(member => !Gone.Contains(member.Name))
+                .Where(member => member.IsVoter || member.IsStandby || !Missing.Contains(member)).ToList();
+            var hasVoter = left.Exists(static member => !member.IsStandby);
+            return left.ConvertAll(member => member with { IsStandby = hasVoter && member.IsStandby });
+        }
+    }
+
+    /// <summary>Adds the backup to the members' copies. Only a person can give up what cannot be compared with them.</summary>
+    public static RecoveryPlan Of(IReadOnlyList<SurvivingCopy> ofMembers, SurvivingBackup backup, SurvivingCopy? wanted)
+    {
+        var copies = backup.Own is { } own ? [.. ofMembers, own] : ofMembers;
+        var plan = Of(copies, wanted ?? (copies.Count > 0 ? null : backup.Others.MaxBy(static timeline => timeline.End?.TimeMs)));
+        var mustAsk = wanted is null && plan.Verdict != RecoveryVerdict.Fork
+            && (copies.Count == 0 || backup.Rivals.Count > 0 || (backup.IsOwnUnread && plan.Verdict == RecoveryVerdict.Rebuild));
+        return plan with { Backup = backup, Verdict = mustAsk ? RecoveryVerdict.Choose : plan.Verdict };
+    }
+
     /// <param name="copies">At least one, all of one cluster.</param>
     /// <param name="wanted">The copy that the operator has chosen, or null.</param>
     public static RecoveryPlan Of(IReadOnlyList<SurvivingCopy> copies, SurvivingCopy? wanted)
@@ -47,7 +80,10 @@ internal sealed record RecoveryPlan(
         ];
         var source = wanted ?? ranked[0];
         var members = ranked.Prepend(source).FirstOrDefault(static copy => copy.Members.Count > 0)?.Members ?? [];
-        var voters = ranked.FindAll(copy => members.Any(member => member.IsVoter && member.Id == copy.Member));
+
+        // A member that was started empty under an ID that has run before does not vote.
+        var voters = ranked.FindAll(copy => members.Any(member => member.IsVoter && member.Id == copy.Member
+            && (copy.Last.Term > 1 || copy.Runs[0].Last > 0 || member.ClientUrls.Count == 0)));
         var intact = voters.FindAll(static copy => !copy.IsDamaged);
         var quorum = Majority.Of(members.Count(static member => member.IsVoter));
         var losesWrites = copies.Any(other => Lacks(source, other)) || (copies.Count > 1 && (source.LosesState || source.LostValues > 0));

@@ -25,7 +25,7 @@ internal static class RestoreCommand
 
         var source = saved is null && !isFromArchive ? SourceDirectory.Of(call) : null;
         var dialect = SourceDirectory.DialectOf(call);
-        var members = InitialClusterFlag.Parse(call.Flags.Text("initial-cluster"));
+        var members = MembersOf(call, dialect);
         var output = SourceDirectory.Optional(call, "output-dir")
             ?? throw new CommandException(
                 ExitCode.BadArguments, "Error:  --output-dir is missing: where to create a directory for each member");
@@ -50,19 +50,22 @@ internal static class RestoreCommand
             var (emptyLog, withoutV3) = (SavedSnapshot.LogFor(members.Count), call.Flags.Switch("without-v3"));
             if (source is not null)
             {
-                await V3Data.UseAsync(SourceDirectory.ReaderOf(call.Console, source), withoutV3, (log, v3) => Write(log, v3, v2: null));
+                var markers = new BackupTimelineMarkers(SourceDirectory.Files, source);
+                await V3Data.UseAsync(
+                    SourceDirectory.ReaderOf(call.Console, source), withoutV3,
+                    (log, v3) => Write(log, v3, v2: null, markers.ParentOfCopy(log)));
             }
             else if (snapshot is not null)
             {
                 var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []) { StorageVersion = snapshot.StorageVersion };
-                contents = Write(emptyLog, v3, v2: null);
+                contents = Write(emptyLog, v3, v2: null, parent: null);
             }
             else
             {
                 await ArchiveRestore.RunAsync(call, output, (replay, needed) =>
                 {
                     bump = needed;
-                    Write(emptyLog, withoutV3 ? V3Data.None : replay.FreezeV3(), replay.V2Store);
+                    Write(emptyLog, withoutV3 ? V3Data.None : replay.FreezeV3(), replay.V2Store, replay.AsParent);
                 });
             }
         }
@@ -101,7 +104,7 @@ internal static class RestoreCommand
 
         return ExitCode.Success;
 
-        V3Contents? Write(RecoveredState content, V3Data v3, V2Store? v2)
+        V3Contents? Write(RecoveredState content, V3Data v3, V2Store? v2, ParentTimeline? parent)
         {
             if (!v3.IsEmpty && dialect == Dialect.Etcd23)
             {
@@ -115,8 +118,8 @@ internal static class RestoreCommand
                     : v3.Bump(bump, output, out replay) ?? throw Error($"--bump-revision {bump} leaves no revision for later writes");
                 var counted = saved is null ? null : V3Contents.Read(v3.Buckets);
                 var copy = v2 is null
-                    ? new DataCopy(content, members, dialect, v3, v2Bump: bump)
-                    : new DataCopy(v2, content, members, dialect, v3, v2Bump: bump);
+                    ? new DataCopy(content, members, dialect, v3, v2Bump: bump) { Parent = parent, IgnoresForce = members.Count > 1 }
+                    : new DataCopy(v2, content, members, dialect, v3, v2Bump: bump) { Parent = parent, IgnoresForce = members.Count > 1 };
                 using var progress = new ProgressLine(call.Console, copy.EntryCount);
                 copy.WriteTo([.. targets.Zip(members.Select(initialMember => new WalMetadata(initialMember.Id, cluster)))], progress.Show);
                 return counted;
@@ -135,11 +138,21 @@ internal static class RestoreCommand
         string[] others = !isFromArchive
             ? [.. ArchiveFlags.Source.Concat(ArchiveFlags.PointInTime).Select(flag => flag.Name), "output-file"]
             : call.Flags.IsGiven("output-file")
-                ? ["data-dir", "wal-dir", "snapshot", "output-dir", "initial-cluster", "without-v3", "dialect"]
+                ? ["data-dir", "wal-dir", "snapshot", "output-dir", "initial-cluster", "standby", "without-v3", "dialect"]
             : ["data-dir", "wal-dir", "snapshot"];
         return others.FirstOrDefault(call.Flags.IsGiven) is not { } other ? isFromArchive
             : throw Error(!isFromArchive ? $"--{other} needs a value for --backup-url"
                 : $"--{other} cannot be combined with {(call.Flags.IsGiven("output-file") ? "--output-file" : "--backup-url")}");
+    }
+
+    private static List<RestoredMember> MembersOf(Invocation call, Dialect dialect)
+    {
+        var members = InitialClusterFlag.Parse(call.Flags.Text("initial-cluster"));
+        var standbys = call.Flags.Text("standby").Split(',', StringSplitOptions.RemoveEmptyEntries).ToHashSet();
+        return !standbys.IsProperSubsetOf(members.Select(static member => member.Name))
+            ? throw Error("--standby takes names of --initial-cluster, and one member must vote")
+            : standbys.Count > 0 && dialect == Dialect.Etcd23 ? throw Error("etcd 2.3 has no learners, so --standby needs --dialect 3.4")
+            : [.. members.Select(member => member with { IsStandby = standbys.Contains(member.Name) })];
     }
 
     private static ulong BumpOf(Invocation call, Dialect dialect) => call.Flags.Unsigned("bump-revision") switch

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Netcd.Disk;
+using Netcd.Disk.Files;
 using Netcd.Disk.Salvage;
 using Netcd.Raft.Log;
 using Netcd.Server.Backup;
@@ -22,10 +23,25 @@ internal sealed record SurvivingCopy(
     string Name, string Member, string Cluster, ulong Commit, IReadOnlyList<EntryRun> Runs, IReadOnlyList<CopyMember> Members,
     IReadOnlyList<string> Timelines, IReadOnlyList<string> Losses)
 {
+    private const int ReportCharsMax = 16 * 1024 * 1024;
+
     /// <summary>Null for the backup.</summary>
     public string? DataDirectory { get; init; }
 
     public string? WalDirectory { get; init; }
+
+    /// <inheritdoc cref="BackupTimelineMarkers.ReadParent"/>
+    public ParentTimeline? Parent { get; init; }
+
+    public bool IsEtcd23 { get; init; }
+
+    /// <summary>For a timeline, its last write.</summary>
+    [JsonIgnore]
+    public ArchivePoint? End { get; init; }
+
+    /// <summary>The time of that write, if later ones cannot be read.</summary>
+    [JsonIgnore]
+    public string? EndsBeforeDamageAt { get; init; }
 
     /// <summary>The path of an intact <c>db</c> whose log is of no use; otherwise null.</summary>
     public string? LoneBackend { get; init; }
@@ -62,21 +78,22 @@ internal sealed record SurvivingCopy(
     public ulong DroppedEntries => Runs.Skip(1).Aggregate(Last.Index - Runs[0].Last, static (rest, run) => rest - run.Count);
 
     /// <summary>Returns null if the directory has neither a log that names its member nor an intact <c>db</c>.</summary>
-    public static SurvivingCopy? Read(DataDirectoryOptions options)
+    public static SurvivingCopy? Read(IFileSystem files, DataDirectoryOptions options)
     {
-        var files = SourceDirectory.Files;
+        var markers = new BackupTimelineMarkers(files, options);
         var preview = SalvagePreview.Read(files, options, static member => IdentityHash.OfCluster([member]));
         var copy = new SurvivingCopy(
             options.Path, Member: "", Cluster: "", preview.BackendIndex, [EntryRun.Of(EntryId.Zero)], Members: [],
-            new BackupTimelineMarkers(files, options).ListOwn(), ["its v2 keys, which only the log had"])
+            markers.ListOwn(), ["its v2 keys, which only the log had"])
         {
             DataDirectory = Path.GetFullPath(options.Path),
             WalDirectory = options.WalPath is { } wal ? Path.GetFullPath(wal) : null,
             IsDamaged = true,
+            Parent = markers.ReadParent(),
             BackendIndex = preview.BackendIndex,
         };
-        var members = preview.Log is null ? null : LogReplay.ReadMembers(preview.Log).Members;
-        if (preview.Log is not { } log || members?.GetValueOrDefault(log.Metadata.Member) is not { } self)
+        var view = preview.Log is null ? null : LogReplay.ReadMembers(preview.Log);
+        if (preview.Log is not { } log || view?.Members.GetValueOrDefault(log.Metadata.Member) is not { } self)
         {
             return preview is { BackendLosses: null, BackendIndex: > 0 }
                 ? copy with { LoneBackend = Path.GetFullPath(preview.Backend) }
@@ -100,7 +117,8 @@ internal sealed record SurvivingCopy(
                     static entry => (entry.Id.Term, entry.Lost),
                     static (key, run) => new EntryRun(key.Term, run.First().Id.Index, run.Last().Id.Index)),
             ],
-            Members = [.. members.Values.Select(CopyMember.Of).OrderBy(static member => member.Name, StringComparer.Ordinal)],
+            Members = CopyMember.ListOf(view.Members.Values),
+            IsEtcd23 = view.Version is ['2', ..],
             Losses = [.. preview.Losses.Select(static loss => $"{Path.GetFileName(loss.File)}: {loss.Description}")],
             IsDamaged = preview.IsDamaged,
             HasLogEnd = !preview.Files.HasDroppedLog && gaps.TrueForAll(gap => gap.Last < log.LastIndex),
@@ -116,14 +134,19 @@ internal sealed record SurvivingCopy(
         [span.Chain.TimelineId], [$"the backup ends at {span.Last}"])
     {
         LastV2Write = span.Last.Id.Index,
+        End = span.Last,
+        EndsBeforeDamageAt = span.Damage is null ? null : span.Last.TimeText,
     };
 
-    /// <summary>Returns null unless the bytes are a report.</summary>
+    /// <summary>Returns null unless the bytes are a report. PowerShell saves one as UTF-16, and may wrap its line.</summary>
     public static SurvivingCopy? Parse(Stream report)
     {
         try
         {
-            return JsonSerializer.Deserialize(report, CopyJson.Default.SurvivingCopy) is { Runs: [_, ..], IsBackup: false } copy
+            using var reader = new StreamReader(report, leaveOpen: true);
+            var buffer = new char[ReportCharsMax];
+            var text = new string(buffer, 0, reader.ReadBlock(buffer)).ReplaceLineEndings("");
+            return JsonSerializer.Deserialize(text, CopyJson.Default.SurvivingCopy) is { Runs: [_, ..], IsBackup: false } copy
                 && copy.Members.All(static member => member is not null)
                 && (copy.LoneBackend is not null || copy.Members.Any(member => member.Id == copy.Member))
                 ? copy
@@ -157,6 +180,9 @@ internal sealed record CopyMember(string Id, string Name, bool IsVoter, IReadOnl
 {
     /// <summary>Whether it is a learner that is meant to stay one.</summary>
     public bool IsStandby { get; init; }
+
+    public static IReadOnlyList<CopyMember> ListOf(IEnumerable<MemberRecord> members) =>
+        [.. members.Select(Of).OrderBy(static member => member.Name, StringComparer.Ordinal)];
 
     public static CopyMember Of(MemberRecord member) =>
         new($"{member.Id}", member.Name is "" ? $"{member.Id}" : member.Name, !member.IsLearner, member.PeerUrls, member.ClientUrls)

@@ -20,7 +20,7 @@ namespace Netcd.Ctl.Tools.Recovery;
 internal static class VerifyCommand
 {
     private const string RestoreOrRejoin =
-        "Restore a backup (netcdctl restore) or, if the other members are healthy, remove this one from the cluster and add it again "
+        "Run \"netcdctl recover\" or, if the other members are healthy, remove this one from the cluster and add it again "
             + "with an empty directory. Without any other copy, \"netcdctl repair --salvage\" saves what is sound.";
 
     public static async Task<int> RunAsync(Invocation call)

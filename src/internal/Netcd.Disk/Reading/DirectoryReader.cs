@@ -32,6 +32,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <inheritdoc cref="DataDirectory.EtcdReleases"/>
     public EtcdReleaseMarkers EtcdReleases => new(fileSystem, _layout.Member);
 
+    /// <summary>The version that <c>db</c> names; null before 3.6.</summary>
+    public Version? BackendVersion => StorageVersion.Read(fileSystem, Backend);
+
     /// <inheritdoc cref="DirectoryStartup.WasForced"/>
     public bool WasForced => Markers.Forced.IsSet;
 

@@ -85,6 +85,7 @@ public static class DirectorySalvage
         if (losses.Count > 0 && timelines.ListOwn().Count > 0)
         {
             // The same entries no longer give the state that the backup has.
+            timelines.SetParent(new ParentTimeline(timelines.ListOwn()[0], EntryId.Zero));
             timelines.StartAfter(log!.LastIndex); // Checked above.
         }
 

@@ -56,7 +56,8 @@ public sealed class DataCopy
         }
 
         var start = content.Snapshot?.Id ?? new EntryId(Term: 1, Index: 1); // Index 0 means no snapshot.
-        _snapshot = new SnapshotMetadata { Id = start, Voters = [.. initialMembers.Select(initialMember => initialMember.Id).Order()] };
+        var ids = initialMembers.ToLookup(static member => member.IsStandby, static member => member.Id);
+        _snapshot = new SnapshotMetadata { Id = start, Voters = [.. ids[false].Order()], Learners = [.. ids[true].Order()] };
         _v2Store = store.Freeze();
         V2Keys = CountKeys(store);
         var cluster = RestoredMember.ClusterOf(store, initialMembers);
@@ -79,6 +80,12 @@ public sealed class DataCopy
     /// <summary>The number of v2 keys, including hidden ones.</summary>
     public int V2Keys { get; }
 
+    /// <summary>The timeline that the data comes from; null if that is unknown.</summary>
+    public ParentTimeline? Parent { get; init; }
+
+    /// <summary>Whether a <c>--force-new-cluster</c> at the first start counts as left over. It would split the new cluster.</summary>
+    public bool IgnoresForce { get; init; }
+
     /// <summary>A random member or cluster ID, never zero.</summary>
     public static ulong NewId() => BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
 
@@ -95,7 +102,7 @@ public sealed class DataCopy
         {
             foreach (var (directory, member) in staged.Zip(members))
             {
-                Write(directory.Prepare(), member.Identity, onEntriesWritten);
+                Write(Files, directory.Prepare(), member.Identity, onEntriesWritten);
             }
 
             staged.ForEach(static directory => directory.Publish());
@@ -129,10 +136,16 @@ public sealed class DataCopy
         }
     }
 
-    private void Write(DataDirectoryOptions target, WalMetadata identity, Action<int> onEntriesWritten)
+    internal void Write(IFileSystem files, DataDirectoryOptions target, WalMetadata identity, Action<int> onEntriesWritten)
     {
-        using var directory = DataDirectory.Open(Files, target, NullLogger.Instance);
+        using var directory = DataDirectory.Open(files, target, NullLogger.Instance);
         directory.Create(identity);
+        directory.Startup.WasForced = IgnoresForce;
+        if (Parent is { } parent)
+        {
+            directory.BackupTimelines.SetParent(parent);
+        }
+
         if (_v3Entries.Length > 0)
         {
             directory.EtcdReleases.SetEmptyKeysIgnoredFrom(from: 0); // The entries name their own rules.

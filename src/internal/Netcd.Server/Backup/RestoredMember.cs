@@ -14,6 +14,9 @@ public sealed record RestoredMember(string Name, IReadOnlyList<string> PeerUrls)
     /// <summary>Whether the v2 store has its name. etcdutl omits it, and the store's index must be the same on all members.</summary>
     public bool IsPublished { get; init; } = true;
 
+    /// <summary>Whether it is a learner that stays one.</summary>
+    public bool IsStandby { get; init; }
+
     /// <summary>Replaces the membership in a v2 store with these members.</summary>
     public static void ReplaceMembership(V2Store store, IReadOnlyList<RestoredMember> members)
     {
@@ -47,7 +50,10 @@ public sealed record RestoredMember(string Name, IReadOnlyList<string> PeerUrls)
     public static BackendMembership ClusterOf(V2Store store, IReadOnlyList<RestoredMember> members) => new(
         members.ToDictionary(initialMember => initialMember.Id, initialMember => MemberJson.WriteContext(initialMember.Record)),
         Removed: [],
-        store.Peek(ClusterKeys.Version)?.Value is { } version ? Encoding.UTF8.GetString(version) : null);
+        store.Peek(ClusterKeys.Version)?.Value is { } version ? Encoding.UTF8.GetString(version) : null)
+    {
+        Learners = [.. members.Where(static member => member.IsStandby).Select(static member => member.Id)],
+    };
 
-    private MemberRecord Record => new() { Id = Id, Name = Name, PeerUrls = [.. PeerUrls] };
+    private MemberRecord Record => new() { Id = Id, Name = Name, PeerUrls = [.. PeerUrls], IsLearner = IsStandby };
 }

@@ -47,7 +47,7 @@ public sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<E
             {
                 var (member, found) = withoutV3 ? (reader.Read(), null) : reader.ReadWithV3Data();
                 using var stored = found;
-                var version = Disk.Backend.Schema.StorageVersion.Read(DataCopy.Files, reader.Backend);
+                var version = reader.BackendVersion;
                 return use(member.Content, (withoutV3 ? None : Of(member, stored, reader)) with { StorageVersion = version });
             }
             catch (BackendChangedException) when (attempt < AttemptsMax)

@@ -15,6 +15,9 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     private SnapshotReceiver? _snapshots;
     private LeaderFailureDetector? _failures;
 
+    /// <summary>Returns whether the driver gets a message.</summary>
+    public Func<Message, bool> Admits { get; init; } = static _ => true;
+
     public bool IsReceivingSnapshot => _snapshots is { IsReceiving: true };
 
     /// <summary>Call it before any message can arrive.</summary>
@@ -31,7 +34,7 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     /// </summary>
     public bool TryReceive(Message message)
     {
-        if ((message.To != self && message.To != MemberId.None) || IsMalformed(message))
+        if ((message.To != self && message.To != MemberId.None) || IsMalformed(message) || !Admits(message))
         {
             return true;
         }

@@ -259,12 +259,31 @@ internal static partial class MemberLog
     public static partial void ForcingRestart(ILogger logger, MemberId member, ClusterId cluster, ulong commit);
 
     [LoggerMessage(EventId = 3083, Level = LogLevel.Warning,
-        Message = "this member now runs as a single-member cluster. Take --force-new-cluster away now: at the next start it would "
-            + "remove all members that joined in the meantime")]
+        Message = "this member now runs as a single-member cluster. Take --force-new-cluster away now: an etcd or an older netcd "
+            + "would not know that it is left over")]
     public static partial void TakeFlagAway(ILogger logger);
 
-    [LoggerMessage(EventId = 3049, Level = LogLevel.Information, Message = "discarding {Count} uncommitted WAL entries")]
-    public static partial void DiscardsEntries(ILogger logger, int count);
+    [LoggerMessage(EventId = 7000, Level = LogLevel.Warning,
+        Message = "--force-new-cluster does nothing, since {Reason}. This member continues with its peers. If they are lost for good, "
+            + "\"netcdctl recover\" gives the steps")]
+    public static partial void DoesNotForce(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 7001, Level = LogLevel.Information, Message = "this standby takes {Count} newer entries from its backup")]
+    public static partial void ForcesWithBackup(ILogger logger, int count);
+
+    [LoggerMessage(EventId = 7002, Level = LogLevel.Warning,
+        Message = "this standby goes on without its backup, which may have newer writes: {Cause}")]
+    public static partial void ForcesWithoutBackup(ILogger logger, string cause);
+
+    [LoggerMessage(EventId = 7003, Level = LogLevel.Error,
+        Message = "this member has started empty, but member {Peer} knows that it has run before. It does not vote until the others have "
+            + "elected a leader and it has caught up. If they cannot, \"netcdctl recover\" gives the steps")]
+    public static partial void EmptyMemberAbstains(ILogger logger, MemberId peer);
+
+    [LoggerMessage(EventId = 7004, Level = LogLevel.Warning,
+        Message = "history {History} of the backup may have writes that this cluster lacks. \"netcdctl recover\" brings them back, and "
+            + "\"netcdctl archive dismiss\" ends this warning")]
+    public static partial void ArchiveLeftBehind(ILogger logger, string history);
 
     [LoggerMessage(EventId = 3050, Level = LogLevel.Information,
         Message = "{Member} starts leadership transfer from {Member} to {Successor}")]

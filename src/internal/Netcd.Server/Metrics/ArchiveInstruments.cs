@@ -34,6 +34,16 @@ internal static class ArchiveInstruments
             "netcd_backup_is_unreachable",
             "Whether the requests of this member to the store fail, while another member writes the backup.",
             static status => status.IsUnreachable ? 1 : 0);
+        AddGauge(
+            "netcd_backup_histories_left_behind",
+            "On the writer, how many histories of the backup may have writes that this cluster lacks.",
+            static status => status.IsWriter ? status.LeftBehind.Count : 0);
+        meter.CreateObservableGauge(
+            "netcd_backup_history_left_behind",
+            () => (member.ArchiveStatus is { IsWriter: true } status ? status.LeftBehind : [])
+                .Select(static history => new Measurement<double>(1, new KeyValuePair<string, object?>("history", history))),
+            unit: null,
+            "On the writer, 1 for each of those histories.");
         meter.CreateObservableCounter(
             "netcd_backup_gaps_total", () => member.ArchiveStatus?.Gaps ?? 0, unit: null, "Spans of time that the backup has missed.");
 

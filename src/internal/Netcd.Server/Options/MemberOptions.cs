@@ -66,6 +66,9 @@ public sealed record MemberOptions
     /// </summary>
     public bool ForceDespiteQuorum { get; init; }
 
+    /// <summary>Both flags together.</summary>
+    public Forcing Forcing => !ForceNewCluster ? Forcing.None : ForceDespiteQuorum ? Forcing.DespiteQuorum : Forcing.UnlessQuorum;
+
     /// <summary>Whether to reject membership changes that endanger the quorum (<c>--strict-reconfig-check</c>).</summary>
     public bool StrictReconfigCheck { get; init; } = true;
 

@@ -9,13 +9,14 @@ namespace Netcd.Server.Repair;
 public static class DamageAdvice
 {
     private const int PlacesMax = 5;
+    private const string Recover = "\"netcdctl recover\" compares all copies, and gives the steps.";
 
     /// <summary>Returns the message of a start that has met damage. For a member without peers, it adds keys and remedies.</summary>
     public static string Describe(Exception failure, Damage damage, MemberOptions options, IFileSystem files)
     {
         try
         {
-            return RepairPeers.Exist(files, options) ? failure.Message : $"{failure.Message} {AtStart(damage, options, files)}";
+            return $"{failure.Message} {(RepairPeers.Exist(files, options) ? Recover : AtStart(damage, options, files))}";
         }
         catch (IOException)
         {
@@ -43,7 +44,7 @@ public static class DamageAdvice
         var salvage = SalvageCommand(directory, options.WalDirectory is { } wal ? Path.GetFullPath(wal) : null);
         if (options.Archive is not { } archive)
         {
-            return $"This member has no peers and no --backup-url. To save what is sound, stop it and run: {salvage}";
+            return $"{Recover} This member has no peers and no --backup-url. To save what is sound, stop it and run: {salvage}";
         }
 
         var urls = options.AdvertisePeerUrls
@@ -55,7 +56,7 @@ public static class DamageAdvice
             + (archive.KeyFile is "" ? "" : $" --backup-key-file {Quote(Path.GetFullPath(archive.KeyFile))}")
             + (urls.IsEmpty ? "" : $" --initial-cluster {Quote(string.Join(',', urls.Select(url => $"{options.Name}={url}")))}")
             + $" --output-dir {Quote(output)}";
-        return $"This member has no peers. To restore its backup, stop it and run: {restore} ; then start it with --data-dir "
+        return $"{Recover} This member has no peers. To restore its backup, stop it and run: {restore} ; then start it with --data-dir "
             + $"{Quote(Path.Combine(output, urls.IsEmpty ? "default" : options.Name))}"
             + $"{(options.WalDirectory is null ? "" : " and without --wal-dir")}. To save what is sound instead, run: {salvage}";
     }

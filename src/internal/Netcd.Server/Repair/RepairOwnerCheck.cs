@@ -36,6 +36,27 @@ internal sealed class RepairOwnerCheck(Remains remains, MemberOptions options)
                 .Select(RepairPeers.TryRead).OfType<MemberRecord>().Select(static self => (self.Name, self.PeerUrls.AsEnumerable())),
         ]);
 
+    /// <summary>Checks that the member is where its files say that the peers dial it.</summary>
+    public string? CheckLoggedUrls() => CheckUrls(
+        _changes.Where(change => change.Member == _logged?.Member && change.Type != ConfChangeType.RemoveMember)
+            .Select(RepairPeers.TryRead).LastOrDefault(static self => self is { PeerUrls.IsEmpty: false })?.PeerUrls
+        ?? RepairPeers.ReadView(remains).Members.GetValueOrDefault(_logged?.Member ?? MemberId.None)?.PeerUrls ?? []);
+
+    /// <summary>Compares schemes, ports and literal addresses. A proxy may explain a difference, so it refuses nothing.</summary>
+    public string? CheckUrls(IReadOnlyList<string> dialed)
+    {
+        return dialed.Count == 0 || options.ListenPeerUrls.IsEmpty || dialed.Any(url => options.ListenPeerUrls.Any(own => Fits(url, own)))
+            ? null
+            : $"its own peer URL may be wrong: its peers dial it at {string.Join(',', dialed)}, but --listen-peer-urls is "
+                + string.Join(',', options.ListenPeerUrls);
+
+        static bool Fits(string url, string listened) =>
+            !Uri.TryCreate(url, UriKind.Absolute, out var target) || !Uri.TryCreate(listened, UriKind.Absolute, out var own)
+            || (target.Scheme == own.Scheme && target.Port == own.Port
+                && (target.Host == own.Host || own.Host is "0.0.0.0" or "[::]"
+                    || target.HostNameType == UriHostNameType.Dns || own.HostNameType == UriHostNameType.Dns));
+    }
+
     /// <summary>Checks the flags and the state against what the peers say.</summary>
     public string? Check(RepairPeers peers) =>
         CheckName(peers.Identity.Member, [.. peers.Self.Select(static self => (self.Name, self.PeerUrls.AsEnumerable()))])

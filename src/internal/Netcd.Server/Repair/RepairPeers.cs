@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Netcd.Disk;
 using Netcd.Disk.Files;
+using Netcd.Disk.Reading;
 using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
@@ -83,7 +84,26 @@ internal sealed record RepairPeers(
     {
         var directory = options.ForDirectory(instruments: null);
         using var remains = new Remains(files, directory);
-        return new RepairFiles(files, directory).IsUnfinished || (!remains.WasForced && ListUrls(remains, options).Count > 0);
+        return new RepairFiles(files, directory).IsUnfinished || (remains.WasForced
+            ? HaveJoined(files, options)
+            : ListUrls(remains, options).Count > 0);
+    }
+
+    /// <summary>Whether the last start had <c>--force-new-cluster</c>, and the member has peers all the same.</summary>
+    public static bool HaveJoined(IFileSystem files, MemberOptions options)
+    {
+        var directory = options.ForDirectory(instruments: null);
+        if (!new DirectoryReader(files, directory).WasForced)
+        {
+            return false;
+        }
+
+        // A damaged log may end before the removal of the former peers.
+        using var remains = new Remains(files, directory);
+        var forcedIndex = new BackupTimelineMarkers(files, directory).ReadForcedIndex();
+        return new RepairFiles(files, directory).ReadNote() is { PeerUrls.Count: > 0 }
+            || ((remains.Snapshot?.Id.Index >= forcedIndex || remains.ConfChanges.Any(entry => entry.Index > forcedIndex))
+                && remains.Identity is not null && ListUrls(remains, options with { InitialCluster = [] }).Count > 0);
     }
 
     /// <summary>Asks at the URLs, and at those that the responses add. Returns null if nobody of the cluster responds.</summary>

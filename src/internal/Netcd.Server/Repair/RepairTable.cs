@@ -57,6 +57,9 @@ internal sealed record RepairFindings
     /// <summary>Why the log seems to be another member's, or null. Only the peers know of a new name.</summary>
     public string? NameMismatch { get; init; }
 
+    /// <summary>Why the peers may not reach this member, or null.</summary>
+    public string? OwnUrlProblem { get; init; }
+
     /// <summary>Null if none runs.</summary>
     public RepairPeers? Peers { get; init; }
 
@@ -73,7 +76,13 @@ internal static class RepairTable
     public const string Rejoin = "this member's data directory and its log away, and start it with --rejoin";
 
     /// <returns>The step, and the reason if a start must wait or is refused.</returns>
-    public static (RepairStep Step, string? Reason) Choose(RepairFindings found)
+    public static (RepairStep Step, string? Reason) Choose(RepairFindings found) => FindRow(found) switch
+    {
+        (RepairStep.Wait, var reason) when found.OwnUrlProblem is { } problem => (RepairStep.Wait, $"{problem}. Besides, {reason}"),
+        var row => row,
+    };
+
+    private static (RepairStep Step, string? Reason) FindRow(RepairFindings found)
     {
         var running = found.Peers?.Survey.Peers ?? [];
         var sources = running.Where(peer => found.IsBegun || peer.Status is not { IsStateDamaged: true }).ToList();
@@ -97,8 +106,7 @@ internal static class RepairTable
             _ when senders.Count > 0 => (RepairStep.Wait, "every intact member is too far behind. Start the others, even damaged ones"),
             _ when running.Count > 0 && sources.Count == 0 => (RepairStep.Wait, "every member that responds is damaged too"),
             { Peers.CanBeQuorum: false } => (waitOrRefuse,
-                "that takes a quorum without it, and the other voter alone is none. Restart that one with --force-new-cluster. "
-                + $"Then move {Rejoin}"),
+                "that takes a quorum without it, and the other voter alone is none. \"netcdctl recover\" gives the steps"),
             { Peers: null or { AreQuorum: false }, Silent: [] } => (RepairStep.Wait, "the members that it needs are damaged too"),
             { Peers: null or { AreQuorum: false } } => (RepairStep.Wait,
                 $"that takes {(found.LogStart is null ? "" : "another running netcd, or ")}a quorum without it, and none responds at "

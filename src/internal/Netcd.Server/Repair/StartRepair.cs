@@ -20,7 +20,7 @@ internal sealed class StartRepair(
     public const int PatienceTimeouts = 10;
 
     private const string WayOut = "If they stay damaged or are lost, empty no data directory. "
-        + "\"netcdctl recover\" finds the newest copy, and gives the steps with --force-new-cluster or a restore.";
+        + "\"netcdctl recover\" finds the newest copy, and gives the steps.";
 
     private readonly RepairFiles _repairs = new(files, directory);
     private readonly IntactPieces _pieces = new(files, directory);
@@ -39,10 +39,9 @@ internal sealed class StartRepair(
             {
                 return await start(plan);
             }
-            catch (Exception failure) when (options is { Repairs: true, ForceNewCluster: false } && !_isLastTry
-                && DamageOf(failure) is { } damage)
+            catch (Exception failure) when (options.Repairs && !_isLastTry && DamageOf(failure) is { } damage)
             {
-                if (!RepairPeers.Exist(files, options))
+                if (MayForce() || !RepairPeers.Exist(files, options))
                 {
                     throw;
                 }
@@ -54,6 +53,9 @@ internal sealed class StartRepair(
         }
     }
 
+    /// <summary>A flag that is left over prevents no repair.</summary>
+    private bool MayForce() => options.ForceNewCluster && (options.ForceDespiteQuorum || !RepairPeers.HaveJoined(files, options));
+
     private Damage? DamageOf(Exception failure) => failure is MemberStartException { Outvoting: { } finding }
         ? new Damage(DamagedPart.Backend, options.DataDirectory, Offset: null, finding)
         : DamageReports.Behind(failure);
@@ -61,7 +63,7 @@ internal sealed class StartRepair(
     private async Task<RepairPlan?> ResumeAsync(RepairNote note, CancellationToken cancellationToken)
     {
         var cause = $"The repair of {options.DataDirectory} is not finished.";
-        if (!options.ForceNewCluster)
+        if (!MayForce())
         {
             return await RepairAsync(note, failure: null, damage: null, cause, cancellationToken);
         }
@@ -69,7 +71,7 @@ internal sealed class StartRepair(
         using var remains = new Remains(files, directory);
         return note.Stage == RepairStage.DropLog && !remains.HasFilesAside
             ? null
-            : throw new MemberStartException($"{cause} Use --force-new-cluster on a sound member. \"netcdctl recover\" finds the best.");
+            : throw new MemberStartException($"{cause} --force-new-cluster needs intact data. \"netcdctl recover\" gives the steps.");
     }
 
     /// <summary>Returns null if the member starts as usual. Without damage, it continues what the note says.</summary>
@@ -100,6 +102,7 @@ internal sealed class StartRepair(
             LogStart = logStart?.Index,
             IsBegun = damage is null && remains.HasFilesAside,
             NameMismatch = owner.CheckLoggedName(),
+            OwnUrlProblem = owner.CheckLoggedUrls(),
         };
         if (RepairTable.Choose(found).Step == RepairStep.Wait && trustsLog && note is null && damage is not null
             && !_patched.Contains(damage.Part))

@@ -12,8 +12,7 @@ namespace Netcd.Server.Repair;
 internal sealed class StopVerdict(WalMetadata self, ClusterView cluster, RepairFiles repairs, DateTimeOffset now, ILogger logger)
 {
     private const string LostByOthers = "This member may have the only copy of those writes, so do not empty its data directory. "
-        + "\"netcdctl recover\" compares the copies. To keep the writes, back up and stop the others, start this member once with "
-        + "--force-new-cluster, and start the others with --rejoin: their newer writes are then only in that backup. To give them up, move";
+        + "\"netcdctl recover\" compares the copies, and gives the steps that keep them. To give them up, move";
 
     public (Exception Failure, bool Restarts) Of(Exception failure, bool mayRepair)
     {

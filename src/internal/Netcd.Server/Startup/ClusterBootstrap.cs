@@ -16,7 +16,7 @@ namespace Netcd.Server.Startup;
 /// <param name="InitialMembers">All initial members, sorted by ID.</param>
 internal sealed record ClusterBootstrap(WalMetadata Identity, ImmutableArray<MemberRecord> InitialMembers)
 {
-    private const ulong BootstrapTerm = 1;
+    public const ulong BootstrapTerm = 1;
 
     /// <exception cref="MemberStartException">The options do not describe a cluster that contains this member.</exception>
     public static ClusterBootstrap Plan(MemberOptions options)

@@ -16,11 +16,25 @@ namespace Netcd.Server.Startup;
 /// </summary>
 internal static class ForceNewClusterRewriter
 {
-    /// <summary>Rewrites the WAL and returns the state to start Raft with.</summary>
+    /// <summary>Commits the whole log but this member's removal. The lost leader may have acknowledged any entry.</summary>
+    public static PersistedRaftState CommitAll(PersistedRaftState state, MemberId self)
+    {
+        return state with
+        {
+            HardState = state.HardState with { Commit = state.Snapshot.Index + (ulong)state.Entries.Count },
+            Entries = [.. state.Entries.Select(entry => IsRemoval(entry) ? entry with { Type = EntryType.Normal, Data = default } : entry)],
+        };
+
+        bool IsRemoval(Entry entry) => entry.Index > state.HardState.Commit && entry.Type == EntryType.ConfChange
+            && ConfChangeCodec.Decode(entry.Data.Span) is { Type: ConfChangeType.RemoveMember } change && change.Member == self;
+    }
+
+    /// <summary>Turns the stored log into the one of <see cref="CommitAll"/>, and returns the state to start Raft with.</summary>
     public static PersistedRaftState Rewrite(
         MemberOptions options,
         DataDirectory directory,
         WalMetadata identity,
+        PersistedRaftState stored,
         PersistedRaftState state,
         RecoveredMembership recovered,
         ILogger logger)
@@ -28,10 +42,15 @@ internal static class ForceNewClusterRewriter
         var commit = state.HardState.Commit;
         var changes = ForceNewClusterChanges.Build(options, directory.Dialect, identity.Member, recovered);
         MemberLog.ForcingRestart(logger, identity.Member, identity.Cluster, commit);
-        var committed = state.Entries.Where(entry => entry.Index <= commit).ToArray();
-        if (committed.Length < state.Entries.Count)
+        Entry[] unsaved = [.. state.Entries.SkipWhile((entry, at) => ReferenceEquals(entry, stored.Entries.ElementAtOrDefault(at)))];
+        if (unsaved.Length > 0)
         {
-            MemberLog.DiscardsEntries(logger, state.Entries.Count - committed.Length);
+            directory.Wal.Save(state.HardState, unsaved); // While the directory still names its timeline.
+        }
+
+        if (directory.BackupTimelines.ListOwn() is [var history])
+        {
+            directory.BackupTimelines.SetParent(new ParentTimeline(history, state.Entries is [.., var last] ? last.Id : state.Snapshot));
         }
 
         var entries = changes.Select((change, position) => CreateEntry(
@@ -44,7 +63,7 @@ internal static class ForceNewClusterRewriter
             MemberLog.TakeFlagAway(logger);
         }
 
-        return state with { HardState = forced, Entries = [.. committed, .. entries] };
+        return state with { HardState = forced, Entries = [.. state.Entries, .. entries] };
     }
 
     private static Entry CreateEntry(ConfChange change, EntryId id)

@@ -7,6 +7,7 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Netcd010;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Compatibility.Versions;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Repair;
@@ -16,9 +17,9 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>Chooses between bootstrapping a cluster, joining one, restarting, and forcing a new cluster.</summary>
+/// <summary>Takes the step of the <see cref="StartTable"/>: it founds a cluster, joins one, continues, or forces a new one.</summary>
 internal sealed class StartupStateLoader(
-    MemberOptions options, DataDirectory directory, WalOwnerCheck owner, IClusterInquiry inquiry, ILogger logger)
+    MemberOptions options, DataDirectory directory, WalOwnerCheck owner, IClusterInquiry inquiry, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(1);
 
@@ -72,7 +73,8 @@ internal sealed class StartupStateLoader(
     private async Task<StartupState> InitializeAsync(CancellationToken cancellationToken)
     {
         StartupState start;
-        if (options.JoinsExisting)
+        var found = new StartFindings { HasData = false, Joins = options.JoinsExisting };
+        if (StartTable.Choose(found).Step == StartStep.Join)
         {
             var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
             directory.Startup.CreateIn(joining.Dialect, joining.Identity);
@@ -89,7 +91,18 @@ internal sealed class StartupStateLoader(
         else
         {
             var bootstrap = ClusterBootstrap.Plan(options);
-            var running = await new AlreadyBootstrappedCheck(inquiry).CheckAsync(bootstrap, options, cancellationToken);
+            var (verdict, url, running) = await new StartInquiry(options, inquiry).AskInitialMembersAsync(bootstrap, cancellationToken);
+            if (StartTable.Choose(found with { Peers = verdict }).Step == StartStep.Refuse)
+            {
+                var finding = verdict == PeerVerdict.Known
+                    ? $"member {bootstrap.Identity.Member} has already been bootstrapped: the member at {url} knows it"
+                    : $"cluster ID mismatch: the member at {url} runs another cluster than the flags describe, as after a restore";
+                throw new MemberStartException(
+                    $"{finding}, but {options.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, "
+                    + "start it once with --rejoin, which removes the member and adds it again. Without a quorum, "
+                    + "\"netcdctl recover\" gives the steps.");
+            }
+
             var survey = await PeerSurvey.TakeAsync(running, inquiry, SurveyTimeout, cancellationToken);
             directory.Create(bootstrap.Identity);
             Follow(survey.EtcdRelease, from: 1);
@@ -102,7 +115,7 @@ internal sealed class StartupStateLoader(
             };
         }
 
-        directory.Startup.WasForced = options.ForcesOnce;
+        RecordFlags();
         MemberLog.Starting(logger, start.Identity.Member, start.Identity.Cluster);
         return start;
     }
@@ -114,9 +127,20 @@ internal sealed class StartupStateLoader(
         var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         applied.Cluster.LearnersMax = options.LearnersMax;
         var recovered = PreviewLog(state, applied, releases);
-        owner.Run(identity.Member, state, recovered.View);
-        var survey = await CheckPeersAsync(identity, recovered.View, cancellationToken);
-        if (options is { CorruptionChecks.ChecksAtStart: true, ForceNewCluster: false }
+        var (forces, newer) = await DecideAsync(identity, state, recovered.View, cancellationToken);
+        var stored = state;
+        if (forces)
+        {
+            state = ForceNewClusterRewriter.CommitAll(newer.AppendTo(state), identity.Member);
+            recovered = PreviewLog(state, applied, releases);
+        }
+        else
+        {
+            owner.Run(identity.Member, state, recovered.View); // Not before a forced start: the log of a backup has a new member ID.
+        }
+
+        var survey = forces ? PeerSurvey.None : await SurveyAsync(identity, recovered.View, cancellationToken);
+        if (options.CorruptionChecks.ChecksAtStart && !forces
             && directory is { KeepsV3Data: true, Startup.IsFromEtcd: true })
         {
             // An etcd's db is current. That of netcd 0.1.0 may be far behind the log, so the member checks that after the replay.
@@ -160,15 +184,15 @@ internal sealed class StartupStateLoader(
             MemberLog.Recovered(logger, state.Snapshot.Index);
         }
 
-        if (options.ForceNewCluster)
+        if (forces)
         {
-            var forced = ForceNewClusterRewriter.Rewrite(options, directory, identity, state, recovered, logger);
-            directory.Startup.WasForced = true;
+            var forced = ForceNewClusterRewriter.Rewrite(options, directory, identity, stored, state, recovered, logger);
+            RecordFlags();
             directory.Repairs.Finish(RepairStage.DropLog); // It had not begun.
             return start with { State = forced };
         }
 
-        directory.Startup.WasForced = options.ForcesOnce;
+        RecordFlags();
         if (ClusterBootstrap.IsUnfinished(state, options))
         {
             start = await ResumeFirstStartAsync(start, cancellationToken);
@@ -188,8 +212,8 @@ internal sealed class StartupStateLoader(
         var (recovered, commit) = (new RecoveredMembership(applied.Cluster.View, state.Configuration), state.HardState.Commit);
         SetVersion(recovered.View.Version);
 
-        // Uncommitted entries will most likely be committed, unless the flag discards them.
-        foreach (var entry in state.Entries.TakeWhile(entry => !options.ForceNewCluster || entry.Index <= commit))
+        // Uncommitted entries will most likely be committed.
+        foreach (var entry in state.Entries)
         {
             V3WriteCheck.Check(options.DataDirectory, entry, applied, directory.KeepsV3Data, options.AllowV3Keys);
             SetVersion(ClusterVersionEntry.Read(entry));
@@ -211,19 +235,64 @@ internal sealed class StartupStateLoader(
         }
     }
 
-    /// <summary>Queries the peers before a restart: for their versions if one may be etcd 3.5 or later, or for a live quorum.</summary>
-    private async Task<PeerSurvey> CheckPeersAsync(WalMetadata identity, ClusterView view, CancellationToken cancellationToken)
+    /// <summary>Returns whether a member with data forces a new cluster, and with which writes of its backup.</summary>
+    private async Task<(bool Forces, BackupCatchUp Newer)> DecideAsync(
+        WalMetadata identity, PersistedRaftState state, ClusterView view, CancellationToken cancellationToken)
     {
-        if (options.ForceNewCluster)
+        var found = new StartFindings
         {
-            if (!options.ForceDespiteQuorum)
-            {
-                await new ForceNewClusterGuard(options, inquiry).CheckAsync(identity, view, directory.Startup.WasForced, cancellationToken);
-            }
+            HasData = true,
+            Forcing = options.Forcing,
+            LastForcing = directory.Markers.WasForcedDespiteQuorum ? Forcing.DespiteQuorum
+                : directory.Startup.WasForced ? Forcing.UnlessQuorum
+                : Forcing.None,
+            HasPeers = view.Members.Keys.Any(id => id != identity.Member),
+            IsStandby = view.Members.GetValueOrDefault(identity.Member) is { IsLearner: true },
+        };
 
-            return PeerSurvey.None;
+        // The peers and the backup are asked only if their response can change the step.
+        if (found.HasPeers && StepOf(found with { IsCopy = true }) != StepOf(found with { Peers = PeerVerdict.Quorum }))
+        {
+            found = await new StartInquiry(options, inquiry).AskMembersAsync(found, identity, view, cancellationToken);
         }
 
+        var newer = StepOf(found with { Backup = BackupLead.Newer }) == StepOf(found)
+            ? BackupCatchUp.None
+            : await BackupCatchUp.ReadAsync(options, directory.BackupTimelines, state, time, logger);
+        var (step, reason) = StartTable.Choose(found with { Backup = newer.Lead });
+        if (reason is not null)
+        {
+            if (directory.Repairs.IsUnfinished)
+            {
+                throw new MemberStartException(
+                    $"--force-new-cluster is refused, since {reason}. The repair of {options.DataDirectory} goes on without that flag.");
+            }
+
+            MemberLog.DoesNotForce(logger, reason);
+        }
+
+        if (step == StartStep.ForceWithBackup)
+        {
+            MemberLog.ForcesWithBackup(logger, newer.Entries.Count);
+        }
+
+        return step != StartStep.Refuse ? (step != StartStep.Continue, newer) : throw new MemberStartException(
+            $"--force-new-cluster is refused: this standby cannot get the newer writes of its backup: {newer.Problem} Nothing was "
+            + "changed. \"netcdctl recover\" gives the steps that keep them, and --force-despite-quorum gives them up.");
+
+        static StartStep StepOf(StartFindings findings) => StartTable.Choose(findings).Step;
+    }
+
+    /// <summary>Lets the next start see that the same flags are left over. A pod decides by itself whether it insists.</summary>
+    private void RecordFlags()
+    {
+        directory.Startup.WasForced = options.ForceNewCluster || options.ForcesOnce;
+        directory.Markers.WasForcedDespiteQuorum = options is { Forcing: Forcing.DespiteQuorum, ForcesOnce: false };
+    }
+
+    /// <summary>Asks the peers for their versions, if one may be etcd 3.5 or later.</summary>
+    private async Task<PeerSurvey> SurveyAsync(WalMetadata identity, ClusterView view, CancellationToken cancellationToken)
+    {
         var mayBeEtcd35 = view.Features.AdmitsEtcd36 || directory.Startup.IsFromEtcd
             || EtcdFeatures.Of(new EtcdReleaseHistory(directory.EtcdReleases).Latest).AdmitsEtcd36;
         return mayBeEtcd35

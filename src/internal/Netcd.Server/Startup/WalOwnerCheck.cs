@@ -23,11 +23,6 @@ internal sealed class WalOwnerCheck(MemberOptions options, IFileSystem files, Da
     /// <exception cref="MemberStartException">The log or the <c>db</c> is another's.</exception>
     public void Run(MemberId id, PersistedRaftState log, ClusterView view)
     {
-        if (options.ForceNewCluster)
-        {
-            return; // The log of a backup has a new member ID.
-        }
-
         if (options.WalDirectory is not null && (CheckState(id, log, view) ?? CheckName(id, view)) is { } problem)
         {
             throw new MemberStartException($"{problem}. Nothing was changed. {RepairOwnerCheck.Remedy}.");

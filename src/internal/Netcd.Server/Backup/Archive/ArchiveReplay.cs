@@ -1,8 +1,10 @@
 using System.Buffers;
+using Netcd.Disk;
 using Netcd.Disk.Objects;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Raft.Log;
+using Netcd.Server.Cluster;
 using Netcd.Store.V2;
 using Netcd.Wire;
 
@@ -56,9 +58,14 @@ public sealed class ArchiveReplay : IDisposable
 
     public MvccReader V3Store => _replay.V3Store;
 
+    public ClusterView Cluster => _replay.State.Cluster.View;
+
     /// <summary>The v3 user of the last write; empty if it had none.</summary>
     public string User =>
         _last is { Type: EntryType.Normal } entry ? AuthName.Decode(EntryEnvelope.Decode(entry.Data).Header.UserName.Span) : "";
+
+    /// <summary>What a cluster inherits that is restored from this point.</summary>
+    public ParentTimeline AsParent => new(_span.Chain.TimelineId, Point.Id);
 
     private bool IsVerifying { get; init; }
 

@@ -24,6 +24,9 @@ public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, Dat
     /// <summary>The bases of any history that are in clear text, although this writer has a key.</summary>
     public int ClearBases { get; init; }
 
+    /// <summary>The timelines with writes that the cluster lacks, until a person dismisses them.</summary>
+    public IReadOnlyList<string> LeftBehind { get; init; } = [];
+
     /// <summary>Whether this member has writes that it has yet to upload.</summary>
     internal bool LacksWrites { get; init; }
 

@@ -214,6 +214,11 @@ internal sealed class Archiver(
         var mayWait = search.WaitsSince is not { } since || time.GetElapsedTime(since) < timeout;
         var chain = await (mayDecide ? finder.FindAsync(mayWait && choice.HasPeers) : finder.FindContinuableAsync());
         _savedIndex = chain?.Base is null ? 0 : chain.From.Index;
+        if (chain is { Base: null })
+        {
+            await ReadLeftBehindAsync(chain);
+        }
+
         if (chain is not null && (mayDecide || chain.From.Index < lastIndex) && await ClaimAsync(search, chain, mayDecide) is { } writer)
         {
             Enter(search: null);
@@ -327,6 +332,11 @@ internal sealed class Archiver(
 
         judge.EndTrial(session.Writer);
         session.Checks++;
+        if (_status.LeftBehind.Count > 0 || session.Checks == 1)
+        {
+            await ReadLeftBehindAsync(session.Chain);
+        }
+
         if (!session.BaseCheck.IsDue || session.Chain.Base is not var (name, _))
         {
             return true;
@@ -341,6 +351,17 @@ internal sealed class Archiver(
         }
 
         return newest == name.Chain;
+    }
+
+    private async Task ReadLeftBehindAsync(OpenChain chain)
+    {
+        var noted = await threads.CallAsync(() => new LeftTimelines(archive).ListNoted(chain.Name.TimelineId));
+        foreach (var history in noted.Except(_status.LeftBehind))
+        {
+            MemberLog.ArchiveLeftBehind(logger, history);
+        }
+
+        _status = _status with { LeftBehind = noted };
     }
 
     /// <summary>Gives up the claim, if there is one, and starts to search or to follow.</summary>

@@ -53,7 +53,7 @@ internal sealed class ChainFinder(
         if (end is null)
         {
             // A forced cluster has no peer left that could say that it encrypts.
-            if (archive.KeyId is null && await ListTimelinesAsync() is [var newest, ..]
+            if (archive.KeyId is null && await FindPredecessorAsync() is { } newest
                 && await threads.CallAsync(() => TimelineEnd.Read(archive, newest)) is { Chain: null, Fault.HasOtherKey: true })
             {
                 throw new ArchiveException(
@@ -63,12 +63,20 @@ internal sealed class ChainFinder(
             }
 
             // Once a majority has the tag, no later leader begins a second timeline.
-            return survey.IsSpread || !mayWait ? Start(tag, last, end: null, claims) : null;
+            if (!survey.IsSpread && mayWait)
+            {
+                return null;
+            }
+
+            var left = new LeftTimelines(archive);
+            await threads.Run(() => left.Add(tag.TimelineId, left.Find(tag.TimelineId, timeline.Parent)));
+            return Start(tag, last, end: null, claims);
         }
 
         if (end.Chain is not { } chain)
         {
-            if (archive.KeyId is null && end.Fault is { HasOtherKey: true } && !choice.AgreesOnClearText)
+            // A member that never had the key may only have outlived those that have it.
+            if (archive.KeyId is null && end.Fault is { HasOtherKey: true } && !(choice.AgreesOnClearText && timeline.HadKey))
             {
                 throw new ArchiveException(
                     "it is encrypted, and this member has no key, so it uploads nothing. Give it the --backup-key-file of the others.");
@@ -164,6 +172,11 @@ internal sealed class ChainFinder(
             Gap = previous is null ? null : (previous.Head.Last, end?.Fault?.Message ?? "This member no longer has those writes."),
         };
     }
+
+    /// <summary>Returns the bases of this cluster's newest timeline, or else of the one that it was restored from.</summary>
+    private async Task<List<BaseName>?> FindPredecessorAsync() => (await ListTimelinesAsync()).FirstOrDefault()
+        ?? (timeline.Parent is not { } parent ? null : (await threads.CallAsync(archive.ListBases))
+            .GroupBy(static name => name.Chain.TimelineId).FirstOrDefault(bases => bases.Key == parent.History)?.ToList());
 
     private async Task<TimelineEnd?> ReadEndAsync(uint history) =>
         await ListBasesAsync(history) is { } bases ? await threads.CallAsync(() => TimelineEnd.Read(archive, bases)) : null;

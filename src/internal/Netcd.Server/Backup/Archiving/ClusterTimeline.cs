@@ -32,6 +32,12 @@ internal sealed class ClusterTimeline(
     /// <summary>Whether this process is known to be no copy of a cluster that still writes the timeline.</summary>
     public bool IsConfirmed { get; set; }
 
+    /// <inheritdoc cref="BackupTimelineMarkers.ReadParent"/>
+    public ParentTimeline? Parent { get; } = markers.ReadParent();
+
+    /// <inheritdoc cref="BackupTimelineMarkers.HadKey"/>
+    public bool HadKey { get; } = markers.HadKey;
+
     /// <summary>Returns the tag that a directory has; null if it has none.</summary>
     public static TimelineTag? ReadTag(BackupTimelineMarkers markers) => markers.ReadTags().Select(TimelineTag.Parse).OfType<TimelineTag>()
         .Aggregate((TimelineTag?)null, static (newest, tag) => tag.Replaces(newest) ? tag : newest);

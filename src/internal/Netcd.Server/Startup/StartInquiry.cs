@@ -1,0 +1,108 @@
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Options;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Startup;
+
+/// <summary>Asks the peers of a starting member for the findings of the <see cref="StartTable"/>.</summary>
+internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquiry)
+{
+    private static readonly TimeSpan BootstrapTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    public static bool HasRun(RemoteCluster cluster, MemberId id) =>
+        cluster.Members.Any(member => member.Id == id && !member.ClientUrls.IsEmpty);
+
+    /// <summary>Asks the other initial members. Returns their verdict, the URL that has given it, and those that run.</summary>
+    public async Task<(PeerVerdict Verdict, string Url, IReadOnlyCollection<MemberRecord> Running)> AskInitialMembersAsync(
+        ClusterBootstrap bootstrap, CancellationToken cancellationToken)
+    {
+        var (identity, members) = bootstrap;
+        var self = members.Single(member => member.Id == identity.Member);
+        var running = new Dictionary<MemberId, MemberRecord>();
+        var foreign = new SortedDictionary<MemberId, string>();
+        var isListed = false;
+        foreach (var (peer, url) in members.Where(peer => peer.Id != self.Id)
+            .SelectMany(static peer => peer.PeerUrls, static (peer, url) => (peer, url)).OrderBy(pair => pair.url, StringComparer.Ordinal))
+        {
+            if (await inquiry.GetMembersAsync(url, BootstrapTimeout, cancellationToken) is not { } cluster)
+            {
+                continue; // Probably not started yet.
+            }
+
+            if (HasRun(cluster, self.Id))
+            {
+                return (PeerVerdict.Known, url, []);
+            }
+
+            running[peer.Id] = peer;
+
+            // A cluster without a version has never had a leader: that peer only has wrong flags.
+            if (cluster.Id != identity.Cluster
+                && Version.TryParse((await inquiry.GetVersionAsync(url, BootstrapTimeout, cancellationToken))?.Cluster, out _))
+            {
+                foreign[peer.Id] = url;
+                isListed |= cluster.Members.Any(member => !member.ClientUrls.IsEmpty && member.PeerUrls.Intersect(self.PeerUrls).Any());
+            }
+        }
+
+        return foreign.Count > 0 && (isListed || members.Length - foreign.Count >= Majority.Of(members.Length))
+            ? (PeerVerdict.OtherCluster, foreign.Values.First(), [])
+            : (PeerVerdict.None, "", running.Values);
+    }
+
+    /// <summary>Adds whether the running members have a quorum with this one, and whether this process runs on a copy.</summary>
+    /// <param name="found">What the flags and the files say.</param>
+    /// <param name="identity">The member ID and cluster ID.</param>
+    /// <param name="known">The membership in the data directory, which may be stale.</param>
+    /// <param name="cancellationToken">Cancels the queries.</param>
+    public async Task<StartFindings> AskMembersAsync(
+        StartFindings found, WalMetadata identity, ClusterView known, CancellationToken cancellationToken)
+    {
+        var responses = await Task.WhenAll(known.Members.Remove(identity.Member).Values.Select(
+            member => QueryAsync(identity.Cluster, member.PeerUrls, cancellationToken)));
+        var current = responses.FirstOrDefault(response => response is not null)?.Members ?? [];
+        var self = current.FirstOrDefault(member => member.Id == identity.Member);
+        var voters = current.Where(member => self is not null && !member.IsLearner).ToArray();
+        var others = await Task.WhenAll(
+            voters.Where(member => member != self).Select(member => QueryAsync(identity.Cluster, member.PeerUrls, cancellationToken)));
+        var running = others.Count(static response => response is not null);
+        var hasQuorum = running > 0 && running + (voters.Length - others.Length) >= Majority.Of(voters.Length);
+        var urls = self?.PeerUrls ?? known.Members.GetValueOrDefault(identity.Member)?.PeerUrls ?? [];
+        return found with
+        {
+            Peers = hasQuorum ? PeerVerdict.Quorum : PeerVerdict.None,
+            IsCopy = !await PointsHereAsync(urls, cancellationToken)
+                || (self is not null && await QueryAsync(identity.Cluster, urls, cancellationToken) is not null),
+        };
+    }
+
+    private async Task<RemoteCluster?> QueryAsync(
+        ClusterId cluster, IEnumerable<string> peerUrls, CancellationToken cancellationToken)
+    {
+        var responses = await Task.WhenAll(peerUrls.Select(async url => await IsLocalUrlAsync(url, cancellationToken)
+            ? null // No other process can listen there, and this member is not serving yet.
+            : await inquiry.GetMembersAsync(url, Timeout, cancellationToken)));
+        return responses.FirstOrDefault(response => response?.Id == cluster);
+    }
+
+    private async Task<bool> IsLocalUrlAsync(string url, CancellationToken cancellationToken) =>
+        (await ResolveAsync([url], cancellationToken)).Intersect(
+            await ResolveAsync(options.ListenPeerUrls, cancellationToken)).Any();
+
+    /// <summary>Whether one of the URLs points to this member. Forcing a copy of the directory at another address is harmless.</summary>
+    private async Task<bool> PointsHereAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken)
+    {
+        var targets = await ResolveAsync(peerUrls, cancellationToken);
+        var own = await ResolveAsync([.. options.AdvertisePeerUrls ?? [], .. options.ListenPeerUrls], cancellationToken);
+        return targets.Intersect(own).Any() || options.ListenPeerUrls.Select(ParseOrNull).Any(
+            listened => listened is { Host: "0.0.0.0" or "[::]" } && peerUrls.Any(url => ParseOrNull(url)?.Port == listened.Port));
+    }
+
+    private async Task<IEnumerable<string>> ResolveAsync(IEnumerable<string> urls, CancellationToken cancellationToken) =>
+        (await Task.WhenAll(urls.Select(url => inquiry.ResolveAsync(url, cancellationToken)))).SelectMany(addresses => addresses);
+
+    private static Uri? ParseOrNull(string url) => Uri.TryCreate(url, UriKind.Absolute, out var parsed) ? parsed : null;
+}

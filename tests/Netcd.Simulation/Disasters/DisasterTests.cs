@@ -1,0 +1,52 @@
+using Netcd.TestKit;
+using Xunit.Abstractions;
+
+namespace Netcd.Simulation.Disasters;
+
+public sealed class DisasterTests(ITestOutputHelper output)
+{
+    private const int PartCount = 40;
+
+    public static TheoryData<int> Parts => [.. Enumerable.Range(0, PartCount)];
+
+    public static TheoryData<string> Mistakes => [.. Enum.GetNames<PlanMistake>().Skip(1)];
+
+    [Fact]
+    public void The_plan_brings_the_cluster_back_after_drawn_disasters() =>
+        Search([.. Shuffle(SeedList.FirstOfToday).Take(LongRun.Inputs(inFull: 300, inLongRun: 3000))]);
+
+    [Theory]
+    [Trait("Runs", "Release")]
+    [MemberData(nameof(Parts))]
+    public void The_plan_brings_the_cluster_back_after_every_disaster(int part) =>
+        Search([.. Shuffle(seed: 1).Where((_, position) => position % PartCount == part)]);
+
+    [Theory]
+    [MemberData(nameof(Mistakes))]
+    public void A_planted_mistake_in_the_plan_is_found(string mistake)
+    {
+        var found = Shuffle(seed: 1).Take(300)
+            .First(disaster => Try(disaster, Enum.Parse<PlanMistake>(mistake)) is SimulationFailedException);
+
+        output.WriteLine($"{found}");
+        Assert.Null(Try(found, PlanMistake.None));
+    }
+
+    private static IEnumerable<Disaster> Shuffle(ulong seed)
+    {
+        var random = new SimulationRandom(seed);
+        return Disaster.ListAll().Where(static disaster => disaster.IsRecoverable).OrderBy(_ => random.Next());
+    }
+
+    private static Exception? Try(Disaster disaster, PlanMistake mistake) => Record.Exception(new DisasterRun(disaster, mistake).Run);
+
+    private void Search(Disaster[] disasters)
+    {
+        var failures = disasters.Select(static disaster => (Disaster: disaster, Error: Try(disaster, PlanMistake.None)))
+            .Where(static run => run.Error is not null).Take(20).ToList();
+
+        output.WriteLine($"{disasters.Length} disasters");
+        var lines = string.Join('\n', failures.Select(static run => $"{run.Disaster}: {run.Error!.Message}"));
+        Assert.True(failures.Count == 0, $"{lines}\n{failures.FirstOrDefault().Error}");
+    }
+}

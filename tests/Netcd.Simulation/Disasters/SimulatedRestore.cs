@@ -1,0 +1,69 @@
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Disk;
+using Netcd.Disk.Reading;
+using Netcd.Disk.Repair;
+using Netcd.Disk.Salvage;
+using Netcd.Raft;
+using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Cluster;
+using Netcd.Server.Startup;
+using Netcd.Store.V2;
+using Netcd.TestKit.Files;
+
+namespace Netcd.Simulation.Disasters;
+
+/// <summary>Makes the calls of <c>repair --salvage</c> and <c>restore</c> on simulated disks.</summary>
+internal static class SimulatedRestore
+{
+    /// <summary>Returns each host's new disk, which is empty if the plan leaves it out.</summary>
+    public static MemoryFileSystem[] Run(RecoveryPlan plan, MemoryFileSystem[] disks, MemoryBucket? bucket, ulong seed)
+    {
+        var random = new SimulationRandom(seed);
+        var directory = DisasterCluster.Directory;
+        var names = Enumerable.Range(0, disks.Length).Select(DisasterCluster.NameOf).ToList();
+        var members = plan.NewMembers.Select(member => new RestoredMember(member.Name, member.PeerUrls)
+        {
+            Id = new MemberId(random.Next()),
+            IsStandby = member.IsStandby,
+        }).ToList();
+        if (plan.Source.IsBackup)
+        {
+            using var store = DisasterCluster.Open(bucket!);
+            var span = ArchiveSpan.Read(store, store.ListBases().Where(name => name.Chain.TimelineId == plan.Source.Timelines[0]))[^1];
+            using var replay = ArchiveReplay.Open(store, span, new PointInTime(), Path.GetTempPath(), static _ => { });
+            return Write(replay.V2Store, SavedSnapshot.LogFor(members.Count), replay.FreezeV3(), replay.AsParent);
+        }
+
+        var source = DisasterCluster.Copy(disks[names.IndexOf(plan.Source.Name)]);
+        if (plan.Source.IsDamaged)
+        {
+            if (new RepairFiles(source, directory).IsUnfinished)
+            {
+                SalvagePreview.Read(source, directory, ClusterOf).Files.EndRepair();
+            }
+
+            DirectorySalvage.Run(
+                source, directory, commitsAll: true, ClusterOf, static log => LogFolding.Fold(log, DateTimeOffset.UnixEpoch),
+                approve: static _ => { });
+        }
+
+        var markers = new BackupTimelineMarkers(source, directory);
+        return V3Data.UseAsync(
+            new DirectoryReader(source, directory), withoutV3: false,
+            (log, v3) => Write(LogReplay.RunV2(log, nowNs: 0), log, v3, markers.ParentOfCopy(log))).GetAwaiter().GetResult();
+
+        MemoryFileSystem[] Write(V2Store v2, RecoveredState log, V3Data v3, ParentTimeline? parent)
+        {
+            var copy = new DataCopy(v2, log, members, Dialect.Etcd34, v3, v2Bump: 0) { Parent = parent, IgnoresForce = members.Count > 1 };
+            var cluster = new ClusterId(random.Next());
+            var restored = Array.ConvertAll(disks, static _ => new MemoryFileSystem());
+            members.ForEach(member => copy.Write(
+                restored[names.IndexOf(member.Name)], new DataDirectoryOptions { Path = directory.Path, SegmentBytes = 65_536 },
+                new WalMetadata(member.Id, cluster), static _ => { }));
+            return restored;
+        }
+
+        static ClusterId ClusterOf(MemberId member) => IdentityHash.OfCluster([member]);
+    }
+}

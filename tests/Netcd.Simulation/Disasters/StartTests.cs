@@ -1,0 +1,204 @@
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Cluster;
+using Netcd.TestKit.Files;
+using Netcd.TestKit.Processes;
+using static Netcd.Simulation.Disasters.MemberFate;
+
+namespace Netcd.Simulation.Disasters;
+
+/// <summary>Starts by an operator who has not asked <c>recover</c>.</summary>
+public sealed class StartTests
+{
+    private readonly ClusterPast _past = ClusterPast.Of(voters: 3, members: 4, wasRestored: false);
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void An_empty_member_elects_nobody_under_its_old_ID(bool joins, bool restarts)
+    {
+        var cluster = Boot(Current, Stale, Wiped, Gone);
+        var empty = cluster.Hosts[2];
+        empty.Options = joins ? empty.Options with { JoinsExisting = true, InitialCluster = cluster.Hosts[3].Options.InitialCluster }
+            : empty.Options;
+        Start(cluster, joins ? [1, 2] : [2, 1]);
+        if (restarts)
+        {
+            empty.CutPower(CrashKind.KillProcess);
+            Start(cluster, 2);
+        }
+
+        Assert.Null(cluster.FindLeader());
+        Start(cluster, 0);
+        cluster.Await("it to catch up", () => empty.HasPublished && DisasterCluster.Has(empty.Member, "new3"));
+        cluster.FindLeader()!.CutPower(CrashKind.KillProcess);
+        cluster.Write("it votes again");
+    }
+
+    [Fact]
+    public void A_member_that_has_never_run_votes()
+    {
+        var cluster = Boot(Wiped, Wiped, Wiped);
+        Start(cluster, 0, 1);
+        cluster.Write("key");
+        cluster.FindLeader()!.CutPower(CrashKind.KillProcess);
+
+        Start(cluster, 2);
+
+        Assert.True(DisasterCluster.Has(cluster.Leader, "key"));
+    }
+
+    [Fact]
+    public void Empty_members_found_no_cluster_beside_a_restored_one()
+    {
+        var restored = ClusterPast.Of(voters: 3, members: 4, wasRestored: true).Current[0];
+        var cluster = new DisasterCluster(voters: 3, [restored, new(), new()], bucket: null, ClusterPast.HourAfter);
+
+        Assert.Matches("runs another cluster", Assert.Throws<SimulationFailedException>(() => Start(cluster, 0, 1)).Message);
+    }
+
+    [Theory]
+    [InlineData(3, false, true)] // A standby takes over.
+    [InlineData(3, true, false)] // The store is down.
+    [InlineData(0, false, false)] // A voter steps back in time.
+    public void A_forced_start_has_the_writes_of_the_backup_or_reports_them(int member, bool isDown, bool hasThem)
+    {
+        var cluster = Boot(Stale, Stale, Stale, Stale);
+        cluster.Bucket!.IsDown = isDown;
+        Force(cluster, member, insists: false);
+        cluster.Hosts[member].CutPower(CrashKind.LoseUnsynced);
+        Start(cluster, member);
+        cluster.Bucket.IsDown = false;
+        cluster.AwaitBackup();
+
+        Assert.All(ClusterPast.NewKeys, key => Assert.Equal(hasThem, DisasterCluster.Has(cluster.Leader, key)));
+        Assert.Equal(hasThem ? 0 : 1, cluster.Leader.ArchiveStatus!.LeftBehind.Count);
+    }
+
+    [Fact]
+    public void A_standby_that_cannot_get_the_newer_writes_is_refused_unless_it_insists()
+    {
+        var refused = WithGap();
+        var insisting = WithGap();
+
+        Assert.Matches("netcdctl recover", Assert.Throws<SimulationFailedException>(() => Force(refused, 3, insists: false)).Message);
+        Force(insisting, 3, insists: true);
+        Assert.True(DisasterCluster.Has(insisting.Leader, "old"));
+
+        DisasterCluster WithGap()
+        {
+            var later = Boot(Current, Current, Current, Gone);
+            Start(later, 0, 1, 2);
+            later.AwaitBackup();
+            _past.CurrentBackup.List("log/", after: "").ToList().ForEach(later.Bucket!.Delete);
+            return new DisasterCluster(voters: 3, _past.Stale, later.Bucket, ClusterPast.HourAfter + 1);
+        }
+    }
+
+    [Fact]
+    public void An_empty_cluster_reports_the_old_timeline_until_that_is_dismissed()
+    {
+        var cluster = Boot(Wiped, Wiped, Wiped);
+        using var store = DisasterCluster.Open(cluster.Bucket!);
+        var old = store.ListBases()[0].Chain.TimelineId;
+        Start(cluster, 0, 1, 2);
+        cluster.AwaitBackup();
+        var first = cluster.FindLeader()!;
+        first.CutPower(CrashKind.KillProcess);
+        cluster.Pass(seconds: 20);
+
+        Assert.Equal([old], cluster.Leader.ArchiveStatus!.LeftBehind);
+        Assert.Equal(RecoveryVerdict.Choose, Plan().Verdict);
+        new LeftTimelines(store).Dismiss(old);
+        cluster.Await("the report to end", () => cluster.Leader.ArchiveStatus!.LeftBehind is []);
+        Assert.Equal(RecoveryVerdict.Start, Plan().Verdict);
+
+        RecoveryPlan Plan()
+        {
+            var copies = Array.ConvertAll(cluster.CopyDisks(), static disk => SurvivingCopy.Read(disk, DisasterCluster.Directory)!);
+            return RecoveryPlan.Of(copies, SurvivingBackup.Read(store, copies, named: null, scratch: ""), wanted: null);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_leftover_force_removes_nobody(bool insists)
+    {
+        var cluster = Boot(Current, Wiped, Gone, Gone);
+        Force(cluster, 0, insists);
+        cluster.Rejoin(cluster.Hosts[1], asStandby: false);
+        cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
+
+        Start(cluster, 0, 1);
+
+        Assert.Equal(2, cluster.Leader.Cluster.Members.Count);
+    }
+
+    [Fact]
+    public void A_leftover_force_neither_splits_a_restored_cluster_nor_prevents_a_repair()
+    {
+        var copy = SurvivingCopy.Read(DisasterCluster.Copy(_past.Stale[0]), DisasterCluster.Directory)!;
+        var disks = SimulatedRestore.Run(RecoveryPlan.Of([copy], copy), _past.Stale, bucket: null, seed: 1);
+        var cluster = new DisasterCluster(voters: 3, disks, bucket: null, ClusterPast.HourAfter);
+        Force(cluster, 0, insists: false);
+        Start(cluster, 1, 2);
+        Array.ForEach(ClusterPast.NewKeys, cluster.Write);
+        cluster.Pass(seconds: 2);
+        disks = cluster.CopyDisks();
+        disks[0] = (_past with { Current = disks }).DiskOf(0, Damaged);
+
+        cluster = new DisasterCluster(voters: 3, disks, bucket: null, ClusterPast.HourAfter + 1);
+        Force(cluster, 0, insists: false);
+        Start(cluster, 1, 2);
+
+        Assert.True(DisasterCluster.Has(cluster.Hosts[0].ServingMember, "new0"));
+        Assert.Equal(4, cluster.Leader.Cluster.Members.Count);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_a_member_that_had_the_key_ends_encryption(bool hadKey)
+    {
+        using var folder = new TemporaryDirectory();
+        using var bucket = new MemoryBucket();
+        File.WriteAllText(folder.Child("key"), new string('a', 64));
+        var cluster = new DisasterCluster(voters: 1, [new(), new()], bucket, hour: 1);
+        var (first, second) = (cluster.Hosts[0], cluster.Hosts[1]);
+        cluster.Hosts[..(hadKey ? 2 : 1)].ForEach(
+            host => host.Options = host.Options with { Archive = host.Options.Archive! with { KeyFile = folder.Child("key") } });
+        first.Start();
+        cluster.Rejoin(second, asStandby: false);
+        cluster.AwaitBackup();
+        cluster.Call(leader => leader.TransferLeadershipAsync(second.Id));
+        cluster.Call(async leader => await leader.Changes.RemoveAsync(first.Id, isForced: true, default) is MembershipResult.Done);
+        second.CutPower(CrashKind.KillProcess);
+        second.Options = second.Options with { Archive = second.Options.Archive! with { KeyFile = "" } };
+
+        second.Start();
+        cluster.Pass(seconds: 30);
+
+        using var store = DisasterCluster.Open(cluster.Bucket!);
+        Assert.Equal(hadKey, ArchiveSpan.TryRead(store, store.ListBases()).Count > 0);
+    }
+
+    private static void Start(DisasterCluster cluster, params int[] members)
+    {
+        foreach (var member in members)
+        {
+            cluster.Hosts[member].Start();
+            cluster.Pass(seconds: 6);
+        }
+    }
+
+    private static void Force(DisasterCluster cluster, int member, bool insists)
+    {
+        cluster.Hosts[member].Options = cluster.Hosts[member].Options with { ForceNewCluster = true, ForceDespiteQuorum = insists };
+        Start(cluster, member);
+    }
+
+    private DisasterCluster Boot(params MemberFate[] fates) =>
+        new(voters: 3, fates.Select((fate, member) => _past.DiskOf(member, fate)), _past.CurrentBackup, ClusterPast.HourAfter);
+}

@@ -7,8 +7,8 @@ set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages random soak chaos replace upgrade last-release client-runtimes kubernetes kubernetes-soak chart compose backup alerts
-    burst tenants full etcd-e2e wine)
+all=(packages random disasters soak chaos replace upgrade last-release client-runtimes kubernetes kubernetes-soak chart compose backup
+    alerts burst tenants full etcd-e2e wine)
 first=(build)
 [ "${1:-}" != --no-build ] || { first=(); shift; }
 [ $# -gt 0 ] || set -- "${all[@]}"
@@ -36,10 +36,11 @@ run_check() {
             dotnet build netcd.slnx --configuration Release && eng/run.sh --version && eng/package.sh image "$target"
         ;;
     packages)
-        others=(SoakTests Cluster.Releases. EndToEnd.Tests.Alerts. EndToEnd.Tests.Backup.) # They have their own checks.
+        others=(SoakTests Cluster.Releases. EndToEnd.Tests.Alerts. EndToEnd.Tests.Backup. Disaster) # They have their own checks.
         run_tests packages ForRelease "Runs=Release$(printf '&FullyQualifiedName!~%s' "${others[@]}")"
         ;;
     random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'FullyQualifiedName~Netcd' ;;
+    disasters) run_tests disasters ForRelease 'FullyQualifiedName~Disaster' ;;
     soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
     chaos) eng/chaos.sh --seed 141 --seconds 300 && eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
     upgrade) for release in b245ae1 c0695c13 6acc161d e55fc8d4; do eng/upgrade-check.sh "$release" || return; done ;;

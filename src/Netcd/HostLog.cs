@@ -162,8 +162,13 @@ internal static partial class HostLog
         Message = "--rejoin: the cluster expects a new member at {PeerUrls}")]
     public static partial void Registered(ILogger logger, string peerUrls);
 
-    [LoggerMessage(EventId = 5034, Level = LogLevel.Warning, Message = "--rejoin: waiting, since {Reason}")]
+    [LoggerMessage(EventId = 5034, Level = LogLevel.Warning,
+        Message = "--rejoin: waiting, since {Reason}. If this lasts, the URL is wrong or the cluster has no quorum, for which "
+            + "\"netcdctl recover\" gives the steps")]
     public static partial void RejoinWaits(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 7006, Level = LogLevel.Warning, Message = "{Problem}. This member starts from its own data")]
+    public static partial void IgnoresRejoin(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 5035, Level = LogLevel.Warning,
         Message = "--rejoin: this member starts from its own data, since the cluster cannot be asked: {Reason}")]

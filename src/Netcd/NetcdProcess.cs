@@ -237,14 +237,7 @@ internal sealed class NetcdProcess : IDisposable
             throw new MemberStartException(forbidden);
         }
 
-        var root = _settings.RootPasswordFile.Length > 0
-            ? LoginFile.ReadRootPassword(_settings.NameOf(EtcdFlags.RootPasswordFile), _settings.RootPasswordFile)
-            : null;
-        if (root?.Warning is { } oddity)
-        {
-            HostLog.Warning(_logger, $"{_settings.NameOf(EtcdFlags.RootPasswordFile)}: {oddity}");
-        }
-
+        var root = ReadRootPassword(out var rootProblem);
         if (_statefulSet is not null)
         {
             options = await _statefulSet.PlaceAsync(options, (dialing, rejoining), ReadRejoinLogin() ?? root, () => CreateServer(ports));
@@ -273,6 +266,7 @@ internal sealed class NetcdProcess : IDisposable
             Api = ApiOptions(),
             V3 = v3,
             RootPassword = root is null ? default : Encoding.UTF8.GetBytes(root.Decode().Password),
+            RootPasswordProblem = rootProblem,
             ServesJsonGateway = _settings.V3 is { HasGateway: true },
             PeerTls = dialing,
         };
@@ -296,6 +290,29 @@ internal sealed class NetcdProcess : IDisposable
         using var cluster = new RejoinClient(running, tls, login, options.ElectionTimeout);
         var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, _serverLogger);
         return MustRejoin ? await rejoiner.PrepareAsync(CancellationToken.None) : await rejoiner.TryPrepareAsync(CancellationToken.None);
+    }
+
+    /// <summary>A member with data needs the file only if authentication turns out to be off.</summary>
+    private LoginFile? ReadRootPassword(out string? problem)
+    {
+        var flag = _settings.NameOf(EtcdFlags.RootPasswordFile);
+        problem = null;
+        try
+        {
+            var root = _settings.RootPasswordFile.Length > 0 ? LoginFile.ReadRootPassword(flag, _settings.RootPasswordFile) : null;
+            if (root?.Warning is { } oddity)
+            {
+                HostLog.Warning(_logger, $"{flag}: {oddity}");
+            }
+
+            return root;
+        }
+        catch (TlsFileException failure) when (MemberOptionsFactory.MemberExists(_settings))
+        {
+            problem = failure.Message;
+            HostLog.Warning(_logger, problem);
+            return null;
+        }
     }
 
     private LoginFile? ReadRejoinLogin() => _settings.RejoinLoginFile.Length > 0

@@ -6,3 +6,6 @@ internal interface IRejoinClient : IMembersApi
     /// <summary>Checks connectivity. Returns null on success, otherwise the reason to retry.</summary>
     Task<string?> PingAsync(CancellationToken cancellationToken);
 }
+
+/// <summary>The cluster lists no members until it has a leader, because a login needs one.</summary>
+internal sealed class NoLeaderException(string message) : IOException(message);

@@ -22,7 +22,7 @@ internal sealed class MemberRejoiner(
     IRejoinClient cluster, MemberOptions options, IFileSystem files, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a member with data waits for a peer that starts together with it, and for a response.</summary>
     private static readonly TimeSpan ShortRetryTimeout = TimeSpan.FromSeconds(3);
@@ -81,6 +81,14 @@ internal sealed class MemberRejoiner(
             return null;
         }
 
+        var identity = _directory.ReadIdentity();
+        var found = new StartFindings { HasData = true, Rejoins = true, Peers = VerdictOf(identity, listed.Id, listed.Members) };
+        if (found.Peers == PeerVerdict.OtherCluster && StartTable.Choose(found).Step == StartStep.Continue)
+        {
+            HostLog.IgnoresRejoin(logger, DescribeOtherCluster(identity, listed.Id));
+            return null;
+        }
+
         return await RejoinAsync(listed.Id, listed.Members, cancellationToken);
     }
 
@@ -89,14 +97,15 @@ internal sealed class MemberRejoiner(
     public async Task<MemberOptions> PrepareAsync(CancellationToken cancellationToken)
     {
         // After a power failure the cluster may start later than this member.
-        while (await TryForAsync(RetryTimeout, () => cluster.PingAsync(cancellationToken), cancellationToken) is not null)
-        {
-            // Each round logs the reason again.
-        }
-
-        var (id, members) = await cluster.ListAsync(cancellationToken);
+        var (id, members) = await WaitForListAsync(cancellationToken);
         return await RejoinAsync(id, members, cancellationToken);
     }
+
+    private static PeerVerdict VerdictOf(WalMetadata? identity, ClusterId id, ImmutableArray<ListedMember> members) =>
+        identity is null ? PeerVerdict.None
+        : identity.Cluster != id ? PeerVerdict.OtherCluster
+        : members.Any(member => member.Id == identity.Member) ? PeerVerdict.Known
+        : PeerVerdict.Removed;
 
     private static OfflineDataDirectory DirectoryOf(MemberOptions options, IFileSystem files) =>
         new(files, new DataDirectoryOptions { Path = options.DataDirectory, WalPath = options.WalDirectory });
@@ -104,16 +113,14 @@ internal sealed class MemberRejoiner(
     private async Task<MemberOptions> RejoinAsync(ClusterId id, ImmutableArray<ListedMember> members, CancellationToken cancellationToken)
     {
         var identity = _directory.ReadIdentity();
-        var verdict = identity is null ? PeerVerdict.None
-            : identity.Cluster != id ? PeerVerdict.OtherCluster
-            : members.Any(member => member.Id == identity.Member) ? PeerVerdict.Known
-            : PeerVerdict.Removed;
-        var (step, _) = StartTable.Choose(new StartFindings { HasData = identity is not null, Rejoins = true, Peers = verdict });
-        if (identity is not null && step == StartStep.Refuse)
+        var verdict = VerdictOf(identity, id, members);
+
+        // A member that gets here with another cluster's directory was removed from that, or has never run.
+        var hasData = verdict is PeerVerdict.Known or PeerVerdict.Removed;
+        var (step, _) = StartTable.Choose(new StartFindings { HasData = hasData, Rejoins = true, Peers = verdict });
+        if (step == StartStep.Refuse)
         {
-            throw new MemberStartException(
-                $"--rejoin: the data directory {options.DataDirectory} belongs to cluster {identity.Cluster}, and the one "
-                + $"that is running is {id}; if it is the right one, move the directory away and start again");
+            throw new MemberStartException(DescribeOtherCluster(identity, id));
         }
 
         if (identity is not null && step == StartStep.Continue)
@@ -123,13 +130,37 @@ internal sealed class MemberRejoiner(
         }
 
         await RegisterAsync(identity, members, cancellationToken);
-        var current = await cluster.ListAsync(cancellationToken);
+        var current = await WaitForListAsync(cancellationToken);
         foreach (var aside in _directory.MoveAside(time.GetUtcNow()))
         {
             HostLog.PutAside(logger, aside);
         }
 
         return JoinOptionsOf(options, current.Members);
+    }
+
+    private string DescribeOtherCluster(WalMetadata? identity, ClusterId running) =>
+        $"--rejoin: the data directory {options.DataDirectory} belongs to cluster {identity?.Cluster}, and the one "
+        + $"that is running is {running}; if it is the right one, move the directory away and start again";
+
+    private async Task<(ClusterId Id, ImmutableArray<ListedMember> Members)> WaitForListAsync(CancellationToken cancellationToken)
+    {
+        (ClusterId, ImmutableArray<ListedMember>) listed = default;
+        await RetryAsync(async () => await cluster.PingAsync(cancellationToken) ?? await TryListAsync(), cancellationToken);
+        return listed;
+
+        async Task<string?> TryListAsync()
+        {
+            try
+            {
+                listed = await cluster.ListAsync(cancellationToken);
+                return null;
+            }
+            catch (NoLeaderException failure)
+            {
+                return failure.Message;
+            }
+        }
     }
 
     /// <summary>Ensures that the cluster lists a new, unstarted member at this member's peer URLs.</summary>
@@ -161,22 +192,27 @@ internal sealed class MemberRejoiner(
         if (own is not null)
         {
             HostLog.ReplacesLost(logger, own.Id, options.DataDirectory);
-            await RetryAsync(() => cluster.RemoveAsync(own.Id, cancellationToken), cancellationToken);
+            await RetryAsync(TryRemoveAsync, cancellationToken);
         }
 
         await RetryAsync(() => cluster.AddAsync(_peerUrls, asStandby: own is { IsStandby: true }, cancellationToken), cancellationToken);
         HostLog.Registered(logger, urlList);
+
+        // A list from before the election may be stale, or may not show the role.
+        async Task<string?> TryRemoveAsync()
+        {
+            var (_, current) = await WaitForListAsync(cancellationToken);
+            own = current.FirstOrDefault(member => member.PeerUrls.Intersect(_peerUrls).Any()) ?? own;
+            return await cluster.RemoveAsync(own.Id, cancellationToken);
+        }
     }
 
-    /// <summary>
-    /// Retries until the attempt succeeds or the timeout expires. Membership changes are serialized, so members that rejoin at the same
-    /// time have to wait.
-    /// </summary>
+    /// <summary>Never gives up: the others may start much later, and members that rejoin together take turns.</summary>
     private async Task RetryAsync(Func<Task<string?>> attempt, CancellationToken cancellationToken)
     {
-        if (await TryForAsync(RetryTimeout, attempt, cancellationToken) is { } reason)
+        while (await TryForAsync(ReminderInterval, attempt, cancellationToken) is not null)
         {
-            throw new MemberStartException($"--rejoin: {reason}, for {RetryTimeout.TotalMinutes} minutes; nothing was changed here");
+            // Each round logs the reason again.
         }
     }
 

@@ -18,6 +18,7 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     private readonly LoginFile? _login;
     private readonly V2RejoinClient _v2;
     private IMembersApi _api;
+    private bool _lacksLeader;
 
     /// <param name="url">A member's client URL.</param>
     /// <param name="tls">The TLS settings for an https URL.</param>
@@ -42,8 +43,9 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken) =>
         CallAsync(api => api.AddAsync(peerUrls, asStandby, cancellationToken), cancellationToken);
 
-    public Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken) =>
-        CallAsync(api => api.RemoveAsync(member, cancellationToken), cancellationToken);
+    public Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken) => _lacksLeader
+        ? Task.FromResult<string?>($"{_url} has no leader") // The list came from v2, which does not show whether this is a standby.
+        : CallAsync(api => api.RemoveAsync(member, cancellationToken), cancellationToken);
 
     public void Dispose() => _v2.Dispose();
 
@@ -51,7 +53,15 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     {
         try
         {
+            _lacksLeader = false;
             return await call(_api);
+        }
+        catch (NetcdV3Exception failure) when (V3RejoinClient.LacksLeader(failure))
+        {
+            _lacksLeader = true;
+            return await _v2.IsServedAsync(cancellationToken)
+                ? await call(_v2)
+                : throw new NoLeaderException($"{_url} has no leader: {failure.Message}");
         }
         catch (NetcdV3Exception failure)
         {

@@ -21,6 +21,11 @@ internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login
         || failure.Message == V3Errors.UserEmpty
         || failure.Message.StartsWith("etcdserver: authentication failed", StringComparison.Ordinal);
 
+    public static bool LacksLeader(NetcdV3Exception failure) => failure.Status == StatusCode.DeadlineExceeded
+        || (failure.Status == StatusCode.Unavailable && failure.Message.Contains("etcdserver: ", StringComparison.Ordinal)
+            && !failure.Message.Contains("not capable", StringComparison.Ordinal)
+            && !failure.Message.Contains("learner", StringComparison.Ordinal));
+
     /// <summary>Sends nothing: the first request throws if the member is unreachable.</summary>
     public Task<string?> PingAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 

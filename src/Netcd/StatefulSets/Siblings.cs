@@ -50,7 +50,7 @@ internal sealed class Siblings(
         {
             return new Placement.Wait($"{url} did not admit it: {failure.Message}. " + (V3RejoinClient.IsDenied(failure)
                 ? "Give root's current password in --root-password-file"
-                : "If most members have lost their volumes, the quorum is gone: see docs/helm.md"));
+                : "If most members have lost their volumes, the quorum is gone: see \"netcdctl recover\" in docs/helm.md"));
         }
         catch (Exception failure) when (failure is MemberStartException or IOException)
         {

@@ -41,7 +41,7 @@ internal sealed class BackendRecovery(BackendFile backend, MemberMarkers markers
         {
             throw DataDirectoryException.BackendDamaged(
                 backend.FilePath, offset: null, problem,
-                "Restore the data directory from a backup or, to continue without them, run \"netcdctl repair --salvage\". "
+                "Run \"netcdctl recover\" or, to continue without them, run \"netcdctl repair --salvage\". "
                     + "A member of a cluster would then differ from the others: move its data directory away, and start it with --rejoin.");
         }
 

@@ -31,7 +31,7 @@ public sealed class DataDirectoryException(string path, string problem, string a
         $"is ahead of the log: it includes entry {backendIndex}, and the log ends at entry {lastIndex}",
         "If it was copied here, put the member's own file back, and restore the copy into a new directory with \"etcdctl snapshot "
             + "restore --skip-hash-check\". If an etcd was killed here, let it catch up with its cluster once, and stop it cleanly. "
-            + "Otherwise a part of the log is lost. Restore a backup.")
+            + "Otherwise a part of the log is lost. Run \"netcdctl recover\".")
     {
         Damage = new(DamagedPart.Wal, path, Offset: null, $"it includes entry {backendIndex}, and the log ends at entry {lastIndex}"),
     };

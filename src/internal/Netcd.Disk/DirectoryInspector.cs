@@ -70,7 +70,7 @@ internal sealed class DirectoryInspector(
         if (evidence is not null)
         {
             throw new DataDirectoryException(layout.Wal, $"holds no log, but {evidence} belongs to a member that has one",
-                "Give the --wal-dir with which the member was started before, or restore the directory from a backup.");
+                "Give the --wal-dir with which the member was started before, or run \"netcdctl recover\".");
         }
     }
 

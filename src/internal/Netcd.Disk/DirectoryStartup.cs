@@ -239,7 +239,7 @@ public sealed class DirectoryStartup
         {
             throw DataDirectoryException.BackendDamaged(
                 _backend.FilePath, offset: null, $"lost the bucket \"{BackendSchema.KeyBucket}\", which may have held v3 keys",
-                "Restore the data directory from a backup or, if there were none, move the file away.");
+                "Run \"netcdctl recover\" or, if there were none, move the file away.");
         }
 
         _leavesV3DataUntouched = _inspection.LeavesV3DataUntouched(summary, hasServed: _directory.Markers.HadV3Data.IsSet);

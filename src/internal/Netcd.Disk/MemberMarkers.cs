@@ -33,6 +33,13 @@ public sealed class MemberMarkers
         set => Marker("forced-despite-quorum").Set(value);
     }
 
+    /// <summary>Whether the member has started empty under an ID that may have run before, and has yet to catch up.</summary>
+    public bool Abstains
+    {
+        get => Marker("abstains").IsSet;
+        set => Marker("abstains").Set(value);
+    }
+
     /// <summary>--force-new-cluster is meant for one start only, so the same flag at the next start is a leftover.</summary>
     internal MarkerFile Forced => Marker("forced");
 

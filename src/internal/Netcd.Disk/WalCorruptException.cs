@@ -5,8 +5,8 @@ namespace Netcd.Disk;
 /// <param name="offset">The byte offset at which the corruption was detected.</param>
 /// <param name="problem">What was expected and what was found.</param>
 public sealed class WalCorruptException(string file, long offset, string problem)
-    : IOException($"WAL {file} is damaged at byte {offset}: {problem}. The file was not changed. Restore the data directory " +
-        "from a backup or, if it has peers, remove this member from its cluster and add it again with an empty directory.")
+    : IOException($"WAL {file} is damaged at byte {offset}: {problem}. The file was not changed. Run \"netcdctl recover\" " +
+        "or, if it has peers, remove this member from its cluster and add it again with an empty directory.")
 {
     public string File { get; } = file;
 

@@ -10,6 +10,7 @@ using Netcd.Host.Ports;
 using Netcd.Http;
 using Netcd.Http.Accepting;
 using Netcd.Server;
+using Netcd.Server.Lifecycle;
 using Netcd.Transport;
 using Netcd.Transport.Inbound;
 using Netcd.Transport.Inquiry;
@@ -146,6 +147,11 @@ public sealed class MemberHost : IAsyncDisposable
     /// <summary>Completes when authentication is on or need not be, and when <paramref name="end"/> does.</summary>
     private async Task EnforceRootPasswordAsync(Task end)
     {
+        if (_options.RootPasswordProblem is { } problem && !Member.V3.IsAuthEnabled && !end.IsCompleted)
+        {
+            throw new MemberStartException($"v3 authentication is off, so no client is served: {problem}");
+        }
+
         if (_options is not { RootPassword.IsEmpty: false, V3: { } v3 })
         {
             return;

@@ -19,6 +19,9 @@ public sealed record MemberHostOptions
     /// <summary>If not empty, no client is served until v3 authentication is on. If it is off, root gets this password.</summary>
     public ReadOnlyMemory<byte> RootPassword { get; init; }
 
+    /// <summary>Why that password could not be read, or null. The member then stops unless authentication is on.</summary>
+    public string? RootPasswordProblem { get; init; }
+
     /// <summary>Whether the v3 API is also served as JSON.</summary>
     public bool ServesJsonGateway { get; init; } = true;
 

@@ -69,7 +69,7 @@ internal sealed class SharedComponents
         Damage.Found += AdviseIfAlone;
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
-        Votes = new EmptyVoterGate(start, Membership, inquiry, Inbox, time, logger);
+        Votes = new EmptyVoterGate(options, start, directory.Markers, Membership, inquiry, Inbox, time, logger);
         Receiver = new PeerReceiver(Id, Membership, Inbox) { Admits = Votes.Admits };
         VersionChoice = new VersionChoice(
             directory.Dialect, options.RequestedVersion, options.StandsFor, Membership, State.V2Store, start.Survey, logger);

@@ -168,20 +168,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         Assert.Equal(5, asked.ExitCode);
         var advice = await _cluster.SucceedAsync("n1", $"{recover} {Read(asked.Output, "run this command again with (--from .*)")[0]}");
 
-        var restore = Read(advice, "(?s)ETCDCTL_API=3 netcdctl (.* --data-dir) NEW.*Move each voter's data directory")[0];
-        foreach (var name in both)
-        {
-            var own = restore.Replace("NAME", name, StringComparison.Ordinal)
-                .Replace("PEER-URL", _cluster.PeerUrlOf(name), StringComparison.Ordinal);
-            await _cluster.SucceedAsync(name, $"{own} {_cluster.PathOf(name)}", api: "3");
-        }
-
-        foreach (var name in both)
-        {
-            _cluster.MoveAway(_cluster.DataOf(name));
-            Directory.Move(_cluster.PathOf(name), _cluster.DataOf(name));
-            _cluster.Start(name);
-        }
+        await RecoverySteps.FollowAsync(_cluster, advice, both);
 
         await _cluster.AssertStoredAsync(both);
     }

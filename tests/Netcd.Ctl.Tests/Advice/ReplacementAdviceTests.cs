@@ -46,7 +46,9 @@ public abstract class ReplacementAdviceTests(AdviceSetup setup) : IDisposable
         _cluster.MoveAway(Data);
         var foreign = await _cluster.SucceedAsync("n1", $"restore --data-dir {own} --output-dir {_cluster.NewPath()}");
         Directory.Move(Read(foreign, @"--data-dir (\S+)")[0], Data);
-        await _cluster.ProvokeAsync("n3", "belongs to cluster .*move the directory away and start again");
+        _cluster.Start("n3");
+        await _cluster.AwaitLogAsync("n3", "belongs to cluster .*move the directory away and start again");
+        _cluster.Kill("n3");
         await RejoinEmptyAsync();
 
         _cluster.Set("n3", $"--wal-dir={Directory.CreateDirectory(_cluster.NewPath())}");

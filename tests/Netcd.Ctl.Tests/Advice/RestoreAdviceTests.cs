@@ -41,22 +41,22 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
         var backup = await _cluster.CopyAsync(_cluster.Backup);
         (Action Damage, string Advice)[] rows =
         [
-            (() => FileText.Flip(Db, "<last>"), "Without a sound peer, restore a backup"),
-            (() => File.WriteAllBytes(Db, new byte[8192]), "not a whole etcd 3 backend.*Restore the data directory from a backup or"),
-            (() => PutDbOfEtcdWithout("consistent_index"), "no consistent index.*Restore the directory from a backup"),
-            (() => PutDbOfEtcdWithout("key"), "lost the bucket.*Restore the data directory from a backup or"),
-            (() => FileText.Flip(_cluster.SegmentOf("n1"), "<first>"), "The file was not changed. Restore the data directory from a"),
-            (() => _cluster.MoveAway(_cluster.WalOf("n1")), "holds no log.*or restore the directory from a backup"),
-            (() => SaveSnapshot("{\"Root\":7}"), "is not a v2 store.*Restore the data directory from a backup"),
-            (() => SaveSnapshot(StoreWithMember("x")), "not a member ID. Restore the data directory from a backup"),
-            (CommitBeyondLog, "but index 1000 was committed.*Restore the data directory from a backup"),
+            (() => FileText.Flip(Db, "<last>"), "Without a sound peer, run \"netcdctl recover\""),
+            (() => File.WriteAllBytes(Db, new byte[8192]), "not a whole etcd 3 backend.*Run \"netcdctl recover\" or"),
+            (() => PutDbOfEtcdWithout("consistent_index"), "no consistent index.*Run \"netcdctl recover\""),
+            (() => PutDbOfEtcdWithout("key"), "lost the bucket.*Run \"netcdctl recover\" or"),
+            (() => FileText.Flip(_cluster.SegmentOf("n1"), "<first>"), "The file was not changed. Run \"netcdctl recover\""),
+            (() => _cluster.MoveAway(_cluster.WalOf("n1")), "holds no log.*or run \"netcdctl recover\""),
+            (() => SaveSnapshot("{\"Root\":7}"), "is not a v2 store.*Run \"netcdctl recover\""),
+            (() => SaveSnapshot(StoreWithMember("x")), "not a member ID. Run \"netcdctl recover\""),
+            (CommitBeyondLog, "but index 1000 was committed.*Run \"netcdctl recover\""),
         ];
         foreach (var (damage, advice) in rows)
         {
             await ResetAsync(intact);
             damage();
             await _cluster.ProvokeAsync("n1", advice);
-            await _cluster.RestoreAsync($"--backup-url {backup}");
+            await RecoverySteps.FollowAsync(_cluster, await _cluster.SucceedAsync("n1", $"recover --backup-url {backup} {Data}"), ["n1"]);
             await _cluster.AssertStoredAsync("n1");
         }
 

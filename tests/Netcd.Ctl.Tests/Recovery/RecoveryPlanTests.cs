@@ -132,6 +132,32 @@ public sealed class RecoveryPlanTests
         Assert.Equivalent(copy, SurvivingCopy.Parse(report), strict: true);
     }
 
+    [Fact]
+    public void A_report_of_0_4_0_is_read() => Assert.Equal(["5e1f03a7"], Parse("""
+        {"name":"a","member":"1","cluster":"c","commit":9,"runs":[{"term":2,"first":1,"last":9}],"histories":["5e1f03a7"],"losses":[],
+        "members":[{"id":"1","name":"a","isVoter":true,"peerUrls":[],"clientUrls":[]}],"dataDirectory":"/data"}
+        """)?.Timelines);
+
+    [Fact]
+    public void A_lone_db_is_restored_for_the_standby_too()
+    {
+        var member = Intact("a", 9);
+        var standby = new CopyMember("s", "s", IsVoter: false, ["http://s"], ClientUrls: []) { IsStandby = true };
+        var db = LoneBackend(76);
+        var plan = RecoveryPlan.Of([member with { Members = [.. member.Members, standby] }, db], db);
+
+        Assert.Matches("--snapshot .* --standby s", string.Join('\n', new RecoveryAdvice(plan, "", isEncrypted: false).ListSteps()));
+    }
+
+    [Fact]
+    public void Pods_get_the_name_of_their_survivor()
+    {
+        var copy = Intact("a", 9);
+        copy = copy with { Members = [.. copy.Members.Select(static pod => pod with { PeerUrls = [$"http://{pod.Name}.s.n.svc:2380"] })] };
+
+        Assert.Matches("survivor=a,", new RecoveryAdvice(RecoveryPlan.Of([copy], wanted: null), "", isEncrypted: false).Notes);
+    }
+
     private static SurvivingCopy? Parse(string text)
     {
         using var report = new MemoryStream(Encoding.UTF8.GetBytes(text));

@@ -60,6 +60,29 @@ public sealed class RootPasswordTests : IDisposable
         Assert.Contains("the file is empty", exit.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_with_data_needs_the_file_only_if_authentication_is_off(bool isOn)
+    {
+        var options = await OptionsWithAsync("secret");
+        using (var first = await ServerProcess.StartAsync(TestServers.Netcd, isOn ? options : options with { Extra = [] }))
+        {
+            await first.StopAsync();
+        }
+
+        File.Delete(_directory.Child("password"));
+        if (isOn)
+        {
+            using var server = await ServerProcess.StartAsync(TestServers.Netcd, options);
+            Assert.Equal(200, await SendAsync(server, "secret", "kv/put", Put));
+            return;
+        }
+
+        var exit = await Assert.ThrowsAsync<ServerExitedException>(() => ServerProcess.StartAsync(TestServers.Netcd, options));
+        Assert.Contains("v3 authentication is off", exit.Message, StringComparison.Ordinal);
+    }
+
     private static async Task<RawConnection?> TryConnectAsync(ServerProcess server)
     {
         try

@@ -47,7 +47,7 @@ public sealed class ConflictingStartTests
     }
 
     [Fact]
-    public async Task A_leftover_force_new_cluster_is_ignored_while_the_others_are_healthy()
+    public async Task A_leftover_force_new_cluster_is_refused_while_the_others_are_healthy()
     {
         await using var cluster = await ProcessCluster.StartAsync(
             new ProcessClusterOptions { Programs = [TestServers.Netcd, TestServers.Netcd, TestServers.Etcd] });
@@ -55,11 +55,11 @@ public sealed class ConflictingStartTests
         await member.StopAsync();
         await cluster.LeaderAsync();
 
-        member.Options = member.Options with { Extra = [.. member.Options.Extra, "--force-new-cluster"] };
+        await AssertRefusedAsync(
+            member.Options with { Extra = ["--force-new-cluster"] }, "--force-new-cluster is refused: 2 other members");
 
         await cluster.Members[1].PutAsync("/meanwhile", "x");
         member.Launch();
-        await member.WaitForLogAsync("--force-new-cluster does nothing");
         await cluster.WaitUntilHealthyAsync();
         await member.WaitForAsync("/meanwhile", "x");
     }

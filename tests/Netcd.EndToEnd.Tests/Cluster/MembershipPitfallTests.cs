@@ -175,12 +175,9 @@ public sealed class MembershipPitfallTests
         await stranger.StopAsync();
 
         stranger.Options = stranger.Options with { Extra = ["--rejoin", one.Members[0].Options.ClientUrl] };
-        stranger.Launch();
-
-        Assert.Equal(1, await stranger.WaitForExitAsync());
-        Assert.Contains($"belongs to cluster {stranger.ClusterId}", stranger.Log, StringComparison.Ordinal);
-        stranger.Options = stranger.Options with { Extra = [] };
         await stranger.RestartAsync();
+
+        await stranger.WaitForLogAsync($"belongs to cluster {stranger.ClusterId}");
         await stranger.WaitForAsync("/k", "x");
     }
 

@@ -76,7 +76,7 @@ public sealed class DataDirectoryErrorTests : IDisposable
         var line = Assert.Single(FailedStart.ErrorLines(result)); // The details of the corruption depend on random IDs.
         Assert.StartsWith($"C | etcdmain: WAL {segment} is damaged at byte ", line, StringComparison.Ordinal);
         Assert.EndsWith(
-            "The file was not changed. Restore the data directory from a backup or, if it has peers, remove this member from its " +
+            "The file was not changed. Run \"netcdctl recover\" or, if it has peers, remove this member from its " +
             "cluster and add it again with an empty directory. \"netcdctl recover\" compares all copies, and gives the steps. " +
             "This member has no peers and no --backup-url. To save what is sound, " +
             $"stop it and run: netcdctl repair --salvage --data-dir {DataDir}",

@@ -1,18 +1,24 @@
+using Netcd.Server.Lifecycle;
+
 namespace Netcd.Server.Tests.Cluster;
 
 /// <summary>--force-new-cluster, left over from a recovery or given on purpose, while the other members are healthy.</summary>
 public sealed class ForceNewClusterGuardTests
 {
     [Fact]
-    public async Task A_leftover_flag_is_ignored_if_the_cluster_has_a_quorum_without_this_member()
+    public async Task A_leftover_flag_is_refused_if_the_cluster_has_a_quorum_without_this_member()
     {
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         await cluster.PutAsync(cluster["b"], "/before", "x");
         await cluster.StopAsync("a");
 
-        var again = await ForceAsync(cluster);
+        var error = await Assert.ThrowsAsync<MemberStartException>(() => ForceAsync(cluster));
 
+        Assert.Contains("2 other members", error.Message, StringComparison.Ordinal);
+        Assert.Contains("(b, c)", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Take --force-new-cluster away", error.Message, StringComparison.Ordinal);
         await cluster.PutAsync(cluster["b"], "/after", "y");
+        var again = await cluster.StartAsync("a", options => options with { ForceNewCluster = false });
         await cluster.TickUntilAsync(() => RunningCluster.Read(again, "/after") == "y", "it to go on with the others");
         Assert.Equal(3, again.Cluster.Members.Count);
     }
@@ -41,10 +47,19 @@ public sealed class ForceNewClusterGuardTests
         await cluster.StopAsync("b");
         await cluster.StopAsync("a");
 
-        Assert.Equal(2, (await ForceAsync(cluster)).Cluster.Members.Count);
+        var member = await ForceAsync(cluster);
 
+        Assert.Equal(2, member.Cluster.Members.Count);
         await cluster.StopAsync("a");
-        await cluster.StartAsync("a", options => options with { ForceNewCluster = false });
+        var copy = await Assert.ThrowsAsync<MemberStartException>(() => cluster.StartAsync("a", options => options with
+        {
+            ForceNewCluster = true,
+            AdvertisePeerUrls = ["http://trial:2380"],
+            ListenPeerUrls = ["http://0.0.0.0:2380"],
+        }));
+        Assert.Contains("unless this is a copy", copy.Message, StringComparison.Ordinal);
+        await cluster.StartAsync(
+            "a", options => options with { ForceNewCluster = false, AdvertisePeerUrls = ["http://a:2380"], ListenPeerUrls = [] });
         await cluster.PutAsync(await cluster.RestartAsync("b"), "/after", "y");
         await cluster.StopAsync("b");
         await cluster.StopAsync("a");
@@ -56,12 +71,14 @@ public sealed class ForceNewClusterGuardTests
     [Theory]
     [InlineData("b")]
     [InlineData("b c")]
-    public async Task The_flag_is_ignored_if_this_member_would_restore_the_quorum(string otherNames)
+    public async Task The_flag_is_refused_if_this_member_would_restore_the_quorum(string otherNames)
     {
         await using var cluster = await StartWithOneSurvivorAsync(otherNames);
 
-        Assert.Empty((await ForceAsync(cluster)).Cluster.Removed);
+        var error = await Assert.ThrowsAsync<MemberStartException>(() => ForceAsync(cluster));
 
+        Assert.Contains("1 other member of cluster", error.Message, StringComparison.Ordinal);
+        await cluster.StartAsync("a", options => options with { ForceNewCluster = false });
         await cluster.PutAsync(cluster["b"], "/after", "y");
     }
 
@@ -102,14 +119,22 @@ public sealed class ForceNewClusterGuardTests
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         await cluster.StopAsync("a");
 
-        var member = await cluster.StartAsync("a", options => options with
+        await Assert.ThrowsAsync<MemberStartException>(() => cluster.StartAsync("a", options => options with
         {
             ForceNewCluster = true,
             AdvertisePeerUrls = ["http://localhost:2380"],
             ListenPeerUrls = [listenUrl],
-        });
+        }));
+    }
 
-        Assert.Equal(3, member.Cluster.Members.Count);
+    [Fact]
+    public async Task A_flag_that_was_refused_still_counts_once_the_others_are_gone()
+    {
+        await using var cluster = await StartWithOneSurvivorAsync("b c");
+        await Assert.ThrowsAsync<MemberStartException>(() => ForceAsync(cluster));
+        await cluster.StopAsync("b");
+
+        Assert.Single((await ForceAsync(cluster)).Cluster.Members);
     }
 
     /// <summary>Starts a cluster of "a" and the given members, then stops all but the first of those members.</summary>

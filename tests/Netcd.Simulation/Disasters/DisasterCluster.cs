@@ -8,6 +8,7 @@ using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Raft.Roles;
+using Netcd.Rejoining;
 using Netcd.Server;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
@@ -157,7 +158,20 @@ internal sealed class DisasterCluster : ISimulatedCluster
         EntryKind.UserAdd,
         V3AuthCodec.EncodeChange(new V3AuthChange(EntryKind.UserAdd) { User = name, NoPassword = true, IsFromNetcd = true }));
 
-    /// <summary>Does what <c>--rejoin</c> does through a client port, which a simulated member lacks.</summary>
+    /// <summary>Starts a host with <c>--rejoin</c>, and does not wait.</summary>
+    public void StartRejoining(Host host, Host through)
+    {
+        var process = new SimulatedProcess(Timeline, _random.Fork(), static () => { });
+        var time = new ProcessClock(Timeline, host.Clock, process);
+        var rejoiner = new MemberRejoiner(new SimulatedRejoin(through, process), host.Options, host.Files, time, NullLogger.Instance);
+        process.Spawn(async () =>
+        {
+            host.Options = await rejoiner.PrepareAsync(CancellationToken.None);
+            Timeline.After(TimeSpan.Zero, host.Start);
+        });
+    }
+
+    /// <summary>Replaces or adds a member as an operator would, and waits for it.</summary>
     public void Rejoin(Host host, bool asStandby)
     {
         string[] urls = [Host.UrlOf(host.Name)];

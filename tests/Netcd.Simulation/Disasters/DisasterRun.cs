@@ -107,16 +107,22 @@ internal sealed class DisasterRun(Disaster disaster, PlanMistake mistake)
         var placed = plan.Verdict == RecoveryVerdict.Rebuild ? SimulatedRestore.Run(plan, disks, Bucket, seed: 2) : disks;
         var cluster = new DisasterCluster(disaster.Voters, placed, Bucket, ClusterPast.HourAfter);
         cluster.Bucket?.IsDown = disaster.Backup == BackupFate.Unreadable;
-        foreach (var member in disaster.Order.Where(member => !Rejoins(plan, member)))
+        foreach (var member in disaster.Order)
         {
             cluster.Pass(SecondsBetweenStarts);
-            cluster.Hosts[member].Start();
+            if (Rejoins(plan, member) && cluster.Hosts.Find(host => host.Name == plan.Contact?.Name) is { } contact)
+            {
+                cluster.StartRejoining(cluster.Hosts[member], contact);
+            }
+            else
+            {
+                cluster.Hosts[member].Start();
+            }
         }
 
         return cluster;
     }
 
-    /// <summary>A member with <c>--rejoin</c> waits until the others serve, whenever it starts. A voter also waits for a standby.</summary>
     private bool TryFinish(RecoveryPlan plan, DisasterCluster cluster)
     {
         if (!cluster.TryAwait(() => cluster.FindLeader() is { HasPublished: true }))
@@ -125,12 +131,8 @@ internal sealed class DisasterRun(Disaster disaster, PlanMistake mistake)
         }
 
         cluster.Hosts.FindAll(host => plan.Verdict != RecoveryVerdict.Rebuild && plan.Gone.Contains(host.Name)).ForEach(cluster.Remove);
-        foreach (var member in disaster.Order.Where(member => Rejoins(plan, member) && !cluster.Hosts[member].IsOn).OrderDescending())
-        {
-            cluster.Rejoin(cluster.Hosts[member], asStandby: member == disaster.Voters);
-        }
-
-        return cluster.TryAwait(() => disaster.Order.All(member => cluster.Hosts[member].HasPublished));
+        return cluster.TryAwait(() => disaster.Order.All(member =>
+            cluster.Hosts[member] is { HasPublished: true, Member: { } running } && (member == disaster.Voters || !running.IsLearner)));
     }
 
     private bool Rejoins(RecoveryPlan plan, int member) =>

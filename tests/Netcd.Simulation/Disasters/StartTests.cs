@@ -1,6 +1,7 @@
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
+using Netcd.Server.Logging;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;
 using static Netcd.Simulation.Disasters.MemberFate;
@@ -36,10 +37,52 @@ public sealed class StartTests
         cluster.Write("it votes again");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_empty_member_that_has_only_heard_a_leader_elects_nobody(bool restarts)
+    {
+        var cluster = Boot(Current, Current, Wiped, Gone);
+        var empty = cluster.Hosts[2];
+        Start(cluster, 2);
+        cluster.Hosts[..2].ForEach(static host => host.Start());
+        cluster.Await("an entry", () => empty.Member!.Progress.CommitIndex > 3);
+        var leader = cluster.FindLeader()!;
+        leader.CutPower(CrashKind.KillProcess);
+        if (restarts)
+        {
+            cluster.Pass(seconds: 0.2);
+            empty.CutPower(CrashKind.KillProcess);
+            empty.Start();
+        }
+
+        cluster.Pass(seconds: 10);
+
+        Assert.Null(cluster.FindLeader());
+        Assert.NotEqual(0, empty.Member!.Guards.CountOf(Guard.EmptyVoter));
+        leader.Start();
+        cluster.Await("it to catch up", () => empty.HasPublished && !empty.Files.FileExists("/data/member/abstains"));
+    }
+
+    [Theory]
+    [InlineData(true, false, false)] // The third has the data.
+    [InlineData(false, false, true)] // A new cluster at an old URL.
+    [InlineData(false, true, true)] // The store is down.
+    public void An_empty_quorum_that_the_backup_knows_waits_for_the_last_member(bool hasData, bool isDown, bool founds)
+    {
+        var cluster = Boot(Wiped, Wiped, hasData ? Current : Wiped);
+        cluster.Bucket!.IsDown = isDown;
+
+        Start(cluster, 0, 1);
+        Assert.Equal(isDown, cluster.FindLeader() is not null);
+        Start(cluster, 2);
+        Assert.Equal(founds, cluster.FindLeader() is not null);
+    }
+
     [Fact]
     public void A_member_that_has_never_run_votes()
     {
-        var cluster = Boot(Wiped, Wiped, Wiped);
+        var cluster = new DisasterCluster(voters: 3, [new(), new(), new()], bucket: null, hour: 1);
         Start(cluster, 0, 1);
         cluster.Write("key");
         cluster.FindLeader()!.CutPower(CrashKind.KillProcess);
@@ -136,13 +179,15 @@ public sealed class StartTests
         Assert.Equal(2, cluster.Leader.Cluster.Members.Count);
     }
 
-    [Fact]
-    public void A_leftover_force_neither_splits_a_restored_cluster_nor_prevents_a_repair()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_leftover_force_neither_splits_a_restored_cluster_nor_prevents_a_repair(bool insists)
     {
         var copy = SurvivingCopy.Read(DisasterCluster.Copy(_past.Stale[0]), DisasterCluster.Directory)!;
         var disks = SimulatedRestore.Run(RecoveryPlan.Of([copy], copy), _past.Stale, bucket: null, seed: 1);
         var cluster = new DisasterCluster(voters: 3, disks, bucket: null, ClusterPast.HourAfter);
-        Force(cluster, 0, insists: false);
+        Force(cluster, 0, insists);
         Start(cluster, 1, 2);
         Array.ForEach(ClusterPast.NewKeys, cluster.Write);
         cluster.Pass(seconds: 2);
@@ -150,7 +195,7 @@ public sealed class StartTests
         disks[0] = (_past with { Current = disks }).DiskOf(0, Damaged);
 
         cluster = new DisasterCluster(voters: 3, disks, bucket: null, ClusterPast.HourAfter + 1);
-        Force(cluster, 0, insists: false);
+        Force(cluster, 0, insists);
         Start(cluster, 1, 2);
 
         Assert.True(DisasterCluster.Has(cluster.Hosts[0].ServingMember, "new0"));

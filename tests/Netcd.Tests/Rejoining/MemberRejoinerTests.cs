@@ -23,6 +23,7 @@ public sealed class MemberRejoinerTests : IDisposable
 
     private readonly string _root = Directory.CreateTempSubdirectory("netcd-rejoin-").FullName;
     private readonly FakeCluster _cluster = new();
+    private readonly List<string> _waits = [];
     private string? _walPath;
 
     public MemberRejoinerTests() => _cluster.Members.Add(Other);
@@ -262,17 +263,28 @@ public sealed class MemberRejoinerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_change_rejected_for_two_minutes_fails_with_the_reason_and_keeps_the_data()
+    public async Task A_cluster_without_a_leader_is_waited_for_and_the_reason_is_repeated()
     {
-        const int AttemptsAtOnePerSecond = 122;
-        CreateDataDirectory(Cluster, Old);
-        _cluster.RejectionsLeft = int.MaxValue;
+        _cluster.ConnectFailuresLeft = 60;
+        _cluster.LeaderlessListsLeft = 200;
+        _cluster.RejectionsLeft = 200;
 
-        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+        await PrepareAsync();
 
-        Assert.Equal("--rejoin: another one is waited for, for 2 minutes; nothing was changed here", refused.Message);
-        Assert.Equal(Enumerable.Repeat("refused", AttemptsAtOnePerSecond), _cluster.Changes);
-        Assert.Equal(["member"], NamesInDataDirectory());
+        Assert.Equal($"add {OwnUrl}", _cluster.Changes[^1]);
+        Assert.Equal([2, 7, 7], _waits.CountBy(static reason => reason).Select(static count => count.Value));
+    }
+
+    [Fact]
+    public async Task A_member_with_data_starts_from_it_beside_another_cluster()
+    {
+        using (var directory = CreateDataDirectory(new ClusterId(0xd), Old, keepOpen: true))
+        {
+            directory.Wal.Save(new HardState(Term: 1, Old, Commit: 0), []);
+        }
+
+        Assert.Null(await CreateRejoiner().TryPrepareAsync(CancellationToken.None));
+        Assert.Empty(_cluster.Changes);
     }
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
@@ -301,8 +313,10 @@ public sealed class MemberRejoinerTests : IDisposable
     private MemberRejoiner CreateRejoiner()
     {
         var options = new MemberOptions { Name = "own", DataDirectory = DataDir, WalDirectory = _walPath, AdvertisePeerUrls = [OwnUrl] };
-        return new MemberRejoiner(
-            _cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), NullLogger.Instance);
+        return new MemberRejoiner(_cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), NullLogger.Instance)
+        {
+            LogWait = (_, reason) => _waits.Add(reason),
+        };
     }
 
     private sealed class FakeCluster : IRejoinClient
@@ -312,6 +326,8 @@ public sealed class MemberRejoinerTests : IDisposable
         public List<string> Changes { get; } = [];
 
         public bool IsDenied { get; set; }
+
+        public int LeaderlessListsLeft { get; set; }
 
         public int RejectionsLeft { get; set; }
 
@@ -323,7 +339,9 @@ public sealed class MemberRejoinerTests : IDisposable
 
         public Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(
             CancellationToken cancellationToken) =>
-            IsDenied ? throw new MemberStartException("denied") : Task.FromResult((Cluster, Members.ToImmutableArray()));
+            IsDenied ? throw new MemberStartException("denied")
+            : LeaderlessListsLeft-- > 0 ? throw new NoLeaderException("no leader")
+            : Task.FromResult((Cluster, Members.ToImmutableArray()));
 
         public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken)
         {

@@ -124,7 +124,8 @@ internal static class ArchiveCommands
             ? session.Timelines[0].Key
             : throw ArchiveFlags.Error("--history is missing: the one whose writes nobody needs");
         new LeftTimelines(session.Store).Dismiss(timeline);
-        ResultPrinter.Print(call, $"Dismissed history {timeline}. It can still be restored.", json => json.WriteString("history", timeline));
+        ResultPrinter.Print(
+            call, $"Dismissed history {timeline}. It can still be restored.", json => json.WriteString("history", timeline));
         return ExitCode.Success;
     }
 

@@ -35,11 +35,20 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
         RecoveryVerdict.Choose => $"To get the steps, run this command again with {From(Source)}",
         RecoveryVerdict.Fork => $"{Source.Name} loses the fewest entries, but only you know which writes matter more. To get the steps, "
             + $"run this command again with {From(Source)} or with the name of a copy of the other side.",
-        RecoveryVerdict.Rebuild => GoneNote,
+        RecoveryVerdict.Rebuild => PodNote ?? GoneNote,
+        _ when ArePods => "Pods with --statefulset need no --rejoin: an empty one joins by itself.",
         _ => plan.Rejoining.Any() ? $"{GoneNote}\n{FlagNotes}" : null,
     };
 
     private SurvivingCopy Source => plan.Source;
+
+    /// <summary>Whether the members have the names and URLs of a StatefulSet's pods.</summary>
+    private bool ArePods => plan.Members.Count > 0 && plan.Members.All(static member => member.PeerUrls.Any(url =>
+        url.Contains($"://{member.Name}.", StringComparison.Ordinal) && url.Contains(".svc", StringComparison.Ordinal)));
+
+    private string? PodNote => !ArePods || Source.IsDamaged ? null
+        : Source.IsBackup ? "The chart's pods can restore the backup by themselves: see \"Restore\" in docs/helm.md."
+        : $"With the chart, and no quorum among its pods, this is enough: set survivor={Source.Name}, which may stay, and delete that pod.";
 
     private string? GoneNote => plan.Missing.Select(static member => member.Name).Except(plan.Gone).ToList() is [_, ..] names
         ? $"These steps need the machines of {string.Join(", ", names)}. For those that are gone, run this command again with --without "
@@ -121,8 +130,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
 
     private IEnumerable<string> ListStartSteps()
     {
-        var url = plan.Members.Except(plan.Missing).Where(static member => member.IsVoter).SelectMany(static member => member.ClientUrls)
-            .FirstOrDefault("CLIENT-URL");
+        var url = plan.Contact?.ClientUrls[0] ?? "CLIENT-URL";
         return
         [
             .. ListCopySteps(),
@@ -142,26 +150,17 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
             yield return "Make sure that each member's usual flags have --backup-key-file.";
         }
 
-        var members = plan.NewMembers.Where(member => Source.LoneBackend is null || !member.IsStandby).ToList();
+        var members = plan.NewMembers;
         var pairs = string.Join(',', members.SelectMany(static member => member.PeerUrls.Select(url => $"{member.Name}={url}")));
         var cluster = $"--initial-cluster {(pairs is "" ? "NAME=PEER-URL,..." : DamageAdvice.Quote(pairs))}";
-        if (Source.LoneBackend is { } db)
-        {
-            yield return
-                $"On each voter's machine, with a copy of this db, run: ETCDCTL_API=3 netcdctl snapshot restore {DamageAdvice.Quote(db)} "
-                + $"--skip-hash-check {cluster} --name NAME --initial-advertise-peer-urls PEER-URL --data-dir NEW";
-            yield return "Move each voter's data directory and its log away, put NEW in their place, and start it with its usual flags.";
-            yield break;
-        }
-
-        if (Source is { IsDamaged: true, DataDirectory: { } damaged })
+        if (Source is { IsDamaged: true, LoneBackend: null, DataDirectory: { } damaged })
         {
             yield return $"For {Source.Name}, run: {DamageAdvice.SalvageCommand(damaged, Source.WalDirectory)} --without-peers";
         }
 
         var standbys = string.Join(',', members.Where(static member => member.IsStandby).Select(static member => member.Name));
         yield return $"For {Source.Name}, run: netcdctl restore {DescribeSource()} {cluster}{Flag("standby", standbys)} "
-            + "--output-dir recovered";
+            + "--output-dir recovered --recovery";
         yield return "Move each member's data directory away, and put recovered/NAME in its place, with the same owner. "
             + "With a --wal-dir, do the same for that and the new member/wal.";
         yield return "Start all members with their usual flags. Any order will do.";
@@ -171,9 +170,9 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
     {
         var isEtcd23 = plan.Copies.Any(static copy => copy.IsEtcd23);
         var dialect = isEtcd23 ? " --dialect 2.3" : "";
-        return Source.DataDirectory is { } directory
-            ? $"--data-dir {DamageAdvice.Quote(directory)}{Flag("wal-dir", Source.WalDirectory)}"
-                + (isEtcd23 ? dialect : $" --bump-revision {RestoreBump.Margin} --mark-compacted")
+        var bump = isEtcd23 ? dialect : $" --bump-revision {RestoreBump.Margin} --mark-compacted";
+        return Source.LoneBackend is { } db ? $"--snapshot {DamageAdvice.Quote(db)}{bump}"
+            : Source.DataDirectory is { } path ? $"--data-dir {DamageAdvice.Quote(path)}{Flag("wal-dir", Source.WalDirectory)}{bump}"
             : $"{backupFlags} --history {Source.Timelines[0]}{Flag("at", Source.EndsBeforeDamageAt)}{dialect}";
     }
 

@@ -51,6 +51,7 @@ internal static class RecoveryCommands
                 .. ArchiveFlags.PointInTime,
                 new(FlagKind.Text, "initial-cluster", "the new members, each as name=peer-URL", "default=http://localhost:2380"),
                 new(FlagKind.Text, "standby", "the names of those that are standby learners, separated by commas"),
+                new(FlagKind.Switch, "recovery", "as a step of recover: --force-new-cluster counts as left over; --snapshot may be a db"),
                 new(FlagKind.Text, "output-dir", "where to create a directory for each member, by its name"),
                 new(FlagKind.Text, "output-file", "with --backup-url: create this snapshot file, and no directories"),
                 WithoutV3,

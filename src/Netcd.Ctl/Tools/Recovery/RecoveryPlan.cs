@@ -40,6 +40,9 @@ internal sealed record RecoveryPlan(
     /// <summary>Those that must start with <c>--rejoin</c>. A rebuild gives them data instead.</summary>
     public IEnumerable<CopyMember> Rejoining => Missing.Where(member => Verdict != RecoveryVerdict.Rebuild && !Gone.Contains(member.Name));
 
+    /// <summary>The voter through which they rejoin.</summary>
+    public CopyMember? Contact => Members.Except(Missing).FirstOrDefault(static member => member is { IsVoter: true, ClientUrls: [_, ..] });
+
     /// <summary>The members after a rebuild. A learner that never came is left out, and standbys vote if nobody else is left.</summary>
     public IReadOnlyList<CopyMember> NewMembers
     {
@@ -82,7 +85,7 @@ internal sealed record RecoveryPlan(
         var members = ranked.Prepend(source).FirstOrDefault(static copy => copy.Members.Count > 0)?.Members ?? [];
 
         // A member that was started empty under an ID that has run before does not vote.
-        var voters = ranked.FindAll(copy => members.Any(member => member.IsVoter && member.Id == copy.Member
+        var voters = ranked.FindAll(copy => !copy.Abstains && members.Any(member => member.IsVoter && member.Id == copy.Member
             && (copy.Last.Term > 1 || copy.Runs[0].Last > 0 || member.ClientUrls.Count == 0)));
         var intact = voters.FindAll(static copy => !copy.IsDamaged);
         var quorum = Majority.Of(members.Count(static member => member.IsVoter));

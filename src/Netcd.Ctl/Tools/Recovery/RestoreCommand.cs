@@ -42,11 +42,17 @@ internal static class RestoreCommand
 
         var bump = isFromArchive ? 0 : BumpOf(call, dialect);
         var cluster = new ClusterId(DataCopy.NewId());
+        var isRecovery = call.Flags.Switch("recovery");
+        var ignoresForce = isRecovery && members.Count > 1;
         V3Contents? contents = null;
         try
         {
             using var snapshot = saved is null ? null : OpenSnapshot(call, saved);
-            snapshot?.RequireValidHash();
+            if (snapshot is not null && (snapshot.HasHash || !isRecovery))
+            {
+                snapshot.RequireValidHash();
+            }
+
             var (emptyLog, withoutV3) = (SavedSnapshot.LogFor(members.Count), call.Flags.Switch("without-v3"));
             if (source is not null)
             {
@@ -118,8 +124,8 @@ internal static class RestoreCommand
                     : v3.Bump(bump, output, out replay) ?? throw Error($"--bump-revision {bump} leaves no revision for later writes");
                 var counted = saved is null ? null : V3Contents.Read(v3.Buckets);
                 var copy = v2 is null
-                    ? new DataCopy(content, members, dialect, v3, v2Bump: bump) { Parent = parent, IgnoresForce = members.Count > 1 }
-                    : new DataCopy(v2, content, members, dialect, v3, v2Bump: bump) { Parent = parent, IgnoresForce = members.Count > 1 };
+                    ? new DataCopy(content, members, dialect, v3, v2Bump: bump) { Parent = parent, IgnoresForce = ignoresForce }
+                    : new DataCopy(v2, content, members, dialect, v3, v2Bump: bump) { Parent = parent, IgnoresForce = ignoresForce };
                 using var progress = new ProgressLine(call.Console, copy.EntryCount);
                 copy.WriteTo([.. targets.Zip(members.Select(initialMember => new WalMetadata(initialMember.Id, cluster)))], progress.Show);
                 return counted;
@@ -138,7 +144,7 @@ internal static class RestoreCommand
         string[] others = !isFromArchive
             ? [.. ArchiveFlags.Source.Concat(ArchiveFlags.PointInTime).Select(flag => flag.Name), "output-file"]
             : call.Flags.IsGiven("output-file")
-                ? ["data-dir", "wal-dir", "snapshot", "output-dir", "initial-cluster", "standby", "without-v3", "dialect"]
+                ? ["data-dir", "wal-dir", "snapshot", "output-dir", "initial-cluster", "standby", "recovery", "without-v3", "dialect"]
             : ["data-dir", "wal-dir", "snapshot"];
         return others.FirstOrDefault(call.Flags.IsGiven) is not { } other ? isFromArchive
             : throw Error(!isFromArchive ? $"--{other} needs a value for --backup-url"

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Netcd.Disk;
 using Netcd.Disk.Files;
+using Netcd.Disk.Reading;
 using Netcd.Disk.Salvage;
 using Netcd.Raft.Log;
 using Netcd.Server.Backup;
@@ -21,7 +22,7 @@ namespace Netcd.Ctl.Tools.Recovery;
 /// <param name="Losses">What a salvage would drop.</param>
 internal sealed record SurvivingCopy(
     string Name, string Member, string Cluster, ulong Commit, IReadOnlyList<EntryRun> Runs, IReadOnlyList<CopyMember> Members,
-    IReadOnlyList<string> Timelines, IReadOnlyList<string> Losses)
+    [property: JsonPropertyName("histories")] IReadOnlyList<string> Timelines, IReadOnlyList<string> Losses)
 {
     private const int ReportCharsMax = 16 * 1024 * 1024;
 
@@ -34,6 +35,9 @@ internal sealed record SurvivingCopy(
     public ParentTimeline? Parent { get; init; }
 
     public bool IsEtcd23 { get; init; }
+
+    /// <inheritdoc cref="MemberMarkers.Abstains"/>
+    public bool Abstains { get; init; }
 
     /// <summary>For a timeline, its last write.</summary>
     [JsonIgnore]
@@ -118,6 +122,7 @@ internal sealed record SurvivingCopy(
                     static (key, run) => new EntryRun(key.Term, run.First().Id.Index, run.Last().Id.Index)),
             ],
             Members = CopyMember.ListOf(view.Members.Values),
+            Abstains = new DirectoryReader(files, options).Abstains,
             IsEtcd23 = view.Version is ['2', ..],
             Losses = [.. preview.Losses.Select(static loss => $"{Path.GetFileName(loss.File)}: {loss.Description}")],
             IsDamaged = preview.IsDamaged,

@@ -242,8 +242,8 @@ internal static class VerifyCommand
 
         var places = BackendCheck.Run(SourceDirectory.Files, reader.Backend);
         var again = BackendCheck.Run(SourceDirectory.Files, reader.Backend).Select(static place => place.Offset).ToHashSet();
-        var advice = "Check the device. A member with peers repairs itself from them. Otherwise restore a backup, or save what is sound: "
-            + DamageAdvice.SalvageCommand(call.Flags.Text("data-dir"), SourceDirectory.Optional(call, "wal-dir"));
+        var advice = "Check the device. A member with peers repairs itself from them. Otherwise run \"netcdctl recover\", or save what is "
+            + "sound: " + DamageAdvice.SalvageCommand(call.Flags.Text("data-dir"), SourceDirectory.Optional(call, "wal-dir"));
         var faults = places.Where(place => place.Offset == offset || again.Contains(place.Offset))
             .Sum(place => Report(call, place.File, place.Offset, place.Problem, $"{place.DescribeKeys()} {advice}".TrimStart()));
         return faults > 0 ? faults : Report(call, problem);

@@ -182,5 +182,5 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     private DataDirectoryException LostIndex() => Damaged("lost its consistent index");
 
     private DataDirectoryException Damaged(string problem) =>
-        DataDirectoryException.BackendDamaged(_path, offset: null, problem, "Restore the directory from a backup.");
+        DataDirectoryException.BackendDamaged(_path, offset: null, problem, "Run \"netcdctl recover\".");
 }

@@ -38,6 +38,12 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <inheritdoc cref="DirectoryStartup.WasForced"/>
     public bool WasForced => Markers.Forced.IsSet;
 
+    /// <inheritdoc cref="MemberMarkers.WasForcedDespiteQuorum"/>
+    public bool WasForcedDespiteQuorum => Markers.WasForcedDespiteQuorum;
+
+    /// <inheritdoc cref="MemberMarkers.Abstains"/>
+    public bool Abstains => Markers.Abstains;
+
     /// <summary>The snapshot files, oldest first.</summary>
     public IReadOnlyList<string> SnapshotFiles =>
     [

@@ -141,6 +141,7 @@ public sealed class DataCopy
         using var directory = DataDirectory.Open(files, target, NullLogger.Instance);
         directory.Create(identity);
         directory.Startup.WasForced = IgnoresForce;
+        directory.Markers.WasForcedDespiteQuorum = IgnoresForce;
         if (Parent is { } parent)
         {
             directory.BackupTimelines.SetParent(parent);

@@ -42,7 +42,7 @@ internal static class ClusterViewReader
             {
                 throw new MemberStartException(
                     $"the snapshot has invalid member JSON at {part.Path}: {malformed.Message} "
-                    + "Restore the data directory from a backup.");
+                    + "Run \"netcdctl recover\".");
             }
         }
 
@@ -52,7 +52,7 @@ internal static class ClusterViewReader
     private static MemberId IdOf(StoreNode node) => ClusterKeys.TryParseId(node.Path.Name, out var member)
         ? member
         : throw new MemberStartException(
-            $"the snapshot holds {node.Path}, which is not a member ID. Restore the data directory from a backup.");
+            $"the snapshot holds {node.Path}, which is not a member ID. Run \"netcdctl recover\".");
 
     private static IEnumerable<StoreNode> ChildrenOf(V2StoreReader store, KeyPath path) => store.Peek(path)?.Children ?? [];
 }

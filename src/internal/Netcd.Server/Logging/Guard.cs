@@ -19,4 +19,6 @@ public enum Guard
     MembershipCheck,
     MixedCluster,
     AuthBypass,
+    EmptyVoter,
+    LeftoverForce,
 }

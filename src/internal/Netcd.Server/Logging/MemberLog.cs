@@ -265,7 +265,7 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 7000, Level = LogLevel.Warning,
         Message = "--force-new-cluster does nothing, since {Reason}. This member continues with its peers. If they are lost for good, "
-            + "\"netcdctl recover\" gives the steps")]
+            + "\"netcdctl recover\" gives the steps. The flag counts again after one start without it")]
     public static partial void DoesNotForce(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 7001, Level = LogLevel.Information, Message = "this standby takes {Count} newer entries from its backup")]
@@ -279,6 +279,12 @@ internal static partial class MemberLog
         Message = "this member has started empty, but member {Peer} knows that it has run before. It does not vote until the others have "
             + "elected a leader and it has caught up. If they cannot, \"netcdctl recover\" gives the steps")]
     public static partial void EmptyMemberAbstains(ILogger logger, MemberId peer);
+
+    [LoggerMessage(EventId = 7005, Level = LogLevel.Error,
+        Message = "this member is empty, but its backup knows this cluster, and member {Peer} may still have the data. It does not vote "
+            + "until that member runs. \"netcdctl recover\" brings the data back; a new cluster without that member needs another "
+            + "--backup-url")]
+    public static partial void EmptyMemberWaits(ILogger logger, MemberId peer);
 
     [LoggerMessage(EventId = 7004, Level = LogLevel.Warning,
         Message = "history {History} of the backup may have writes that this cluster lacks. \"netcdctl recover\" brings them back, and "
@@ -421,7 +427,7 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3446, Level = LogLevel.Error,
         Message = "raising the CORRUPT alarm for {Members}: the v3 keys differ at revision {Revision}: {Description}. Replace the "
-            + "blamed members, or restore a backup if it is 0, which means no majority. Then run etcdctl alarm disarm")]
+            + "blamed members, or run \"netcdctl recover\" if it is 0, which means no majority. Then run etcdctl alarm disarm")]
     public static partial void RaisesCorruptAlarm(ILogger logger, string members, long revision, string description);
 
     [LoggerMessage(EventId = 3447, Level = LogLevel.Error,

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
+using Netcd.Disk.Reading;
 using Netcd.Disk.Repair;
 using Netcd.Raft.Log;
 using Netcd.Server.Lifecycle;
@@ -54,7 +55,9 @@ internal sealed class StartRepair(
     }
 
     /// <summary>A flag that is left over prevents no repair.</summary>
-    private bool MayForce() => options.ForceNewCluster && (options.ForceDespiteQuorum || !RepairPeers.HaveJoined(files, options));
+    private bool MayForce() => options.ForceNewCluster
+        && ((options.ForceDespiteQuorum && !new DirectoryReader(files, directory).WasForcedDespiteQuorum)
+            || !RepairPeers.HaveJoined(files, options));
 
     private Damage? DamageOf(Exception failure) => failure is MemberStartException { Outvoting: { } finding }
         ? new Damage(DamagedPart.Backend, options.DataDirectory, Offset: null, finding)

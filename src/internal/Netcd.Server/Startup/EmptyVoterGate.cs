@@ -1,8 +1,12 @@
 using Microsoft.Extensions.Logging;
+using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
 using Netcd.Transport.Inquiry;
@@ -12,20 +16,30 @@ namespace Netcd.Server.Startup;
 /// <summary>Keeps a member that has started empty from voting under an ID that has run before. Thread-safe.</summary>
 /// <remarks>Its vote could elect a member that lacks the writes which it once acknowledged. See decision 82.</remarks>
 internal sealed class EmptyVoterGate(
-    StartupState start, ClusterMembership membership, IClusterInquiry inquiry, DriverInbox inbox, TimeProvider time, ILogger logger)
+    MemberOptions options, StartupState start, MemberMarkers markers, ClusterMembership membership, IClusterInquiry inquiry,
+    DriverInbox inbox, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<MemberId, (bool IsCleared, Message Request)> _asked = [];
+    private readonly Dictionary<MemberId, Message> _pending = [];
+    private readonly HashSet<MemberId> _cleared = [];
     private readonly MemberRecord[] _joined = [.. start.JoinedMembers];
-    private volatile bool _isOpen = start.IsRepair || !IsEmpty(start.State);
-    private bool _abstains;
+    private volatile bool _isOpen = !markers.Abstains && (start.IsRepair || !IsEmpty(start.State));
+    private bool _abstains = markers.Abstains;
+    private ulong _votedTerm = start.State.HardState.Vote == MemberId.None ? 0 : start.State.HardState.Term;
+    private Task<bool>? _isInBackup;
+    private bool _hasLoggedWait;
 
     /// <summary>Ends the check, once the member has all that its cluster has committed.</summary>
-    public void Open() => _isOpen = true;
+    public void Open()
+    {
+        using var scope = _gate.EnterScope();
+        SetAbstains(value: false);
+        _isOpen = true;
+    }
 
-    /// <summary>Returns whether Raft gets a message now. A request for a vote follows later, if its sender is cleared.</summary>
+    /// <summary>Returns whether Raft gets a message now. If not, the last one of each sender may follow when that has responded.</summary>
     public bool Admits(Message message)
     {
         if (_isOpen)
@@ -34,64 +48,151 @@ internal sealed class EmptyVoterGate(
         }
 
         using var scope = _gate.EnterScope();
+        if (MayPass(message))
+        {
+            return true;
+        }
+
+        var isAsked = _pending.ContainsKey(message.From);
+        _pending[message.From] = message;
+        if (!isAsked)
+        {
+            new BackgroundJob("check of an empty member", JobFailure.IsLogged, time, logger).Start(() => AskAsync(message));
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether no leader has sent it an entry. Its term shows nothing: a rejected campaign raises that too.</summary>
+    private static bool IsEmpty(PersistedRaftState state) =>
+        state.Snapshot.Index == 0 && state.Entries is [] or [.., { Term: ClusterBootstrap.BootstrapTerm }];
+
+    private static bool IsFromLeader(Message message) => message.Type is MessageType.Append or MessageType.Heartbeat;
+
+    private static bool IsFromEmptyCandidate(Message message) =>
+        message is { Type: MessageType.Vote or MessageType.PreVote, Previous.Term: <= ClusterBootstrap.BootstrapTerm };
+
+    private bool MayPass(Message message)
+    {
         switch (message.Type)
         {
             case MessageType.Vote or MessageType.PreVote or MessageType.VoteResponse or MessageType.PreVoteResponse when _abstains:
-                return false;
-            case MessageType.Append or MessageType.Heartbeat or MessageType.AppendResponse when !_abstains:
-                _isOpen = true; // There is a leader, so from now on the peers may know this very process.
-                return true;
-            case MessageType.Vote or MessageType.PreVote when message.Previous.Term > ClusterBootstrap.BootstrapTerm:
-                var isAsked = _asked.TryGetValue(message.From, out var earlier);
-                _asked[message.From] = (earlier.IsCleared, message);
-                if (!isAsked)
+                return options.Guards.Report(Guard.EmptyVoter, refusal: false);
+            case MessageType.Vote or MessageType.PreVote:
+                var mayVote = _cleared.Contains(message.From) || (IsFromEmptyCandidate(message) && options.Archive is null);
+                if (mayVote && message.Type == MessageType.Vote)
                 {
-                    new BackgroundJob("check of a candidate", JobFailure.IsLogged, time, logger).Start(() => AskAsync(message.From));
+                    _votedTerm = message.Term;
                 }
 
-                return earlier.IsCleared;
+                return mayVote;
+            case MessageType.Append or MessageType.Heartbeat or MessageType.AppendResponse when !_abstains:
+                // With a leader the member publishes itself, so the peers can only be asked before.
+                _isOpen |= _cleared.Contains(message.From) || (_pending.Count == 0 && !NeedsQuestion(message));
+                return _isOpen;
             default:
                 return true;
         }
     }
 
-    /// <summary>Whether no leader has sent it an entry. Its term tells nothing: a rejected campaign raises that too.</summary>
-    private static bool IsEmpty(PersistedRaftState state) =>
-        state.Snapshot.Index == 0 && state.Entries is [] or [.., { Term: ClusterBootstrap.BootstrapTerm }];
+    /// <summary>The first leader of all knows what this ID has acknowledged, and a conflict with it starts a repair.</summary>
+    private bool NeedsQuestion(Message message) => IsFromLeader(message)
+        && message.Term > ClusterBootstrap.BootstrapTerm + 1 && message.Term != _votedTerm
+        && !_joined.Any(member => member.Id == membership.Id && member.ClientUrls.IsEmpty);
 
-    private async Task AskAsync(MemberId candidate)
+    private async Task AskAsync(Message message)
     {
-        // A candidate that was added later is not listed here. Any peer can speak for it.
+        // A sender that was added later is not listed here. Any peer can speak for it.
         var peers = membership.Current.Members.Values.Concat(_joined).Where(peer => peer.Id != membership.Id)
-            .OrderBy(peer => peer.Id != candidate);
-        RemoteCluster? cluster = null;
-        foreach (var url in peers.SelectMany(static peer => peer.PeerUrls).Distinct().TakeWhile(_ => cluster is null))
+            .DistinctBy(static peer => peer.Id).OrderBy(peer => peer.Id != message.From).ToList();
+        var asksAll = IsFromEmptyCandidate(message) && peers.Count > 1 && await (_isInBackup ??= IsInBackupAsync());
+        RemoteCluster? known = null;
+        MemberId? silent = null;
+        foreach (var peer in peers.TakeWhile(_ => known is null || (asksAll && !StartInquiry.HasRun(known, membership.Id))))
         {
-            var response = await inquiry.GetMembersAsync(url, Timeout, CancellationToken.None);
-            cluster = response?.Id == membership.ClusterId && response.Members.Any(member => member.Id == candidate) ? response : null;
+            var responses = await Task.WhenAll(peer.PeerUrls.Select(url => inquiry.GetMembersAsync(url, Timeout, CancellationToken.None)));
+            var response = responses.FirstOrDefault(
+                cluster => cluster?.Id == membership.ClusterId && cluster.Members.Any(member => member.Id == message.From));
+            known = response ?? known;
+            if (asksAll && response is null)
+            {
+                silent = peer.Id;
+            }
         }
 
-        Judge(candidate, cluster);
+        Judge(message.From, known, silent);
     }
 
-    private void Judge(MemberId candidate, RemoteCluster? cluster)
+    /// <summary>A store that is down stops no start.</summary>
+    private async Task<bool> IsInBackupAsync()
+    {
+        try
+        {
+            return options.Archive is { } archive && await options.Threads.CallAsync(() =>
+            {
+                using var store = ArchiveStore.Open(archive, time);
+                return store.ListBases().Any(name => name.Chain.Cluster == membership.ClusterId.Value);
+            }).WaitAsync(Timeout, time);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or TimeoutException)
+        {
+            return false;
+        }
+    }
+
+    /// <param name="sender">The member whose message waits.</param>
+    /// <param name="cluster">What it or another peer knows; null if none has responded.</param>
+    /// <param name="silent">A member that may have the data of the backup's cluster, and has not responded.</param>
+    private void Judge(MemberId sender, RemoteCluster? cluster, MemberId? silent)
     {
         using var scope = _gate.EnterScope();
-        _asked.Remove(candidate, out var asked);
-        if (cluster is null || _isOpen || _abstains)
+        if (!_pending.Remove(sender, out var message) || _isOpen)
         {
-            return; // The next campaign asks again.
-        }
-
-        // The other of two voters has every committed entry.
-        _abstains = StartInquiry.HasRun(cluster, membership.Id) && cluster.Members.Count(static member => !member.IsLearner) > 2;
-        if (_abstains)
-        {
-            MemberLog.EmptyMemberAbstains(logger, candidate);
             return;
         }
 
-        _asked[candidate] = (IsCleared: true, asked.Request);
-        inbox.TryReceive(asked.Request);
+        if (cluster is null)
+        {
+            SetAbstains(_abstains || IsFromLeader(message)); // It must catch up all the same. A candidate will ask again.
+        }
+        else if ((_abstains || StartInquiry.HasRun(cluster, membership.Id))
+            && cluster.Members.Count(static member => !member.IsLearner) > 2) // The other of two voters has every committed entry.
+        {
+            if (!_abstains)
+            {
+                MemberLog.EmptyMemberAbstains(logger, sender);
+            }
+
+            SetAbstains(value: true);
+        }
+        else if (silent is { } peer)
+        {
+            options.Guards.Report(Guard.EmptyVoter);
+            if (!_hasLoggedWait)
+            {
+                _hasLoggedWait = true;
+                MemberLog.EmptyMemberWaits(logger, peer);
+            }
+        }
+        else
+        {
+            SetAbstains(value: false);
+            _cleared.Add(sender);
+        }
+
+        if (MayPass(message))
+        {
+            inbox.TryReceive(message);
+        }
+    }
+
+    /// <summary>The marker precedes the first entry, after which the member no longer looks empty.</summary>
+    private void SetAbstains(bool value)
+    {
+        if (_abstains != value)
+        {
+            markers.Abstains = value;
+            _abstains = value;
+        }
     }
 }

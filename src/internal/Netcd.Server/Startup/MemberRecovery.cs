@@ -65,12 +65,12 @@ internal static class MemberRecovery
         {
             throw new MemberStartException(
                 $"the snapshot at index {recovery.Snapshot?.Id.Index} in the data directory is intact, but it is not "
-                + $"a v2 store: {malformed.Message}. Restore the data directory from a backup.");
+                + $"a v2 store: {malformed.Message}. Run \"netcdctl recover\".");
         }
         catch (MvccFormatException malformed)
         {
             throw new MemberStartException(
-                $"the v3 keys in {directory.BackendPath} cannot be read: {malformed.Message} Restore the data directory from a backup.");
+                $"the v3 keys in {directory.BackendPath} cannot be read: {malformed.Message} Run \"netcdctl recover\".");
         }
     }
 

@@ -58,7 +58,8 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
     /// <param name="identity">The member ID and cluster ID.</param>
     /// <param name="known">The membership in the data directory, which may be stale.</param>
     /// <param name="cancellationToken">Cancels the queries.</param>
-    public async Task<StartFindings> AskMembersAsync(
+    /// <returns>The findings, and the names of the other voters that run.</returns>
+    public async Task<(StartFindings Found, string[] Running)> AskMembersAsync(
         StartFindings found, WalMetadata identity, ClusterView known, CancellationToken cancellationToken)
     {
         var responses = await Task.WhenAll(known.Members.Remove(identity.Member).Values.Select(
@@ -66,17 +67,24 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
         var current = responses.FirstOrDefault(response => response is not null)?.Members ?? [];
         var self = current.FirstOrDefault(member => member.Id == identity.Member);
         var voters = current.Where(member => self is not null && !member.IsLearner).ToArray();
-        var others = await Task.WhenAll(
-            voters.Where(member => member != self).Select(member => QueryAsync(identity.Cluster, member.PeerUrls, cancellationToken)));
-        var running = others.Count(static response => response is not null);
-        var hasQuorum = running > 0 && running + (voters.Length - others.Length) >= Majority.Of(voters.Length);
+        var others = Array.FindAll(voters, member => member != self);
+        var ofOthers = await Task.WhenAll(others.Select(member => QueryAsync(identity.Cluster, member.PeerUrls, cancellationToken)));
+        string[] running =
+        [
+            .. others.Where((_, position) => ofOthers[position] is not null)
+                .Select(static member => member.Name is "" ? $"{member.Id}" : member.Name).Order(StringComparer.Ordinal),
+        ];
+        var hasQuorum = running.Length > 0 && running.Length + (voters.Length - others.Length) >= Majority.Of(voters.Length);
         var urls = self?.PeerUrls ?? known.Members.GetValueOrDefault(identity.Member)?.PeerUrls ?? [];
-        return found with
+        var pointsHere = await PointsHereAsync(urls, cancellationToken);
+        found = found with
         {
             Peers = hasQuorum ? PeerVerdict.Quorum : PeerVerdict.None,
-            IsCopy = !await PointsHereAsync(urls, cancellationToken)
+            MayBeCopy = !pointsHere,
+            IsCopy = !(pointsHere || MatchesWildcard(urls))
                 || (self is not null && await QueryAsync(identity.Cluster, urls, cancellationToken) is not null),
         };
+        return (found, running);
     }
 
     private async Task<RemoteCluster?> QueryAsync(
@@ -97,9 +105,11 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
     {
         var targets = await ResolveAsync(peerUrls, cancellationToken);
         var own = await ResolveAsync([.. options.AdvertisePeerUrls ?? [], .. options.ListenPeerUrls], cancellationToken);
-        return targets.Intersect(own).Any() || options.ListenPeerUrls.Select(ParseOrNull).Any(
-            listened => listened is { Host: "0.0.0.0" or "[::]" } && peerUrls.Any(url => ParseOrNull(url)?.Port == listened.Port));
+        return targets.Intersect(own).Any();
     }
+
+    private bool MatchesWildcard(IEnumerable<string> peerUrls) => options.ListenPeerUrls.Select(ParseOrNull).Any(
+        listened => listened is { Host: "0.0.0.0" or "[::]" } && peerUrls.Any(url => ParseOrNull(url)?.Port == listened.Port));
 
     private async Task<IEnumerable<string>> ResolveAsync(IEnumerable<string> urls, CancellationToken cancellationToken) =>
         (await Task.WhenAll(urls.Select(url => inquiry.ResolveAsync(url, cancellationToken)))).SelectMany(addresses => addresses);

@@ -75,6 +75,9 @@ public sealed record StartFindings
     /// <summary>Whether the member's peer URLs lead elsewhere, so that no peer will meet this process.</summary>
     public bool IsCopy { get; init; }
 
+    /// <summary>Whether only the port of a wildcard address matches those URLs, which holds on any machine.</summary>
+    public bool MayBeCopy { get; init; }
+
     public PeerVerdict Peers { get; init; }
 
     public BackupLead Backup { get; init; }
@@ -86,7 +89,7 @@ public static class StartTable
     /// <returns>The step, and the reason if that leaves a flag without effect.</returns>
     public static (StartStep Step, string? Reason) Choose(StartFindings found) => found switch
     {
-        { Rejoins: true, HasData: true, Peers: PeerVerdict.OtherCluster } => (StartStep.Refuse, null),
+        { Rejoins: true, HasData: false, Peers: PeerVerdict.OtherCluster } => (StartStep.Refuse, null),
         { Rejoins: true } and ({ HasData: false } or { Peers: PeerVerdict.Removed }) => (StartStep.Rejoin, null),
         { HasData: false, Joins: true } => (StartStep.Join, null),
         { HasData: false, Peers: not PeerVerdict.None } => (StartStep.Refuse, null),
@@ -96,9 +99,10 @@ public static class StartTable
         { Forcing: Forcing.None } => (StartStep.Continue, null),
         { IsCopy: true } => (StartStep.Force, null),
         { HasPeers: true } or { IsPod: true } when found.LastForcing >= found.Forcing =>
-            (StartStep.Continue, "an earlier start has had it"),
+            (found.MayBeCopy ? StartStep.Refuse : StartStep.Continue, "an earlier start has had it"),
         { Forcing: Forcing.DespiteQuorum } => (StartStep.Force, null),
-        { Peers: PeerVerdict.Quorum } => (StartStep.Continue, "the running members have a quorum with this one"),
+        { Peers: PeerVerdict.Quorum } =>
+            (found.IsPod ? StartStep.Continue : StartStep.Refuse, "the running members have a quorum with this one"),
         { IsStandby: true, Backup: BackupLead.Newer } => (StartStep.ForceWithBackup, null),
         { IsStandby: true, Backup: BackupLead.OutOfReach } => (StartStep.Refuse, null),
         _ => (StartStep.Force, null),

@@ -251,15 +251,21 @@ internal sealed class StartupStateLoader(
         };
 
         // The peers and the backup are asked only if their response can change the step.
+        string[] running = [];
         if (found.HasPeers && StepOf(found with { IsCopy = true }) != StepOf(found with { Peers = PeerVerdict.Quorum }))
         {
-            found = await new StartInquiry(options, inquiry).AskMembersAsync(found, identity, view, cancellationToken);
+            (found, running) = await new StartInquiry(options, inquiry).AskMembersAsync(found, identity, view, cancellationToken);
         }
 
         var newer = StepOf(found with { Backup = BackupLead.Newer }) == StepOf(found)
             ? BackupCatchUp.None
             : await BackupCatchUp.ReadAsync(options, directory.BackupTimelines, state, time, logger);
         var (step, reason) = StartTable.Choose(found with { Backup = newer.Lead });
+        if (step == StartStep.Refuse)
+        {
+            throw new MemberStartException($"--force-new-cluster is refused: {ExplainRefusal(found, identity.Cluster, running, newer)}");
+        }
+
         if (reason is not null)
         {
             if (directory.Repairs.IsUnfinished)
@@ -268,6 +274,7 @@ internal sealed class StartupStateLoader(
                     $"--force-new-cluster is refused, since {reason}. The repair of {options.DataDirectory} goes on without that flag.");
             }
 
+            options.Guards.Report(Guard.LeftoverForce);
             MemberLog.DoesNotForce(logger, reason);
         }
 
@@ -276,12 +283,21 @@ internal sealed class StartupStateLoader(
             MemberLog.ForcesWithBackup(logger, newer.Entries.Count);
         }
 
-        return step != StartStep.Refuse ? (step != StartStep.Continue, newer) : throw new MemberStartException(
-            $"--force-new-cluster is refused: this standby cannot get the newer writes of its backup: {newer.Problem} Nothing was "
-            + "changed. \"netcdctl recover\" gives the steps that keep them, and --force-despite-quorum gives them up.");
+        return (step != StartStep.Continue, newer);
 
         static StartStep StepOf(StartFindings findings) => StartTable.Choose(findings).Step;
     }
+
+    private static string ExplainRefusal(StartFindings found, ClusterId cluster, string[] running, BackupCatchUp newer) =>
+        newer.Problem is { } problem
+            ? $"this standby cannot get the newer writes of its backup: {problem} Nothing was changed. \"netcdctl recover\" gives the "
+                + "steps that keep them, and --force-despite-quorum gives them up."
+        : found.LastForcing >= found.Forcing
+            ? "it is left over, unless this is a copy of the member; nothing was changed. The member itself needs its peer URL in "
+                + "--initial-advertise-peer-urls, and a copy an address of its own in --listen-peer-urls."
+        : $"{running.Length} other member{(running.Length == 1 ? "" : "s")} of cluster {cluster} ({string.Join(", ", running)}) can elect "
+            + "a leader with this one; they would be removed from it, and what only they have would be lost. Take --force-new-cluster "
+            + "away, and this member continues with them. If it must leave them, add --force-despite-quorum; nothing was changed.";
 
     /// <summary>Lets the next start see that the same flags are left over. A pod decides by itself whether it insists.</summary>
     private void RecordFlags()

@@ -64,7 +64,7 @@ internal sealed class ClusterBuckets(ClusterState state) : IBucketOwner
         catch (JsonException malformed)
         {
             throw new MemberStartException(
-                $"db has an invalid downgrade record: {malformed.Message} Restore the data directory from a backup.");
+                $"db has an invalid downgrade record: {malformed.Message} Run \"netcdctl recover\".");
         }
     }
 }

@@ -110,5 +110,5 @@ internal static class BackendChecksums
 
     private static DataDirectoryException Corrupt(IFile file, long offset, string problem) => DataDirectoryException.BackendDamaged(
         file.Path, offset, problem,
-        "Check the device. Without a sound peer, restore a backup. If there never were v3 keys, moving the file away is enough.");
+        "Check the device. Without a sound peer, run \"netcdctl recover\". If there never were v3 keys, moving the file away is enough.");
 }

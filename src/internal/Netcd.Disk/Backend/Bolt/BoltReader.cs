@@ -126,7 +126,7 @@ internal sealed class BoltReader
 
     public DataDirectoryException Malformed(long? offset, string problem) => DataDirectoryException.BackendDamaged(
         File.Path, offset, $"is not a whole etcd 3 backend: {problem}",
-        "Restore the data directory from a backup or, if there never were v3 keys, move the file away.");
+        "Run \"netcdctl recover\" or, if there never were v3 keys, move the file away.");
 
     private List<Bucket> ReadRoots()
     {

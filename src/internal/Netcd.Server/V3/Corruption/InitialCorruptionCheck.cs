@@ -25,7 +25,7 @@ internal static class InitialCorruptionCheck
         {
             var finding = $"{peers.Self} found data inconsistency with peers at revision {hash.Revision}: {dispute.Description}";
             throw new MemberStartException(
-                $"{finding}. Remove the damaged member and add it again with an empty data directory, or restore the cluster from a backup")
+                $"{finding}. Remove the damaged member and add it again with an empty data directory, or run \"netcdctl recover\"")
             {
                 Outvoting = dispute.Blamed.Contains(peers.Self) ? finding : null,
             };

@@ -109,12 +109,12 @@ public sealed class StatisticsClient
     }
 
     /// <summary>
-    /// Gets the prefixes of the limits file that the responding netcd enforces; <c>*</c> is all keys. With authentication on, only root
-    /// may. An etcd and netcd 0.3.0 respond with 404.
+    /// Gets the quotas that the responding netcd enforces on keys with a prefix, for a user who may read those. <c>*</c> is all keys,
+    /// and an empty prefix the v3 store. netcd 0.4.0 gives all quotas, and only to root; an etcd and netcd 0.3.0 respond with 404.
     /// </summary>
-    public async Task<IReadOnlyList<PrefixSize>> GetPrefixQuotasAsync(CancellationToken cancellationToken = default)
+    public async Task<IReadOnlyList<PrefixSize>> GetPrefixQuotasAsync(string prefix, CancellationToken cancellationToken = default)
     {
-        using var json = await GetJsonAsync("/netcd/usage", cancellationToken).ConfigureAwait(false);
+        using var json = await GetJsonAsync($"/netcd/usage?prefix={Uri.EscapeDataString(prefix)}", cancellationToken).ConfigureAwait(false);
         return JsonRequests.Read(json, root => root.TryGetProperty("onlyLogs", out _) ? [] : ReadSizes(root, "quotas", api: 0).ToArray());
     }
 
@@ -167,6 +167,7 @@ public sealed class StatisticsClient
             Keys = size.GetProperty("keys").GetInt64(),
             Bytes = size.GetProperty("bytes").GetInt64(),
             HistoryBytes = size.GetProperty("historyBytes").GetInt64(),
+            ReclaimableBytes = size.TryGetProperty("reclaimableBytes", out var freed) ? freed.GetInt64() : 0,
             BytesMax = size.TryGetProperty("limitBytes", out var bytes) ? bytes.GetInt64() : null,
             KeysMax = size.TryGetProperty("limitKeys", out var keys) ? keys.GetInt64() : null,
         });

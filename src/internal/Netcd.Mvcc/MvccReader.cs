@@ -57,6 +57,10 @@ public class MvccReader
     /// <summary>The same for the keys with a prefix.</summary>
     public void MeasureKeys(ReadOnlySpan<byte> prefix, UsageVisitor visit) => UsageWalk.Run(MvccView.Of(Data), prefix, visit);
 
+    /// <summary>The same as of an earlier revision. The history then is what a compaction there frees.</summary>
+    public void MeasureKeys(ReadOnlySpan<byte> prefix, long revision, UsageVisitor visit) =>
+        UsageWalk.Run(MvccView.Of(Data) with { Current = revision }, prefix, visit);
+
     /// <summary>Returns about the length of a key's value, and its uncompacted changes after a revision; null without the key.</summary>
     public (long ValueBytes, int Updates)? MeasureUpdates(ReadOnlySpan<byte> key, long after, int updatesMax)
     {

@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using Netcd.Disk;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Auth;
 using Netcd.Raft;
 using Netcd.Server.Admission;
 using Netcd.Server.Backup;
@@ -164,6 +166,15 @@ public sealed class V3Components
     /// <summary>Whether a v3 user has the role root, or one of these.</summary>
     public bool IsRootOr(string user, IReadOnlyList<string> roles) =>
         Store.Auth.Users.TryGetValue(user, out var found) && (found.IsRoot || found.Roles.Any(roles.Contains));
+
+    /// <summary>Whether a user may read all keys with a prefix, which must not be empty.</summary>
+    public bool MayReadPrefix(string user, string prefix)
+    {
+        var auth = Store.Auth;
+        var start = Encoding.UTF8.GetBytes(prefix);
+        byte[] end = [.. start[..^1], (byte)(start[^1] + 1)]; // UTF-8 has no 0xff.
+        return new V3Authorizer(auth, Store.Leases, new(user, auth.Revision)).CheckRead(new(start, end)) is null;
+    }
 
     /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
     public RevisionSignal CreateWatchSignal() => new(_taskOptions);

@@ -79,4 +79,23 @@ public sealed class V2PrefixQuotaTests
         Assert.Contains("_keys{prefix=\"line 1\"} 1\nnetcd_prefix_keys{prefix=\"second\"} 0\n", metrics, StringComparison.Ordinal);
         Assert.DoesNotContain("acme", metrics, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_user_sees_only_the_quotas_on_keys_that_it_may_read()
+    {
+        await using var server = await ApiServer.StartAsync();
+        server.Member.Prefixes.Apply(LimitsFile.Parse("prefix /acme/ bytes=9000\nprefix /other/ keys=1"));
+        await server.SendJsonAsync("PUT", "/v2/auth/roles/r", """{"role":"r","permissions":{"kv":{"read":["/acme/*"]}}}""");
+        await server.SendJsonAsync("PUT", "/v2/auth/users/ann", """{"user":"ann","password":"pw","roles":["r"]}""");
+        await server.SetUpAuthAsync();
+
+        Assert.Equal(
+            """{"quotas":[{"prefix":"/acme/","keys":0,"bytes":0,"historyBytes":0,"limitBytes":9000}]}""" + "\n",
+            (await server.SendAsAsync("ann:pw", "GET", "/netcd/usage?prefix=/acme/a/")).Body);
+        Assert.Equal(401, (await server.GetAsync("/netcd/usage?prefix=/acme/")).Status);
+        foreach (var prefix in (string[])["/other/", "/", ""])
+        {
+            Assert.Equal(401, (await server.SendAsAsync("ann:pw", "GET", $"/netcd/usage?prefix={prefix}")).Status);
+        }
+    }
 }

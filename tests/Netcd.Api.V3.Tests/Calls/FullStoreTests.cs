@@ -328,6 +328,56 @@ public sealed class FullStoreTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_restart_far_beyond_the_quota_opens_no_new_margin_except_for_a_compaction()
+    {
+        _settings["a"] = static options => options with { QuotaBytes = -1 };
+        await StartAsync("a");
+        Assert.True(await TryPutAsync("a", LeaseKey, bytes: 1));
+        Assert.True(await TryPutAsync("a", "k", bytes: 1_200_000) && await TryPutAsync("a", "k", bytes: 1_200_000));
+        _settings["a"] = static options => options with { QuotaBytes = Quota };
+        await RestartAsync("a");
+        await FillAsync("a");
+
+        Assert.False(await TrySwapAsync("a", LeaseKey, bytes: 1));
+        Assert.True(await TrySwapAsync("a", "compact_rev_key", bytes: 2));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_passing_write_raises_the_alarm_again_unless_that_is_being_disarmed(bool isEnding)
+    {
+        await StartAsync("a");
+        await FillAsync("a");
+        await CompactAsync("a");
+        _cluster["a"].V3.Quota.Margin.IsAlarmEnding = isEnding;
+
+        await new InProcessV3Api(_cluster["a"]).PutAsync(Put("compact_rev_key", bytes: 2), CancellationToken.None);
+
+        Assert.Equal(!isEnding, HasAlarm);
+    }
+
+    [Theory]
+    [InlineData(0, 4)]
+    [InlineData(3, 1)]
+    [InlineData(1000, 0)]
+    public async Task Only_history_before_the_minimum_is_reported_as_room(int kept, int values)
+    {
+        _settings["a"] = options => options with { CompactsNearQuota = true, RevisionsKeptNearQuota = kept };
+        await StartAsync("a");
+        _cluster["a"].Prefixes.Apply(LimitsFile.Parse("prefix /a/ bytes=110000\nprefix /b/ keys=1"));
+        await _cluster["a"].Prefixes.ReadUsageAsync(CancellationToken.None);
+        for (var count = 0; count < 5; count++)
+        {
+            Assert.True(await TryPutAsync("a", "/a/k", ValueBytes));
+        }
+
+        var room = await _cluster["a"].Prefixes.ReadRoomAsync("/a/k", CancellationToken.None);
+
+        Assert.Equal([("/a/", values), ("", values)], room.Select(static one => (one.Prefix, (int)one.ReclaimableBytes / ValueBytes)));
+    }
+
+    [Fact]
     public async Task Nothing_passes_the_alarm_of_an_operator()
     {
         await StartAsync("a", "b");
@@ -366,6 +416,18 @@ public sealed class FullStoreTests : IAsyncLifetime, IDisposable
         await CallAsync<DeleteRangeResponse>("a", new DeleteRangeRequest { Key = Text("/a/k") });
         await TickAsync(ticks: 11);
         await PutAsync("/a/1", "/a/2", "/a/3", "/a/4");
+
+        // A tenant that does so again takes no more of the others' newest history.
+        var compacted = _cluster["a"].V3.Store.CompactedRevision;
+        await CallAsync<DeleteRangeResponse>("a", new DeleteRangeRequest { Key = Text("/a/"), RangeEnd = Text("/a0") });
+        await TickAsync(ticks: 11);
+        if (!takesUpdates)
+        {
+            await Assert.ThrowsAsync<RpcException>(() => PutAsync("/a/5"));
+            Assert.InRange(_cluster["a"].V3.Store.CompactedRevision, compacted, compacted + 1);
+            _cluster.Clock.Advance(TimeSpan.FromMinutes(5));
+            await PutAsync("/a/5");
+        }
 
         // The clock stands still, since counts take real time.
         async Task PutAsync(params string[] keys)

@@ -297,8 +297,13 @@ public sealed class ArchiveCommandTests : IDisposable
     [Fact]
     public async Task An_undo_writes_into_a_restored_cluster_and_into_another_only_if_asked()
     {
-        using var other = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("other") });
-        await other.PutAsync("k", "own");
+        using var former = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("former") });
+        await former.PutAsync("k", "own");
+        await former.Server.KillAsync();
+        await SucceedAsync(
+            "restore", "--data-dir", _directory.Child("former"), "--output-dir", _directory.Path, "--bump-revision=2000000000",
+            "--mark-compacted");
+        using var other = await StartAsync(NetcdProgram, new ServerOptions { Name = "default", DataDir = _directory.Child("default") });
         _backup = ["--backup-url", _directory.Child("backup")];
         using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("data") });
         await member.V2.Keys.SetAsync("/k", "saved");
@@ -322,6 +327,8 @@ public sealed class ArchiveCommandTests : IDisposable
         }
 
         Assert.Equal("=saved", await restored.ListAsync("k"));
+        await restored.V2.Keys.DeleteAsync("/k"); // No key is left to compare.
+        await SucceedAsync("--endpoints", restored.Url, "undo", "k", "--revision", "3", "--api", "v2");
     }
 
     [Fact]
@@ -344,6 +351,31 @@ public sealed class ArchiveCommandTests : IDisposable
 
         await member.V3.Keys.CompactAsync(new CompactionRequest { Revision = 5 });
         Assert.Contains("2 keys put back", await SucceedAsync([.. undo, "/k/"]), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("1000", "prefix app/ has room for")]
+    [InlineData("1", "2 keys put back")]
+    public async Task An_undo_without_root_sees_its_quota_and_what_a_compaction_would_free(string kept, string result)
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        await File.WriteAllTextAsync(_directory.Child("limits"), "prefix app/ bytes=700000");
+        string[] flags = ["--client-limits-file", _directory.Child("limits"), "--compact-near-quota", kept, "--bcrypt-cost=4"];
+        using var member = await StartAsync(NetcdProgram, new() { DataDir = _directory.Child("data"), Extra = flags });
+        await Task.WhenAll("ab".Select(key => member.PutAsync($"app/{key}", new string('x', 200_000))));
+        await WaitForAsync("(revision 3,");
+        await Task.WhenAll("ab".Select(key => member.PutAsync($"app/{key}", "wrong")));
+        await member.Server.AddUserAsync("app", password: "secret", role: "app");
+        await member.Server.SetUpAsync("auth/role/grant", V3Gateway.Permission("app", "app/", "app0"));
+        await member.Server.EnableRootAsync(password: "root");
+
+        var undo = await RunAsync("--endpoints", member.Url, "--username", "app:secret", "undo", "app/", "--revision", "3");
+
+        Assert.Contains(result, undo.Output + undo.Errors, StringComparison.Ordinal);
+        using var http = new HttpClient();
+        http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String("app:secret"u8));
+        using var wider = await http.GetAsync(new Uri($"{member.Url}/netcd/usage?prefix=app"));
+        Assert.Equal(401, (int)wider.StatusCode);
     }
 
     [Fact]

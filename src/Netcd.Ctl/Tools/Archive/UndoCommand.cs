@@ -1,8 +1,10 @@
+using System.Text;
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Server.Backup.Archive;
+using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
 
 namespace Netcd.Ctl.Tools.Archive;
@@ -46,22 +48,24 @@ internal static class UndoCommand
         var index = await undo.ReadStartAsync();
         await ChooseTimelineAsync(session, cluster.Client, report);
         var span = FindSpan(session, pointInTime, end => index > end.V2Index);
-        var (point, wanted) = ReadV2(session, span, pointInTime, prefix);
-        if (!call.Flags.Switch("other-cluster") && !await UndoOrigin.IsOwnV2Async(session, span, cluster.Options, index))
+        var (point, wanted, root) = ReadV2(session, span, pointInTime, prefix);
+        if (!call.Flags.Switch("other-cluster")
+            && !await UndoOrigin.IsOwnV2Async(session, span, (root, point.V2Index), cluster.Options, (undo.TopKey, index)))
         {
             RefuseOtherCluster(report, span);
         }
 
         var latest = ReadLatestV2(session, prefix, report);
-        await RunIfItFitsAsync(call, cluster.Client, report, () => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time));
+        await RunIfItFitsAsync(
+            call, cluster.Client, $"{undo.TopKey.TrimEnd('/')}/", report, () => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time));
         return report.Finish(point);
     }
 
-    private static (ArchivePoint Point, StoreNode? Node) ReadV2(
+    private static (ArchivePoint Point, StoreNode? Node, StoreNode? Root) ReadV2(
         ArchiveSession session, ArchiveSpan span, PointInTime pointInTime, byte[] key)
     {
         using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
-        return (replay.Point, replay.V2Store.Peek(V2Undo.PathOf(key)));
+        return (replay.Point, replay.V2Store.Peek(V2Undo.PathOf(key)), replay.V2Store.Peek(KeySpaces.Client));
     }
 
     /// <summary>The cluster lists no hidden keys, so their names come from the end of the backup.</summary>
@@ -95,7 +99,7 @@ internal static class UndoCommand
         }
 
         using var user = new NetcdClient(options);
-        await RunIfItFitsAsync(call, user, report, () => undo.RunAsync(replay.V3Store));
+        await RunIfItFitsAsync(call, user, Encoding.UTF8.GetString(prefix), report, () => undo.RunAsync(replay.V3Store));
         return report.Finish(replay.Point);
     }
 
@@ -104,12 +108,12 @@ internal static class UndoCommand
         $"the backup is history {span.Chain.TimelineId} of cluster {span.Chain.Cluster:x}. The cluster at the endpoints does not write it, "
             + "and shows no sign of being restored from it. Check --endpoints and --backup-url. If both are meant, add --other-cluster.");
 
-    private static async Task RunIfItFitsAsync(Invocation call, NetcdClient cluster, UndoReport report, Func<Task> undo)
+    private static async Task RunIfItFitsAsync(Invocation call, NetcdClient cluster, string prefix, UndoReport report, Func<Task> undo)
     {
         if (!call.Flags.Switch("ignore-quota"))
         {
             var room = new UndoRoom(ArchiveCommands.IsV2(call));
-            await room.ReadQuotasAsync(cluster, report);
+            await room.ReadQuotasAsync(cluster, prefix, report);
             await report.RehearseAsync(room, undo);
             if (room.Shortage is { } shortage)
             {

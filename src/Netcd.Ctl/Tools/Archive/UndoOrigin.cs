@@ -1,10 +1,14 @@
+using System.Net;
+using System.Text;
 using Grpc.Core;
 using Netcd.Client;
+using Netcd.Client.Keys;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Server.Backup.Archive;
+using Netcd.Store.V2.Tree;
 using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Archive;
@@ -40,13 +44,64 @@ internal static class UndoOrigin
             && pair.Equals(KeyValue.Parser.ParseFrom(record.ReadStored()));
     }
 
-    /// <summary>v2 has no timeline, so a raised index is the only trace of a restore.</summary>
-    public static async Task<bool> IsOwnV2Async(ArchiveSession session, ArchiveSpan span, NetcdClientOptions options, ulong index)
+    /// <param name="session">The backup.</param>
+    /// <param name="span">Its part with the point in time.</param>
+    /// <param name="archived">All keys at that point, and its index.</param>
+    /// <param name="options">The cluster.</param>
+    /// <param name="undone">The key to undo, and the cluster's index.</param>
+    public static async Task<bool> IsOwnV2Async(
+        ArchiveSession session, ArchiveSpan span, (StoreNode? Root, ulong Index) archived, NetcdClientOptions options,
+        (string Key, ulong Index) undone)
     {
-        var reader = default(ClusterIdReader);
+        var reader = default(ResponseReader);
         using var client = new NetcdClient(options with { Wrap = inner => reader = new(options.Wrap?.Invoke(inner) ?? inner) });
         await client.Members.ListAsync();
-        return IsWriter(session, span, reader?.ClusterId) || index >= span.First.V2Index + RestoreBump.Margin;
+        if (IsWriter(session, span, reader?.ClusterId))
+        {
+            return true;
+        }
+
+        // Keys keep their indexes, as in v3.
+        var isRaised = undone.Index >= span.First.V2Index + RestoreBump.Margin;
+        var old = await SampleV2Async(client, undone.Key, archived.Index);
+        if (old.Count > 0 || !isRaised)
+        {
+            return old.Exists(IsArchived) && (isRaised || old.TrueForAll(IsArchived));
+        }
+
+        // No key is left, but the events of a restored cluster begin at its raised index. This watch is refused at once.
+        await using var watch = client.Keys.WatchAsync(undone.Key, new() { AfterIndex = 0 }).GetAsyncEnumerator();
+        await watch.MoveNextAsync();
+        return reader?.Refusal?.Contains($"[{span.Last.V2Index + RestoreBump.Margin + 1}/", StringComparison.Ordinal) == true;
+
+        bool IsArchived(KeyNode key) => key.Key.Split('/', StringSplitOptions.RemoveEmptyEntries)
+            .Aggregate(archived.Root, static (parent, name) => parent?.Child(Encoding.UTF8.GetBytes(name))) is { Value: { } value } node
+            && (node.CreatedIndex, node.ModifiedIndex, Encoding.UTF8.GetString(value)) == (key.CreatedIndex, key.ModifiedIndex, key.Value);
+    }
+
+    /// <summary>Finds keys that have not changed since an index, in a few directories that the user may read.</summary>
+    private static async Task<List<KeyNode>> SampleV2Async(NetcdClient client, string first, ulong index)
+    {
+        var old = new List<KeyNode>();
+        var pending = new Stack<string>(["/", first]);
+        for (var reads = 0; reads < SampleKeys && old.Count < SampleKeys && pending.TryPop(out var key); reads++)
+        {
+            try
+            {
+                var node = (await client.Keys.GetAsync(key)).Node;
+                old.AddRange(node.Nodes.Append(node).Where(found => !found.IsDirectory && found.ModifiedIndex <= index));
+                foreach (var directory in node.Nodes.Where(found => found.IsDirectory && found.CreatedIndex <= index))
+                {
+                    pending.Push(directory.Key);
+                }
+            }
+            catch (NetcdException refused) when (refused.StatusCode is < HttpStatusCode.InternalServerError)
+            {
+                // It is gone, or not the user's.
+            }
+        }
+
+        return old;
     }
 
     /// <summary>Clusters that were started with the same flags have the same ID, so the timeline comes first.</summary>
@@ -66,14 +121,21 @@ internal static class UndoOrigin
         }
     }
 
-    private sealed class ClusterIdReader(HttpMessageHandler inner) : DelegatingHandler(inner)
+    private sealed class ResponseReader(HttpMessageHandler inner) : DelegatingHandler(inner)
     {
         public string? ClusterId { get; private set; }
+
+        public string? Refusal { get; private set; }
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var response = await base.SendAsync(request, cancellationToken);
             ClusterId = response.Headers.TryGetValues("X-Etcd-Cluster-Id", out var values) ? values.First() : ClusterId;
+            if (response.StatusCode == HttpStatusCode.BadRequest)
+            {
+                Refusal = await response.Content.ReadAsStringAsync(cancellationToken);
+            }
+
             return response;
         }
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Client;
+using Netcd.Client.Statistics;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Store.V2.Tree;
 
@@ -14,6 +15,8 @@ internal sealed class UndoRoom(bool isV2)
     /// <summary>While a transaction is in flight, the store charges 256 bytes for each of its puts.</summary>
     private const long InFlightBytes = V3Undo.BatchKeys * 256;
 
+    private const string Store = "the store";
+
     private readonly List<Quota> _quotas = [];
 
     /// <summary>Which quota the writes exceed; null if they fit.</summary>
@@ -21,7 +24,7 @@ internal sealed class UndoRoom(bool isV2)
         ? $"the undo needs {full.Peak} {(full.CountsKeys ? "keys" : "bytes")}, and {full.Name} has room for {Math.Max(full.Free, 0)}"
         : null;
 
-    public async Task ReadQuotasAsync(NetcdClient cluster, UndoReport report)
+    public async Task ReadQuotasAsync(NetcdClient cluster, string prefix, UndoReport report)
     {
         try
         {
@@ -33,12 +36,13 @@ internal sealed class UndoRoom(bool isV2)
             }
             else if (!isV2 && metrics is { QuotaBytes: > 0 and var quota, V3Bytes: { } used })
             {
-                _quotas.Add(new("the store", Prefix: "", CountsKeys: false, (long)(quota - used) - InFlightBytes));
+                _quotas.Add(new(Store, Prefix: "", CountsKeys: false, (long)(quota - used) - InFlightBytes));
             }
 
-            if (metrics.PrefixQuotas.Count > 0)
+            var settings = (await statistics.GetNetcdInfoAsync())?.Settings;
+            if (metrics.PrefixQuotas.Count > 0 || settings?.GetValueOrDefault("compact-near-quota") is not (null or "none"))
             {
-                await ReadPrefixesAsync(cluster);
+                AddPrefixes(await statistics.GetPrefixQuotasAsync(prefix));
             }
         }
         catch (NetcdException problem)
@@ -67,18 +71,19 @@ internal sealed class UndoRoom(bool isV2)
         long SizeInV2(byte[]? value) => value is null ? 0 : NodeSize.OverheadBytes + "/1".Length + keyBytes + NodeSize.OfText(value);
     }
 
-    private async Task ReadPrefixesAsync(NetcdClient cluster)
+    private void AddPrefixes(IEnumerable<PrefixSize> sizes)
     {
-        var settings = (await cluster.Statistics.GetNetcdInfoAsync())?.Settings;
-        var compacts = settings?.GetValueOrDefault("compact-near-quota") is not (null or "none");
-        foreach (var size in await cluster.Statistics.GetPrefixQuotasAsync())
+        foreach (var size in sizes)
         {
+            if (size.Prefix == "" && _quotas is [{ Name: Store } store, ..])
+            {
+                _quotas[0] = store with { Free = store.Free + size.ReclaimableBytes };
+            }
+
             var prefix = size.Prefix == "*" ? "" : isV2 ? $"{size.Prefix.TrimEnd('/')}/" : size.Prefix;
             if (size.BytesMax is { } bytesMax)
             {
-                // Only deleted keys that are a tenth of the prefix are sure to be compacted.
-                var freed = compacts && size.Keys == 0 && size.HistoryBytes * 10 >= bytesMax ? size.HistoryBytes : 0;
-                _quotas.Add(new($"prefix {size.Prefix}", prefix, CountsKeys: false, bytesMax - size.Bytes + freed));
+                _quotas.Add(new($"prefix {size.Prefix}", prefix, CountsKeys: false, bytesMax - size.Bytes + size.ReclaimableBytes));
             }
 
             if (size.KeysMax is { } keysMax)

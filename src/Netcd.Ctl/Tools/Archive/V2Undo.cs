@@ -23,7 +23,7 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
     private ulong _startIndex;
     private DateTimeOffset _pointInTime;
 
-    private string TopKey => KeyPath.Parse(top).ToString();
+    public string TopKey => KeyPath.Parse(top).ToString();
 
     public static KeyPath PathOf(byte[] key) => KeySpaces.Client.Append(KeyPath.Parse(key).Span);
 

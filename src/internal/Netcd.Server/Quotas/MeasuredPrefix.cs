@@ -15,6 +15,9 @@ public sealed record MeasuredPrefix(string Prefix, long Keys, long Bytes, long H
     /// <summary>Its quota of keys, if it has one.</summary>
     public long? KeysMax { get; init; }
 
+    /// <summary>The history that the member would compact by itself if a write needed the room.</summary>
+    public long ReclaimableBytes { get; init; }
+
     internal string Describe() => string.Create(
         CultureInfo.InvariantCulture, $"{Prefix} ({Bytes} bytes, {100 * HistoryBytes / Math.Max(Bytes, 1)} % history, {Keys} keys)");
 }

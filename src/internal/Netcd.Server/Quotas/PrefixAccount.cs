@@ -31,10 +31,14 @@ internal sealed class PrefixAccount(
     /// <summary>A step of a <see cref="WayOut"/>, as a share of the quota.</summary>
     private const double StepShare = 0.5;
 
+    /// <summary>Kubernetes' interval of compactions.</summary>
+    private const int ReleaseIntervalSeconds = 300;
+
     private readonly Budget _keys = new(time, completionOptions);
     private volatile PrefixRule _rule = rule;
     private long _fullAt = NotFull;
     private long _inheritedBytes = Unknown; // What the prefix had when it got a quota that it already exceeded; else 0.
+    private long _nextReleaseAt = long.MinValue;
     private long _excesses;
     private long _nextLogAt = long.MinValue;
 
@@ -58,6 +62,12 @@ internal sealed class PrefixAccount(
 
     /// <summary>The writes beyond the quota, whether refused or only logged.</summary>
     public long Excesses => Volatile.Read(ref _excesses);
+
+    /// <summary>Whether its deleted keys may take the newest history. That is everybody's, so they may not do so often.</summary>
+    public bool MayRelease => time.GetTimestamp() >= Volatile.Read(ref _nextReleaseAt);
+
+    public void OnReleased() =>
+        Volatile.Write(ref _nextReleaseAt, time.GetTimestamp() + (ReleaseIntervalSeconds * time.TimestampFrequency));
 
     public PrefixAccount Update(PrefixRule changed, bool hasOtherMode)
     {
@@ -147,7 +157,7 @@ internal sealed class PrefixAccount(
 
         Interlocked.CompareExchange(ref _fullAt, v3.CurrentRevision, NotFull);
         var inherited = Volatile.Read(ref _inheritedBytes);
-        var full = Math.Max(quota, inherited == Unknown ? used : inherited);
+        var full = WayOut.StartOfMargin(charge.Steps, quota, inherited == Unknown ? used : inherited, (long)(StepShare * quota));
         return charge.Steps == 0 || used - full >= charge.Steps * StepShare * full ? QuotaVerdict.OverBytes
             : reserved == charge.Bytes || reserved <= quota / SmallUpdatesShare ? QuotaVerdict.Fits
             : QuotaVerdict.Wait;

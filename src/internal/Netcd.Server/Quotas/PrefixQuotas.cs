@@ -88,6 +88,32 @@ public sealed class PrefixQuotas
         return [.. accounts.Select(UsageOf).OfType<MeasuredPrefix>()];
     }
 
+    /// <summary>Returns the quotas that can refuse a key with a prefix. A member that compacts adds the store, without a name.</summary>
+    public async Task<IReadOnlyList<MeasuredPrefix>> ReadRoomAsync(string prefix, CancellationToken cancellationToken)
+    {
+        var accounts = Accounts.Where(account => !OnlyLogs && (prefix.StartsWith(account.Rule.Prefix, StringComparison.Ordinal)
+            || account.Rule.Prefix.StartsWith(prefix, StringComparison.Ordinal))).ToList();
+        await WaitForCountAsync(accounts, cancellationToken);
+        var room = new List<MeasuredPrefix>();
+        foreach (var account in accounts)
+        {
+            if (UsageOf(account) is { } usage)
+            {
+                var keys = Encoding.UTF8.GetBytes(account.Rule.Prefix);
+                var measuring = _compaction?.MeasureReclaimableAsync(keys, account.MayRelease ? usage.BytesMax : null);
+                room.Add(measuring is null ? usage : usage with { ReclaimableBytes = await measuring });
+            }
+        }
+
+        if (_compaction is not null)
+        {
+            var bytes = await _compaction.MeasureReclaimableAsync(prefix: [], quotaBytes: null);
+            room.Add(new(Prefix: "", Keys: 0, _v3.ReadSize().Bytes, bytes) { ReclaimableBytes = bytes });
+        }
+
+        return room;
+    }
+
     /// <summary>Starts the count that a new prefix, a compaction or a snapshot needs. Driver thread.</summary>
     internal void Tick()
     {
@@ -171,9 +197,10 @@ public sealed class PrefixQuotas
     {
         var (account, revision) = (charge.Account, _v3.CurrentRevision);
         await CompactAsync();
-        if (NeedsCompaction(charge))
+        if (NeedsCompaction(charge) && account.MayRelease
+            && await compaction.ReleaseDeletedAsync(Encoding.UTF8.GetBytes(account.Rule.Prefix)))
         {
-            await compaction.ReleaseDeletedAsync(Encoding.UTF8.GetBytes(account.Rule.Prefix));
+            account.OnReleased();
             await CompactAsync();
         }
 

@@ -23,6 +23,7 @@ internal sealed class QuotaCompaction(
 
     private readonly Lock _gate = new();
     private readonly BackgroundJob _proposing = new("compaction near the quota", JobFailure.IsLogged, time, logger);
+    private Task _measuring = Task.CompletedTask;
     private long _sweptRevision;
     private long _releasedRevision;
     private int _restTicksLeft;
@@ -84,11 +85,61 @@ internal sealed class QuotaCompaction(
 
     /// <summary>Lets the minimum give way if an owner has deleted keys to make room. It walks the keys of the prefix.</summary>
     /// <remarks>While writes are refused, no new revisions come that would push the deletion out of the minimum.</remarks>
-    public Task ReleaseDeletedAsync(byte[] prefix) => threads.Run(() =>
+    /// <returns>Whether it gives way.</returns>
+    public Task<bool> ReleaseDeletedAsync(byte[] prefix) => threads.CallAsync(() =>
     {
         var revision = store.CurrentRevision;
+        var (all, deleted) = Measure(prefix, revision);
+
+        // The store's memory is taken by the number of keys.
+        var isReleased = deleted.Keys > 0
+            && (deleted.Bytes * DeletedShare >= all.Bytes || (prefix is [] && deleted.Keys * DeletedShare >= all.Keys));
+        if (isReleased)
+        {
+            Volatile.Write(ref _releasedRevision, revision);
+        }
+
+        return isReleased;
+    });
+
+    /// <summary>Returns what compactions would free in a prefix if writes needed it. Callers take turns, since it walks the keys.</summary>
+    /// <param name="prefix">The prefix.</param>
+    /// <param name="quotaBytes">Its quota, if the minimum may give way to its deleted keys.</param>
+    public Task<long> MeasureReclaimableAsync(byte[] prefix, long? quotaBytes)
+    {
+        lock (_gate)
+        {
+            var measuring = MeasureAsync(after: _measuring);
+            _measuring = measuring;
+            return measuring;
+        }
+
+        async Task<long> MeasureAsync(Task after)
+        {
+            await Task.WhenAny(after);
+            return await threads.CallAsync(() =>
+            {
+                var revision = store.CurrentRevision;
+                if (quotaBytes is { } quota)
+                {
+                    // The writes that still fit may bring deleted keys back.
+                    var (all, deleted) = Measure(prefix, revision);
+                    if ((deleted.Bytes - Math.Max(quota - all.Bytes, 0)) * DeletedShare >= Math.Max(quota, all.Bytes))
+                    {
+                        return all.HistoryBytes;
+                    }
+                }
+
+                var oldestKept = OldestKept(revision);
+                return oldestKept > store.CompactedRevision ? Measure(prefix, oldestKept).All.HistoryBytes : 0;
+            });
+        }
+    }
+
+    private (KeyUsage All, KeyUsage Deleted) Measure(byte[] prefix, long revision)
+    {
         var (all, deleted) = (default(KeyUsage), default(KeyUsage));
-        store.MeasureKeys(prefix, (_, usage) =>
+        store.MeasureKeys(prefix, revision, (_, usage) =>
         {
             var one = usage with { Keys = Math.Sign(usage.Bytes) };
             all = all.Add(one);
@@ -97,18 +148,15 @@ internal sealed class QuotaCompaction(
                 deleted = deleted.Add(one);
             }
         });
+        return (all, deleted);
+    }
 
-        // The store's memory is taken by the number of keys.
-        if (deleted.Keys > 0 && (deleted.Bytes * DeletedShare >= all.Bytes || (prefix is [] && deleted.Keys * DeletedShare >= all.Keys)))
-        {
-            Volatile.Write(ref _releasedRevision, revision);
-        }
-    });
+    private long OldestKept(long newest) => Math.Max(newest - revisionsMin, Volatile.Read(ref _releasedRevision));
 
     private long? FindRevision(long newest)
     {
         var oldest = Math.Max(store.CompactedRevision, 1);
-        var revision = Math.Min(newest - ((newest - oldest) / 2), Math.Max(newest - revisionsMin, Volatile.Read(ref _releasedRevision)));
+        var revision = Math.Min(newest - ((newest - oldest) / 2), OldestKept(newest));
         return revision <= oldest || store.Alarms.Has(AlarmKind.Corrupt) ? null : revision;
     }
 

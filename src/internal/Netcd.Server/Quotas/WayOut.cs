@@ -60,6 +60,12 @@ internal sealed record WayOut(int Steps, bool IsKnownKey)
             : null;
     }
 
+    /// <summary>Returns where a margin begins if the data already had some size when the member found it over its limit.</summary>
+    /// <remarks>Each restart finds it anew, so at most one whole margin counts. Only a compaction must pass at any size.</remarks>
+    public static long StartOfMargin(int steps, long limit, long foundBytes, long stepBytes) => foundBytes <= limit ? limit
+        : steps == StepsMax ? foundBytes
+        : Math.Min(foundBytes, limit + (StepsMax * stepBytes));
+
     /// <summary>Whether the transaction of a put compares its key.</summary>
     public static bool IsGuarded(PutRequest put, TxnRequest? parent) =>
         parent is not null && parent.Compares.Any(compare => compare.Keys.Key.Span.SequenceEqual(put.Key.Span));

@@ -4,7 +4,6 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Scheduling;

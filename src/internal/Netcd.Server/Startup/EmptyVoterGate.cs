@@ -3,7 +3,6 @@ using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;

@@ -55,6 +55,21 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, Basic
             : KeyAccessAsync(exchange, recursive, identifying);
     }
 
+    /// <summary>Authorizes a page about the keys with a prefix, for the users who may read them all.</summary>
+    public async ValueTask<AccessDecision> CheckReaderAsync(HttpExchange exchange, string prefix)
+    {
+        if (!IsAuthEnabled)
+        {
+            return AccessDecision.Granted;
+        }
+
+        var caller = await IdentifyAsync(exchange);
+        var asRoot = RootAccess(exchange, caller);
+        return caller.User is { } user && IsAllowed(user, Encoding.UTF8.GetBytes(prefix), recursive: true, isWrite: false)
+            ? AccessDecision.Granted
+            : asRoot;
+    }
+
     /// <summary>Whether the request proves a v2 user, as opposed to a guest.</summary>
     public async ValueTask<bool> IsUserAsync(HttpExchange exchange) => (await IdentifyAsync(exchange)).User is not null;
 

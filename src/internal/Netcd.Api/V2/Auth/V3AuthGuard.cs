@@ -32,8 +32,12 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
 
     /// <summary>Authorizes the scrub: for v3's root and the roles that the operator has named, or else for v2's root.</summary>
     public ValueTask<AccessDecision> CheckScrubAsync(HttpExchange exchange) => member.V3.IsAuthEnabled
-        ? CheckRolesAsync(exchange, options.ScrubRoles, denial: AccessDecision.NeedsV3Root)
+        ? CheckUserAsync(exchange, user => member.V3.IsRootOr(user, options.ScrubRoles), denial: AccessDecision.NeedsV3Root)
         : v2.CheckRootAsync(exchange);
+
+    /// <summary>Authorizes a page about the keys with a prefix, for the v3 users who may read them all.</summary>
+    public ValueTask<AccessDecision> CheckReaderAsync(HttpExchange exchange, string prefix) =>
+        CheckUserAsync(exchange, user => member.V3.MayReadPrefix(user, prefix), denial: AccessDecision.NeedsV3Root);
 
     /// <summary>Authorizes a membership change by the rule of v3 if its authentication is on, and otherwise by that of v2.</summary>
     public async ValueTask<AccessDecision> CheckMembershipChangeAsync(HttpExchange exchange)
@@ -75,9 +79,9 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
         await member.Proposals.ConfirmLeadershipAsync(exchange.ConnectionTag as TimedRequest, CancellationToken.None) is null;
 
     private ValueTask<AccessDecision> CheckRootAsync(HttpExchange exchange, AccessDecision denial) =>
-        CheckRolesAsync(exchange, besidesRoot: [], denial);
+        CheckUserAsync(exchange, user => member.V3.IsRootOr(user, roles: []), denial);
 
-    private async ValueTask<AccessDecision> CheckRolesAsync(HttpExchange exchange, IReadOnlyList<string> besidesRoot, AccessDecision denial)
+    private async ValueTask<AccessDecision> CheckUserAsync(HttpExchange exchange, Func<string, bool> isAllowed, AccessDecision denial)
     {
         var header = exchange.Header("Authorization"u8);
         string? user;
@@ -105,7 +109,7 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
             entry.User = user;
         }
 
-        return user is not null && member.V3.IsRootOr(user, besidesRoot) ? AccessDecision.Granted
+        return user is not null && isAllowed(user) ? AccessDecision.Granted
             : member.Guards.Report(Guard.AuthBypass, denial);
     }
 }

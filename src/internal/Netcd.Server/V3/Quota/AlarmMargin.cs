@@ -70,9 +70,14 @@ public sealed class AlarmMargin
 
         var steps = CountSteps(request, full, parent: null);
         var size = _store.ReadSize();
-        return steps > 0 && IsWithin(size.Bytes, full.Bytes) && IsWithin(size.MemoryBytes, full.MemoryBytes);
+        return steps > 0
+            && IsWithin(size.Bytes, full.QuotaBytes, full.Size.Bytes) && IsWithin(size.MemoryBytes, full.MemoryMax, full.Size.MemoryBytes);
 
-        bool IsWithin(long used, long limit) => used + reservedBytes - limit <= steps * Math.Max(limit / StepsPerLimit, StepBytesMin);
+        bool IsWithin(long used, long limit, long found)
+        {
+            var stepBytes = Math.Max(limit / StepsPerLimit, StepBytesMin);
+            return used + reservedBytes - WayOut.StartOfMargin(steps, limit, found, stepBytes) <= steps * stepBytes;
+        }
     }
 
     /// <summary>Driver thread.</summary>
@@ -106,7 +111,7 @@ public sealed class AlarmMargin
             var size = _store.ReadSize();
             var quota = alarms.Min(static raised => raised.Shortage.QuotaBytes < 0 ? long.MaxValue : raised.Shortage.QuotaBytes);
             var memory = alarms.Min(static raised => raised.Shortage.MemoryBytesMax);
-            _full = new FullStore(_store.CurrentRevision, Math.Max(size.Bytes, quota), Math.Max(size.MemoryBytes, memory));
+            _full = new FullStore(_store.CurrentRevision, size, quota, memory);
         }
 
         return _full;
@@ -128,6 +133,6 @@ public sealed class AlarmMargin
     private Task<ProposalResult> ProposeAsync(ReadOnlyMemory<byte> request) =>
         _proposals.ProposeRequestAsync(EntryKind.Alarm, request, int.MaxValue, CancellationToken.None).AsTask();
 
-    /// <summary>The revision at which the alarm was first seen, and its limits; or the store's size then, if that was larger.</summary>
-    private sealed record FullStore(long Revision, long Bytes, long MemoryBytes);
+    /// <summary>The revision and the size at which the alarm was first seen, and its limits.</summary>
+    private sealed record FullStore(long Revision, MvccSize Size, long QuotaBytes, long MemoryMax);
 }

@@ -1,8 +1,6 @@
-using Netcd.Server.Scheduling;
+namespace Netcd.Server.Scheduling;
 
-namespace Netcd.Server.Backup.Archiving;
-
-/// <summary>Every call of the store blocks, so the archiver makes it through the member's threads.</summary>
+/// <summary>Makes a call that blocks and has a result on one of the member's threads.</summary>
 internal static class BlockingWork
 {
     public static async Task<T> CallAsync<T>(this IMemberThreads threads, Func<T> call)

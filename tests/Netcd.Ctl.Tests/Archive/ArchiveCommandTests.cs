@@ -366,7 +366,7 @@ public sealed class ArchiveCommandTests : IDisposable
         await WaitForAsync("(revision 3,");
         await Task.WhenAll("ab".Select(key => member.PutAsync($"app/{key}", "wrong")));
         await member.Server.AddUserAsync("app", password: "secret", role: "app");
-        await member.Server.SetUpAsync("auth/role/grant", V3Gateway.Permission("app", "app/", "app0"));
+        await member.Server.CallAsync("auth/role/grant", V3Gateway.Permission("app", "app/", "app0"));
         await member.Server.EnableRootAsync(password: "root");
 
         var undo = await RunAsync("--endpoints", member.Url, "--username", "app:secret", "undo", "app/", "--revision", "3");

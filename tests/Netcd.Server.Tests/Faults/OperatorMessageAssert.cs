@@ -6,7 +6,10 @@ namespace Netcd.Server.Tests.Faults;
 internal static class OperatorMessageAssert
 {
     private static readonly string[] Remedies =
-        ["Free some space", "Check the device", "Raise the limit", "Restore", "Start it", "restore the whole", "free some", "Restore it"];
+    [
+        "Free some space", "Check the device", "Raise the limit", "Restore", "Start it", "restore the whole", "free some",
+        "netcdctl recover",
+    ];
 
     public static void AssertComplete(Exception failure)
     {

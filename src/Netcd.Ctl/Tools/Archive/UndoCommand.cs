@@ -57,7 +57,8 @@ internal static class UndoCommand
 
         var latest = ReadLatestV2(session, prefix, report);
         await RunIfItFitsAsync(
-            call, cluster.Client, $"{undo.TopKey.TrimEnd('/')}/", report, () => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time));
+            call, cluster.Client, $"{undo.TopKey.TrimEnd('/')}/", report,
+            () => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time));
         return report.Finish(point);
     }
 

@@ -56,7 +56,14 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
             await ResetAsync(intact);
             damage();
             await _cluster.ProvokeAsync("n1", advice);
-            await RecoverySteps.FollowAsync(_cluster, await _cluster.SucceedAsync("n1", $"recover --backup-url {backup} {Data}"), ["n1"]);
+            var recover = $"recover --backup-url {backup} {Data}";
+            var plan = await _cluster.SucceedAsync("n1", recover);
+            if (plan.Contains("If a member then refuses its files", StringComparison.Ordinal))
+            {
+                plan = await _cluster.SucceedAsync("n1", $"{recover} --from backup");
+            }
+
+            await RecoverySteps.FollowAsync(_cluster, plan, ["n1"]);
             await _cluster.AssertStoredAsync("n1");
         }
 

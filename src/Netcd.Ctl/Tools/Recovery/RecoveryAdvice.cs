@@ -37,7 +37,8 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
             + $"run this command again with {From(Source)} or with the name of a copy of the other side.",
         RecoveryVerdict.Rebuild => PodNote ?? GoneNote,
         _ when ArePods => "Pods with --statefulset need no --rejoin: an empty one joins by itself.",
-        _ => plan.Rejoining.Any() ? $"{GoneNote}\n{FlagNotes}" : null,
+        _ => plan.Rejoining.Any() ? $"{GoneNote}\n{FlagNotes}"
+            : "If a member then refuses its files, or their keys differ, run this command again with --from and another copy's name.",
     };
 
     private SurvivingCopy Source => plan.Source;

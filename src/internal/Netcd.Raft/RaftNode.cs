@@ -209,6 +209,11 @@ public sealed class RaftNode
         }
     }
 
+    /// <summary>Returns a read index that needs no round of heartbeats, if this leader and the sender of a read are a majority.</summary>
+    /// <param name="sender">The member at which the read began.</param>
+    /// <param name="term">Its term after that.</param>
+    public ulong? FindReadIndexWith(MemberId sender, ulong term) => term == Term ? _roles.Leadership?.FindReadIndexWith(sender) : null;
+
     /// <summary>
     /// Transfers leadership to a voter (thesis §3.10). Does nothing if <paramref name="target"/> is not a voter. In the 2.3 dialect,
     /// this must also be the leader, and the target must satisfy <see cref="CanTransferTo"/>.

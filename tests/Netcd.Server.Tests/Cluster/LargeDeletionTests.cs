@@ -59,7 +59,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
         await BeginAsync(kind, slow);
         await Poll.UntilAsync("a member shows it", () => _cluster.Members.Any(member => member.V3.Store.CurrentRevision > revision));
         var read = slow[0].Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask();
-        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync([LargeLease, OtherLease], CancellationToken.None).AsTask();
+        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync(new([LargeLease, OtherLease]), CancellationToken.None).AsTask();
 
         await PassSlicesAsync(Slices - 5);
 
@@ -129,7 +129,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
     public async Task A_renewal_waits_for_a_revocation_that_is_committed_behind_the_deletion()
     {
         await BeginAsync(EntryKind.DeleteRange, [_leader], follow: () => _ = RevokeAsync(OtherLease));
-        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync([OtherLease], CancellationToken.None).AsTask();
+        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync(new([OtherLease]), CancellationToken.None).AsTask();
 
         await PassSlicesAsync(10);
 
@@ -142,8 +142,8 @@ public sealed class LargeDeletionTests : IAsyncLifetime
     public async Task A_renewal_does_not_wait_for_the_entries_of_other_leases()
     {
         await BeginAsync(EntryKind.DeleteRange, [_leader], follow: () => _ = Task.WhenAll(GrantAsync(lease: 3), RevokeAsync(LargeLease)));
-        var ofNew = _leader.V3.LeaseTimes.RenewLocalAsync([3], CancellationToken.None).AsTask();
-        var ofOld = _leader.V3.LeaseTimes.RenewLocalAsync([OtherLease], CancellationToken.None).AsTask();
+        var ofNew = _leader.V3.LeaseTimes.RenewLocalAsync(new([3]), CancellationToken.None).AsTask();
+        var ofOld = _leader.V3.LeaseTimes.RenewLocalAsync(new([OtherLease]), CancellationToken.None).AsTask();
 
         await PassSlicesAsync(10);
 
@@ -158,7 +158,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
     {
         await BeginAsync(EntryKind.DeleteRange, [_leader]);
         _cluster.Network.Isolate(_leader.Id);
-        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync([OtherLease], CancellationToken.None).AsTask();
+        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync(new([OtherLease]), CancellationToken.None).AsTask();
 
         await PassSlicesAsync(Slices - 5);
 

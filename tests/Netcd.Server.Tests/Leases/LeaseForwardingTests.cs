@@ -61,7 +61,7 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
         _requests.Clear();
         _cluster.Network.ServeLeaseRequest = (_, request) =>
         {
-            _requests.Enqueue(LeaseMessages.ReadRenewRequest(request.Span));
+            _requests.Enqueue(LeaseMessages.ReadRenewRequest(request.Span).Leases);
             return new TaskCompletionSource<byte[]?>().Task;
         };
         _ = RenewAll(repeats: 10);
@@ -126,20 +126,20 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
 
     [Fact]
     public void A_batch_beyond_the_limit_is_malformed() => Assert.Throws<WireFormatException>(
-        () => LeaseMessages.ReadRenewRequest(LeaseMessages.WriteRenewRequest(new long[LeaseMessages.BatchLeasesMax + 1]).Span));
+        () => LeaseMessages.ReadRenewRequest(LeaseMessages.WriteRenewRequest(new(new long[LeaseMessages.BatchLeasesMax + 1])).Span));
 
     private void RefuseAll() => _cluster.Network.ServeLeaseRequest = (_, request) =>
     {
-        _requests.Enqueue(LeaseMessages.ReadRenewRequest(request.Span));
+        _requests.Enqueue(LeaseMessages.ReadRenewRequest(request.Span).Leases);
         return Task.FromResult<byte[]?>(null);
     };
 
     private void Serve(bool takesBatches) => _cluster.Network.ServeLeaseRequest = async (_, request) =>
     {
-        var leases = LeaseMessages.ReadRenewRequest(request.Span);
+        var leases = LeaseMessages.ReadRenewRequest(request.Span).Leases;
         _requests.Enqueue(leases);
         await _resumed.Task;
-        return await _leader.V3.LeaseTimes.RenewLocalAsync(takesBatches ? leases : leases[..1], CancellationToken.None) is { } renewed
+        return await _leader.V3.LeaseTimes.RenewLocalAsync(new(takesBatches ? leases : leases[..1]), CancellationToken.None) is { } renewed
             ? LeaseMessages.WriteRenewResponse(leases[0], renewed).ToArray()
             : null;
     };

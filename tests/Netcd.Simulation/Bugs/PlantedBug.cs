@@ -56,8 +56,8 @@ internal class PlantedBug
     public virtual int DeliveryCount(StoreEvent watched) => 1;
 
     /// <summary>Handles lease renewals forwarded by a follower. Returns null if the member is not the leader.</summary>
-    public virtual ValueTask<LeaseTtl[]?> OnRenewal(Member leader, long[] leases) =>
-        leader.V3.LeaseTimes.RenewLocalAsync(leases, CancellationToken.None);
+    public virtual ValueTask<LeaseTtl[]?> OnRenewal(Member leader, RenewRequest request) =>
+        leader.V3.LeaseTimes.RenewLocalAsync(request, CancellationToken.None);
 
     /// <summary>Returns the responses to deliver to a v3 watcher in place of a response.</summary>
     public virtual IEnumerable<WatchResponse> OnWatch(WatchResponse response) => [response];
@@ -76,6 +76,6 @@ internal class PlantedBug
     }
 
     /// <summary>Returns the response to renewals without renewing anything.</summary>
-    protected static LeaseTtl[] ReadFromStore(Member leader, long[] leases) =>
+    protected static LeaseTtl[] ReadFromStore(Member leader, RenewRequest request) =>
         Array.ConvertAll(leases, lease => LeaseTtl.Renewed(leader.V3.Store.Leases.TryFind(lease, out var found) ? found.TtlSeconds : 0));
 }

@@ -105,10 +105,10 @@ internal sealed class SimulatedInquiry(
 
     private async Task<byte[]?> RenewAsync(Member member, ReadOnlyMemory<byte> request)
     {
-        var leases = LeaseMessages.ReadRenewRequest(request.Span);
-        Array.ForEach(leases, lease => network.RenewalArrived?.Invoke(member, lease));
-        return await network.Bug.OnRenewal(member, leases) is { } renewed
-            ? LeaseMessages.WriteRenewResponse(leases[0], renewed).ToArray()
+        var renewals = LeaseMessages.ReadRenewRequest(request.Span);
+        Array.ForEach(renewals.Leases, lease => network.RenewalArrived?.Invoke(member, lease));
+        return await network.Bug.OnRenewal(member, renewals) is { } renewed
+            ? LeaseMessages.WriteRenewResponse(renewals.Leases[0], renewed).ToArray()
             : null;
     }
 

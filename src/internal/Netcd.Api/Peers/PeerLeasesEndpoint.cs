@@ -18,10 +18,10 @@ internal sealed class PeerLeasesEndpoint(Member member)
     /// <summary>Renews leases for another member. Only the leader can do so.</summary>
     public ValueTask HandleKeepAliveAsync(HttpExchange exchange) => HandleAsync(exchange, async body =>
     {
-        var leases = LeaseMessages.ReadRenewRequest(body.Span);
+        var request = LeaseMessages.ReadRenewRequest(body.Span);
         member.Clients.ReportContention(); // A renewal waits for a read index, and so for the writes in flight.
-        var renewed = await member.V3.LeaseTimes.RenewLocalAsync(leases, exchange.Aborted);
-        return renewed is null ? NotLeader : LeaseMessages.WriteRenewResponse(leases[0], renewed);
+        var renewed = await member.V3.LeaseTimes.RenewLocalAsync(request, exchange.Aborted);
+        return renewed is null ? NotLeader : LeaseMessages.WriteRenewResponse(request.Leases[0], renewed);
     });
 
     /// <summary>Returns the remaining TTL of a lease to another member.</summary>

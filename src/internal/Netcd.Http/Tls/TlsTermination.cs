@@ -16,6 +16,9 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
     /// <summary>How long a port without plain HTTP waits for the first bytes.</summary>
     public static TimeSpan HelloTimeout => HandshakeTimeout.TimeMax;
 
+    /// <summary>Called when a client is accepted while others have long waited. So refused clients alone cannot cause it.</summary>
+    public Action? OnBacklog { get; init; }
+
     /// <summary>Performs the handshake, and passes the decrypted connection to <paramref name="next"/>.</summary>
     public async Task ServeAsync(ConnectionContext connection, Preface preface, bool offersHttp2, ConnectionDelegate next)
     {
@@ -81,6 +84,11 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
             if (await server.CheckAsync(client, connection.RemoteEndPoint, linked.Token) is not { } error)
             {
                 connection.Features.Set(new TlsPeer(handshake.Validation().CommonNames));
+                if (queue.HasLasted(time))
+                {
+                    OnBacklog?.Invoke();
+                }
+
                 return true;
             }
 

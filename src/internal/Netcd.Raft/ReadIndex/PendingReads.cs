@@ -31,6 +31,10 @@ internal sealed class PendingReads(RaftNodeState member, ProgressTracker followe
     /// <summary>The reads that may get a second, lower index.</summary>
     public EarlyReads Early { get; } = new(member, followers);
 
+    private bool HasCommittedInTerm => member.Log.TermAt(member.Log.Committed) == member.Term;
+
+    public ulong? FindIndexWith(MemberId sender) => IsQuorumWith(sender) && HasCommittedInTerm ? member.Log.Committed : null;
+
     /// <summary>Adds a read. Returns true if it needs a new round of heartbeats.</summary>
     public bool Request(MemberId from, ReadOnlyMemory<byte> context)
     {
@@ -39,7 +43,7 @@ internal sealed class PendingReads(RaftNodeState member, ProgressTracker followe
             return false;
         }
 
-        if (member.Log.TermAt(member.Log.Committed) != member.Term)
+        if (!HasCommittedInTerm)
         {
             // The leader knows what earlier leaders committed only once an entry of its own term is committed (Raft §8).
             _postponed.Add(new IndexRequest(from, context, Index: 0, Round: 0));

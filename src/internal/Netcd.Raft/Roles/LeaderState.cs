@@ -154,6 +154,8 @@ internal sealed class LeaderState
 
     public void ReadIndex(MemberId from, ReadOnlyMemory<byte> context) => _isHeartbeatDue |= _reads.Request(from, context);
 
+    public ulong? FindReadIndexWith(MemberId sender) => _reads.FindIndexWith(sender);
+
     /// <summary>Whether leadership could be transferred to a member.</summary>
     public bool CanTransferTo(MemberId target) => _transfer.CanStart(target);
 

@@ -16,6 +16,7 @@ public enum Guard
     DiskBacklog,
     BackgroundPacer,
     LeaseQuorum,
+    LeaseBacklog,
     MembershipCheck,
     MixedCluster,
     AuthBypass,

@@ -1,7 +1,13 @@
+using Netcd.Raft;
+
 namespace Netcd.Server.Proposals;
 
 /// <summary>A request that waits for a read index.</summary>
-internal readonly record struct PendingRead(ulong RequestId, ReadKind Kind, long[] RenewedLeases);
+internal readonly record struct PendingRead(ulong RequestId, ReadKind Kind, long[] RenewedLeases)
+{
+    /// <summary>The follower that has forwarded it, and its term at that time.</summary>
+    public (MemberId Id, ulong Term) Sender { get; init; }
+}
 
 internal enum ReadKind
 {

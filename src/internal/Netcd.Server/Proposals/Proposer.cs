@@ -1,5 +1,6 @@
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
+using Netcd.Raft;
 using Netcd.Server.Admission;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility;
@@ -167,22 +168,22 @@ public sealed class Proposer
     /// after applying it. In a cluster, all waiting readers share one round: see <see cref="ReadIndexBatcher"/>.
     /// </remarks>
     public ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(CancellationToken cancellationToken) =>
-        ConfirmLeadershipAsync(ReadKind.Client, leases: [], request: null, cancellationToken);
+        ConfirmLeadershipAsync(ReadKind.Client, leases: [], sender: default, request: null, cancellationToken);
 
     /// <summary>The same for a client's request, whose wait is timed.</summary>
     public ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(TimedRequest? request, CancellationToken cancellationToken) =>
-        ConfirmLeadershipAsync(ReadKind.Client, leases: [], request, cancellationToken);
+        ConfirmLeadershipAsync(ReadKind.Client, leases: [], sender: default, request, cancellationToken);
 
     /// <summary>The same for a certain kind of read.</summary>
     internal ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(ReadKind kind, CancellationToken cancellationToken) =>
-        ConfirmLeadershipAsync(kind, leases: [], request: null, cancellationToken);
+        ConfirmLeadershipAsync(kind, leases: [], sender: default, request: null, cancellationToken);
 
     /// <summary>The same for a renewal, which needs only the entries that change its leases.</summary>
-    internal ValueTask<ProposalResult.Failed?> ConfirmRenewalAsync(long[] leases) =>
-        ConfirmLeadershipAsync(ReadKind.Renewal, leases, request: null, CancellationToken.None);
+    internal ValueTask<ProposalResult.Failed?> ConfirmRenewalAsync(long[] leases, (MemberId Id, ulong Term) sender) =>
+        ConfirmLeadershipAsync(ReadKind.Renewal, leases, sender, request: null, CancellationToken.None);
 
     private async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(
-        ReadKind kind, long[] leases, TimedRequest? request, CancellationToken cancellationToken)
+        ReadKind kind, long[] leases, (MemberId, ulong) sender, TimedRequest? request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_progress.LeadsAlone && _membership.IsAlone)
@@ -193,7 +194,7 @@ public sealed class Proposer
         var requestId = _requestIds.Next();
         request?.BeginReadIndex();
         var result = _pending.Add(requestId, completeInline: false, request); // Register before posting, or the result could be missed.
-        if (!_inbox.TryRead(new PendingRead(requestId, kind, leases)))
+        if (!_inbox.TryRead(new PendingRead(requestId, kind, leases) { Sender = sender }))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
         }

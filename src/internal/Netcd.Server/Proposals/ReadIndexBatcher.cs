@@ -48,9 +48,15 @@ internal sealed class ReadIndexBatcher(
     private bool _usesLogFallback;
     private bool _mayProbe = true; // During the fallback, read index is tried at most once per tick.
 
-    /// <summary>Queues a reader for the next request.</summary>
+    /// <summary>Queues a reader for the next request, unless its sender has confirmed this leader.</summary>
     public void Add(PendingRead reader)
     {
+        if (node.FindReadIndexWith(reader.Sender.Id, reader.Sender.Term) is { } index)
+        {
+            _requests.Insert(_requests.Count - _inFlightCount, new Request(Id: 0, [reader]) { Index = index });
+            return;
+        }
+
         _isBackground = reader.Kind == ReadKind.Background && (_isBackground || (_waiting.Count == 0 && _inFlightCount == 0));
         _waiting.Add(reader);
     }

@@ -4,25 +4,36 @@ using Netcd.Mvcc.Leases;
 namespace Netcd.Server.V3.Leases;
 
 /// <summary>Tracks the remaining TTLs of v3 leases. Only the leader has them. Thread-safe.</summary>
-/// <remarks>Deadlines are in lease time, which stops while the leader does not run or cannot confirm renewals.</remarks>
+/// <remarks>
+/// Deadlines are in lease time, which stops while the leader does not run or cannot confirm renewals. For each lease it also stops
+/// while clients wait for their handshakes, up to <see cref="BacklogMax"/> between two renewals.
+/// </remarks>
 public sealed class LeaseClocks
 {
     private const long NsPerSecond = 1_000_000_000;
     private const long PauseNs = NsPerSecond / 10; // What a pause counts as. Leases must also end on a member that pauses all the time.
     private const int RevokedQueuedMax = 1000; // Allowed in addition to one per live lease.
 
+    /// <summary>Whoever can keep a member's handshakes queued delays the end of a dead client's lease by no more than this.</summary>
+    internal static readonly TimeSpan BacklogMax = TimeSpan.FromMinutes(2);
+
+    /// <summary>How long one report of a backlog holds.</summary>
+    internal static readonly TimeSpan BacklogReportTime = TimeSpan.FromSeconds(3);
+
     private readonly MvccReader _revisions;
     private readonly TimeProvider _clock;
     private readonly long _graceNs;
     private readonly TimeSpan _gapMax;
     private readonly Lock _gate = new();
-    private readonly Dictionary<long, long> _expiries = [];
+    private readonly Dictionary<long, Expiry> _expiries = [];
     private readonly PriorityQueue<long, long> _checkQueue = new(); // When to check each lease. It may have been renewed by then.
     private readonly Dictionary<long, int> _renewalsInFlight = [];
     private readonly HashSet<long> _checkpointsInFlight = []; // Or applied by other members, and not stored here.
     private long _renewed;
     private long _expired;
     private long _leaseTimeNs;
+    private long _backlogNs; // The part of lease time in which handshakes were queued.
+    private long _backlogEndsAtNs;
     private long _advancedAtNs; // In clock time, like the next field.
     private long _stopsAtNs = long.MaxValue; // When lease time pauses, unless a renewal is confirmed first.
     private bool _isRunning;
@@ -127,20 +138,20 @@ public sealed class LeaseClocks
     {
         lock (_gate)
         {
-            return _expiries.TryGetValue(id, out var endNs) ? Math.Max(endNs - NowNs(), 0) / (NsPerSecond / 1000) : null;
+            return TryGetEnd(id, out var endNs) ? Math.Max(endNs - _leaseTimeNs, 0) / (NsPerSecond / 1000) : null;
         }
     }
 
     /// <summary>Lists all leases, the soonest to expire first.</summary>
     public IReadOnlyList<long> List()
     {
-        KeyValuePair<long, long>[] expiries;
+        (long Id, long EndNs)[] expiries;
         lock (_gate)
         {
-            expiries = [.. _expiries]; // Sort outside the lock, which the driver needs in each iteration.
+            expiries = [.. ListEnds()]; // Sort outside the lock, which the driver needs in each iteration.
         }
 
-        return [.. expiries.OrderBy(static lease => lease.Value).Select(static lease => lease.Key)];
+        return [.. expiries.OrderBy(static lease => lease.EndNs).Select(static lease => lease.Id)];
     }
 
     /// <summary>
@@ -178,6 +189,15 @@ public sealed class LeaseClocks
         }
     }
 
+    /// <summary>Records that clients wait for their handshakes at some member, and so cannot renew. Any thread.</summary>
+    internal void OnBacklog()
+    {
+        lock (_gate)
+        {
+            _backlogEndsAtNs = NowNs() + (BacklogReportTime.Ticks * TimeSpan.NanosecondsPerTick);
+        }
+    }
+
     /// <summary>Starts the clock of a newly granted lease.</summary>
     internal void Add(Lease lease)
     {
@@ -196,7 +216,7 @@ public sealed class LeaseClocks
         lock (_gate)
         {
             _checkpointsInFlight.Remove(id);
-            if (_expiries.Remove(id, out var endNs) && endNs <= NowNs())
+            if (TryGetEnd(id, out var endNs) && _expiries.Remove(id) && endNs <= _leaseTimeNs)
             {
                 _expired++;
             }
@@ -205,7 +225,7 @@ public sealed class LeaseClocks
             if (_checkQueue.Count > (2 * _expiries.Count) + RevokedQueuedMax)
             {
                 _checkQueue.Clear();
-                _checkQueue.EnqueueRange(_expiries.Select(static lease => (lease.Key, lease.Value)));
+                _checkQueue.EnqueueRange(ListEnds());
             }
         }
     }
@@ -222,7 +242,7 @@ public sealed class LeaseClocks
             while (expired.Count < countMax && _checkQueue.TryPeek(out var id, out var checkNs) && checkNs <= nowNs)
             {
                 _checkQueue.Dequeue();
-                if (!_expiries.TryGetValue(id, out var endNs))
+                if (!TryGetEnd(id, out var endNs))
                 {
                     continue; // It was revoked.
                 }
@@ -271,7 +291,7 @@ public sealed class LeaseClocks
             var nowNs = NowNs();
             for (var count = 0; count < countMax && leases.TryDequeue(out var id); count++)
             {
-                if (_expiries.TryGetValue(id, out var endNs) && endNs > nowNs && _revisions.Leases.TryFind(id, out var lease)
+                if (TryGetEnd(id, out var endNs) && endNs > nowNs && _revisions.Leases.TryFind(id, out var lease)
                     && (lease.RemainingTtlSeconds > 0 ? lease.RemainingTtlSeconds : lease.TtlSeconds) > interval.TotalSeconds
                     && ((endNs - nowNs - 1) / NsPerSecond) + 1 is var left && left < lease.TtlSeconds)
                 {
@@ -309,12 +329,28 @@ public sealed class LeaseClocks
         {
             var elapsedNs = Math.Min(clockNs, _stopsAtNs) - _advancedAtNs;
             var isPause = (clockNs - _advancedAtNs) / TimeSpan.NanosecondsPerTick > _gapMax.Ticks;
-            _leaseTimeNs += isPause ? Math.Min(elapsedNs, PauseNs) : elapsedNs;
+            var countedNs = isPause ? Math.Min(elapsedNs, PauseNs) : elapsedNs;
+            _backlogNs += Math.Min(Math.Max(_backlogEndsAtNs - _leaseTimeNs, 0), countedNs);
+            _leaseTimeNs += countedNs;
         }
 
         _advancedAtNs = clockNs;
         return _leaseTimeNs;
     }
+
+    /// <summary>Advances lease time, and returns when a lease ends unless a backlog goes on.</summary>
+    private bool TryGetEnd(long id, out long endNs)
+    {
+        NowNs();
+        var exists = _expiries.TryGetValue(id, out var expiry);
+        endNs = EndOf(expiry);
+        return exists;
+    }
+
+    private IEnumerable<(long Id, long EndNs)> ListEnds() => _expiries.Select(lease => (lease.Key, EndOf(lease.Value)));
+
+    private long EndOf(Expiry expiry) => long.CreateSaturating(
+        (Int128)expiry.EndNs + Math.Min(_backlogNs - expiry.BacklogNs, BacklogMax.Ticks * TimeSpan.NanosecondsPerTick));
 
     private void RestartStallTimer()
     {
@@ -322,7 +358,7 @@ public sealed class LeaseClocks
         _stopsAtNs = _advancedAtNs + _graceNs;
     }
 
-    private bool IsAlive(long id) => _expiries.TryGetValue(id, out var endNs) && (endNs > NowNs() || _renewalsInFlight.ContainsKey(id));
+    private bool IsAlive(long id) => TryGetEnd(id, out var endNs) && (endNs > _leaseTimeNs || _renewalsInFlight.ContainsKey(id));
 
     /// <summary>Resets a live lease to its full TTL. Returns the TTL in seconds, or 0 if the lease is not alive.</summary>
     private long Extend(long id)
@@ -332,7 +368,7 @@ public sealed class LeaseClocks
             return 0;
         }
 
-        _expiries[id] = ExpiryOf(NowNs(), lease.TtlSeconds);
+        _expiries[id] = new(ExpiryOf(NowNs(), lease.TtlSeconds), _backlogNs);
         return lease.TtlSeconds;
     }
 
@@ -346,11 +382,14 @@ public sealed class LeaseClocks
     private void StartClock(long id, long seconds, long graceNs)
     {
         var endNs = ExpiryOf(NowNs() + graceNs, seconds);
-        _expiries[id] = endNs;
+        _expiries[id] = new(endNs, _backlogNs);
         _checkQueue.Enqueue(id, endNs);
     }
 
     /// <summary>Saturates, since the longest TTL of 9,000,000,000 s can exceed the range of the clock.</summary>
     private static long ExpiryOf(long fromNs, long seconds) =>
-        (long)Math.Min(fromNs + ((decimal)seconds * NsPerSecond), long.MaxValue);
+        long.CreateSaturating(fromNs + ((Int128)seconds * NsPerSecond));
+
+    /// <summary>The end of a lease, and the time of all backlogs, as of its last renewal.</summary>
+    private readonly record struct Expiry(long EndNs, long BacklogNs);
 }

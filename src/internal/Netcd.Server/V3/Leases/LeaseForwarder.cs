@@ -19,16 +19,17 @@ internal sealed class LeaseForwarder(RaftProgress progress, ClusterMembership me
     public bool SendsBatches => Volatile.Read(ref _leaderWithoutBatches) != progress.LeaderChanges;
 
     /// <summary>Renews leases. Several at once fail unless <see cref="SendsBatches"/> holds.</summary>
-    public async Task<LeaseTtl[]?> RenewAsync(long[] leases, CancellationToken cancellationToken)
+    public async Task<LeaseTtl[]?> RenewAsync(RenewRequest request, CancellationToken cancellationToken)
     {
         var leader = progress.LeaderChanges;
-        if (await SendAsync(RenewalPath, LeaseMessages.WriteRenewRequest(leases), cancellationToken) is not { } response)
+        var message = LeaseMessages.WriteRenewRequest(request with { Sender = (membership.Id, progress.Term) });
+        if (await SendAsync(RenewalPath, message, cancellationToken) is not { } response)
         {
             return null;
         }
 
         var renewed = LeaseMessages.ReadRenewResponse(response);
-        if (renewed.Length == leases.Length)
+        if (renewed.Length == request.Leases.Length)
         {
             return renewed;
         }

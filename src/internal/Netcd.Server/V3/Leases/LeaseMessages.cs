@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Raft;
 using Netcd.Wire;
 
 namespace Netcd.Server.V3.Leases;
@@ -9,20 +10,50 @@ public static class LeaseMessages
     /// <summary>The most leases in a renewal request. As many fit into one entry of lease checkpoints.</summary>
     public const int BatchLeasesMax = 1000;
 
-    private const int MillisecondsLeftField = 100; // This and the next are netcd's additions, which etcd skips.
+    private const int MillisecondsLeftField = 100; // This and the following are netcd's additions, which etcd skips.
     private const int BatchField = 101;
+    private const int SenderField = 102;
+    private const int TermField = 103;
+    private const int BacklogField = 104;
 
     /// <summary>Encodes a LeaseKeepAliveRequest. An etcd, or a netcd before 0.4.0, renews only the first lease.</summary>
-    public static ReadOnlyMemory<byte> WriteRenewRequest(ReadOnlySpan<long> leases)
+    public static ReadOnlyMemory<byte> WriteRenewRequest(RenewRequest request)
     {
         var output = new ArrayBufferWriter<byte>();
-        WriteBatch(new ProtoWriter(output), firstField: 1, leases);
+        var writer = new ProtoWriter(output);
+        WriteBatch(writer, firstField: 1, request.Leases);
+        writer.Varint(SenderField, request.Sender.Id.Value);
+        writer.Varint(TermField, request.Sender.Term);
+        writer.Bool(BacklogField, request.HasBacklog);
         return output.WrittenMemory;
     }
 
-    /// <summary>Decodes the IDs of the leases to renew: at least one.</summary>
     /// <exception cref="WireFormatException">The message is malformed.</exception>
-    public static long[] ReadRenewRequest(ReadOnlySpan<byte> message) => ReadBatch(message, firstField: 1);
+    public static RenewRequest ReadRenewRequest(ReadOnlySpan<byte> message)
+    {
+        var (sender, term, hasBacklog) = (MemberId.None, 0UL, false);
+        var fields = new ProtoReader(message);
+        while (fields.Next())
+        {
+            switch (fields.Field)
+            {
+                case SenderField:
+                    sender = new MemberId(fields.Varint());
+                    break;
+                case TermField:
+                    term = fields.Varint();
+                    break;
+                case BacklogField:
+                    hasBacklog = fields.Bool();
+                    break;
+                default:
+                    fields.Skip();
+                    break;
+            }
+        }
+
+        return new RenewRequest(ReadBatch(message, firstField: 1)) { Sender = (sender, term), HasBacklog = hasBacklog };
+    }
 
     /// <summary>Encodes a LeaseKeepAliveResponse, with a result for each lease of the request.</summary>
     public static ReadOnlyMemory<byte> WriteRenewResponse(long firstLease, LeaseTtl[] renewed)

@@ -20,9 +20,9 @@ public sealed class ReferenceTests
         // Level 1: the v2 store and HTTP, which format text as Go does; the data directory, which holds the Raft log and opaque bytes.
         ["Netcd.Store.V2"] = ["Netcd.GoText"],
         ["Netcd.Mvcc"] = ["Netcd.Wire"],
-        ["Netcd.Http"] = ["Netcd.GoText"],
+        ["Netcd.Http"] = ["Netcd.GoText", "Netcd.Platform"],
         ["Netcd.Disk"] = ["Netcd.Wire", "Netcd.Raft", "Netcd.Platform"],
-        ["Netcd.Transport"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Http"],
+        ["Netcd.Transport"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Http", "Netcd.Platform"],
 
         // Level 2: one member, without HTTP.
         ["Netcd.Server"] =
@@ -50,10 +50,12 @@ public sealed class ReferenceTests
         ],
 
         // The v3 API.
-        ["Netcd.Api.V3"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server"],
+        ["Netcd.Api.V3"] =
+            ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server", "Netcd.Platform"],
 
         // Level 4: ports, TLS and the wiring of one member.
-        ["Netcd.Host"] = ["Netcd.Raft", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3"],
+        ["Netcd.Host"] =
+            ["Netcd.Raft", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Platform"],
 
         // Level 5: a member for other programs, and what stands on it. They are packages, as Netcd.Client is.
         ["Netcd.Embedded"] =

@@ -177,7 +177,7 @@ public sealed class V3Components
     }
 
     /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
-    public RevisionSignal CreateWatchSignal() => new(_taskOptions);
+    public RevisionSignal CreateWatchSignal() => new(_taskOptions, isShort: true);
 
     /// <summary>Returns the size of <c>db</c> and of its used pages, both with the writes that it is about to get.</summary>
     public (long Bytes, long UsedBytes) ReadFileSize()

@@ -72,6 +72,10 @@ public sealed class DriverThreadsTests
 
         public void OnWork(Action wake) => _wake = wake;
 
+        public void RunIfShort()
+        {
+        }
+
         public int PollTick() => int.MaxValue;
 
         public void Run()

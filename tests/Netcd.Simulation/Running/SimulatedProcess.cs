@@ -219,7 +219,21 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     {
         BeforeIteration?.Invoke();
         _isIterating = true;
-        RunDeferring(driver.Run);
+        RunDeferring(() =>
+        {
+            // As a socket thread does. If it applied, that thread could block.
+            var applied = driver.Node.AppliedIndex;
+            driver.RunIfShort();
+            if (driver.Node.AppliedIndex != applied)
+            {
+                throw new SimulationFailedException(Rule.MembersRun, "a short iteration has applied entries");
+            }
+
+            if (driver.IsDue)
+            {
+                driver.Run();
+            }
+        });
         _isIterating = false;
         _nestedFailure?.Throw();
         if (_random.Percent(SlowIterationsPercent))

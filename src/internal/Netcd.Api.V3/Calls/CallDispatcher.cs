@@ -36,7 +36,7 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
             await AdmitAsync(call);
             call.Enter(method.Phase);
             await (method.HasResponseStream ? RunStreamAsync(call) : method.HandleAsync(call.Request, call));
-            call.Status = Status.DefaultSuccess;
+            call.Status = call.IsReset ? CancellationOf(call) : Status.DefaultSuccess;
         }
         catch (RpcException failure)
         {
@@ -51,7 +51,7 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
         }
         catch (Exception canceled) when (canceled is OperationCanceledException or IOException)
         {
-            call.Status = call.Origin.IsPastDeadline ? CallDeadline.Exceeded : new Status(StatusCode.Cancelled, "context canceled");
+            call.Status = CancellationOf(call);
             throw;
         }
         finally
@@ -74,6 +74,9 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
             }
         }
     }
+
+    private static Status CancellationOf(V3Call call) =>
+        call.Origin.IsPastDeadline ? CallDeadline.Exceeded : new Status(StatusCode.Cancelled, "context canceled");
 
     private async ValueTask AdmitAsync(V3Call call)
     {

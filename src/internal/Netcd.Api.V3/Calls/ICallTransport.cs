@@ -5,6 +5,9 @@ namespace Netcd.Api.V3.Calls;
 /// <summary>Carries the messages of one call: over gRPC, as JSON, or over a WebSocket. One reader and one writer at a time.</summary>
 internal interface ICallTransport
 {
+    /// <summary>Whether the requests of a stream have ended because the client has canceled it.</summary>
+    bool IsReset => false;
+
     /// <summary>Returns the next request as protobuf, or null at the end. The call owns the bytes.</summary>
     ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken);
 

@@ -44,6 +44,9 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
     /// <summary>How the call has ended. The dispatcher sets it.</summary>
     public Status Status { get; set; } = new(StatusCode.Unknown, "");
 
+    /// <inheritdoc cref="ICallTransport.IsReset"/>
+    public bool IsReset => transport.IsReset;
+
     public override bool IsKeyRequest => method.IsKeyRequest;
 
     /// <summary>The client to which the call counts. <see cref="CallAdmission"/> sets it.</summary>

@@ -8,7 +8,7 @@ namespace Netcd.Api.V3.Gateway;
 /// </summary>
 internal static class SocketThread
 {
-    /// <summary>Continues on the thread pool, where gRPC calls run.</summary>
+    /// <summary>Continues on the thread pool.</summary>
     public static ConfiguredTaskAwaitable LeaveAsync() => Task.CompletedTask.ConfigureAwait(
         Thread.CurrentThread.IsThreadPoolThread ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.ForceYielding);
 }

@@ -8,6 +8,7 @@ using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Http.Requests;
 using Netcd.Http.Tls;
+using Netcd.Platform;
 
 namespace Netcd.Api.V3.Rpc;
 
@@ -49,6 +50,8 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
 
     private async Task RunAsync(HttpContext context, V3Method method, CallMetadata origin)
     {
+        await RunQueue.LeaveAsync(when: !method.BeginsInline);
+
         // A short call needs no timer: the client resets the stream at its deadline, and every wait has a timeout.
         var aborted = context.RequestAborted;
         using var timer = method.IsLongLived ? CallDeadline.StartTimer(origin, aborted) : null;

@@ -7,6 +7,7 @@ using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Http.Connections;
+using Netcd.Platform;
 
 namespace Netcd.Api.V3.Rpc;
 
@@ -15,8 +16,13 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
 {
     private const int PrefixBytes = 5;
 
+    /// <summary>A larger message is decoded or encoded on the thread pool.</summary>
+    private const int InlineBytesMax = 32 << 10;
+
     /// <summary>Buffers the responses of a stream. Kestrel's HTTP/2 may spin for as long as it holds unflushed bytes.</summary>
     private readonly PooledBuffer? _buffer = method.HasResponseStream ? new() : null;
+
+    public bool IsReset { get; private set; }
 
     public async ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken)
     {
@@ -24,7 +30,22 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
         using var buffered = memory.Reserve();
         while (true)
         {
-            var read = await body.ReadAsync(cancellationToken);
+            var reading = body.ReadAsync(cancellationToken);
+            if (method.HasRequestStream && !reading.IsCompletedSuccessfully)
+            {
+                // A reset is how clients end a stream. An exception through all layers would cost more than a renewal.
+                var waiting = reading.AsTask();
+                await ((Task)waiting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                IsReset = waiting.Exception?.InnerException is IOException;
+                reading = new(waiting);
+            }
+
+            if (IsReset)
+            {
+                return null;
+            }
+
+            var read = await reading;
             var (isCompressed, length) = ReadPrefix(read.Buffer);
             var excess = read.Buffer.Length - PrefixBytes - length;
             try
@@ -41,6 +62,7 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
 
             if (method.HasRequestStream ? excess >= 0 : excess == 0 && read.IsCompleted)
             {
+                await RunQueue.LeaveAsync(when: length > InlineBytesMax || isCompressed || (excess > 0 && RunQueue.IsSliceOver));
                 var message = read.Buffer.Slice(PrefixBytes, length).ToArray();
                 body.AdvanceTo(read.Buffer.GetPosition(PrefixBytes + length));
                 return isCompressed ? GrpcCompression.Decompress(context.Request.Headers.GrpcEncoding, message, requestBytesMax) : message;
@@ -62,6 +84,7 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
 
     public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
+        await RunQueue.LeaveAsync(when: response.Length > InlineBytesMax);
         if (!context.Response.HasStarted)
         {
             await context.Response.StartAsync(CancellationToken.None);

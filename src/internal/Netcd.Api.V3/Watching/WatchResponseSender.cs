@@ -25,6 +25,9 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     /// <summary>The number of events sent so far.</summary>
     public long SentEvents { get; private set; }
 
+    /// <inheritdoc cref="V3Call.IsReset"/>
+    public bool IsReset => call.IsReset;
+
     public ValueTask SendCreatedAsync(long id, long revision) =>
         SendAsync(new WatchResponse { WatchId = id, Created = true }, revision);
 

@@ -4,6 +4,7 @@ using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Watching;
+using Netcd.Platform;
 using Netcd.Server.Logging;
 using Member = Netcd.Server.Member;
 
@@ -20,6 +21,7 @@ internal sealed class WatchStream(
     V3Options options, Member member)
 {
     private const int RequestsPerIterationMax = 128; // A client that keeps sending requests must still receive events.
+    private const int InlineChangesMax = 128; // A larger revision is matched on the thread pool.
     private const long NoCompaction = -1; // In etcd 3.4, this start revision means "from now on".
 
     private static readonly ReadOnlyMemory<byte> FirstKey = new byte[] { 0 }; // As a range end, it means "no upper bound".
@@ -54,7 +56,13 @@ internal sealed class WatchStream(
                     await (request is null ? Task.CompletedTask : HandleAsync(request));
                 }
 
+                if (sender.IsReset)
+                {
+                    return;
+                }
+
                 cancellationToken.ThrowIfCancellationRequested();
+                await RunQueue.LeaveAsync(when: watches.Unsynced.Count > 0 || RunQueue.IsSliceOver);
                 await SendPendingAsync(cancellationToken);
                 if (watches.Unsynced.Count == 0)
                 {
@@ -268,6 +276,7 @@ internal sealed class WatchStream(
     {
         foreach (var changes in batch.Revisions)
         {
+            await RunQueue.LeaveAsync(when: changes.Count > InlineChangesMax || RunQueue.IsSliceOver);
             watches.Matcher.Match(changes, _matches);
             foreach (var (watch, events) in _matches)
             {

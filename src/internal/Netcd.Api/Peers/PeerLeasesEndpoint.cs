@@ -1,5 +1,6 @@
 using Netcd.Http;
 using Netcd.Http.Responses;
+using Netcd.Platform;
 using Netcd.Server;
 using Netcd.Server.V3.Leases;
 using Netcd.Wire;
@@ -20,7 +21,13 @@ internal sealed class PeerLeasesEndpoint(Member member)
     {
         var request = LeaseMessages.ReadRenewRequest(body.Span);
         member.Clients.ReportContention(); // A renewal waits for a read index, and so for the writes in flight.
-        var renewed = await member.V3.LeaseTimes.RenewLocalAsync(request, exchange.Aborted);
+        ValueTask<LeaseTtl[]?> renewing;
+        using (RunQueue.Enter())
+        {
+            renewing = member.V3.LeaseTimes.RenewLocalAsync(request, CancellationToken.None); // The read index has a timeout.
+        }
+
+        var renewed = await renewing;
         return renewed is null ? NotLeader : LeaseMessages.WriteRenewResponse(request.Leases[0], renewed);
     });
 

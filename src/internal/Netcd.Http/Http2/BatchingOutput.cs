@@ -1,23 +1,20 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Netcd.Http.Connections;
+using Netcd.Platform;
 
 namespace Netcd.Http.Http2;
 
-/// <summary>Sends the responses that a busy HTTP/2 connection flushes in a row with one system call, and in one TLS record.</summary>
+/// <summary>Sends the responses that an HTTP/2 connection flushes in a row with one system call, and in one TLS record.</summary>
 /// <remarks>
-/// Kestrel flushes each response by itself. Here a flush only queues its bytes. One send loop at a time drains the queue: on the
-/// caller's thread, or, if many streams are open, behind the work that the thread pool already has. No timer delays a byte.
+/// Kestrel flushes each response by itself. Here a flush only queues its bytes. One send loop at a time drains the queue, after
+/// the other work in the thread's <see cref="RunQueue"/>. No timer delays a byte.
 /// </remarks>
 /// <param name="inner">The socket, or TLS. Only the send loop uses it.</param>
-/// <param name="schedule">Runs the send loop later, on another thread.</param>
-internal sealed class BatchingOutput(PipeWriter inner, Action<IThreadPoolWorkItem> schedule) : PipeWriter, IThreadPoolWorkItem
+internal sealed class BatchingOutput(PipeWriter inner) : PipeWriter
 {
     /// <summary>From this size on, the queue is sent at once, and a flush waits until the send loop takes it (backpressure).</summary>
     public const int BatchBytesMax = 64 * 1024;
-
-    /// <summary>With fewer open streams, the thread switch costs more than it saves.</summary>
-    public const int BusyStreamsMin = 4;
 
     private readonly Lock _lock = new();
     private PooledBuffer _unflushed = new(); // Only the writer uses it.
@@ -27,11 +24,11 @@ internal sealed class BatchingOutput(PipeWriter inner, Action<IThreadPoolWorkIte
     private TaskCompletionSource? _drained;
     private bool _isSending; // Whether the send loop is scheduled or runs.
     private volatile bool _isClosed;
-    private int _openStreams;
 
-    public void OnStreamOpened() => Interlocked.Increment(ref _openStreams);
+    /// <summary>The bytes since the last flush.</summary>
+    public ReadOnlySpan<byte> Unflushed => _unflushed.Written;
 
-    public void OnStreamClosed() => Interlocked.Decrement(ref _openStreams);
+    private Action Send => field ??= () => _ = SendAsync();
 
     public override Memory<byte> GetMemory(int sizeHint = 0) => _unflushed.GetMemory(sizeHint);
 
@@ -62,13 +59,9 @@ internal sealed class BatchingOutput(PipeWriter inner, Action<IThreadPoolWorkIte
             _isSending = true;
         }
 
-        if (isFull || Volatile.Read(ref _openStreams) < BusyStreamsMin)
+        if (isFull || !RunQueue.TryPostLast(Send))
         {
-            Execute();
-        }
-        else
-        {
-            schedule(this);
+            Send();
         }
 
         return new(Result());
@@ -95,9 +88,6 @@ internal sealed class BatchingOutput(PipeWriter inner, Action<IThreadPoolWorkIte
     /// <summary>Drops the unflushed bytes. The connection's owner completes the inner writer, after <see cref="DrainAsync"/>.</summary>
     public override void Complete(Exception? exception = null) => _unflushed.Clear();
 
-    /// <summary>Runs the send loop.</summary>
-    public void Execute() => _ = SendAsync();
-
     private void Enqueue()
     {
         if (_queued.Written.IsEmpty)
@@ -113,8 +103,10 @@ internal sealed class BatchingOutput(PipeWriter inner, Action<IThreadPoolWorkIte
 
     private async Task SendAsync()
     {
-        while (TryDequeue())
+        for (var isRepeated = false; TryDequeue(); isRepeated = true)
         {
+            // Other threads may keep the queue full, and a socket thread must not serve one connection for long.
+            await RunQueue.LeaveAsync(when: (isRepeated || _sending.Written.Length >= BatchBytesMax) && RunQueue.IsSliceOver);
             try
             {
                 _isClosed = _isClosed || (await inner.WriteAsync(_sending.WrittenMemory)).IsCompleted;

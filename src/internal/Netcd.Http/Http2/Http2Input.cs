@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Netcd.Http.Accepting;
+using Netcd.Platform;
 
 namespace Netcd.Http.Http2;
 
@@ -50,13 +51,16 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
 
         while (true)
         {
-            var read = await inner.ReadAsync(cancellationToken);
+            var reading = inner.ReadAsync(cancellationToken);
+            var hasWaited = !reading.IsCompleted;
+            var read = await reading;
             if (InputThrottle.OfThreadPool.WaitAsync() is { IsCompleted: false } turn)
             {
                 Guards?.OnActed(ConnectionGuard.BusyPool);
                 await turn;
             }
 
+            await RunQueue.EnterAsync(mayOpen: hasWaited); // Otherwise Kestrel would go on only after the scope.
             if (TryPassOn(ref read))
             {
                 return read;

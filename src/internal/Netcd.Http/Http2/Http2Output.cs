@@ -6,8 +6,11 @@ namespace Netcd.Http.Http2;
 
 /// <summary>Counts the bytes that Kestrel writes, and sends <c>too_many_pings</c> once the ping policy is violated.</summary>
 /// <remarks>Kestrel cannot send that GOAWAY. It flushes whole frames only, so one more frame fits before any flush.</remarks>
-internal sealed class Http2Output(PipeWriter inner, Http2Input input, PingPolicy? pings, Action<long> countBytes) : PipeWriter
+internal sealed class Http2Output(BatchingOutput inner, Http2Input input, PingPolicy? pings, Action<long> countBytes) : PipeWriter
 {
+    private const byte DataFrame = 0;
+    private const byte HeadersFrame = 1;
+
     private bool _hasSentGoAway;
 
     private static ReadOnlySpan<byte> GoAwayHeader => [0, 0, 22, 7, 0, 0, 0, 0, 0]; // RFC 9113 §6.8.
@@ -33,7 +36,9 @@ internal sealed class Http2Output(PipeWriter inner, Http2Input input, PingPolicy
             WriteGoAway();
         }
 
-        return inner.FlushAsync(cancellationToken);
+        var isOfWriteLoop = inner.Unflushed is [_, _, _, DataFrame or HeadersFrame, ..];
+        var flush = inner.FlushAsync(cancellationToken);
+        return isOfWriteLoop ? WriteLoopContext.Capture(flush) : flush;
     }
 
     public override void CancelPendingFlush() => inner.CancelPendingFlush();

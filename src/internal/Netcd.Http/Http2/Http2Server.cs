@@ -12,6 +12,7 @@ using Netcd.Http.Accepting;
 using Netcd.Http.Bridging;
 using Netcd.Http.Connections;
 using Netcd.Http.Tls;
+using Netcd.Platform;
 
 namespace Netcd.Http.Http2;
 
@@ -36,8 +37,11 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         _options = options;
 
         // On the pool: the thread that read the preface serves other connections, too.
-        _kestrel = new(() => Task.Run(() => StartAsync(new Http2Application(Http1Bridge.Middleware(grpc)))));
+        _kestrel = new(() => Task.Run(() => StartAsync(Http1Bridge.Middleware(grpc))));
     }
+
+    /// <summary>Whether this runtime lets calls run on the thread that read them.</summary>
+    internal bool IsInline { get; private set; }
 
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
@@ -55,14 +59,11 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         {
             Guards = connection.Features.Get<IConnectionGuards>(),
         };
-        var batches = new BatchingOutput(
-            SocketOutput.WithoutTimeoutFor(connection, TimeProvider.System),
-            static sendLoop => ThreadPool.UnsafeQueueUserWorkItem(sendLoop, preferLocal: false));
+        var batches = new BatchingOutput(SocketOutput.WithoutTimeoutFor(connection, TimeProvider.System));
         var output = new Http2Output(batches, input, pings, _options.BytesSent);
         var handoff = new HandoffConnection(connection, new Http2Transport(input, output));
         handoff.Features.Set<IMemoryPoolFeature>(_blocks);
         handoff.Features.Set(pings);
-        handoff.Features.Set(batches);
         await _listener.ServeAsync(handoff);
         await batches.DrainAsync();
     }
@@ -80,7 +81,7 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         _blocks.Dispose();
     }
 
-    private async Task<KestrelServer> StartAsync(Http2Application application)
+    private async Task<KestrelServer> StartAsync(RequestDelegate handler)
     {
         var options = new KestrelServerOptions
         {
@@ -92,8 +93,17 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         SetLimits(options.Limits);
         options.Listen(_listener.EndPoint, static listen => listen.Protocols = HttpProtocols.Http2);
         var kestrel = new KestrelServer(Options.Create(options), _listener, NullLoggerFactory.Instance);
-        await kestrel.StartAsync(application, CancellationToken.None);
+        IsInline = InlineKestrel.TrySetInline(kestrel, isInline: true);
+        await kestrel.StartAsync(new Http2Application(handler, Adopt), CancellationToken.None);
         return kestrel;
+
+        void Adopt(IFeatureCollection stream)
+        {
+            if (IsInline && !InlineKestrel.TryAdopt(stream, _blocks))
+            {
+                IsInline = !InlineKestrel.TrySetInline(kestrel, isInline: false);
+            }
+        }
     }
 
     private void SetLimits(KestrelServerLimits limits)
@@ -123,28 +133,33 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
     private sealed record Http2Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     /// <summary>The state of a stream. Kestrel pools it with the stream, within one connection.</summary>
-    private sealed record StreamState(DefaultHttpContext Http, PingPolicy? Pings, BatchingOutput Output);
+    private sealed record StreamState(DefaultHttpContext Http, PingPolicy? Pings);
 
-    private sealed class Http2Application(RequestDelegate handler) : IHttpApplication<StreamState>
+    private sealed class Http2Application(RequestDelegate handler, Action<IFeatureCollection> onNewStream) : IHttpApplication<StreamState>
     {
         public StreamState CreateContext(IFeatureCollection contextFeatures)
         {
             var container = (IHostContextContainer<StreamState>)contextFeatures;
-            var stream = container.HostContext ??= new StreamState(
-                new DefaultHttpContext(contextFeatures), contextFeatures.Get<PingPolicy>(),
-                contextFeatures.GetRequiredFeature<BatchingOutput>());
+            if (container.HostContext is not { } stream)
+            {
+                onNewStream(contextFeatures);
+                stream = container.HostContext = new(new DefaultHttpContext(contextFeatures), contextFeatures.Get<PingPolicy>());
+            }
+
             stream.Http.Initialize(contextFeatures);
             stream.Pings?.OnStreamOpened();
-            stream.Output.OnStreamOpened();
             return stream;
         }
 
-        public Task ProcessRequestAsync(StreamState context) => handler(context.Http);
+        public async Task ProcessRequestAsync(StreamState context)
+        {
+            await RunQueue.YieldAsync(); // Kestrel first parses the rest of its input, which has the request's body.
+            await handler(context.Http);
+        }
 
         public void DisposeContext(StreamState context, Exception? exception)
         {
             context.Pings?.OnStreamClosed();
-            context.Output.OnStreamClosed();
             context.Http.Uninitialize();
         }
     }

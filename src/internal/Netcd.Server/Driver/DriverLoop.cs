@@ -72,9 +72,20 @@ internal sealed class DriverLoop(
             return;
         }
 
+        RunOrFail(static loop => loop.RunPhase());
+    }
+
+    public void RunIfShort() => RunOrFail(static loop => loop.RunPhaseIfShort());
+
+    public void Complete()
+    {
+    }
+
+    private void RunOrFail(Action<DriverLoop> run)
+    {
         try
         {
-            RunPhase();
+            run(this);
         }
 #pragma warning disable CA1031 // Top-level handler of the job: any exception must stop the member and be reported.
         catch (Exception failure)
@@ -86,8 +97,12 @@ internal sealed class DriverLoop(
         }
     }
 
-    public void Complete()
+    private void RunPhaseIfShort()
     {
+        if (_phase == Phase.Running)
+        {
+            driver.RunIterationIfShort();
+        }
     }
 
     private void RunPhase()

@@ -1,3 +1,4 @@
+using Netcd.Platform;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Leadership;
@@ -61,38 +62,19 @@ internal sealed class MemberDriver(
         _takesInput = true;
         var batch = inbox.TakeAll(withProposals: TakesProposals);
         log.ReportProgress();
-        foreach (var message in batch.Messages)
-        {
-            messages.Step(message);
-        }
-
-        if (batch.Tick)
-        {
-            Tick(); // Tick before proposing, since the tick may end the leader's term.
-        }
-
-        slowDisk.Observe(batch.Tick);
-        inFlight.Observe();
-        delay.OnProgress();
-        Propose(batch.Proposals, mayWait: batch is { Tick: false, Stop: false, Calls: [] });
-        duties.Propose(HasLeader);
-        delay.OnProposed();
-        foreach (var reader in batch.Readers)
-        {
-            reads.Add(reader);
-        }
-
-        foreach (var call in batch.Calls)
-        {
-            call();
-        }
-
-        DrainReady();
-        tracer.Clock.SetBackpressure(BackpressureCause);
+        Handle(batch);
         housekeeping.Run(batch.Tick);
         _isFreeing = applied.FreeCompacted();
-        inbox.DelaySmallBatch(delay.IsActive);
         return _end ?? (batch.Stop ? MemberStopReason.Stopped : null);
+    }
+
+    /// <summary>Runs an iteration only if it cannot block or take long: one that steps Raft and sends, and applies nothing.</summary>
+    public void RunIterationIfShort()
+    {
+        if (_takesInput && !HasWorkLeft && !log.HasProgress && !node.HasReady && inbox.TakeIfShort(TakesProposals) is { } batch)
+        {
+            Handle(batch);
+        }
     }
 
     /// <summary>Keeps heartbeats, renewals and reads going within a large deletion or revocation (decisions 54 and 84).</summary>
@@ -119,6 +101,7 @@ internal sealed class MemberDriver(
         reads.Advance();
         Dispatch(node.TakeOutgoing());
         reads.CompleteEarly(hiddenIndex, applied.Leases.AreCurrent);
+        RunQueue.Spill(); // No response may wait for the end of this entry.
     }
 
     /// <summary>Handles what the disk has done, and no other input. For a member that stops.</summary>
@@ -174,6 +157,39 @@ internal sealed class MemberDriver(
 
     /// <summary>Whether the last iteration left work that needs no new input.</summary>
     private bool HasWorkLeft => _isFreeing || (HasLeader && duties.IsBehind);
+
+    private void Handle(InboxBatch batch)
+    {
+        foreach (var message in batch.Messages)
+        {
+            messages.Step(message);
+        }
+
+        if (batch.Tick)
+        {
+            Tick(); // Tick before proposing, since the tick may end the leader's term.
+        }
+
+        slowDisk.Observe(batch.Tick);
+        inFlight.Observe();
+        delay.OnProgress();
+        Propose(batch.Proposals, mayWait: batch is { Tick: false, Stop: false, Calls: [] });
+        duties.Propose(HasLeader);
+        delay.OnProposed();
+        foreach (var reader in batch.Readers)
+        {
+            reads.Add(reader);
+        }
+
+        foreach (var call in batch.Calls)
+        {
+            call();
+        }
+
+        DrainReady();
+        tracer.Clock.SetBackpressure(BackpressureCause);
+        inbox.DelaySmallBatch(delay.IsActive);
+    }
 
     private void Propose(ProposalBatch proposals, bool mayWait)
     {

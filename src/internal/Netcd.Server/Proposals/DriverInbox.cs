@@ -195,17 +195,19 @@ internal sealed class DriverInbox
     /// <remarks>The caller owns the batch until the next call.</remarks>
     public InboxBatch TakeAll(bool withProposals)
     {
-        _taken.Clear();
         lock (_gate)
         {
             TickIfDue();
-            (_arriving, _taken) = (_taken, _arriving);
-            if (!withProposals)
-            {
-                (_arriving.Proposals, _taken.Proposals) = (_taken.Proposals, _arriving.Proposals);
-            }
+            return Swap(withProposals);
+        }
+    }
 
-            return _taken;
+    /// <summary>Like <see cref="TakeAll"/>, but returns null if there is more than messages, proposals and reads.</summary>
+    public InboxBatch? TakeIfShort(bool withProposals)
+    {
+        lock (_gate)
+        {
+            return _arriving is { Tick: false, Stop: false, Calls: [] } ? Swap(withProposals) : null;
         }
     }
 
@@ -249,6 +251,18 @@ internal sealed class DriverInbox
             _arriving.Proposals.Commands.RemoveAll(proposal => !isAwaited(proposal));
             _arriving.Proposals.ConfChanges.RemoveAll(proposal => !isAwaited(proposal));
         }
+    }
+
+    private InboxBatch Swap(bool withProposals)
+    {
+        _taken.Clear();
+        (_arriving, _taken) = (_taken, _arriving);
+        if (!withProposals)
+        {
+            (_arriving.Proposals, _taken.Proposals) = (_taken.Proposals, _arriving.Proposals);
+        }
+
+        return _taken;
     }
 
     private void Signal()

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 
 namespace Netcd.Server.Proposals;
@@ -11,8 +12,6 @@ namespace Netcd.Server.Proposals;
 /// </remarks>
 internal sealed class PendingProposals : IDisposable
 {
-    private const int SequentialRequestsMin = 4;
-
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly TimeProvider _time;
@@ -26,8 +25,6 @@ internal sealed class PendingProposals : IDisposable
     private long _failures;
     private long _foreignResults;
     private int _count; // The dictionary's Count would take all of its locks.
-    // Consecutive requests that waited alone. A race may miscount, which only affects the choice of thread.
-    private volatile int _sequentialRequests;
     private volatile bool _stopped;
     private int _isSweeping; // 1 while the timer runs.
 
@@ -51,12 +48,6 @@ internal sealed class PendingProposals : IDisposable
     /// <summary>The number of waiting requests.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>
-    /// Whether each of the last few requests was the only one waiting. One is not enough, since the first request of a burst is alone
-    /// too.
-    /// </summary>
-    public bool IsSequential => _sequentialRequests == SequentialRequestsMin;
-
     /// <summary>The number of failed requests.</summary>
     public long Failures => Interlocked.Read(ref _failures);
 
@@ -77,14 +68,12 @@ internal sealed class PendingProposals : IDisposable
 
     /// <summary>Registers a waiter. Call it before posting the proposal, or the result could be missed.</summary>
     /// <param name="requestId">The proposal's request ID.</param>
-    /// <param name="completeInline">
-    /// Whether the completing thread may run the continuation inline, if <see cref="IsSequential"/> is true.
-    /// </param>
+    /// <param name="completeInline">Whether the continuation is short enough for the completing thread.</param>
     /// <param name="request">Times the wait, if a client waits.</param>
     public Task<ProposalResult> Add(ulong requestId, bool completeInline = false, TimedRequest? request = null)
     {
-        _sequentialRequests = Interlocked.Increment(ref _count) == 1 ? Math.Min(_sequentialRequests + 1, SequentialRequestsMin) : 0;
-        var waiter = new Waiter(request, completeInline && IsSequential ? TaskCreationOptions.None : _completionOptions);
+        Interlocked.Increment(ref _count);
+        var waiter = new Waiter(request, _completionOptions, completeInline);
         _waiters[requestId] = waiter;
         _oldestFirst.Enqueue((requestId, _time.GetTimestamp(), Extension));
         StartSweeping();
@@ -131,7 +120,7 @@ internal sealed class PendingProposals : IDisposable
             }
 
             waiter.EndWait(hasFailed: result is ProposalResult.Failed);
-            waiter.TrySetResult(result);
+            waiter.Complete(result);
         }
         else if (requestId != 0 && result is ProposalResult.V2Applied or ProposalResult.V3Applied)
         {
@@ -190,8 +179,8 @@ internal sealed class PendingProposals : IDisposable
     private bool IsStillWaiting(ulong requestId, long startedAt, TimeSpan earlierExtension) =>
         _waiters.ContainsKey(requestId) && _time.GetElapsedTime(startedAt) < _timeout + Extension - earlierExtension;
 
-    private sealed class Waiter(TimedRequest? request, TaskCreationOptions options)
-        : TaskCompletionSource<ProposalResult>(Activity.Current, options)
+    private sealed class Waiter(TimedRequest? request, TaskCreationOptions options, bool isShort)
+        : InlineCompletion<ProposalResult>(options, isShort, Activity.Current)
     {
         /// <summary>Null once the wait has ended, so that an abandoned waiter does not keep its call in memory.</summary>
         public TimedRequest? Request { get; private set; } = request;

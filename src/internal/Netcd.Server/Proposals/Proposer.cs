@@ -76,8 +76,8 @@ public sealed class Proposer
     /// </summary>
     /// <param name="command">The command.</param>
     /// <param name="completeInline">
-    /// Whether the caller's continuation is as short as writing a response. If no other request waits, the driver then runs it inline,
-    /// which is faster than waking another thread.
+    /// Whether the caller's continuation is as short as writing a response. It then runs on the driver's thread after the
+    /// iteration, which is faster than waking another.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public ValueTask<ProposalResult> ProposeAsync(V2Command command, bool completeInline, CancellationToken cancellationToken) =>
@@ -193,7 +193,8 @@ public sealed class Proposer
 
         var requestId = _requestIds.Next();
         request?.BeginReadIndex();
-        var result = _pending.Add(requestId, completeInline: false, request); // Register before posting, or the result could be missed.
+        var isShort = kind == ReadKind.Renewal || request is { IsKeyRequest: true };
+        var result = _pending.Add(requestId, isShort, request); // Register before posting, or the result could be missed.
         if (!_inbox.TryRead(new PendingRead(requestId, kind, leases) { Sender = sender }))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);

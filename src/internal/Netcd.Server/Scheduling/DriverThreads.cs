@@ -6,6 +6,7 @@ namespace Netcd.Server.Scheduling;
 /// <remarks>
 /// No job has a thread of its own. A thread that finishes one takes the next that is due, and wakes another thread only if it is about to
 /// block while more is due. So a lone request goes from the driver to the disk and back without a context switch (decision 1).
+/// A thread with an open <see cref="RunQueue"/> runs a short iteration itself, instead of waking one of the three (decision 83).
 /// </remarks>
 internal sealed class DriverThreads
 {
@@ -17,11 +18,13 @@ internal sealed class DriverThreads
     private readonly IJob[] _jobs; // In the order in which a write passes them.
     private readonly bool[] _isRunning;
     private readonly List<ThreadSignal> _idle = []; // The thread that ran last is woken first: its caches are warm.
+    private readonly Action _runIfShort;
     private ThreadSignal? _waking;
 
     private DriverThreads(IDriverLoop driver)
     {
         _driver = driver;
+        _runIfShort = RunIfShort;
         _jobs = [driver, driver.WalWrite, driver.WalSync];
         _isRunning = new bool[_jobs.Length];
     }
@@ -37,6 +40,50 @@ internal sealed class DriverThreads
     }
 
     private void OnWork()
+    {
+        if (!RunQueue.TryPostLast(_runIfShort))
+        {
+            Wake();
+        }
+    }
+
+    private void RunIfShort()
+    {
+        lock (_gate)
+        {
+            if (_isRunning[DriverJob] || _waking is not null)
+            {
+                return; // That thread looks for work afterwards.
+            }
+
+            _isRunning[DriverJob] = true;
+        }
+
+        if (!RunQueue.IsSliceOver)
+        {
+            _driver.RunIfShort();
+        }
+
+        LeaveDriver();
+    }
+
+    /// <summary>Leaves what is due to another thread. Returns false if none is idle.</summary>
+    private bool LeaveDriver()
+    {
+        ThreadSignal? woken;
+        bool isOneIdle;
+        lock (_gate)
+        {
+            _isRunning[DriverJob] = false;
+            woken = FindDue(DriverJob) != NoJob ? ChooseToWake() : null;
+            isOneIdle = _idle.Count > 0;
+        }
+
+        woken?.Wake();
+        return isOneIdle;
+    }
+
+    private void Wake()
     {
         ThreadSignal? woken;
         lock (_gate)
@@ -57,12 +104,35 @@ internal sealed class DriverThreads
             {
                 signal.Wait(timeoutMs);
             }
+            else if (job == DriverJob)
+            {
+                job = RunDriver();
+            }
             else
             {
                 _jobs[job].Run();
                 _jobs[job].Complete();
             }
         }
+    }
+
+    /// <summary>Runs an iteration, and then sends its responses and events. Returns the job that this thread still has.</summary>
+    private int RunDriver()
+    {
+        using var scope = RunQueue.Enter();
+        _driver.Run();
+        _driver.Complete();
+        if (!RunQueue.HasWork || RunQueue.IsSliceOver)
+        {
+            return DriverJob;
+        }
+
+        if (!LeaveDriver())
+        {
+            RunQueue.Spill();
+        }
+
+        return NoJob;
     }
 
     /// <summary>Marks a job that is due as running, or else this thread as idle. Returns false once the member has stopped.</summary>

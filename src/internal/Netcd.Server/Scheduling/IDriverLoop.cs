@@ -18,6 +18,9 @@ internal interface IDriverLoop : IJob
     /// <summary>Sets what to call when another thread may have made a job due.</summary>
     void OnWork(Action wake);
 
+    /// <summary>Runs an iteration if that cannot block or take long, so any thread may stand in for the job's. It never throws.</summary>
+    void RunIfShort();
+
     /// <summary>Queues a tick of the system clock if one is due. Returns the milliseconds until the next.</summary>
     int PollTick();
 }

@@ -1,10 +1,14 @@
+using Netcd.Server.Scheduling;
+
 namespace Netcd.Server.V3;
 
 /// <summary>Wakes a watch stream when it has new revisions. Thread-safe.</summary>
 /// <param name="completionOptions">The options for the waiters' task. The driver must not run their continuations.</param>
-public sealed class RevisionSignal(TaskCreationOptions completionOptions = TaskCreationOptions.RunContinuationsAsynchronously)
+/// <param name="isShort">Whether the waiter leaves its thread before long work, so that it may follow the driver on that thread.</param>
+public sealed class RevisionSignal(
+    TaskCreationOptions completionOptions = TaskCreationOptions.RunContinuationsAsynchronously, bool isShort = false)
 {
-    private TaskCompletionSource? _next;
+    private InlineCompletion<bool>? _next;
 
     /// <summary>Completes on the next change. Get it before reading the current revision, or a change may be missed.</summary>
     public Task Next
@@ -17,10 +21,10 @@ public sealed class RevisionSignal(TaskCreationOptions completionOptions = TaskC
                 return existing.Task;
             }
 
-            var created = new TaskCompletionSource(completionOptions);
+            var created = new InlineCompletion<bool>(completionOptions, isShort);
             return (Interlocked.CompareExchange(ref _next, created, comparand: null) ?? created).Task;
         }
     }
 
-    public void Notify() => Interlocked.Exchange(ref _next, value: null)?.SetResult();
+    public void Notify() => Interlocked.Exchange(ref _next, value: null)?.Complete(result: true);
 }

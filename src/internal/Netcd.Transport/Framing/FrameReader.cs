@@ -39,6 +39,9 @@ internal sealed class FrameReader : IDisposable
     /// <summary>The number of bytes received so far.</summary>
     public long ReceivedBytes { get; private set; }
 
+    /// <summary>Whether all received bytes are consumed.</summary>
+    public bool IsDrained => _start == _end;
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<byte> ReadByteAsync() => (await ReadAsync(sizeof(byte))).Span[0];
 

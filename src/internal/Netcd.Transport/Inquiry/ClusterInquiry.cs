@@ -34,6 +34,14 @@ public sealed class ClusterInquiry(TimeSpan electionTimeout, TimeProvider time, 
         ElectionTimeout = electionTimeout,
     };
 
+    /// <summary>Keeps its connections from one renewal to the next. If the leader has just closed one, it is sent again.</summary>
+    private readonly PeerHttp _renewals = new(PeerTimeouts.Extend(DialTimeout, electionTimeout), time, tls)
+    {
+        ElectionTimeout = electionTimeout,
+        IdleTimeout = TimeSpan.FromMinutes(10),
+        CompletesInline = true,
+    };
+
     private readonly LogThrottle _throttle = new(time);
     private readonly ILogger _logger = loggers.CreateLogger<ClusterInquiry>();
 
@@ -151,7 +159,11 @@ public sealed class ClusterInquiry(TimeSpan electionTimeout, TimeProvider time, 
         }
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _http.Dispose();
+        _renewals.Dispose();
+    }
 
     private async Task<T?> QueryAsync<T>(
         string peerUrl,
@@ -174,7 +186,7 @@ public sealed class ClusterInquiry(TimeSpan electionTimeout, TimeProvider time, 
             {
                 using var request = PeerHttp.CreateRequest(method, url, path);
                 request.Content = content;
-                using var response = await _http.SendAsync(request, linked.Token);
+                using var response = await (path == "/leases" ? _renewals : _http).SendAsync(request, linked.Token);
                 await response.Content.LoadIntoBufferAsync(responseBytesMax, linked.Token);
                 return read(response, await response.Content.ReadAsByteArrayAsync(linked.Token));
             }

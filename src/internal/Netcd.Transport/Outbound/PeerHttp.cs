@@ -15,9 +15,6 @@ public sealed class PeerHttp : IDisposable
 {
     private const int KeepAliveSeconds = 30;
 
-    /// <summary>etcd closes a peer connection after 5 s of idleness, so stop reusing a connection before that.</summary>
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(4);
-
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly TimeSpan _dialTimeout;
@@ -39,6 +36,9 @@ public sealed class PeerHttp : IDisposable
 
     /// <summary>Whether callers resume on a socket thread, where they must not block. Default: on the thread pool.</summary>
     public bool CompletesInline { get; init; }
+
+    /// <summary>etcd closes a peer connection after 5 s of idleness, so by default none is reused that late.</summary>
+    public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(4);
 
     /// <summary>The timeout of a handshake follows it.</summary>
     public TimeSpan ElectionTimeout { get; init; }

@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Platform;
 using Netcd.Raft.Messages;
 using Netcd.Transport.Framing;
 using Netcd.Transport.Inbound;
@@ -140,6 +141,7 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
                 throw new FrameException("a snapshot message is not allowed on a stream");
             }
 
+            using var scope = input.IsDrained ? RunQueue.Enter() : default; // For a burst, it pays to wake the driver.
             intake.TryDeliver(message, contact);
         }
     }

@@ -1,4 +1,6 @@
+using Netcd.Platform;
 using Netcd.Server.Leadership;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.V3.Leases;
 
@@ -28,13 +30,16 @@ internal sealed class LeaseRequestQueue<TRequest>(
     private readonly Queue<TRequest> _order = [];
     private int _workerCount;
 
+    /// <summary>Whether the callers resume on the thread that read the response.</summary>
+    public bool CompletesInline { get; init; }
+
     /// <summary>Returns the leader's response to a request that was sent after this call, or null after the timeout.</summary>
     /// <param name="request">The request.</param>
     /// <param name="startedAt">The timestamp from which the timeout counts.</param>
     /// <param name="cancellationToken">Ends the wait, and the retries.</param>
     public Task<LeaseTtl?> SendAsync(TRequest request, long startedAt, CancellationToken cancellationToken)
     {
-        var caller = new Caller(new TaskCompletionSource<LeaseTtl?>(completionOptions), startedAt, cancellationToken);
+        var caller = new Caller(new InlineCompletion<LeaseTtl?>(completionOptions, CompletesInline), startedAt, cancellationToken);
         lock (_gate)
         {
             Enqueue(request, [caller]);
@@ -117,7 +122,7 @@ internal sealed class LeaseRequestQueue<TRequest>(
             }
         }
 
-        ended.ForEach(static caller => caller.Result.SetResult(null));
+        ended.ForEach(static caller => caller.Result.Complete(null));
         return batch.Count > 0 ? batch : null;
     }
 
@@ -141,9 +146,10 @@ internal sealed class LeaseRequestQueue<TRequest>(
                 return false;
             }
 
+            using var scope = RunQueue.Enter();
             foreach (var (item, result) in batch.Zip(results))
             {
-                item.Callers.ForEach(caller => caller.Result.SetResult(result));
+                item.Callers.ForEach(caller => caller.Result.Complete(result));
             }
         }
         catch (OperationCanceledException) when (outdated.IsCancellationRequested)
@@ -160,7 +166,7 @@ internal sealed class LeaseRequestQueue<TRequest>(
         return true;
     }
 
-    private sealed record Caller(TaskCompletionSource<LeaseTtl?> Result, long StartedAt, CancellationToken Cancellation);
+    private sealed record Caller(InlineCompletion<LeaseTtl?> Result, long StartedAt, CancellationToken Cancellation);
 
     private readonly record struct Item(TRequest Request, List<Caller> Callers);
 }

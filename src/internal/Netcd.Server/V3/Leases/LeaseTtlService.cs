@@ -46,7 +46,10 @@ public sealed class LeaseTtlService
         (_revisions, _clocks, _proposals, _time) = (revisions, clocks, proposals, time);
         _renewals = new(
             leaders, () => forwarder.SendsBatches ? (BatchesMax, LeaseMessages.BatchLeasesMax) : (SingleRequestsMax, 1), SendRenewalsAsync,
-            options.RequestTimeout, time, options.Threads.CompletionOptions);
+            options.RequestTimeout, time, options.Threads.CompletionOptions)
+        {
+            CompletesInline = true,
+        };
         _reads = new(
             leaders, static () => (SingleRequestsMax, 1), SendReadAsync, options.RequestTimeout, time, options.Threads.CompletionOptions);
 

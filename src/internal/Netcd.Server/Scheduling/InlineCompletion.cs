@@ -1,0 +1,30 @@
+using Netcd.Platform;
+
+namespace Netcd.Server.Scheduling;
+
+/// <summary>A task whose short continuation runs from the <see cref="RunQueue"/> of the thread that completes it.</summary>
+/// <param name="options">Those of <see cref="IMemberThreads"/>. A simulator has none, and defers continuations by itself.</param>
+/// <param name="isShort">False leaves the continuation to the thread pool.</param>
+/// <param name="state">The task's state.</param>
+internal class InlineCompletion<T>(TaskCreationOptions options, bool isShort = true, object? state = null)
+    : TaskCompletionSource<T>(state, isShort ? TaskCreationOptions.None : options)
+{
+    private readonly bool _isPosted = isShort && options != TaskCreationOptions.None;
+    private T? _result;
+
+    /// <summary>Sets the result, and runs no continuation within this call. Call it once.</summary>
+    public void Complete(T result)
+    {
+        _result = result;
+        if (_isPosted)
+        {
+            RunQueue.Post(static source => ((InlineCompletion<T>)source!).Publish(), this);
+        }
+        else
+        {
+            Publish();
+        }
+    }
+
+    private void Publish() => TrySetResult(_result!);
+}

@@ -15,7 +15,7 @@ internal sealed class InMemoryTlsSource(EmbeddedTls tls) : ITlsSource
     };
 
     public TlsMaterial Current { get; } = new(
-        SentChain.Complete(SystemTls.CreateContext(tls.Certificate, tls.Intermediates), tls.Intermediates), tls.Authorities ?? [],
+        new(SentChain.Complete(SystemTls.CreateContext(tls.Certificate, tls.Intermediates), tls.Intermediates)), tls.Authorities ?? [],
         Revoked: null)
     {
         TrustsSystem = tls.Authorities is null,

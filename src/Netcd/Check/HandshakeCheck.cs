@@ -1,11 +1,11 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Http.Tls;
+using Netcd.Platform.Tls;
 using Netcd.Tls;
 
 namespace Netcd.Check;
@@ -71,24 +71,21 @@ internal static class HandshakeCheck
         using var dialed = new TcpClient(AddressFamily.InterNetwork);
         await dialed.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
         using var accepted = await listener.AcceptTcpClientAsync();
-        await using var client = new SslStream(dialed.GetStream());
-        await using var server = new SslStream(accepted.GetStream());
 
         var serverRules = files.Policy with { RequiresClientCertificate = isMutual, AllowedCommonNames = [], AllowedHostnames = [] };
         var serving = new TlsServer(new FixedSource(serverRules, files.Current), time).Begin(offersHttp2: false);
         var dialing = new PeerTls(new FixedSource(files.Policy with { SkipsVerification = true }, files.Current), time).Begin("localhost");
         using var timeout = new CancellationTokenSource(Timeout, time);
         var failures = await Task.WhenAll(
-            EndAsync(server.AuthenticateAsServerAsync(serving.Options, timeout.Token), accepted),
-            EndAsync(client.AuthenticateAsClientAsync(dialing.Options, timeout.Token), dialed));
+            RunAsync(serving.Options, accepted, timeout.Token), RunAsync(dialing.Options, dialed, timeout.Token));
         return serving.Validation().Error ?? failures.OfType<string>().MaxBy(static reason => reason != "EOF");
     }
 
-    private static async Task<string?> EndAsync(Task handshake, TcpClient socket)
+    private static async Task<string?> RunAsync(TlsHandshake handshake, TcpClient socket, CancellationToken timeout)
     {
         try
         {
-            await handshake;
+            await using var plaintext = await handshake.ConnectAsync(new NetworkStream(socket.Client, ownsSocket: false), timeout);
             return null;
         }
         catch (Exception failure) when (TlsFailures.IsTlsFailure(failure) || failure is OperationCanceledException)

@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -6,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Discovery;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
+using Netcd.Platform.Tls;
 
 namespace Netcd.Gateway;
 
@@ -64,16 +64,8 @@ internal sealed class GatewayDiscovery(
         try
         {
             await connection.ConnectAsync(url.Host, url.Port, deadline.Token);
-            await using var tls = new SslStream(connection.GetStream());
-            await tls.AuthenticateAsClientAsync(
-                new SslClientAuthenticationOptions
-                {
-                    TargetHost = domain,
-                    EnabledSslProtocols = new TlsPolicy().Protocols,
-                    CertificateChainPolicy = validator.Policy,
-                    RemoteCertificateValidationCallback = validator.Verify,
-                },
-                deadline.Token);
+            var handshake = new TlsHandshake(new TlsContext(own: null, new TlsPolicy().Protocols, cipherSuites: null), validator);
+            await using var tls = await (handshake with { TargetHost = domain }).ConnectAsync(connection.GetStream(), deadline.Token);
             return null;
         }
         catch (Exception failure) when (failure is SocketException or IOException or AuthenticationException or OperationCanceledException)

@@ -1,6 +1,6 @@
-using System.Net.Security;
 using Netcd.Configuration;
 using Netcd.Host.Tls;
+using Netcd.Platform.Tls;
 using Netcd.SharedSource.X509;
 using Netcd.Tls;
 using Netcd.Transport;
@@ -28,20 +28,10 @@ internal sealed class RejoinTls(TlsFileReloader clients, TlsFileReloader peers, 
         var material = new TlsMaterial(own, [.. client.Authorities, .. peer.Authorities], Revoked: null);
         var rules = new TlsPolicy { SkipsVerification = SkipsVerification(clients.Settings, peers.Settings) };
         var validator = new CertificateVerifier(rules, material, time, [host]);
-        return new PeerHandshake(
-            new SslClientAuthenticationOptions
-            {
-                TargetHost = host,
-                ClientCertificateContext = own,
-                EnabledSslProtocols = clients.Policy.Protocols,
-                CipherSuitesPolicy = clients.Policy.CipherSuites,
-                CertificateChainPolicy = validator.Policy,
-                RemoteCertificateValidationCallback = validator.Verify,
-                AllowRenegotiation = false,
-            },
-            () => validator.Refusal);
+        var context = new TlsContext(own, clients.Policy.Protocols, clients.Policy.CipherSuites);
+        return new PeerHandshake(new TlsHandshake(context, validator) { TargetHost = host }, () => validator.Refusal);
     }
 
-    private static bool AllowsClientAuth(SslStreamCertificateContext? own) =>
-        own is not null && CertificateChecks.Allows(own.TargetCertificate, CertificateChecks.ClientUse);
+    private static bool AllowsClientAuth(TlsIdentity? own) =>
+        own is not null && CertificateChecks.Allows(own.Certificate, CertificateChecks.ClientUse);
 }

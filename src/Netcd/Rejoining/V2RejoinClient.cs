@@ -6,6 +6,7 @@ using System.Text;
 using System.Text.Json;
 using Netcd.Host.Ports;
 using Netcd.Http.Tls;
+using Netcd.Platform.Tls;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
 using Netcd.Transport;
@@ -29,12 +30,8 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
     {
         (_url, _login) = (url, login);
         _handshake = tls.Begin(url.Host);
-        _http = new HttpClient(new SocketsHttpHandler
-        {
-            UseProxy = false,
-            AllowAutoRedirect = false,
-            SslOptions = _handshake.Options,
-        })
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+        _http = new HttpClient(HttpClientTls.Apply(_handshake.Options, handler, url.IsSecure))
         {
             BaseAddress = new Uri(url.ToString()),
             Timeout = timeout,

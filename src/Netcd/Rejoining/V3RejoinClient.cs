@@ -3,6 +3,7 @@ using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Host.Ports;
+using Netcd.Platform.Tls;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Transport;
@@ -101,9 +102,6 @@ internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login
     }
 
     /// <summary>The member's TLS flags also limit versions and cipher suites, for which the client has no options.</summary>
-    private HttpMessageHandler UseOwnTls(HttpMessageHandler handler)
-    {
-        ((SocketsHttpHandler)handler).SslOptions = tls.Begin(url.Host).Options;
-        return handler;
-    }
+    private HttpMessageHandler UseOwnTls(HttpMessageHandler handler) =>
+        HttpClientTls.Apply(tls.Begin(url.Host).Options, (SocketsHttpHandler)handler, url.IsSecure);
 }

@@ -7,6 +7,12 @@ namespace Netcd.Tls;
 /// <summary>A certificate with its private key and intermediates, loaded from two files.</summary>
 internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Collection Intermediates)
 {
+    /// <summary>Go's limit holds where OpenSSL is called directly.</summary>
+    private static readonly int RsaBitsMin = OperatingSystem.IsLinux() ? 1024 : SentChain.RsaBitsMin;
+
+    /// <summary>The key in PKCS #8, if <c>SslStream</c> cannot use it.</summary>
+    public byte[]? OpenSslKey { get; init; }
+
     /// <summary>Returns the copies of its issuer in the same file, with the trusted CAs that may replace them; or none.</summary>
     public X509Certificate2[] ListIssuers(X509Certificate2Collection trusted)
     {
@@ -31,13 +37,17 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
             throw keys.ExplainMismatch(leaf, certFile);
         }
 
-        return new KeyPair(certificate, [.. chain.Where(one => !CertificateChecks.IsAmong(one, [leaf]))]);
+        using var rsa = certificate.GetRSAPrivateKey();
+        return new KeyPair(certificate, [.. chain.Where(one => !CertificateChecks.IsAmong(one, [leaf]))])
+        {
+            OpenSslKey = rsa is { KeySize: < SentChain.RsaBitsMin } ? rsa.ExportPkcs8PrivateKey() : keys.FindEd25519Key(certificate),
+        };
     }
 
     private static void Check(X509Certificate2 leaf, string flag, string file)
     {
         using var rsa = leaf.GetRSAPublicKey();
-        if (rsa is { KeySize: < SentChain.RsaBitsMin })
+        if (rsa?.KeySize < RsaBitsMin)
         {
             throw new TlsFileException(
                 flag, file, string.Create(CultureInfo.InvariantCulture, $"its RSA key of {rsa.KeySize} bits is too weak"),

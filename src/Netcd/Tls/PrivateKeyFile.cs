@@ -1,12 +1,16 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Platform;
+using Org.BouncyCastle.Math.EC.Rfc8032;
 
 namespace Netcd.Tls;
 
 /// <summary>The private keys in a file, one of which should match a certificate.</summary>
 internal sealed class PrivateKeyFile
 {
+    private const string Ed25519Oid = "1.3.101.112";
+
     private readonly string _flag;
     private readonly string _file;
     private readonly IReadOnlyList<PemBlock> _blocks;
@@ -27,6 +31,11 @@ internal sealed class PrivateKeyFile
     {
         foreach (var certificate in certificates)
         {
+            if (FindEd25519Key(certificate) is not null)
+            {
+                return certificate; // The framework cannot attach it.
+            }
+
             foreach (var block in _keys)
             {
                 using var key = TryImportKey(block);
@@ -39,6 +48,11 @@ internal sealed class PrivateKeyFile
 
         return null;
     }
+
+    /// <summary>Returns the certificate's key in PKCS #8, if it is Ed25519 and this system's TLS can use it.</summary>
+    public byte[]? FindEd25519Key(X509Certificate2 certificate) => certificate.GetKeyAlgorithm() == Ed25519Oid
+        ? _keys.FirstOrDefault(block => FindEd25519PublicKey(block)?.SequenceEqual(certificate.GetPublicKey()) == true)?.Data
+        : null;
 
     /// <summary>Returns the first usable key.</summary>
     /// <exception cref="TlsFileException">There is none.</exception>
@@ -77,7 +91,30 @@ internal sealed class PrivateKeyFile
     private static bool IsKey(PemBlock block)
     {
         using var key = TryImportKey(block);
-        return key is not null;
+        return key is not null || FindEd25519PublicKey(block) is not null;
+    }
+
+    /// <summary>RFC 8410 §7.</summary>
+    private static byte[]? FindEd25519PublicKey(PemBlock block)
+    {
+        try
+        {
+            var info = new AsnReader(block.Data, AsnEncodingRules.BER).ReadSequence();
+            _ = info.ReadInteger();
+            if (!OperatingSystem.IsLinux() || info.ReadSequence().ReadObjectIdentifier() != Ed25519Oid
+                || info.ReadOctetString() is not [4, 32, .. { Length: 32 } secret])
+            {
+                return null;
+            }
+
+            var publicKey = new byte[Ed25519.PublicKeySize];
+            Ed25519.GeneratePublicKey(secret, skOff: 0, publicKey, pkOff: 0);
+            return publicKey;
+        }
+        catch (AsnContentException)
+        {
+            return null;
+        }
     }
 
     private static X509Certificate2? TryAttachKey(X509Certificate2 certificate, AsymmetricAlgorithm key)

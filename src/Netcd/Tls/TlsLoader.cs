@@ -1,9 +1,9 @@
-using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Configuration;
 using Netcd.Flags;
 using Netcd.Host.Tls;
 using Netcd.Platform;
+using Netcd.Platform.Tls;
 using Netcd.SharedSource.X509;
 
 namespace Netcd.Tls;
@@ -56,14 +56,16 @@ internal sealed class TlsLoader(TlsSettings settings, DateTimeOffset now)
             [.. _all.SelectMany(static one => new DateTimeOffset[] { one.NotBefore.ToUniversalTime(), one.NotAfter.ToUniversalTime() })]);
     }
 
-    private SslStreamCertificateContext LoadPair(Flag certFlag, string certFile, Flag keyFlag, string keyFile)
+    private TlsIdentity LoadPair(Flag certFlag, string certFile, Flag keyFlag, string keyFile)
     {
         var pair = KeyPair.Load(settings.NameOf(certFlag), certFile, settings.NameOf(keyFlag), keyFile, now);
         _files.Add(new DatedFile(settings.NameOf(certFlag), certFile, [pair.Certificate]));
         _pairs.Add((_files[^1], pair));
         _all.Add(pair.Certificate);
         _all.AddRange(pair.Intermediates);
-        return SentChain.Complete(SystemTls.CreateContext(pair.Certificate, pair.Intermediates), pair.Intermediates);
+        return pair.OpenSslKey is { } key
+            ? new(pair.Certificate, [.. pair.Intermediates.Where(static one => !CertificateSignature.IsWeak(one))], key)
+            : new(SentChain.Complete(SystemTls.CreateContext(pair.Certificate, pair.Intermediates), pair.Intermediates));
     }
 
     private void LoadAuthorities(Flag flag, string file)

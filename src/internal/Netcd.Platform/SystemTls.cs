@@ -1,7 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Platform.Linux;
 using Netcd.Platform.Windows;
 
 namespace Netcd.Platform;
@@ -33,14 +32,7 @@ public static class SystemTls
         OperatingSystem.IsWindows() ? SchannelKeys.LoadPem(certificate, key) : X509Certificate2.CreateFromPem(certificate, key);
 
     /// <summary>Creates the context of a certificate whose key may come from anywhere. Uses no network.</summary>
-    public static SslStreamCertificateContext CreateContext(X509Certificate2 certificate, X509Certificate2Collection? intermediates)
-    {
-        if (OperatingSystem.IsLinux())
-        {
-            OpenSslErrors.DropThoseOfIgnoredPaths();
-        }
-
-        return SslStreamCertificateContext.Create(
+    public static SslStreamCertificateContext CreateContext(X509Certificate2 certificate, X509Certificate2Collection? intermediates) =>
+        SslStreamCertificateContext.Create(
             OperatingSystem.IsWindows() ? SchannelKeys.Persist(certificate) : certificate, intermediates, offline: true);
-    }
 }

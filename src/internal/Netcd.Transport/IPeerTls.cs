@@ -1,4 +1,4 @@
-using System.Net.Security;
+using Netcd.Platform.Tls;
 
 namespace Netcd.Transport;
 
@@ -12,4 +12,4 @@ public interface IPeerTls
 /// <summary>The settings of one TLS handshake. Immutable.</summary>
 /// <param name="Options">The client authentication options.</param>
 /// <param name="RejectionReason">Returns why <paramref name="Options"/> rejected the peer's certificate, or null if it did not.</param>
-public sealed record PeerHandshake(SslClientAuthenticationOptions Options, Func<string?> RejectionReason);
+public sealed record PeerHandshake(TlsHandshake Options, Func<string?> RejectionReason);

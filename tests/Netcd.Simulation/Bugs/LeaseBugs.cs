@@ -13,11 +13,11 @@ internal sealed class StaleRenewal : PlantedBug
     /// <summary>Followers apply what a leader with a full disk cannot.</summary>
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.FullDisk];
 
-    public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, long[] leases)
+    public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, RenewRequest request)
     {
-        var renewal = base.OnRenewal(leader, leases);
-        return leader.V3.LeaseClocks.IsRunning && leases.All(lease => leader.V3.Store.Leases.TryFind(lease, out _))
-            ? new(ReadFromStore(leader, leases))
+        var renewal = base.OnRenewal(leader, request);
+        return leader.V3.LeaseClocks.IsRunning && request.Leases.All(lease => leader.V3.Store.Leases.TryFind(lease, out _))
+            ? new(ReadFromStore(leader, request.Leases))
             : renewal;
     }
 }
@@ -29,6 +29,6 @@ internal sealed class RefusedRenewal : PlantedBug
 
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.FullDisk];
 
-    public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, long[] leases) =>
-        leader.Disk.RejectsWrites ? default : base.OnRenewal(leader, leases);
+    public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, RenewRequest request) =>
+        leader.Disk.RejectsWrites ? default : base.OnRenewal(leader, request);
 }

@@ -40,7 +40,7 @@ internal sealed class LostRenewal : PlantedBug
 {
     public override IReadOnlyList<Rule> DetectedBy => [Rule.LeasesLast];
 
-    public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, long[] leases) => new(ReadFromStore(leader, leases));
+    public override ValueTask<LeaseTtl[]?> OnRenewal(Member leader, RenewRequest request) => new(ReadFromStore(leader, request.Leases));
 }
 
 /// <summary>A v3 watcher receives the events of one transaction in separate responses.</summary>

@@ -125,7 +125,7 @@ public sealed class RejoinClientTests : IDisposable
     }
 
     private static string? PresentedSubject(params string[] flags) =>
-        TlsOf(flags).Begin("localhost").Options.ClientCertificateContext?.TargetCertificate.Subject;
+        TlsOf(flags).Begin("localhost").Options.Context.Own?.Certificate.Subject;
 
     private static RejoinTls TlsOf(string[] flags)
     {

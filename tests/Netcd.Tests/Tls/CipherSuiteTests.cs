@@ -84,7 +84,7 @@ public sealed class CipherSuiteTests : IDisposable
         using var clientSocket = new TcpClient();
         await clientSocket.ConnectAsync((System.Net.IPEndPoint)listener.LocalEndpoint);
         using var serverSocket = await listener.AcceptTcpClientAsync();
-        await using var clientEnd = new SslStream(clientSocket.GetStream());
+        await using var clientEnd = dialing.Begin("localhost").Options.Open(clientSocket.GetStream());
         await using var serverEnd = new SslStream(serverSocket.GetStream());
 
         var serving = serverEnd.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
@@ -93,8 +93,7 @@ public sealed class CipherSuiteTests : IDisposable
             EnabledSslProtocols = SslProtocols.Tls12,
             CipherSuitesPolicy = new CipherSuitesPolicy([serverSuite]),
         });
-        var dialed = await Record.ExceptionAsync(
-            () => clientEnd.AuthenticateAsClientAsync(dialing.Begin("localhost").Options, CancellationToken.None));
+        var dialed = await Record.ExceptionAsync(() => clientEnd.HandshakeAsync(CancellationToken.None));
         clientSocket.Close();
         var served = await Record.ExceptionAsync(() => serving);
 

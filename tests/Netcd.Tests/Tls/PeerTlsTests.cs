@@ -140,14 +140,14 @@ public sealed class PeerTlsTests : IDisposable
         await clientSocket.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
         using var serverSocket = await listener.AcceptTcpClientAsync();
         await using var serverEnd = new SslStream(serverSocket.GetStream());
-        await using var clientEnd = new SslStream(clientSocket.GetStream());
         var handshake = dialing.Begin(host);
+        await using var clientEnd = handshake.Options.Open(clientSocket.GetStream());
         using var presented = X509Certificate2.CreateFromPemFile(server.CertFile, server.KeyFile);
         var context = SslStreamCertificateContext.Create(presented, CertificateFile.Read("test", server.CertFile), offline: true);
         var serving = serverEnd.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificateContext = context });
         try
         {
-            await clientEnd.AuthenticateAsClientAsync(handshake.Options, CancellationToken.None);
+            await clientEnd.HandshakeAsync(CancellationToken.None);
             await serving;
             return null;
         }

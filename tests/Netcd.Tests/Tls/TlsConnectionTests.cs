@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
 using Netcd.Host.Tls;
+using Netcd.Platform.Tls;
 using Netcd.SharedSource.X509;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
@@ -55,14 +56,14 @@ public sealed class TlsConnectionTests : IDisposable
             Settings("--trusted-ca-file", intermediate.File), TimeProvider.System, NullLogger.Instance);
         using var alice = X509CertificateLoader.LoadCertificateFromFile(intermediate.Issue("alice").CertFile);
         var handshake = new TlsServer(files, TimeProvider.System).Begin(offersHttp2: false);
-        var policy = handshake.Options.CertificateChainPolicy;
+        var policy = handshake.Options.Verifier?.Policy;
         Assert.NotNull(policy);
         using var chain = new X509Chain { ChainPolicy = policy };
         chain.ChainPolicy.ExtraStore.Add(X509Certificate2.CreateFromPem(_tls.Authority.Pem));
         chain.Build(alice);
 
         Assert.Equal(3, chain.ChainElements.Count); // The chain includes the root above the trusted CA, and that root is not trusted.
-        Assert.True(handshake.Options.RemoteCertificateValidationCallback?.Invoke(this, alice, chain, SslPolicyErrors.None));
+        Assert.Equal(CertificateVerdict.Valid, handshake.Options.Verifier?.Verify(alice, policy.ExtraStore, chain));
         Assert.Equal("alice/between", string.Join('/', handshake.Validation().CommonNames));
     }
 

@@ -171,7 +171,7 @@ public sealed class TlsReloadTests : IDisposable
         Assert.True(AutoCertificate.Ensure(settings, urls, DateTimeOffset.UtcNow.AddDays(366)));
     }
 
-    private static string? SerialOf(TlsFileReloader files) => files.Current.Own?.TargetCertificate.SerialNumber;
+    private static string? SerialOf(TlsFileReloader files) => files.Current.Own?.Certificate.SerialNumber;
 
     private TlsFileReloader Open(IssuedCertificate issued, params string[] more) => new(
         TestSettings.FromFlags(["--cert-file", issued.CertFile, "--key-file", issued.KeyFile, .. more]).ClientTls,

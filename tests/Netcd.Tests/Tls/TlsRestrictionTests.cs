@@ -42,8 +42,8 @@ public sealed class TlsRestrictionTests : IDisposable
             [new PeerTls(peers, TimeProvider.System).Begin("a"), new RejoinTls(clients, peers, TimeProvider.System).Begin("a")],
             dial => Assert.Equal(
                 (has12, has13),
-                (dial.Options.EnabledSslProtocols.HasFlag(SslProtocols.Tls12),
-                    dial.Options.EnabledSslProtocols.HasFlag(SslProtocols.Tls13))));
+                (dial.Options.Context.Protocols.HasFlag(SslProtocols.Tls12),
+                    dial.Options.Context.Protocols.HasFlag(SslProtocols.Tls13))));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
-using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Http.Tls;
+using Netcd.Platform.Tls;
 using Netcd.SharedSource.X509;
 using Org.BouncyCastle.Math.EC.Rfc8032;
 
@@ -11,7 +11,7 @@ namespace Netcd.Host.Tls;
 /// <param name="material">The CAs and the revoked serial numbers.</param>
 /// <param name="time">The clock for the validity period.</param>
 /// <param name="hosts">The server's certificate must match one of these names; null to verify a client.</param>
-public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, TimeProvider time, string[]? hosts)
+public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, TimeProvider time, string[]? hosts) : ICertificateVerifier
 {
     private readonly TrustedCas _trusted = new(
         material.TrustsSystem ? null : material.Authorities, hosts is null ? CertificateChecks.ClientUse : CertificateChecks.ServerUse,
@@ -34,11 +34,10 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
         }
     }
 
-    /// <summary>A <see cref="RemoteCertificateValidationCallback"/>.</summary>
-    public bool Verify(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    public CertificateVerdict Verify(X509Certificate2? certificate, X509Certificate2Collection sent, X509Chain? chain)
     {
-        var path = certificate is X509Certificate2 presented
-            ? FindPath(presented, chain)
+        var path = certificate is not null
+            ? FindPath(certificate, sent, chain)
             : CertificatePath.Refused("tls: client didn't provide a certificate");
         Refusal = path.Problem;
         if (Refusal is not null && hosts is null && certificate is not null)
@@ -50,27 +49,42 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
         {
             CommonNames =
                 [.. path.Certificates.Take(rules.ReportsIssuerNames ? int.MaxValue : 1).Select(one => TlsPeer.CommonNameOf(one) ?? "")],
-            Subject = certificate?.Subject ?? "",
-            Issuer = certificate?.Issuer ?? "",
+            Certificate = certificate,
         };
-        return Refusal is null;
+        return path.Problem is not { } problem ? CertificateVerdict.Valid
+            : problem.StartsWith(PathSearch.UnknownAuthority, StringComparison.Ordinal) ? CertificateVerdict.UnknownCa
+            : problem.StartsWith(CertificateChecks.OutOfDate, StringComparison.Ordinal) ? CertificateVerdict.Expired
+            : CertificateVerdict.Bad;
     }
 
     internal static bool VerifyEd25519(byte[] publicKey, byte[] data, byte[] signature) =>
         publicKey.Length == Ed25519.PublicKeySize && signature.Length == Ed25519.SignatureSize
         && Ed25519.Verify(signature, sigOff: 0, publicKey, pkOff: 0, data, mOff: 0, data.Length);
 
-    private CertificatePath FindPath(X509Certificate2 certificate, X509Chain? chain)
+    private CertificatePath FindPath(X509Certificate2 certificate, X509Certificate2Collection sent, X509Chain? chain)
     {
         if (rules.SkipsVerification)
         {
             return new CertificatePath([certificate], Problem: null);
         }
 
-        var path = _trusted.FindPath(certificate, chain, time.GetUtcNow());
-        var problem = path.Problem ?? FindNameProblem(path)
-            ?? (hosts is null ? FindRevoked(path, sent: [certificate, .. chain?.ChainPolicy.ExtraStore ?? []]) : null);
+        var path = chain is null ? FindPath(certificate, sent) : _trusted.FindPath(certificate, chain, time.GetUtcNow());
+        var problem = path.Problem ?? FindNameProblem(path) ?? (hosts is null ? FindRevoked(path, sent: [certificate, .. sent]) : null);
         return problem is null ? path : CertificatePath.Refused(problem);
+    }
+
+    /// <summary>For a client it searches first, which is far cheaper than the system's chain. That has the last word.</summary>
+    private CertificatePath FindPath(X509Certificate2 certificate, X509Certificate2Collection sent)
+    {
+        if (hosts is null && _trusted.Search(certificate, sent, time.GetUtcNow()) is { Problem: null } found)
+        {
+            return _trusted.AddTrustedIssuers(found);
+        }
+
+        using var chain = new X509Chain { ChainPolicy = Policy };
+        chain.ChainPolicy.ExtraStore.AddRange(sent);
+        chain.Build(certificate);
+        return _trusted.FindPath(certificate, chain, time.GetUtcNow());
     }
 
     private string? FindNameProblem(CertificatePath path)

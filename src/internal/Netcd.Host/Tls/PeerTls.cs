@@ -1,4 +1,4 @@
-using System.Net.Security;
+using Netcd.Platform.Tls;
 using Netcd.Transport;
 
 namespace Netcd.Host.Tls;
@@ -9,23 +9,15 @@ namespace Netcd.Host.Tls;
 /// <param name="domain">The name that peer certificates must have; null for the dialed host.</param>
 public sealed class PeerTls(ITlsSource source, TimeProvider time, DiscoveryDomain? domain = null) : IPeerTls
 {
+    private readonly TlsContextCache _contexts = new(source.Policy, time);
+
+    /// <summary>Offers no protocol: etcd's peer port offers HTTP/2 only, and serves HTTP/1.1 without ALPN.</summary>
     public PeerHandshake Begin(string host)
     {
         var material = source.Current;
         var expected = domain?.NamesFor(host) ?? [host];
         var verifier = new CertificateVerifier(source.Policy, material, time, expected);
         return new PeerHandshake(
-            new SslClientAuthenticationOptions
-            {
-                TargetHost = expected[0],
-                ClientCertificateContext = material.ForDialing,
-                EnabledSslProtocols = source.Policy.Protocols,
-                CipherSuitesPolicy = source.Policy.CipherSuites,
-                CertificateChainPolicy = verifier.Policy,
-                RemoteCertificateValidationCallback = verifier.Verify,
-                AllowRenegotiation = false,
-                ApplicationProtocols = null, // etcd's peer port offers HTTP/2 only, and serves HTTP/1.1 without ALPN.
-            },
-            () => verifier.Refusal);
+            new TlsHandshake(_contexts.For(material, material.ForDialing), verifier) { TargetHost = expected[0] }, () => verifier.Refusal);
     }
 }

@@ -1,6 +1,6 @@
-using System.Net.Security;
 using System.Numerics;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Platform.Tls;
 
 namespace Netcd.Host.Tls;
 
@@ -8,8 +8,7 @@ namespace Netcd.Host.Tls;
 /// <param name="Own">This side's certificate; null if it has none.</param>
 /// <param name="Authorities">The trusted CAs.</param>
 /// <param name="Revoked">The revoked serial numbers, each with the CAs that list it; null for none.</param>
-public sealed record TlsMaterial(
-    SslStreamCertificateContext? Own, X509Certificate2Collection Authorities, ILookup<BigInteger, string>? Revoked)
+public sealed record TlsMaterial(TlsIdentity? Own, X509Certificate2Collection Authorities, ILookup<BigInteger, string>? Revoked)
 {
     /// <summary>Whether the system's CAs are trusted instead. Default: if <see cref="Authorities"/> is empty.</summary>
     public bool TrustsSystem { get; init; } = Authorities.Count == 0;
@@ -18,5 +17,5 @@ public sealed record TlsMaterial(
     public IReadOnlyList<(string File, DateTimeOffset Expiry)> Expiries { get; init; } = [];
 
     /// <summary>The certificate to present when dialing. Default: <see cref="Own"/>.</summary>
-    public SslStreamCertificateContext? ForDialing { get => field ?? Own; init; }
+    public TlsIdentity? ForDialing { get => field ?? Own; init; }
 }

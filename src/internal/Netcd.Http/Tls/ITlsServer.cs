@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
-using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Platform.Tls;
 
 namespace Netcd.Http.Tls;
 
@@ -18,7 +18,7 @@ public interface ITlsServer
 /// <summary>One handshake. Immutable.</summary>
 /// <param name="Options">The TLS options to use.</param>
 /// <param name="Validation">Returns the result for the client's certificate, once it has been validated.</param>
-public sealed record ServerHandshake(SslServerAuthenticationOptions Options, Func<ClientCertificateResult> Validation);
+public sealed record ServerHandshake(TlsHandshake Options, Func<ClientCertificateResult> Validation);
 
 /// <summary>The result of validating a client certificate. Immutable.</summary>
 /// <param name="Error">Why it was rejected. Null if it was accepted or not requested.</param>
@@ -27,9 +27,6 @@ public sealed record ClientCertificateResult(string? Error)
     /// <summary>The common names of an accepted certificate, as in <see cref="TlsPeer"/>.</summary>
     public ImmutableArray<string> CommonNames { get; init; } = [];
 
-    /// <summary>The certificate's subject, or empty if there is no certificate.</summary>
-    public string Subject { get; init; } = "";
-
-    /// <summary>The certificate's issuer, or empty if there is no certificate.</summary>
-    public string Issuer { get; init; } = "";
+    /// <summary>Null if the client has sent none.</summary>
+    public X509Certificate2? Certificate { get; init; }
 }

@@ -1,11 +1,10 @@
-using System.Net.Security;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
 
 namespace Netcd.Http.Tls;
 
 /// <summary>The input of a TLS connection. Reports any failure as a connection reset, as a plain connection would.</summary>
-internal sealed class TlsInputStream(SslStream tls, Action<Exception> onFailure) : Stream
+internal sealed class TlsInputStream(Stream tls, Action<Exception> onFailure) : Stream
 {
     public override bool CanRead => true;
 

@@ -1,11 +1,10 @@
 using System.IO.Pipelines;
-using System.Net.Security;
 using Netcd.Http.Connections;
 
 namespace Netcd.Http.Tls;
 
 /// <summary>The output of a TLS connection. A flush encrypts the buffered bytes and sends them on the caller's thread.</summary>
-internal sealed class TlsOutput(SslStream tls, PipeWriter transport) : PipeWriter
+internal sealed class TlsOutput(Stream tls, PipeWriter transport) : PipeWriter
 {
     private readonly PooledBuffer _buffer = new();
     private volatile bool _isCancelled;

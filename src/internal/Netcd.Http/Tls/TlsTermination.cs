@@ -1,10 +1,9 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Netcd.Http.Accepting;
 using Netcd.Http.Connections;
+using Netcd.Platform.Tls;
 
 namespace Netcd.Http.Tls;
 
@@ -36,13 +35,13 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
         try
         {
             await using var stream = new TransportStream(transport.Input, output);
-            await using var tls = new SslStream(stream, leaveInnerStreamOpen: true);
-            if (await TryHandshakeAsync(connection, step, offersHttp2, tls, stream, output))
+            await using var tls = await TryHandshakeAsync(connection, step, offersHttp2, stream, output);
+            if (tls is not null)
             {
                 await Task.Yield(); // Requests are no part of the handshake's last step.
                 connection.Transport = new DecryptedPipe(
-                    PipeReader.Create(new TlsInputStream(tls, failure => OnReadFailed(connection, failure)), ReaderOptions),
-                    new TlsOutput(tls, output));
+                    PipeReader.Create(new TlsInputStream(tls.Stream, failure => OnReadFailed(connection, failure)), ReaderOptions),
+                    new TlsOutput(tls.Stream, output));
                 await next(connection);
                 await ShutdownAsync(tls);
             }
@@ -55,12 +54,13 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
         }
     }
 
-    /// <summary>Performs the handshake. If either side rejects it, reports that and returns false.</summary>
-    private async Task<bool> TryHandshakeAsync(
-        ConnectionContext connection, HandshakeStep first, bool offersHttp2, SslStream tls, TransportStream stream, PipeWriter output)
+    /// <summary>Performs the handshake. If either side rejects it, reports that and returns null.</summary>
+    private async Task<ITlsSession?> TryHandshakeAsync(
+        ConnectionContext connection, HandshakeStep first, bool offersHttp2, TransportStream stream, PipeWriter output)
     {
         using var timeout = new HandshakeTimeout(queue, time);
         ServerHandshake? handshake = null;
+        ITlsSession? tls = null;
         string reason;
         try
         {
@@ -73,15 +73,15 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
             if (connection.ConnectionClosed.IsCancellationRequested)
             {
                 rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, "EOF"));
-                return false;
+                return null;
             }
 
             timeout.Resume();
             (handshake, stream.Handshake) = (server.Begin(offersHttp2), timeout);
-            await tls.AuthenticateAsServerAsync(handshake.Options, timeout.TimedOut);
+            tls = handshake.Options.Open(stream);
+            await tls.HandshakeAsync(timeout.TimedOut);
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.TimedOut, connection.ConnectionClosed);
-            var client = tls.RemoteCertificate as X509Certificate2;
-            if (await server.CheckAsync(client, connection.RemoteEndPoint, linked.Token) is not { } error)
+            if (await server.CheckAsync(handshake.Validation().Certificate, connection.RemoteEndPoint, linked.Token) is not { } error)
             {
                 connection.Features.Set(new TlsPeer(handshake.Validation().CommonNames));
                 if (queue.HasLasted(time))
@@ -89,7 +89,7 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
                     OnBacklog?.Invoke();
                 }
 
-                return true;
+                return tls;
             }
 
             reason = error;
@@ -101,7 +101,8 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
         }
         catch (OperationCanceledException)
         {
-            return false;
+            tls?.Stream.Dispose();
+            return null;
         }
         catch (Exception failure) when (TlsFailures.IsTlsFailure(failure))
         {
@@ -113,14 +114,15 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
             stream.Handshake = null;
         }
 
-        var validation = handshake?.Validation();
+        var certificate = handshake?.Validation().Certificate;
         rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, reason)
         {
-            ServerName = tls.TargetHostName,
-            Subject = validation?.Subject ?? "",
-            Issuer = validation?.Issuer ?? "",
+            ServerName = tls?.ServerName ?? "",
+            Subject = certificate?.Subject ?? "",
+            Issuer = certificate?.Issuer ?? "",
         });
-        return false;
+        tls?.Stream.Dispose();
+        return null;
     }
 
     /// <summary>As in Go, a plain HTTP client gets an HTTP error.</summary>
@@ -138,7 +140,7 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
     private static string DescribeTimeout(TimeSpan limit) => $"tls: no handshake within {(int)limit.TotalSeconds} s";
 
     /// <summary>Sends close_notify, so the client can tell a clean close from truncation.</summary>
-    private static async Task ShutdownAsync(SslStream tls)
+    private static async Task ShutdownAsync(ITlsSession tls)
     {
         try
         {

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Netcd.Http.Tls;
 
-/// <summary>Adapts a connection's pipes to the inner stream that SslStream needs.</summary>
+/// <summary>Adapts a connection's pipes to the inner stream that TLS needs.</summary>
 internal sealed class TransportStream(PipeReader input, PipeWriter output) : Stream
 {
     /// <summary>Set during a handshake, which then goes on through its queue after each wait.</summary>

@@ -1,10 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
 using Netcd.Http.Accepting;
+using Netcd.Platform.Tls;
 using Netcd.SharedSource;
 
 namespace Netcd.Transport.Outbound;
@@ -79,13 +79,11 @@ public sealed class PeerHttp : IDisposable
             PooledConnectionIdleTimeout = IdleTimeout,
             ConnectTimeout = Timeout.InfiniteTimeSpan, // ConnectAsync applies its own timeout, on this member's clock.
             ConnectCallback = ConnectAsync,
+            PlaintextStreamFilter = static (context, _) => new(HttpClientTls.Unwrap(context.PlaintextStream)),
         },
         disposeHandler: true);
 
-    /// <summary>
-    /// Dials and performs the TLS handshake here, so that each handshake uses the current certificates. The handler uses an SslStream
-    /// as is.
-    /// </summary>
+    /// <summary>Dials and performs the TLS handshake here, so that each handshake uses the current certificates.</summary>
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         context.InitialRequestMessage.Options.TryGetValue(UnixSocketUrl.OptionKey, out var unix);
@@ -107,15 +105,12 @@ public sealed class PeerHttp : IDisposable
         using var deadline = new CancellationTokenSource(PeerTimeouts.Extend(HandshakeTimeout, ElectionTimeout), _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         var handshake = tls.Begin(endPoint.Host);
-        var secure = new SslStream(stream, leaveInnerStreamOpen: false);
         try
         {
-            await secure.AuthenticateAsClientAsync(handshake.Options, linked.Token);
-            return secure;
+            return HttpClientTls.Wrap(await handshake.Options.ConnectAsync(stream, linked.Token));
         }
         catch (Exception failure)
         {
-            await secure.DisposeAsync();
             throw failure switch
             {
                 OperationCanceledException when deadline.IsCancellationRequested =>

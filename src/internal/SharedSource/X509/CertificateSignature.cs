@@ -1,4 +1,5 @@
 using System.Formats.Asn1;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -22,6 +23,9 @@ internal static class CertificateSignature
     /// <summary>Bounds the time of one verification, since the other side chooses the key.</summary>
     private const int RsaBitsMax = 16384;
 
+    /// <summary>Importing a CA's key costs more than verifying with it.</summary>
+    private static readonly ConditionalWeakTable<X509Certificate2, object?> Keys = [];
+
     /// <summary>Whether it can be forged: it has MD2, MD4, MD5 or SHA-1.</summary>
     public static bool IsWeak(X509Certificate2 certificate) =>
         Split(certificate).Hash is Rsa + "2" or Rsa + "3" or Rsa + "4" or Rsa + "5" or Ecdsa + "1" or DsaWithSha1 or Sha1 or OldRsaWithSha1;
@@ -42,14 +46,13 @@ internal static class CertificateSignature
 
         try
         {
+            var key = Keys.GetValue(issuer, static one => (object?)one.PublicKey.GetECDsaPublicKey() ?? one.PublicKey.GetRSAPublicKey());
             if (algorithm.StartsWith(Ecdsa, StringComparison.Ordinal))
             {
-                using var ecdsa = issuer.PublicKey.GetECDsaPublicKey();
-                return ecdsa is not null && ecdsa.VerifyData(data.Span, signature, hash, DSASignatureFormat.Rfc3279DerSequence);
+                return key is ECDsa ecdsa && ecdsa.VerifyData(data.Span, signature, hash, DSASignatureFormat.Rfc3279DerSequence);
             }
 
-            using var rsa = algorithm.StartsWith(Rsa, StringComparison.Ordinal) ? issuer.PublicKey.GetRSAPublicKey() : null;
-            return rsa is { KeySize: <= RsaBitsMax }
+            return algorithm.StartsWith(Rsa, StringComparison.Ordinal) && key is RSA { KeySize: <= RsaBitsMax } rsa
                 && rsa.VerifyData(data.Span, signature, hash, algorithm == RsaPss ? RSASignaturePadding.Pss : RSASignaturePadding.Pkcs1);
         }
         catch (Exception unusable) when (unusable is CryptographicException or NotSupportedException)

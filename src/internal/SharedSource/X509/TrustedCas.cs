@@ -62,13 +62,26 @@ internal sealed class TrustedCas(X509Certificate2Collection? authorities, string
     /// <param name="leaf">The other side's certificate.</param>
     /// <param name="chain">What <see cref="SslStream"/> built by <see cref="Policy"/>.</param>
     /// <param name="now">The time.</param>
-    public CertificatePath FindPath(X509Certificate2 leaf, X509Chain? chain, DateTimeOffset now)
+    public CertificatePath FindPath(X509Certificate2 leaf, X509Chain? chain, DateTimeOffset now) =>
+        Search(leaf, chain?.ChainPolicy.ExtraStore ?? [], now, chain);
+
+    /// <summary>Extends a path through the trusted CAs above it, as the system's has them. Their names and serial numbers count.</summary>
+    public CertificatePath AddTrustedIssuers(CertificatePath path) =>
+        authorities?.FirstOrDefault(issuer => CertificateChecks.NamesIssuer(path.Certificates[^1], issuer)
+            && !CertificateChecks.NamesIssuer(path.Certificates[^1], path.Certificates[^1])
+            && !CertificateChecks.IsAmong(issuer, path.Certificates) && CertificateSignature.IsBy(path.Certificates[^1], issuer, ed25519))
+            is { } next
+            ? AddTrustedIssuers(path with { Certificates = [.. path.Certificates, next] })
+            : path;
+
+    /// <summary>Tries all paths through what the other side has sent, unless the system's chain is valid.</summary>
+    public CertificatePath Search(X509Certificate2 leaf, X509Certificate2Collection sent, DateTimeOffset now, X509Chain? chain = null)
     {
         try
         {
             _ = GeneralName.ListOf(leaf); // So that no later check of a name throws.
             return (chain is null ? null : TakeIfValid(chain, now))
-                ?? new PathSearch(authorities ?? SystemRoots.Value, chain?.ChainPolicy.ExtraStore ?? [], use, now, ed25519).Run(leaf);
+                ?? new PathSearch(authorities ?? SystemRoots.Value, sent, use, now, ed25519).Run(leaf);
         }
         catch (Exception malformed) when (malformed is CryptographicException or AsnContentException)
         {

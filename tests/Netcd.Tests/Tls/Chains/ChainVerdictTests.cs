@@ -9,6 +9,7 @@ using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Fuzzing;
 using Netcd.TestKit.Processes;
 using Netcd.Tls;
+using Netcd.Transport.Outbound;
 
 namespace Netcd.Tests.Tls.Chains;
 
@@ -79,9 +80,9 @@ public sealed class ChainVerdictTests : IDisposable
     {
         var settings = TestSettings.FromFlags("--peer-cert-file", own, "--peer-key-file", own, "--peer-trusted-ca-file", caFile).PeerTls;
         var files = new TlsFileReloader(settings, TimeProvider.System, NullLogger.Instance);
-        var tls = new PeerTls(files, TimeProvider.System).Begin(url.Host).Options;
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = tls });
-        return await Record.ExceptionAsync(() => http.GetStringAsync(new Uri(url, "/version"))) is null;
+        using var http = new PeerHttp(Poll.Deadline, TimeProvider.System, new PeerTls(files, TimeProvider.System));
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(url, "/version"));
+        return await Record.ExceptionAsync(() => http.SendAsync(request, CancellationToken.None)) is null;
     }
 
     private static async Task<bool> CallV2Async(Uri url, string own, string caFile)

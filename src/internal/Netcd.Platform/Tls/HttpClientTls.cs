@@ -41,8 +41,8 @@ public static class HttpClientTls
         }
     }
 
-    private sealed class Carrier(Stream plaintext) : SslStream(Null)
+    private sealed class Carrier(Stream plaintext) : SslStream(plaintext, leaveInnerStreamOpen: true)
     {
-        public Stream Plaintext => plaintext;
+        public Stream Plaintext => InnerStream;
     }
 }

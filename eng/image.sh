@@ -19,19 +19,22 @@ created=$(date --utc "--date=@$epoch" +%FT%TZ)
 
 # The C library, OpenSSL and the CAs. The package records let scanners see their versions.
 add_debian() { # root
-    local package apt=("$eng/apt-get-suite.sh" "$work/apt" bookworm)
+    local package folder apt=("$eng/apt-get-suite.sh" "$work/apt" trixie)
     apt+=(-o "APT::Architecture=$architecture" -o "APT::Architectures=$architecture")
     "${apt[@]}" update
-    "${apt[@]}" download libc6 libssl3 ca-certificates
+    "${apt[@]}" download libc6 libssl3t64 libzstd1 zlib1g ca-certificates
     mkdir -p "$1"/{etc/ssl/certs,var/lib/dpkg/status.d}
     for package in ./*.deb; do
         dpkg-deb --extract "$package" "$1"
         dpkg-deb --field "$package" >"$1/var/lib/dpkg/status.d/$(dpkg-deb --field "$package" Package)"
     done
+    for folder in "$1"/usr/lib*; do # The programs name their loader without /usr.
+        ln -s "usr/${folder##*/}" "$1"
+    done
     cat "$1"/usr/share/ca-certificates/mozilla/*.crt >"$1/etc/ssl/certs/ca-certificates.crt"
     rm -rf "$1"/usr/{sbin,lib/*/gconv,share/{ca-certificates,lintian,man}} "$1/etc/ca-certificates"
     find "$1/usr/share/doc" -type f ! -name copyright -delete
-    printf 'ID=debian\nVERSION_ID="12"\nVERSION_CODENAME=bookworm\nPRETTY_NAME="Debian GNU/Linux 12 (bookworm)"\n' >"$1/etc/os-release"
+    printf 'ID=debian\nVERSION_ID="13"\nVERSION_CODENAME=trixie\nPRETTY_NAME="Debian GNU/Linux 13 (trixie)"\n' >"$1/etc/os-release"
     printf 'root:x:0:0::/:/sbin/nologin\nnobody:x:65534:65534::/:/sbin/nologin\n' >"$1/etc/passwd"
     printf 'root:x:0:\nnogroup:x:65534:\n' >"$1/etc/group"
     echo 'hosts: files dns' >"$1/etc/nsswitch.conf"

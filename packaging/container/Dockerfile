@@ -1,6 +1,7 @@
 # A replacement for etcd's image. Built from an unpacked tarball of eng/package.sh (docs/install.md):
 #   docker build --tag netcd --file Dockerfile netcd-VERSION-linux-x64
-FROM debian:bookworm-slim
+ARG BASE=debian:trixie-slim
+FROM $BASE
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends ca-certificates libssl3 \
     && rm -rf /var/lib/apt/lists/* \

@@ -18,6 +18,7 @@ internal sealed class GrpcSession(IGrpcStreamHandler handler)
     private readonly byte[] _ping = new byte[PingBytes];
     private int _headerLength;
     private int _remaining;
+    private bool _isProbing;
     private int _lastStream = -1;
     private int _consumedBytes; // Since the last WINDOW_UPDATE.
 
@@ -34,6 +35,9 @@ internal sealed class GrpcSession(IGrpcStreamHandler handler)
 
     /// <summary>The bytes waiting to be sent.</summary>
     public ReadOnlySpan<byte> Output => _output.WrittenSpan;
+
+    /// <summary>Whether it pings after each response, as grpc-go does to size its window.</summary>
+    public bool ProbesBandwidth { get; init; }
 
     public bool HasSettings { get; private set; }
 
@@ -60,6 +64,13 @@ internal sealed class GrpcSession(IGrpcStreamHandler handler)
 
     /// <summary>Adds a message to a stream.</summary>
     public void Write(int stream, ReadOnlySpan<byte> message) => GrpcCallTemplate.WriteMessage(_output, stream, message);
+
+    public void Cancel(int stream)
+    {
+        _output.Write<byte>([0, 0, 4, (byte)FrameType.Reset, 0]);
+        WriteInt32(stream);
+        WriteInt32(number: 8); // CANCEL.
+    }
 
     /// <summary>Processes received bytes.</summary>
     public void Feed(ReadOnlySpan<byte> bytes)
@@ -117,6 +128,13 @@ internal sealed class GrpcSession(IGrpcStreamHandler handler)
         {
             handler.OnData(Stream, chunk);
             _consumedBytes += chunk.Length;
+            if (ProbesBandwidth && !_isProbing)
+            {
+                _isProbing = true;
+                WriteHeader(FrameType.Ping, flags: 0, PingBytes);
+                _output.Write(_ping);
+            }
+
             if (_consumedBytes > WindowBytes / 2)
             {
                 WriteHeader(FrameType.WindowUpdate, flags: 0, length: sizeof(int));
@@ -146,6 +164,9 @@ internal sealed class GrpcSession(IGrpcStreamHandler handler)
             case FrameType.Ping when _header[4] != Ack:
                 WriteHeader(FrameType.Ping, Ack, PingBytes);
                 _output.Write(_ping);
+                break;
+            case FrameType.Ping:
+                _isProbing = false;
                 break;
         }
     }

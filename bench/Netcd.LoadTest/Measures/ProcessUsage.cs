@@ -13,6 +13,25 @@ internal static class ProcessUsage
     /// <summary>Returns the same of all children of this process that have ended.</summary>
     public static TimeSpan CpuOfEndedChildren() => Times(Environment.ProcessId, userField: 13);
 
+    /// <summary>Returns how often each thread was given a processor, by its folder.</summary>
+    public static Dictionary<string, long> Switches(int processId)
+    {
+        Dictionary<string, long> switches = [];
+        foreach (var thread in Directory.GetDirectories($"/proc/{processId}/task"))
+        {
+            try
+            {
+                switches[thread] = Number(File.ReadAllText($"{thread}/schedstat").Split(' ')[2]);
+            }
+            catch (IOException)
+            {
+                // The thread has ended.
+            }
+        }
+
+        return switches;
+    }
+
     /// <summary>Returns the resident set size.</summary>
     public static long RssBytes(int processId) =>
         Number(File.ReadAllText($"/proc/{processId}/statm").Split(' ')[1]) * Environment.SystemPageSize;

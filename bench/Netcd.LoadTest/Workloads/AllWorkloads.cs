@@ -1,6 +1,7 @@
 using Netcd.LoadTest.Clients;
 using Netcd.LoadTest.Http;
 using Netcd.LoadTest.Servers;
+using Netcd.LoadTest.Workloads.Costs;
 using Netcd.LoadTest.Workloads.Crowd;
 using Netcd.LoadTest.Workloads.Faults;
 using Netcd.LoadTest.Workloads.Restore;
@@ -81,6 +82,7 @@ internal static class AllWorkloads
         yield return new RepairWorkload(options);
         yield return new RestoreWorkload(options, isDay: true);
         yield return new RestoreWorkload(options, isDay: false);
+        yield return new CostsWorkload(duration);
         yield return new KubeDayWorkload(options);
         yield return new CrowdWorkload(options);
 

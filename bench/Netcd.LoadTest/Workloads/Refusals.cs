@@ -6,7 +6,7 @@ namespace Netcd.LoadTest.Workloads;
 /// <summary>Knows which options cannot work for which workloads.</summary>
 internal static class Refusals
 {
-    private const string V3 = "v3*,cloud*,flood*,disk*,repair,restore*,crowd,kubeday";
+    private const string V3 = "v3*,cloud*,flood*,disk*,repair,restore*,crowd,costs,kubeday";
     private const string OfThree = "c*,failover,restart,v3catchup,disk*,repair,kubeday";
 
     /// <summary>Returns why a workload cannot run with these options, or null.</summary>
@@ -31,7 +31,7 @@ internal static class Refusals
             ?? Refuse(Is("restore*"), "--tls,--mtls,--users,--members,--heap,--sync-delay", "it times netcdctl, and no member")
             ?? (Is("repair,restore*") && commands.Any(BenchBinaries.IsEtcd) ? "an etcd cannot do it; add --alone, or name a netcd as --etcd"
                 : (!isV3 || Is("floodv2*")) && !commands.Except(["etcd"]).All(BenchBinaries.ServesV2) ? "this etcd has no v2 API"
-                : (options.UsesMutualTls || Is("crowd")) && commands.Any(BenchBinaries.HidesFlags)
+                : (options.UsesMutualTls || Is("crowd,costs")) && commands.Any(BenchBinaries.HidesFlags)
                     ? "the flags of a command go into a settings file, and are found only after a file called netcd* or etcd*"
                     : null);
 

@@ -17,7 +17,7 @@ docker() { # Nothing is asked of a registry, and the container shares this netwo
     local command=$1
     shift
     case $command in
-    build) engine build --pull=never --isolation chroot --layers=false --format docker "$@" ;;
+    build) engine build --pull=never --isolation chroot --layers=false --format docker --build-arg BASE=debian:bookworm-slim "$@" ;;
     run) engine run --detach --network host "$@" ;;
     esac
 }

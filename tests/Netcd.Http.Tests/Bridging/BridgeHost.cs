@@ -13,16 +13,19 @@ namespace Netcd.Http.Tests.Bridging;
 internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
 {
     private readonly SampleHandler _handler = new();
-    private readonly Http2Server _http2 = new(new Http2Options(), static context => context.Response.WriteAsync("gRPC"));
+    private readonly Http2Server _http2;
     private readonly HttpListeners _listeners = new(new ConnectionLimit(100, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
 
-    private BridgeHost()
+    private BridgeHost(RequestDelegate grpc)
     {
+        _http2 = new(new Http2Options(), grpc);
         var http1 = new HttpConnectionHandler(this, TimeProvider.System, NullLogger<HttpConnectionHandler>.Instance);
         Http1Url = Add(http1);
         Http2Url = Add(new FakeTlsHandler(new BridgingHttp2Handler(_http2, http1, TimeProvider.System)));
         PlainHttp2Url = Add(new BridgingHttp2Handler(_http2, http1, TimeProvider.System));
     }
+
+    public bool IsInline => _http2.IsInline;
 
     public Uri Http1Url { get; }
 
@@ -34,9 +37,9 @@ internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
     /// <summary>Completes when a request that waits for its client to disconnect has finished.</summary>
     public TaskCompletionSource WaitEnded { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public static async Task<BridgeHost> StartAsync()
+    public static async Task<BridgeHost> StartAsync(RequestDelegate? grpc = null)
     {
-        var host = new BridgeHost();
+        var host = new BridgeHost(grpc ?? (static context => context.Response.WriteAsync("gRPC")));
         await host._listeners.StartAsync(CancellationToken.None);
         return host;
     }

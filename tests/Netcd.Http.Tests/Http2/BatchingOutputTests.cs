@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Netcd.Http.Http2;
+using Netcd.Platform;
 
 namespace Netcd.Http.Tests.Http2;
 
@@ -11,33 +12,31 @@ public sealed class BatchingOutputTests
     private static readonly string Full = new('x', BatchingOutput.BatchBytesMax);
 
     private readonly RecordingWriter _socket = new();
-    private readonly Queue<IThreadPoolWorkItem> _scheduled = [];
     private readonly BatchingOutput _output;
 
-    public BatchingOutputTests() => _output = new BatchingOutput(_socket, _scheduled.Enqueue);
+    public BatchingOutputTests() => _output = new BatchingOutput(_socket);
 
     [Fact]
-    public async Task A_connection_with_few_streams_sends_each_flush_at_once()
+    public async Task A_thread_without_a_run_queue_sends_each_flush_at_once()
     {
-        OpenStreams(BatchingOutput.BusyStreamsMin);
-        _output.OnStreamClosed();
         await FlushAsync("a");
         await FlushAsync("b");
         Assert.Equal(["a", "b"], _socket.Sends);
-        Assert.Empty(_scheduled);
     }
 
     [Fact]
-    public async Task A_busy_connection_sends_its_flushes_together_and_nothing_that_is_unflushed()
+    public async Task The_flushes_within_a_scope_are_sent_together_and_nothing_that_is_unflushed()
     {
-        OpenStreams(BatchingOutput.BusyStreamsMin);
-        await FlushAsync("a");
-        await FlushAsync("b");
-        _output.Write("c"u8);
-        var drained = _output.DrainAsync();
-        Assert.False(drained.IsCompleted);
+        Task drained;
+        using (RunQueue.Enter())
+        {
+            Assert.True(FlushAsync("a").IsCompleted);
+            Assert.True(FlushAsync("b").IsCompleted);
+            _output.Write("c"u8);
+            drained = _output.DrainAsync();
+            Assert.False(drained.IsCompleted);
+        }
 
-        Assert.Single(_scheduled).Execute();
         Assert.Equal(["ab"], _socket.Sends);
         Assert.True(drained.IsCompleted);
 
@@ -88,8 +87,7 @@ public sealed class BatchingOutputTests
         var sent = new byte[4 << 20];
         random.NextBytes(sent);
         var socket = new Pipe();
-        var output = new BatchingOutput(socket.Writer, static loop => ThreadPool.UnsafeQueueUserWorkItem(loop, preferLocal: false));
-        OpenStreams(BatchingOutput.BusyStreamsMin, output);
+        var output = new BatchingOutput(socket.Writer);
         using var received = new MemoryStream();
         var reading = socket.Reader.CopyToAsync(received);
 
@@ -103,14 +101,6 @@ public sealed class BatchingOutputTests
         await socket.Writer.CompleteAsync();
         await reading.WaitAsync(Deadline);
         Assert.True(sent.AsSpan().SequenceEqual(received.ToArray()), $"seed {seed}");
-    }
-
-    private void OpenStreams(int count, BatchingOutput? output = null)
-    {
-        for (var i = 0; i < count; i++)
-        {
-            (output ?? _output).OnStreamOpened();
-        }
     }
 
     private Task<FlushResult> FlushAsync(string text) => _output.WriteAsync(Encoding.ASCII.GetBytes(text)).AsTask();

@@ -66,6 +66,43 @@ public sealed class Http2ServerTests
         Assert.Equal(16 << 20, ushort.MaxValue + BinaryPrimitives.ReadInt32BigEndian(update.Payload));
     }
 
+    /// <summary>Kestrel's switch is not public. If an update removes it, only this test and the benchmarks notice.</summary>
+    [Fact]
+    public async Task Calls_begin_on_the_thread_that_read_them()
+    {
+        await using var host = await BridgeHost.StartAsync();
+        using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
+
+        Assert.Equal("gRPC", await client.RequestAsync(RawHttp2Client.Get("a", "/a")));
+        Assert.True(host.IsInline);
+    }
+
+    /// <summary>Without <see cref="WriteLoopContext"/>, Kestrel's inline mode spins here for ever.</summary>
+    [Fact]
+    public async Task Responses_that_wait_for_the_window_of_the_connection_all_arrive()
+    {
+        const int Streams = 8, ResponseBytes = 50_000, UpdateBytes = 1024;
+        await using var host = await BridgeHost.StartAsync(static call => call.Response.Body.WriteAsync(new byte[ResponseBytes]).AsTask());
+        using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
+        for (var stream = 1; stream < 2 * Streams; stream += 2)
+        {
+            await client.SendAsync(
+                RawHttp2Client.Headers, RawHttp2Client.EndHeaders | RawHttp2Client.EndStream, stream, RawHttp2Client.Get("a", "/a"));
+        }
+
+        for (var (received, allowed) = (0, (int)ushort.MaxValue); received < Streams * ResponseBytes;)
+        {
+            received += await client.ReadAsync() is (RawHttp2Client.Data, _, var payload) ? payload.Length : 0;
+            if (received == allowed)
+            {
+                allowed += UpdateBytes;
+                await client.SendAsync(RawHttp2Client.WindowUpdate, flags: 0, streamId: 0, [0, 0, UpdateBytes >> 8, 0]);
+            }
+        }
+
+        Assert.Null(await client.PingAsync());
+    }
+
     [Fact]
     public async Task No_random_authority_is_refused()
     {

@@ -1,7 +1,9 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using Netcd.Server.Logging;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Server.V3.Leases;
+using Netcd.TestKit.Processes;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Leases;
@@ -109,6 +111,34 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_backlog_at_a_follower_stops_lease_time_at_the_leader()
+    {
+        Serve(takesBatches: true);
+        _resumed.SetResult();
+        _follower.V3.LeaseTimes.ReportBacklog();
+        _follower.V3.LeaseTimes.ReportBacklog();
+        var left = _leader.V3.LeaseClocks.MillisecondsLeft(1);
+
+        await _cluster.TickAsync(count: 10);
+
+        Assert.Equal(left, _leader.V3.LeaseClocks.MillisecondsLeft(1));
+        Assert.Equal((1, 1), (_requests.Count, _follower.Guards.CountOf(Guard.LeaseBacklog)));
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public async Task A_follower_confirms_the_leader_for_its_own_renewal_only_in_the_same_term(ulong termsAhead, bool isRenewed)
+    {
+        var request = new RenewRequest([1]) { Sender = (_follower.Id, _follower.Progress.Term + termsAhead) };
+        _cluster.Network.Isolate(_leader.Id);
+
+        var renewal = _leader.V3.LeaseTimes.RenewLocalAsync(request, CancellationToken.None).AsTask();
+
+        Assert.Equal(isRenewed, await (isRenewed ? renewal.WaitAsync(Poll.Deadline) : _cluster.TickUntilDoneAsync(renewal)) is not null);
+    }
+
+    [Fact]
     public void Reads_of_TTLs_are_bounded_too()
     {
         var inFlight = 0;
@@ -136,10 +166,11 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
 
     private void Serve(bool takesBatches) => _cluster.Network.ServeLeaseRequest = async (_, request) =>
     {
-        var leases = LeaseMessages.ReadRenewRequest(request.Span).Leases;
+        var forwarded = LeaseMessages.ReadRenewRequest(request.Span);
+        var leases = forwarded.Leases;
         _requests.Enqueue(leases);
         await _resumed.Task;
-        return await _leader.V3.LeaseTimes.RenewLocalAsync(new(takesBatches ? leases : leases[..1]), CancellationToken.None) is { } renewed
+        return await _leader.V3.LeaseTimes.RenewLocalAsync(takesBatches ? forwarded : new(leases[..1]), default) is { } renewed
             ? LeaseMessages.WriteRenewResponse(leases[0], renewed).ToArray()
             : null;
     };

@@ -65,6 +65,24 @@ public sealed class HandshakeQueueTests : IAsyncLifetime, IDisposable
         await BeginAsync(older);
     }
 
+    [Theory]
+    [InlineData(499, false)]
+    [InlineData(500, true)]
+    public async Task A_finished_handshake_reports_that_others_have_long_waited(int waitedMs, bool isReported)
+    {
+        await ConnectAsync(isGrpc: true);
+        _clock.Advance(TimeSpan.FromMilliseconds(waitedMs));
+        var client = await ConnectAsync(isGrpc: true);
+        await BeginAsync(client);
+        Assert.False(Host.HasReportedBacklog);
+
+        await StepAsync();
+
+        await client.Tls.WriteAsync("GET / HTTP/1.0\r\n\r\n"u8.ToArray());
+        await client.Tls.CopyToAsync(Stream.Null);
+        Assert.Equal(isReported, Host.HasReportedBacklog);
+    }
+
     [Fact]
     public async Task A_probe_waits_for_no_crowd_of_grpc_clients()
     {

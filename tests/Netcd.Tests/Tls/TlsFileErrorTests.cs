@@ -118,10 +118,10 @@ public sealed class TlsFileErrorTests : IDisposable
     [Fact]
     public void A_weak_key_is_reported()
     {
-        var issued = _tls.Authority.Issue("weak", new CertificateSpec { RsaBits = 1024 });
+        var issued = _tls.Authority.Issue("weak", new CertificateSpec { RsaBits = 768 });
 
         Assert.Equal(
-            [$"--cert-file: {issued.CertFile}: its RSA key of 1024 bits is too weak (make a key of 2048 bits or more, or an ECDSA key)"],
+            [$"--cert-file: {issued.CertFile}: its RSA key of 768 bits is too weak (make a key of 2048 bits or more, or an ECDSA key)"],
             Problems(issued.CertFile, issued.KeyFile));
     }
 

@@ -31,7 +31,8 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
     private TlsHost(TlsFileReloader files, TimeProvider time, HandshakeQueue queue)
     {
         var plain = new HttpConnectionHandler(this, time, NullLogger<HttpConnectionHandler>.Instance, this);
-        var secure = new PortPipeline(plain, time) { Tls = new TlsTermination(this, queue, this, time), PlainUntil = new(canceled: true) };
+        var termination = new TlsTermination(this, queue, this, time) { OnBacklog = () => HasReportedBacklog = true };
+        var secure = new PortPipeline(plain, time) { Tls = termination, PlainUntil = new(canceled: true) };
         _tls = new TlsServer(files, time);
         Socket[] sockets = [Listen(), Listen()];
         (PlainPort, SecurePort) = (PortOf(sockets[0]), PortOf(sockets[1]));
@@ -40,6 +41,8 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
     }
 
     public int PlainPort { get; }
+
+    public bool HasReportedBacklog { get; private set; }
 
     public int SecurePort { get; }
 

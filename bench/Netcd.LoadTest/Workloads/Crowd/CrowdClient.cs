@@ -5,8 +5,9 @@ namespace Netcd.LoadTest.Workloads.Crowd;
 
 /// <summary>One of the crowd: two leases and four watches, kept as etcd's Go client keeps them.</summary>
 /// <remarks>
-/// A lease is renewed a third of its TTL after the last response, and again every 500 ms while there is none. After a whole TTL it is lost,
-/// and the client grants a new one. A broken watch stream is opened again, and its watches resume one after another.
+/// A lease is renewed a third of its TTL after the last response, and again every 500 ms while there is none. After a whole TTL it is late:
+/// Go's client would end its session, and this one goes on. If the cluster reports it lost, the client grants a new one. A broken watch
+/// stream is opened again, and its watches resume one after another.
 /// </remarks>
 internal sealed class CrowdClient(EventLoop loop, IReadOnlyList<IPEndPoint> members, nint context, Topic[] topics)
     : RetryingConnection(loop, members, context)
@@ -25,6 +26,7 @@ internal sealed class CrowdClient(EventLoop loop, IReadOnlyList<IPEndPoint> memb
     private double _watchesDueAt;
     private long _skippedEvents;
     private int _lostLeases;
+    private int _lateLeases;
     private bool _hasReconnected;
 
     /// <summary>The further watches that exist.</summary>
@@ -36,7 +38,7 @@ internal sealed class CrowdClient(EventLoop loop, IReadOnlyList<IPEndPoint> memb
         && Array.TrueForAll(_watches, static watch => watch.Received >= watch.Topic.Due);
 
     /// <summary>Returns what it has lost since the last call.</summary>
-    public (int Leases, long Events, bool HasReconnected) TakeLosses()
+    public (int Leases, int Late, long Events, bool HasReconnected) TakeLosses()
     {
         var events = _skippedEvents;
         foreach (var watch in _watches)
@@ -45,8 +47,8 @@ internal sealed class CrowdClient(EventLoop loop, IReadOnlyList<IPEndPoint> memb
             (events, watch.Reported) = (events + missed, watch.Topic.Due);
         }
 
-        var losses = (_lostLeases, events, _hasReconnected);
-        (_lostLeases, _skippedEvents, _hasReconnected) = (0, 0, false);
+        var losses = (_lostLeases, _lateLeases, events, _hasReconnected);
+        (_lostLeases, _lateLeases, _skippedEvents, _hasReconnected) = (0, 0, 0, false);
         return losses;
     }
 
@@ -96,9 +98,9 @@ internal sealed class CrowdClient(EventLoop loop, IReadOnlyList<IPEndPoint> memb
         _leasesDueAt = isDue ? now + RenewalRetrySeconds : _leasesDueAt;
         foreach (var lease in _leases)
         {
-            if (lease.Id != 0 && now > lease.ConfirmedAt + TtlSeconds)
+            if (lease.Id != 0 && now > lease.ConfirmedAt + TtlSeconds && lease.LateAt < lease.ConfirmedAt)
             {
-                Lose(lease);
+                (lease.LateAt, _lateLeases) = (now, _lateLeases + 1);
             }
 
             if (isDue && lease is { Id: 0, GrantStream: 0 })
@@ -201,6 +203,8 @@ internal sealed class CrowdClient(EventLoop loop, IReadOnlyList<IPEndPoint> memb
         public int GrantStream { get; set; }
 
         public double ConfirmedAt { get; set; }
+
+        public double LateAt { get; set; }
 
         public double RenewAt { get; set; }
     }

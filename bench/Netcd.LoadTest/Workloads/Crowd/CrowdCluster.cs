@@ -60,11 +60,13 @@ internal sealed class CrowdCluster : IDisposable
 
     public void Dispose() => Servers.Dispose();
 
+    private nint NewContext(string user) => NewContext(Certificates, user);
+
     /// <summary>The crowd does not verify the members, which saves it CPU.</summary>
-    private nint NewContext(string user)
+    public static nint NewContext(ClusterCertificates certificates, string user)
     {
         const int Pem = 1, SetMode = 33, MovingWriteBuffer = 2, SetReadAhead = 41, SetGroups = 92;
-        var (files, context) = (Certificates.FilesOf(user), Native.NewContext(Native.ClientMethod()));
+        var (files, context) = (certificates.FilesOf(user), Native.NewContext(Native.ClientMethod()));
         _ = Native.Configure(context, SetMode, MovingWriteBuffer, pointer: 0);
         _ = Native.Configure(context, SetReadAhead, value: 1, pointer: 0);
         return Native.UseCertificate(context, files.CertFile) == 1 && Native.UseKey(context, files.KeyFile, Pem) == 1

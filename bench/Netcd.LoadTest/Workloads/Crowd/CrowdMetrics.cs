@@ -15,8 +15,8 @@ internal static class CrowdMetrics
 
     private static readonly string[] PerEvent =
     [
-        "leases lost while connected", "events missed", "needless elections", "leases lost while reconnecting", "s until p99 is back",
-        "s until all are settled",
+        "leases lost", "leases late while connected", "events missed", "needless elections", "leases late while reconnecting",
+        "s until p99 is back", "s until all are settled",
     ];
 
     public static IEnumerable<string> OfEvent(string name) => PerEvent.Select(metric => $"{name}: {metric}");

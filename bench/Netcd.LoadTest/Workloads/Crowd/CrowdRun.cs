@@ -97,11 +97,11 @@ internal sealed class CrowdRun
         var losses = _loop.Run(() => _clients.ConvertAll(static client => client.TakeLosses()));
         double[] failures =
         [
-            losses.Sum(static loss => loss.HasReconnected ? 0 : loss.Leases), losses.Sum(static loss => loss.Events),
-            Math.Max(_quiet.Term - term - neededElections, 0),
+            losses.Sum(static loss => loss.Leases), losses.Sum(static loss => loss.HasReconnected ? 0 : loss.Late),
+            losses.Sum(static loss => loss.Events), Math.Max(_quiet.Term - term - neededElections, 0),
         ];
-        var lostMeanwhile = losses.Sum(static loss => loss.HasReconnected ? loss.Leases : 0);
-        double[] values = [.. failures, lostMeanwhile, recovered ?? SettleSecondsMax, settled ?? SettleSecondsMax];
+        var lateMeanwhile = losses.Sum(static loss => loss.HasReconnected ? loss.Late : 0);
+        double[] values = [.. failures, lateMeanwhile, recovered ?? SettleSecondsMax, settled ?? SettleSecondsMax];
         foreach (var (metric, value) in CrowdMetrics.OfEvent(name).Zip(values))
         {
             _report(metric, value);

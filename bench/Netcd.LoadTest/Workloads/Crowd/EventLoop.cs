@@ -15,6 +15,7 @@ internal sealed class EventLoop
     private readonly int _epoll = Native.EpollCreate(flags: 0x80000); // Close on exec.
     private readonly List<RetryingConnection> _connections = [];
     private readonly Lock _lock = new();
+    private volatile bool _isStopped;
 
     public EventLoop() => new Thread(Poll) { IsBackground = true }.Start();
 
@@ -54,10 +55,12 @@ internal sealed class EventLoop
         _ = Native.EpollControl(_epoll, operation: isNew ? 1 : 3, socket, wanted);
     }
 
+    public void Stop() => _isStopped = true;
+
     private void Poll()
     {
         var (events, tickAt, slice) = (new byte[EventsMax * 16], Now, 0);
-        while (true)
+        while (!_isStopped)
         {
             var count = Native.EpollWait(_epoll, events, EventsMax, timeoutMs: (int)Math.Ceiling(Math.Max(tickAt - Now, 0) * 1000));
             lock (_lock)
@@ -78,5 +81,8 @@ internal sealed class EventLoop
                 }
             }
         }
+
+        _connections.ForEach(static connection => connection.Close());
+        _ = Native.Close(_epoll);
     }
 }

@@ -37,6 +37,9 @@ internal abstract class RetryingConnection : IGrpcStreamHandler
     /// <summary>Whether the server has sent its settings.</summary>
     public bool IsConnected { get; private set; }
 
+    /// <inheritdoc cref="GrpcSession.ProbesBandwidth"/>
+    protected virtual bool ProbesBandwidth => false;
+
     /// <summary>Closes the connection, and dials the member that it dialed first.</summary>
     public void Reconnect()
     {
@@ -126,6 +129,8 @@ internal abstract class RetryingConnection : IGrpcStreamHandler
 
     protected void Send(int stream, ReadOnlySpan<byte> message) => _session!.Write(stream, message);
 
+    protected void Cancel(int stream) => _session!.Cancel(stream);
+
     /// <summary>What the socket does not take goes with the next tick.</summary>
     protected void Flush()
     {
@@ -171,7 +176,7 @@ internal abstract class RetryingConnection : IGrpcStreamHandler
         }
 
         _loop.Watch(_socket, _number, error == WantsWrite ? Native.Writable : Native.Readable, isNew: false);
-        _session = result == 1 ? new GrpcSession(this) : null;
+        _session = result == 1 ? new GrpcSession(this) { ProbesBandwidth = ProbesBandwidth } : null;
         return result == 1;
     }
 
@@ -186,7 +191,7 @@ internal abstract class RetryingConnection : IGrpcStreamHandler
             : EventLoop.Now + (Math.Min(Math.Pow(1.6, rounds - 1), 120) * (0.8 + (0.4 * Random.Shared.NextDouble())));
     }
 
-    private void Close()
+    public void Close()
     {
         if (_socket >= 0)
         {

@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Host.Tls;
+using Netcd.Platform.Tls;
+using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Time;
+using Netcd.Tests.Tls;
+using Netcd.Tests.Tls.Chains;
+using Netcd.Tls;
+
+namespace Netcd.Tests.Tls;
+
+/// <summary>What the direct calls to OpenSSL add: resumed sessions, alerts and more kinds of keys.</summary>
+public sealed class TlsSessionTests : IDisposable
+{
+    private readonly CertificateFolder _tls = new();
+    private readonly TestClock _clock = new(DateTimeOffset.UtcNow);
+
+    public void Dispose() => _tls.Dispose();
+
+    [Theory]
+    [InlineData("-tls1_2", "revoked", "alert bad certificate")]
+    [InlineData("-tls1_3", "revoked", "alert bad certificate")]
+    [InlineData("-tls1_2", "expired", "alert certificate expired")]
+    [InlineData("-tls1_3", "expired", "alert certificate expired")]
+    [InlineData("-tls1_2", "unknown authority", "alert unknown ca")]
+    [InlineData("-tls1_3", "unknown authority", "alert unknown ca")]
+    public async Task A_session_is_resumed_only_while_its_certificate_would_pass(string version, string fault, string alert)
+    {
+        using var between = new TestAuthority("between", _tls.Path, _tls.Authority);
+        var alice = between.Issue("alice", new CertificateSpec { NotAfter = _clock.GetUtcNow().AddHours(1) });
+        var settings = TestSettings.FromFlags(
+            "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, "--trusted-ca-file", _tls.Authority.File,
+            "--client-crl-file", between.Revoke());
+        await using var host = await TlsHost.StartAsync(settings.ClientTls, _clock);
+        string[] certificate = ["-cert", alice.CertFile, "-key", alice.KeyFile, "-cert_chain", between.File];
+        string[] resume = [version, "-sess_in", _tls.Child("session")];
+        await GetAsync(host, [version, .. certificate, "-sess_out", resume[^1]]);
+        Assert.Matches("(?s)Reused, .*True alice/between/ca", await GetAsync(host, resume));
+
+        if (fault == "revoked")
+        {
+            between.Revoke(alice);
+        }
+        else if (fault == "expired")
+        {
+            _clock.StepWallClock(TimeSpan.FromHours(2));
+        }
+        else
+        {
+            File.Copy(_tls.UntrustedAuthority.File, _tls.Authority.File, overwrite: true);
+        }
+
+        Assert.Contains(alert, await GetAsync(host, [.. resume, .. certificate]), StringComparison.Ordinal);
+        Assert.Contains(fault, await host.NextRejectionAsync(), StringComparison.Ordinal);
+        Assert.DoesNotContain("200 OK", await GetAsync(host, resume), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Ed25519", 255)]
+    [InlineData("RSA", 1024)]
+    public async Task A_member_serves_and_dials_with_any_key_that_Go_takes(string algorithm, int bits)
+    {
+        var ca = CertificateDraft.NewCa("ca", issuer: null);
+        var own = new CertificateDraft("own") { Issuer = ca, Key = CertificateDraft.NewKey(algorithm, bits) };
+        var (file, caFile) = (_tls.Child("own.pem"), _tls.Child("own-ca.pem"));
+        await File.WriteAllTextAsync(file, own.Pem + own.KeyPem);
+        await File.WriteAllTextAsync(caFile, ca.Pem);
+        var settings = TestSettings.FromFlags("--cert-file", file, "--key-file", file, "--trusted-ca-file", caFile).ClientTls;
+        await using var host = await TlsHost.StartAsync(settings);
+        var files = new TlsFileReloader(settings, _clock, NullLogger.Instance);
+        var dialing = new PeerTls(files, _clock).Begin("localhost").Options with
+        {
+            Verifier = new CertificateVerifier(new TlsPolicy { MatchesCommonNameAsHost = true }, files.Current, _clock, ["own"]),
+        };
+
+        using var http = new HttpClient(HttpClientTls.Apply(dialing, new SocketsHttpHandler { UseProxy = false }, isHttps: true));
+
+        Assert.Equal("True own/ca", await http.GetStringAsync(new Uri($"https://127.0.0.1:{host.SecurePort}/")));
+    }
+
+    /// <summary>Also the only run on Linux of what other systems use.</summary>
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task Both_kinds_of_sessions_carry_bytes_in_both_directions_at_once(bool isServerDirect, bool isClientDirect)
+    {
+        var settings = TestSettings.FromFlags(
+            "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, "--trusted-ca-file", _tls.Authority.File);
+        var files = new TlsFileReloader(settings.ClientTls, _clock, NullLogger.Instance);
+        var serving = new TlsServer(files, _clock).Begin(offersHttp2: true);
+        using var listener = new TcpListener(IPAddress.Loopback, port: 0);
+        listener.Start();
+        using var dialed = new TcpClient("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
+        await using var server = Open(serving.Options, await listener.AcceptTcpClientAsync(), isServerDirect);
+        await using var client = Open(new PeerTls(files, _clock).Begin("localhost").Options, dialed, isClientDirect);
+        await Task.WhenAll(server.HandshakeAsync(CancellationToken.None), client.HandshakeAsync(CancellationToken.None));
+        var sent = RandomNumberGenerator.GetBytes(3_000_001);
+        var received = new byte[sent.Length];
+
+        var echoing = server.Stream.CopyToAsync(server.Stream, bufferSize: 5000);
+        await Task.WhenAll(client.Stream.WriteAsync(sent).AsTask(), client.Stream.ReadExactlyAsync(received).AsTask());
+        await client.ShutdownAsync();
+        await echoing;
+
+        Assert.True(sent.SequenceEqual(received));
+        Assert.Equal(("localhost", "good"), (server.ServerName, serving.Validation().CommonNames[0]));
+
+        static ITlsSession Open(TlsHandshake handshake, TcpClient socket, bool isDirect) =>
+            isDirect ? handshake.Open(socket.GetStream()) : new SslStreamSession(socket.GetStream(), handshake);
+    }
+
+    private static async Task<string> GetAsync(TlsHost host, string[] options)
+    {
+        const string Script = @"printf 'GET / HTTP/1.0\r\n\r\n' | openssl s_client -ign_eof -connect ""$@"" 2>&1";
+        using var client = Process.Start(
+            new ProcessStartInfo("sh", ["-c", Script, "sh", $"127.0.0.1:{host.SecurePort}", .. options]) { RedirectStandardOutput = true });
+        return await client!.StandardOutput.ReadToEndAsync();
+    }
+}

@@ -132,7 +132,7 @@ internal sealed class GrpcSession(IGrpcStreamHandler handler)
             {
                 _isProbing = true;
                 WriteHeader(FrameType.Ping, flags: 0, PingBytes);
-                _output.Write(_ping);
+                _output.Write<byte>([2, 4, 16, 16, 9, 14, 7, 7]);
             }
 
             if (_consumedBytes > WindowBytes / 2)

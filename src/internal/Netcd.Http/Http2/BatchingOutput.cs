@@ -23,6 +23,7 @@ internal sealed class BatchingOutput(PipeWriter inner) : PipeWriter
     private TaskCompletionSource<FlushResult>? _waitingFlush;
     private TaskCompletionSource? _drained;
     private bool _isSending; // Whether the send loop is scheduled or runs.
+    private bool _isEnding;
     private volatile bool _isClosed;
 
     /// <summary>The bytes since the last flush.</summary>
@@ -67,11 +68,37 @@ internal sealed class BatchingOutput(PipeWriter inner) : PipeWriter
         return new(Result());
     }
 
+    /// <summary>Queues a frame behind the flushed bytes, which end with a whole frame. Any thread.</summary>
+    public void Insert(ReadOnlySpan<byte> frame)
+    {
+        lock (_lock)
+        {
+            if (_isEnding)
+            {
+                return;
+            }
+
+            _queued.Write(frame);
+            if (_isSending)
+            {
+                return;
+            }
+
+            _isSending = true;
+        }
+
+        if (!RunQueue.TryPostLast(Send))
+        {
+            Send();
+        }
+    }
+
     /// <summary>Completes when all flushed bytes are sent, or the client is gone.</summary>
     public Task DrainAsync()
     {
         lock (_lock)
         {
+            _isEnding = true;
             return _isSending ? (_drained ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task : Task.CompletedTask;
         }
     }

@@ -9,8 +9,8 @@ internal sealed class HandoffListener : IConnectionListenerFactory, IConnectionL
 {
     private const int Backlog = 512;
 
-    private readonly Channel<HandoffConnection> _queue =
-        Channel.CreateBounded<HandoffConnection>(new BoundedChannelOptions(Backlog) { SingleReader = true });
+    private readonly Channel<HandoffConnection> _queue = Channel.CreateBounded<HandoffConnection>(
+        new BoundedChannelOptions(Backlog) { SingleReader = true, AllowSynchronousContinuations = true }); // Kestrel only queues it.
 
     public EndPoint EndPoint { get; } = new HandoffEndPoint();
 

@@ -37,6 +37,8 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
 
     public IConnectionGuards? Guards { get; init; }
 
+    public WindowProbes? Probes { get; init; }
+
     /// <summary>The highest stream that the client has opened; 0 if none.</summary>
     public int LastStreamId => Volatile.Read(ref _lastStreamId);
 
@@ -123,7 +125,8 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
             (rest, skipped) = (rest.Slice(_nextFrame - skipped), _nextFrame);
             rest.Slice(0, FrameHeaderBytes).CopyTo(header);
             _nextFrame += FrameHeaderBytes + (BinaryPrimitives.ReadInt32BigEndian(header) >>> 8);
-            if (!Accept(type: header[TypeOffset], flags: header[4], BinaryPrimitives.ReadInt32BigEndian(header[5..]) & int.MaxValue))
+            if (!Accept(type: header[TypeOffset], flags: header[4], BinaryPrimitives.ReadInt32BigEndian(header[5..]) & int.MaxValue)
+                || (rest.FirstSpan.StartsWith(WindowProbes.Probe) && pings is not { IsViolated: true } && Probes?.TryDelay() == true))
             {
                 Disguise(rest);
             }

@@ -37,7 +37,9 @@ internal sealed class Http2Output(BatchingOutput inner, Http2Input input, PingPo
         }
 
         var isOfWriteLoop = inner.Unflushed is [_, _, _, DataFrame or HeadersFrame, ..];
+        var bytes = inner.Unflushed.Length;
         var flush = inner.FlushAsync(cancellationToken);
+        input.Probes?.OnSent(bytes);
         return isOfWriteLoop ? WriteLoopContext.Capture(flush) : flush;
     }
 

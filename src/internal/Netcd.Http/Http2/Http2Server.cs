@@ -55,11 +55,14 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
 
         // With TLS, etcd serves gRPC through Go's HTTP server, which has no ping policy.
         var pings = connection.Features.Get<TlsPeer>() is null ? new PingPolicy(_options.MinClientPingInterval, TimeProvider.System) : null;
+        var batches = new BatchingOutput(SocketOutput.WithoutTimeoutFor(connection, TimeProvider.System));
+        var probes = new WindowProbes(batches, TimeProvider.System);
+        connection.Features.Get<IConnectionHeartbeatFeature>()?.OnHeartbeat(static owing => ((WindowProbes)owing).SendOwedAck(), probes);
         var input = new Http2Input(connection.Transport.Input, pings, _options.BytesReceived)
         {
             Guards = connection.Features.Get<IConnectionGuards>(),
+            Probes = probes,
         };
-        var batches = new BatchingOutput(SocketOutput.WithoutTimeoutFor(connection, TimeProvider.System));
         var output = new Http2Output(batches, input, pings, _options.BytesSent);
         var handoff = new HandoffConnection(connection, new Http2Transport(input, output));
         handoff.Features.Set<IMemoryPoolFeature>(_blocks);

@@ -38,7 +38,11 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
             await using var tls = await TryHandshakeAsync(connection, step, offersHttp2, stream, output);
             if (tls is not null)
             {
-                await Task.Yield(); // Requests are no part of the handshake's last step.
+                if (preface != Preface.TlsOfGrpc || !offersHttp2)
+                {
+                    await Task.Yield(); // Requests are no part of the handshake's last step. HTTP/2 leaves this thread anyway.
+                }
+
                 connection.Transport = new DecryptedPipe(
                     PipeReader.Create(new TlsInputStream(tls.Stream, failure => OnReadFailed(connection, failure)), ReaderOptions),
                     new TlsOutput(tls.Stream, output));

@@ -10,6 +10,7 @@ namespace Netcd.Tls;
 internal sealed class PrivateKeyFile
 {
     private const string Ed25519Oid = "1.3.101.112";
+    private const byte Ed25519KeyBytes = 32;
 
     private readonly string _flag;
     private readonly string _file;
@@ -50,9 +51,20 @@ internal sealed class PrivateKeyFile
     }
 
     /// <summary>Returns the certificate's key in PKCS #8, if it is Ed25519 and this system's TLS can use it.</summary>
-    public byte[]? FindEd25519Key(X509Certificate2 certificate) => certificate.GetKeyAlgorithm() == Ed25519Oid
-        ? _keys.FirstOrDefault(block => FindEd25519PublicKey(block)?.SequenceEqual(certificate.GetPublicKey()) == true)?.Data
-        : null;
+    public byte[]? FindEd25519Key(X509Certificate2 certificate)
+    {
+        var publicKey = new byte[Ed25519KeyBytes];
+        foreach (var secret in certificate.GetKeyAlgorithm() == Ed25519Oid ? _keys.Select(FindEd25519Secret).OfType<byte[]>() : [])
+        {
+            Ed25519.GeneratePublicKey(secret, skOff: 0, publicKey, pkOff: 0);
+            if (publicKey.SequenceEqual(certificate.GetPublicKey()))
+            {
+                return [.. Convert.FromHexString("302e020100300506032b657004220420"), .. secret]; // OpenSSL 3.0 reads only version 1.
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Returns the first usable key.</summary>
     /// <exception cref="TlsFileException">There is none.</exception>
@@ -91,25 +103,18 @@ internal sealed class PrivateKeyFile
     private static bool IsKey(PemBlock block)
     {
         using var key = TryImportKey(block);
-        return key is not null || FindEd25519PublicKey(block) is not null;
+        return key is not null || FindEd25519Secret(block) is not null;
     }
 
     /// <summary>RFC 8410 §7.</summary>
-    private static byte[]? FindEd25519PublicKey(PemBlock block)
+    private static byte[]? FindEd25519Secret(PemBlock block)
     {
         try
         {
             var info = new AsnReader(block.Data, AsnEncodingRules.BER).ReadSequence();
             _ = info.ReadInteger();
-            if (!OperatingSystem.IsLinux() || info.ReadSequence().ReadObjectIdentifier() != Ed25519Oid
-                || info.ReadOctetString() is not [4, 32, .. { Length: 32 } secret])
-            {
-                return null;
-            }
-
-            var publicKey = new byte[Ed25519.PublicKeySize];
-            Ed25519.GeneratePublicKey(secret, skOff: 0, publicKey, pkOff: 0);
-            return publicKey;
+            return OperatingSystem.IsLinux() && info.ReadSequence().ReadObjectIdentifier() == Ed25519Oid
+                && info.ReadOctetString() is [4, Ed25519KeyBytes, .. { Length: Ed25519KeyBytes } secret] ? secret : null;
         }
         catch (AsnContentException)
         {

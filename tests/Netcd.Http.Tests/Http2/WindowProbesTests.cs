@@ -7,7 +7,7 @@ namespace Netcd.Http.Tests.Http2;
 public sealed class WindowProbesTests
 {
     private readonly Pipe _socket = new();
-    private readonly ManualTime _time = new();
+    private readonly SliceClock _time = new();
     private readonly WindowProbes _probes;
 
     public WindowProbesTests()
@@ -27,7 +27,7 @@ public sealed class WindowProbesTests
         _probes.SendOwedAck();
 
         Assert.True(_socket.Reader.TryRead(out var sent));
-        Assert.Equal(WindowProbes.Ack, sent.Buffer.ToArray());
+        Assert.Equal(WindowProbes.Ack.ToArray(), sent.Buffer.ToArray());
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class WindowProbesTests
     {
         _probes.OnSent(WindowProbes.SentBytesMax);
         Assert.False(_probes.TryDelay());
-        _time.Advance(WindowProbes.BusyInterval);
+        _time.Advance(slices: 50); // 100 ms.
         Assert.False(_probes.TryDelay());
     }
 
@@ -49,7 +49,7 @@ public sealed class WindowProbesTests
         {
             await client.SendAsync(RawHttp2Client.Ping, flags: 0, streamId: 0, [.. WindowProbes.Probe[9..]]);
             var (type, flags, payload) = await client.ReadAsync();
-            Assert.Equal(WindowProbes.Ack, [0, 0, 8, type, flags, 0, 0, 0, 0, .. payload]);
+            Assert.Equal(WindowProbes.Ack.ToArray(), (byte[])[0, 0, 8, type, flags, 0, 0, 0, 0, .. payload]);
         }
     }
 }

@@ -76,6 +76,6 @@ internal class PlantedBug
     }
 
     /// <summary>Returns the response to renewals without renewing anything.</summary>
-    protected static LeaseTtl[] ReadFromStore(Member leader, RenewRequest request) =>
+    protected static LeaseTtl[] ReadFromStore(Member leader, long[] leases) =>
         Array.ConvertAll(leases, lease => LeaseTtl.Renewed(leader.V3.Store.Leases.TryFind(lease, out var found) ? found.TtlSeconds : 0));
 }

@@ -11,7 +11,7 @@ internal sealed class WindowProbes(BatchingOutput output, TimeProvider time)
     public const int SentBytesMax = 16 << 10;
 
     /// <summary>On a quieter connection no further response would share the delay.</summary>
-    public static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(100);
 
     private long _sentBytes = SentBytesMax;
     private long _ackedAt;

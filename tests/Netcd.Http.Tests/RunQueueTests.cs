@@ -29,7 +29,9 @@ public sealed class RunQueueTests
     {
         Assert.False(RunsOnPoolAfter(slices: 0.6));
         Assert.True(RunsOnPoolAfter(slices: 0.6));
-        clock.Advance(slices: 0.5);
+        clock.Advance(slices: RunQueue.BusySlices - 1);
+        Assert.True(RunsOnPoolAfter(slices: 0));
+        clock.Advance(slices: 1);
         Assert.False(RunsOnPoolAfter(slices: 0.6));
 
         bool RunsOnPoolAfter(double slices)
@@ -53,6 +55,32 @@ public sealed class RunQueueTests
                 ran.Set();
             }
         }
+    });
+
+    [Fact]
+    public Task A_crowd_waits_outside_the_pool_and_behind_calls_that_have_begun() => SliceClock.RunAsync(static _ =>
+    {
+        const int Inputs = 100_000;
+        var (pool, ran) = (new Queue<IThreadPoolWorkItem>(), new List<object?>());
+        var shared = new SharedRunQueue(pool.Enqueue);
+        for (var i = 0; i < Inputs; i++)
+        {
+            shared.Add(new RunItem(ran.Add, i), isInput: true);
+        }
+
+        shared.Add(new RunItem(ran.Add, -1), isInput: false);
+        Assert.True(shared.IsBacklogged);
+        Assert.InRange(pool.Count, 1, Environment.ProcessorCount + 1);
+
+        pool.Dequeue().Execute();
+        Assert.Equal(SharedRunQueue.RoundItems + 1, ran.Count);
+        while (pool.TryDequeue(out var round))
+        {
+            round.Execute();
+        }
+
+        Assert.Equal(Enumerable.Range(start: -1, Inputs + 1), ran.Cast<int>());
+        Assert.False(shared.IsBacklogged);
     });
 
     [Fact]

@@ -6,27 +6,32 @@ namespace Netcd.Platform;
 
 /// <summary>Runs the short work that a thread causes on that same thread, once it has left its locks (decision 83).</summary>
 /// <remarks>
-/// A thread opens its queue with <see cref="Enter"/>, and works it off at the end of that scope. Work goes to the thread pool instead
-/// if no queue is open, or once the thread has used its time slice. No item may block.
+/// A thread opens its queue with <see cref="Enter"/>, and works it off at the end of that scope. Work goes to the
+/// <see cref="SharedRunQueue"/> instead if no queue is open, or once the thread has used its time slice. No item may block.
 /// </remarks>
 public sealed class RunQueue
 {
-    /// <summary>A thread that posts so many items before it can run any shares them with the pool.</summary>
-    internal const int BatchMax = 64;
+    /// <summary>So many items are shared with other threads.</summary>
+    internal const int BatchMax = 32;
 
     /// <summary>Time outside a scope restores the slice at this rate. So a thread that is busy without a break runs out of it.</summary>
-    private const int RestFactor = 4;
+    private const int RestFactor = 2;
+
+    /// <summary>It then shares all its work for so many slices. Under full load, rounds on the pool cost less than single calls.</summary>
+    internal const int BusySlices = 10;
 
     internal static readonly long SliceTicks = Stopwatch.Frequency / 500;
+
+    private static readonly SharedRunQueue Shared = new(PoolWorkers.ScheduleLast);
 
     [ThreadStatic]
     private static RunQueue? _ofThread;
 
-    private readonly Queue<Item> _items = [];
+    private readonly Queue<RunItem> _items = [];
     private readonly Queue<Action> _last = [];
     private readonly TimeProvider _time;
     private bool _isOpen;
-    private bool _isDraining;
+    private long _busyUntil;
     private long _sliceStartedAt;
     private long _closedAt;
 
@@ -36,7 +41,11 @@ public sealed class RunQueue
     public static bool HasWork => Open is { _items.Count: > 0 };
 
     /// <summary>Whether this thread has used its slice. A loop should then <see cref="LeaveAsync"/>.</summary>
-    public static bool IsSliceOver => Open is { } queue && queue._time.GetTimestamp() - queue._sliceStartedAt > SliceTicks;
+    public static bool IsSliceOver => Open is { } queue
+        && queue._time.GetTimestamp() is var now && (now < queue._busyUntil || now - queue._sliceStartedAt > SliceTicks);
+
+    /// <inheritdoc cref="SharedRunQueue.IsBacklogged"/>
+    public static bool IsBacklogged => Shared.IsBacklogged;
 
     private static RunQueue? Open => _ofThread is { _isOpen: true } queue ? queue : null;
 
@@ -50,8 +59,10 @@ public sealed class RunQueue
         }
 
         var now = queue._time.GetTimestamp();
-        var used = Math.Min(queue._closedAt - queue._sliceStartedAt, 2 * SliceTicks);
-        queue._sliceStartedAt = now - Math.Max(used - (RestFactor * Math.Min(now - queue._closedAt, SliceTicks)), 0);
+        var rest = RestFactor * Math.Min(now - queue._closedAt, SliceTicks);
+        var used = Math.Max(Math.Min(queue._closedAt - queue._sliceStartedAt, 2 * SliceTicks) - rest, 0);
+        (queue._sliceStartedAt, queue._busyUntil) =
+            used > SliceTicks / 2 ? (now, now + (BusySlices * SliceTicks)) : (now - used, queue._busyUntil);
         queue._isOpen = true;
         return new Scope(queue);
     }
@@ -61,12 +72,12 @@ public sealed class RunQueue
     {
         if (Open is not { } queue)
         {
-            SendToPool([new Item(work, state)]);
+            Shared.Add(new RunItem(work, state), isInput: false);
             return;
         }
 
-        queue._items.Enqueue(new Item(work, state));
-        if (queue is { _items.Count: >= BatchMax, _isDraining: false })
+        queue._items.Enqueue(new RunItem(work, state));
+        if (queue._items.Count >= BatchMax)
         {
             Spill();
         }
@@ -79,28 +90,19 @@ public sealed class RunQueue
         return Open is not null;
     }
 
-    /// <summary>Hands the posted items to the pool, since this thread will not get to them soon. Halves spread over the cores.</summary>
+    /// <summary>Hands the posted items to the pool, since this thread will not get to them soon.</summary>
     public static void Spill()
     {
-        if (Open?._items is not { Count: > 0 } queued)
+        while (Open is { } queue && queue._items.TryDequeue(out var item))
         {
-            return;
+            Shared.Add(item, isInput: false);
         }
-
-        var items = queued.ToArray();
-        queued.Clear();
-        if (items.Length > 1)
-        {
-            SendToPool(items[..(items.Length / 2)]);
-        }
-
-        SendToPool(items[(items.Length / 2)..]);
     }
 
-    /// <summary>Continues with an open queue that has time left: this thread's, or else one on the pool.</summary>
+    /// <summary>Handles a connection's new input in an open queue that has time left: this thread's, or else one on the pool.</summary>
     /// <param name="mayOpen">Whether this thread may open its queue. If so, it must hold no lock.</param>
     public static Awaiter EnterAsync(bool mayOpen) =>
-        Open is null && mayOpen ? new(EnterAndPost) : Open is null || IsSliceOver ? YieldAsync() : default;
+        Open is null && mayOpen ? new(EnterAndRun) : Open is null || IsSliceOver ? new(ShareInput) : default;
 
     /// <summary>Continues as a posted item.</summary>
     public static Awaiter YieldAsync() => new(PostContinuation);
@@ -110,35 +112,39 @@ public sealed class RunQueue
         ? new(static continuation => ThreadPool.UnsafeQueueUserWorkItem(static run => run(), continuation, preferLocal: false))
         : default;
 
-    /// <summary>For a test, on a thread of its own.</summary>
-    internal static void UseClock(TimeProvider time) => _ofThread = new RunQueue(time);
-
-    private static void PostContinuation(Action continuation) => Post(static run => ((Action)run!)(), continuation);
-
-    private static void EnterAndPost(Action continuation)
-    {
-        using var scope = Enter();
-        PostContinuation(continuation);
-    }
-
-    private static void SendToPool(Item[] items) => ThreadPool.UnsafeQueueUserWorkItem(RunOnPool, items, preferLocal: false);
-
-    private static void RunOnPool(Item[] items)
+    /// <summary>Runs one round on the pool, with a whole slice.</summary>
+    internal static void RunRound(SharedRunQueue shared)
     {
         using var scope = Enter();
         var queue = _ofThread!; // Enter has set it.
-        (queue._sliceStartedAt, queue._isDraining) = (queue._time.GetTimestamp(), true);
-        foreach (var item in items.AsSpan(1))
-        {
-            queue._items.Enqueue(item);
-        }
+        shared.TakeRound(queue._items);
+        (queue._sliceStartedAt, queue._busyUntil) = (queue._time.GetTimestamp(), 0);
+    }
 
-        items[0].Work(items[0].State);
+    /// <summary>For a test, on a thread of its own.</summary>
+    internal static void UseClock(TimeProvider time) => _ofThread = new RunQueue(time);
+
+    private static void PostContinuation(Action continuation) => Post(Invoke, continuation);
+
+    private static void Invoke(object? action) => ((Action)action!)();
+
+    private static void ShareInput(Action continuation) => Shared.Add(new RunItem(Invoke, continuation), isInput: true);
+
+    private static void EnterAndRun(Action continuation)
+    {
+        using var scope = Enter();
+        if (IsSliceOver)
+        {
+            ShareInput(continuation);
+        }
+        else
+        {
+            continuation();
+        }
     }
 
     private void Drain()
     {
-        _isDraining = true;
         try
         {
             while (_items.Count + _last.Count > 0)
@@ -165,10 +171,8 @@ public sealed class RunQueue
             ThreadPool.UnsafeQueueUserWorkItem(ExceptionDispatchInfo.Throw, failure, preferLocal: false);
         }
 
-        (_isOpen, _isDraining, _closedAt) = (false, false, _time.GetTimestamp());
+        (_isOpen, _closedAt) = (false, _time.GetTimestamp());
     }
-
-    private readonly record struct Item(Action<object?> Work, object? State);
 
     /// <summary>Works the queue off when it is disposed.</summary>
     public readonly ref struct Scope(RunQueue? queue)

@@ -56,10 +56,9 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
             var reading = inner.ReadAsync(cancellationToken);
             var hasWaited = !reading.IsCompleted;
             var read = await reading;
-            if (InputThrottle.OfThreadPool.WaitAsync() is { IsCompleted: false } turn)
+            if (RunQueue.IsBacklogged)
             {
                 Guards?.OnActed(ConnectionGuard.BusyPool);
-                await turn;
             }
 
             await RunQueue.EnterAsync(mayOpen: hasWaited); // Otherwise Kestrel would go on only after the scope.

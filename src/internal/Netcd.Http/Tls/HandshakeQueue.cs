@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Netcd.SharedSource;
+using Netcd.Platform;
 
 namespace Netcd.Http.Tls;
 

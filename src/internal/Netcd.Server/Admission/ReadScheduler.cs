@@ -1,5 +1,5 @@
+using Netcd.Platform;
 using Netcd.Server.Scheduling;
-using Netcd.SharedSource;
 
 namespace Netcd.Server.Admission;
 

@@ -1,4 +1,4 @@
-namespace Netcd.SharedSource;
+namespace Netcd.Platform;
 
 /// <summary>Feeds a queue to the thread pool in rounds. The queue's owner keeps its order. Thread-safe.</summary>
 /// <remarks>
@@ -8,7 +8,7 @@ namespace Netcd.SharedSource;
 /// <param name="runRound">Takes one round from the queue, which may be empty, and runs it.</param>
 /// <param name="hasWork">Whether the queue needs another round.</param>
 /// <param name="schedule">Runs a round later.</param>
-internal sealed class PoolWorkers(Action runRound, Func<bool> hasWork, Action<IThreadPoolWorkItem> schedule) : IThreadPoolWorkItem
+public sealed class PoolWorkers(Action runRound, Func<bool> hasWork, Action<IThreadPoolWorkItem> schedule) : IThreadPoolWorkItem
 {
     private readonly Lock _lock = new();
     private int _count;

@@ -64,8 +64,10 @@ internal sealed class TlsLoader(TlsSettings settings, DateTimeOffset now)
         _all.Add(pair.Certificate);
         _all.AddRange(pair.Intermediates);
         return pair.OpenSslKey is { } key
-            ? new(pair.Certificate, [.. pair.Intermediates.Where(static one => !CertificateSignature.IsWeak(one))], key)
+            ? new(pair.Certificate, [.. pair.Intermediates.Where(MaySend)], key)
             : new(SentChain.Complete(SystemTls.CreateContext(pair.Certificate, pair.Intermediates), pair.Intermediates));
+
+        static bool MaySend(X509Certificate2 one) => !CertificateSignature.IsWeak(one) && one.GetRSAPublicKey() is not { KeySize: < 1024 };
     }
 
     private void LoadAuthorities(Flag flag, string file)

@@ -72,7 +72,7 @@ public sealed class RunQueue
     {
         if (Open is not { } queue)
         {
-            Shared.Add(new RunItem(work, state), isInput: false);
+            Share(work, state);
             return;
         }
 
@@ -82,6 +82,9 @@ public sealed class RunQueue
             Spill();
         }
     }
+
+    /// <summary>Runs work on the pool, behind all calls that have begun.</summary>
+    public static void Share(Action<object?> work, object? state) => Shared.Add(new RunItem(work, state), isInput: false);
 
     /// <summary>Runs work on this thread after the posted items, so that they share it. Returns false if no queue is open.</summary>
     public static bool TryPostLast(Action work)
@@ -102,7 +105,7 @@ public sealed class RunQueue
     /// <summary>Handles a connection's new input in an open queue that has time left: this thread's, or else one on the pool.</summary>
     /// <param name="mayOpen">Whether this thread may open its queue. If so, it must hold no lock.</param>
     public static Awaiter EnterAsync(bool mayOpen) =>
-        Open is null && mayOpen ? new(EnterAndRun) : Open is null || IsSliceOver ? new(ShareInput) : default;
+        Open is null && mayOpen ? new(EnterAndRun) : Open is null || IsSliceOver || Shared.HasBegunWork ? new(ShareInput) : default;
 
     /// <summary>Continues as a posted item.</summary>
     public static Awaiter YieldAsync() => new(PostContinuation);

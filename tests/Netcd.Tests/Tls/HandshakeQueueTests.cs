@@ -66,10 +66,18 @@ public sealed class HandshakeQueueTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(499, false)]
-    [InlineData(500, true)]
-    public async Task A_finished_handshake_reports_that_others_have_long_waited(int waitedMs, bool isReported)
+    [InlineData(499, 0, false)]
+    [InlineData(500, 0, true)]
+    [InlineData(500, 1, false)]
+    public async Task A_finished_handshake_reports_that_others_have_long_waited(int waitedMs, int strangers, bool isReported)
     {
+        for (var i = 0; i < strangers; i++)
+        {
+            var refused = TlsHost.SendAsync(Host.SecurePort, [22, 3, 1, 0, 4, 1, 0, 0, 0]); // An empty ClientHello.
+            await StepAsync();
+            await refused;
+        }
+
         await ConnectAsync(isGrpc: true);
         _clock.Advance(TimeSpan.FromMilliseconds(waitedMs));
         var client = await ConnectAsync(isGrpc: true);

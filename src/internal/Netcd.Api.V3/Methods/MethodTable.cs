@@ -6,6 +6,7 @@ using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
+using Netcd.Platform;
 using Netcd.Server.Counters;
 using Netcd.Wire;
 using MvccReader = Netcd.Mvcc.MvccReader;
@@ -163,7 +164,9 @@ internal sealed class MethodTable
         async ValueTask RespondAsync(object? request, V3Call call)
         {
             using var values = _store.PinValues();
-            await call.SendAsync(new KeyResponse(_headers, await handleAsync((TRequest)request!, call)));
+            var result = await handleAsync((TRequest)request!, call);
+            await RunQueue.LeaveAsync(when: KeyResponse.HasManyKeys(result));
+            await call.SendAsync(new KeyResponse(_headers, result));
         }
     }
 

@@ -14,6 +14,8 @@ internal sealed class KeyResponse : V3Response
     /// <summary>A range with this many keys may be a page of a list, for which the member reads <c>db</c> in order.</summary>
     private const int ListKeysMin = 16;
 
+    private const int InlineKeysMax = 256;
+
     private byte[] _framing = new byte[64];
     private int _framingBytes; // The number of unsent bytes, at the end of the array.
     private KeyRun? _run; // The first run that is not sent completely.
@@ -32,6 +34,15 @@ internal sealed class KeyResponse : V3Response
     protected override int NextItemBytes => _run is { } run && run.FramingBytesAfter == _framingBytes
         ? SizeOf(run.Keys[_nextKey], run.KeysOnly)
         : _framingBytes - (_run?.FramingBytesAfter ?? 0);
+
+    /// <summary>Whether a result has so many keys that even sizing them is no work for a socket thread.</summary>
+    public static bool HasManyKeys(V3Result result) => result switch
+    {
+        V3Result.Found found => found.Keys.Count > InlineKeysMax,
+        V3Result.Deleted deleted => deleted.Previous.Count > InlineKeysMax,
+        V3Result.Txn txn => txn.Results.Any(HasManyKeys),
+        _ => false,
+    };
 
     /// <summary>Creates a <c>RangeStreamResponse</c>. Only the last of a stream has a header.</summary>
     public static KeyResponse ForStream(ResponseHeaders? headers, V3Result.Found part)

@@ -16,6 +16,9 @@ internal abstract class V3Response
     /// <summary>The keys that it returns or reports as deleted.</summary>
     public long KeyCount { get; protected set; }
 
+    /// <summary>Whether it is encoded on the thread pool.</summary>
+    public bool IsLarge => Length > 32 << 10;
+
     public bool IsComplete => _written == Length;
 
     /// <summary>In whose turn the chunks after the first are encoded.</summary>

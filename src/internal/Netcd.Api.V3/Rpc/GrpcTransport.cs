@@ -16,7 +16,7 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
 {
     private const int PrefixBytes = 5;
 
-    /// <summary>A larger message is decoded or encoded on the thread pool.</summary>
+    /// <summary>A larger request is decoded on the thread pool.</summary>
     private const int InlineBytesMax = 32 << 10;
 
     /// <summary>Buffers the responses of a stream. Kestrel's HTTP/2 may spin for as long as it holds unflushed bytes.</summary>
@@ -84,7 +84,7 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
 
     public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
-        await RunQueue.LeaveAsync(when: response.Length > InlineBytesMax);
+        await RunQueue.LeaveAsync(when: response.IsLarge);
         if (!context.Response.HasStarted)
         {
             await context.Response.StartAsync(CancellationToken.None);

@@ -1,6 +1,7 @@
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
+using Netcd.Platform;
 using Netcd.Server.Counters;
 
 namespace Netcd.Api.V3.Watching;
@@ -136,6 +137,7 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     private async ValueTask SendAsync(V3Response response)
     {
         await WaitAsync(new ValueTask(_pendingFlush));
+        await RunQueue.LeaveAsync(when: response.IsLarge); // That is no wait for the client.
         await WaitAsync(call.SendAsync(response));
         _bufferedBytes += response.Length;
         if (_bufferedBytes > BufferedBytesMax)

@@ -14,6 +14,7 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
 
     public int Read(long offset, Span<byte> buffer)
     {
+        RunQueue.Spill(); // The driver may read a cold value, and no finished response may wait for that.
         var total = 0;
         try
         {

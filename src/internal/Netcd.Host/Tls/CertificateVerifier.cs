@@ -73,10 +73,11 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
         return problem is null ? path : CertificatePath.Refused(problem);
     }
 
-    /// <summary>For a client it searches first, which is far cheaper than the system's chain. That has the last word.</summary>
+    /// <summary>The search is far cheaper than the system's chain, so a client needs that only if the search fails.</summary>
     private CertificatePath FindPath(X509Certificate2 certificate, X509Certificate2Collection sent)
     {
-        if (hosts is null && _trusted.Search(certificate, sent, time.GetUtcNow()) is { Problem: null } found)
+        var found = _trusted.Search(certificate, sent, time.GetUtcNow());
+        if (hosts is null && found.Problem is null)
         {
             return _trusted.AddTrustedIssuers(found);
         }
@@ -84,7 +85,7 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
         using var chain = new X509Chain { ChainPolicy = Policy };
         chain.ChainPolicy.ExtraStore.AddRange(sent);
         chain.Build(certificate);
-        return _trusted.FindPath(certificate, chain, time.GetUtcNow());
+        return _trusted.Search(certificate, sent, time.GetUtcNow(), chain, otherwise: found);
     }
 
     private string? FindNameProblem(CertificatePath path)

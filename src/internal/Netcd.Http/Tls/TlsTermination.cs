@@ -10,12 +10,16 @@ namespace Netcd.Http.Tls;
 /// <summary>Terminates TLS on the connections of a port. Thread-safe.</summary>
 public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRejectedConnectionListener rejections, TimeProvider time)
 {
+    private const int LeadMax = 32;
+
     private static readonly StreamPipeReaderOptions ReaderOptions = new(leaveOpen: true, useZeroByteReads: true);
+
+    private int _acceptedLead; // Of recent handshakes, the accepted less the failed. Lost updates do no harm.
 
     /// <summary>How long a port without plain HTTP waits for the first bytes.</summary>
     public static TimeSpan HelloTimeout => HandshakeTimeout.TimeMax;
 
-    /// <summary>Called when a client is accepted while others have long waited. So refused clients alone cannot cause it.</summary>
+    /// <summary>Called when a client is accepted while others have long waited. Not while most are refused.</summary>
     public Action? OnBacklog { get; init; }
 
     /// <summary>Performs the handshake, and passes the decrypted connection to <paramref name="next"/>.</summary>
@@ -88,7 +92,8 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
             if (await server.CheckAsync(handshake.Validation().Certificate, connection.RemoteEndPoint, linked.Token) is not { } error)
             {
                 connection.Features.Set(new TlsPeer(handshake.Validation().CommonNames));
-                if (queue.HasLasted(time))
+                _acceptedLead = Math.Min(_acceptedLead + 1, LeadMax);
+                if (_acceptedLead > 0 && queue.HasLasted(time))
                 {
                     OnBacklog?.Invoke();
                 }
@@ -118,6 +123,7 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
             stream.Handshake = null;
         }
 
+        _acceptedLead = Math.Max(_acceptedLead - 1, -LeadMax);
         var certificate = handshake?.Validation().Certificate;
         rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, reason)
         {

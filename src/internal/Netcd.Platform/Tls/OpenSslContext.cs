@@ -20,14 +20,14 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
     private const int Tls12 = 0x303, Tls13 = 0x304;
 
     /// <summary>Go's and .NET's for TLS 1.2. OpenSSL's own include suites without forward secrecy.</summary>
-    private const string DefaultSuites = "ECDHE+AESGCM:ECDHE+CHACHA20:ECDHE+AES:!AESCCM";
+    private const string DefaultSuites = "ECDHE+AES128+AESGCM:ECDHE+AESGCM:ECDHE+CHACHA20:ECDHE+AES:!AESCCM";
 
     public OpenSslContext(TlsContext settings)
         : base(ownsHandle: true)
     {
         Load();
         SetHandle(Require(SSL_CTX_new(TLS_method()), "a context"));
-        _ = SSL_CTX_set_options(handle, NoCompression | NoRenegotiation | (settings.CipherSuites is null ? 0 : ServerPreference));
+        _ = SSL_CTX_set_options(handle, NoCompression | NoRenegotiation | ServerPreference);
         _ = SSL_CTX_ctrl(handle, SetMode, NoAutoChain | ReleaseBuffers, pointer: 0);
         _ = SSL_CTX_ctrl(handle, SetReadAhead, value: 1, pointer: 0);
         _ = SSL_CTX_ctrl(handle, SetSessionCache, value: 0, pointer: 0); // Tickets take no memory here.
@@ -53,8 +53,7 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
 
     private void SetIdentity(TlsIdentity own)
     {
-        using var rsa = own.Key is null ? null : own.Certificate.GetRSAPublicKey();
-        if (rsa is not null)
+        if (own.Key is not null && own.Intermediates.Append(own.Certificate).Any(static one => one.GetRSAPublicKey()?.KeySize < 2048))
         {
             SSL_CTX_set_security_level(handle, level: 1); // Allows 1024 bits, as Go does.
         }
@@ -92,7 +91,8 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
         var configured = ListSuites();
         Require(SSL_CTX_set_cipher_list(handle, chosen is null ? "DEFAULT" : "ALL"), "the cipher suites");
         var known = ListSuites();
-        var suites = chosen?.SelectMany(id => known.Where(suite => suite.Id == id)).ToArray() ?? configured;
+        var suites = chosen?.SelectMany(id => known.Where(suite => suite.Id == id)).ToArray()
+            ?? [.. configured.OrderBy(static suite => suite.Id != TlsCipherSuite.TLS_AES_128_GCM_SHA256)]; // The cheapest, and Go's first.
         var older = chosen is null && configured.SequenceEqual(known) ? DefaultSuites : Join(isTls13: false);
         hasOlderSuites = older.Length > 0;
         Require(SSL_CTX_set_ciphersuites(handle, Join(isTls13: true)), "the cipher suites");

@@ -75,9 +75,14 @@ internal sealed unsafe class OpenSslHandshake
         _current = this;
         var isDone = SSL_do_handshake(_ssl) == 1;
         _current = null;
-        return _failure is not null ? throw new AuthenticationException("x509: malformed certificate", _failure)
-            : isDone && NeedsCertificate && _verified?.Handle != SSL_SESSION_get0_peer(SSL_get_session(_ssl))
-                ? throw new AuthenticationException("tls: the session's certificate was not verified")
+        if (_failure is not null)
+        {
+            ERR_clear_error();
+            throw new AuthenticationException("x509: malformed certificate", _failure);
+        }
+
+        return isDone && NeedsCertificate && _verified?.Handle != SSL_SESSION_get0_peer(SSL_get_session(_ssl))
+            ? throw new AuthenticationException("tls: the session's certificate was not verified")
             : isDone;
     }
 

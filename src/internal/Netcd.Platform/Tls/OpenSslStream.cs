@@ -130,7 +130,7 @@ internal sealed class OpenSslStream(Stream transport, TlsHandshake handshake) : 
             _connection.Input = _received.AsMemory(0, await transport.ReadAsync(_received, cancellationToken).ConfigureAwait(false));
             if (_connection.Input.IsEmpty)
             {
-                break; // Like Go and SslStream, it takes an end without close_notify. HTTP notices a truncation.
+                break; // Many clients send no close_notify. HTTP's framing shows a truncation.
             }
         }
 

@@ -1,4 +1,5 @@
 using Netcd.Mvcc;
+using Netcd.Platform;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
@@ -56,6 +57,7 @@ internal sealed class ApplyLoop(
     {
         if (snapshot is not null)
         {
+            RunQueue.Spill();
             installer.Restore();
             snapshots.StartFrom(snapshot.Id);
             backend?.OnSnapshotInstalled();
@@ -112,6 +114,10 @@ internal sealed class ApplyLoop(
             delays.RecordApply(took);
             tracer.OnApplied(entry, took);
             startedAt = endedAt;
+            if (count + 1 < committed.Count && took > SliceTime / 10)
+            {
+                RunQueue.Spill(); // The next entries may take as long.
+            }
         }
 
         tracer.Clock.Resume(startedAt);

@@ -63,6 +63,11 @@ internal sealed class MemberDriver(
         var batch = inbox.TakeAll(withProposals: TakesProposals);
         log.ReportProgress();
         Handle(batch);
+        if (_isFreeing || batch.Tick)
+        {
+            RunQueue.Spill(); // What follows may take milliseconds.
+        }
+
         housekeeping.Run(batch.Tick);
         _isFreeing = applied.FreeCompacted();
         return _end ?? (batch.Stop ? MemberStopReason.Stopped : null);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.Platform;
 using Netcd.Raft.Messages;
 using Netcd.Server.Logging;
 
@@ -23,6 +24,7 @@ internal sealed class DriverInbox
     private InboxBatch _arriving = new();
     private InboxBatch _taken = new();
     private InboxBatch? _urgent;
+    private Action? _signalNow;
     private long _tickIntervalMs; // 0 while the inbox generates no ticks.
     private long _nextTickMs;
     private bool _delaysSmallBatch;
@@ -265,7 +267,16 @@ internal sealed class DriverInbox
         return _taken;
     }
 
+    /// <summary>A thread with a run queue signals after its other items. Any other thread may signal meanwhile.</summary>
     private void Signal()
+    {
+        if (!RunQueue.TryPostLast(_signalNow ??= SignalNow))
+        {
+            SignalNow();
+        }
+    }
+
+    private void SignalNow()
     {
         if (Interlocked.Exchange(ref _isSignaled, 1) == 0)
         {

@@ -53,7 +53,7 @@ internal sealed class ReadIndexBatcher(
     {
         if (node.FindReadIndexWith(reader.Sender.Id, reader.Sender.Term) is { } index)
         {
-            _requests.Insert(_requests.Count - _inFlightCount, new Request(Id: 0, [reader]) { Index = index });
+            _requests.Insert(_requests.Count - _inFlightCount, new Request(requestIds.Next(), [reader]) { Index = index });
             return;
         }
 

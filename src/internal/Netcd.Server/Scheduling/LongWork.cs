@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Netcd.Platform;
 
 namespace Netcd.Server.Scheduling;
 
@@ -53,7 +54,11 @@ public readonly record struct LongWork : INotifyCompletion
 
     private CancellationToken Cancellation { get; init; }
 
-    public bool IsCompleted => CostClass == Inline || (ThreadCostClass == Disk ? CostClass == Disk : CostClass <= ThreadCostClass);
+    /// <summary>Work that needs no thread of its own may still be too long for a socket thread.</summary>
+    private RunQueue.Awaiter Leaving => RunQueue.LeaveAsync(when: EstimateNs > NsPerMs / 5);
+
+    public bool IsCompleted =>
+        CostClass == Inline ? Leaving.IsCompleted : ThreadCostClass == Disk ? CostClass == Disk : CostClass <= ThreadCostClass;
 
     /// <summary>
     /// Estimates the work to build and encode a message with this many keys, events or leases, and this many bytes in total.
@@ -69,7 +74,17 @@ public readonly record struct LongWork : INotifyCompletion
 
     public LongWork GetAwaiter() => this;
 
-    public void OnCompleted(Action continuation) => Pools[CostClass - 1].Start(continuation, Client, Connection, EstimateNs, Cancellation);
+    public void OnCompleted(Action continuation)
+    {
+        if (CostClass == Inline)
+        {
+            Leaving.OnCompleted(continuation);
+        }
+        else
+        {
+            Pools[CostClass - 1].Start(continuation, Client, Connection, EstimateNs, Cancellation);
+        }
+    }
 
     public void GetResult() => Cancellation.ThrowIfCancellationRequested();
 }

@@ -74,13 +74,15 @@ internal sealed class TrustedCas(X509Certificate2Collection? authorities, string
             ? AddTrustedIssuers(path with { Certificates = [.. path.Certificates, next] })
             : path;
 
-    /// <summary>Tries all paths through what the other side has sent, unless the system's chain is valid.</summary>
-    public CertificatePath Search(X509Certificate2 leaf, X509Certificate2Collection sent, DateTimeOffset now, X509Chain? chain = null)
+    /// <summary>Tries all paths through what the other side has sent, unless the system's chain is valid or that was done.</summary>
+    public CertificatePath Search(
+        X509Certificate2 leaf, X509Certificate2Collection sent, DateTimeOffset now, X509Chain? chain = null,
+        CertificatePath? otherwise = null)
     {
         try
         {
             _ = GeneralName.ListOf(leaf); // So that no later check of a name throws.
-            return (chain is null ? null : TakeIfValid(chain, now))
+            return (chain is null ? null : TakeIfValid(chain, now)) ?? otherwise
                 ?? new PathSearch(authorities ?? SystemRoots.Value, sent, use, now, ed25519).Run(leaf);
         }
         catch (Exception malformed) when (malformed is CryptographicException or AsnContentException)

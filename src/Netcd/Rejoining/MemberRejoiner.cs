@@ -131,6 +131,11 @@ internal sealed class MemberRejoiner(
 
         await RegisterAsync(identity, members, cancellationToken);
         var current = await WaitForListAsync(cancellationToken);
+        if (VerdictOf(identity, current.Id, current.Members) == PeerVerdict.Known)
+        {
+            return JoinOptionsOf(options, current.Members); // The first list was stale.
+        }
+
         foreach (var aside in _directory.MoveAside(time.GetUtcNow()))
         {
             HostLog.PutAside(logger, aside);

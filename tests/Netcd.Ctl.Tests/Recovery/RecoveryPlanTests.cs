@@ -150,6 +150,15 @@ public sealed class RecoveryPlanTests
     }
 
     [Fact]
+    public void Members_of_one_name_stay_apart_in_a_rebuild()
+    {
+        var copy = Intact("a", 9);
+        copy = copy with { Members = [.. copy.Members.Select(static member => member.Id is "c" ? member : member with { Name = "n" })] };
+
+        Assert.Equal(["n-a", "n-b", "c"], RecoveryPlan.Of([copy], wanted: null).NewMembers.Select(static member => member.Name));
+    }
+
+    [Fact]
     public void Pods_get_the_name_of_their_survivor()
     {
         var copy = Intact("a", 9);

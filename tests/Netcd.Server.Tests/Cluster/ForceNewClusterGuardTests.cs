@@ -1,4 +1,6 @@
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
+using Netcd.Server.Startup;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -65,6 +67,23 @@ public sealed class ForceNewClusterGuardTests
         await cluster.StopAsync("a");
         var alone = await ForceAsync(cluster); // One start in between had no flag, so this use is intentional.
         Assert.Equal(alone.Id, Assert.Single(alone.Cluster.Members.Keys));
+    }
+
+    [Fact]
+    public async Task A_member_whose_name_does_not_resolve_is_not_taken_for_a_copy()
+    {
+        const string Url = "http://a.invalid:2380";
+        await using var cluster = await RunningCluster.BootstrapAsync("a");
+        var member = cluster["a"];
+        var known = member.Cluster with
+        {
+            Members = member.Cluster.Members.SetItem(member.Id, member.Cluster.Members[member.Id] with { PeerUrls = [Url] }),
+        };
+        var inquiry = new StartInquiry(new MemberOptions { Name = "a", DataDirectory = "a", AdvertisePeerUrls = [Url] }, cluster.Network);
+
+        var (found, _) = await inquiry.AskMembersAsync(new StartFindings(), new(member.Id, new(1)), known, CancellationToken.None);
+
+        Assert.False(found.IsCopy || found.MayBeCopy);
     }
 
     /// <summary>The others have no leader now, but will elect one as soon as this member returns.</summary>

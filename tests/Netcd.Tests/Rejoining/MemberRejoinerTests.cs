@@ -42,6 +42,16 @@ public sealed class MemberRejoinerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_member_that_only_a_stale_list_lacks_keeps_its_directory()
+    {
+        CreateDataDirectory(Cluster, New); // The fake lists this ID from the second request on.
+
+        await PrepareAsync();
+
+        Assert.Equal(["member"], NamesInDataDirectory());
+    }
+
+    [Fact]
     public async Task An_unlisted_member_is_added_and_its_old_data_is_kept()
     {
         CreateDataDirectory(Cluster, Old);

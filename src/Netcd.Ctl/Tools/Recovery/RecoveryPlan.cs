@@ -51,7 +51,12 @@ internal sealed record RecoveryPlan(
             var left = Members.Where(member => !Gone.Contains(member.Name))
                 .Where(member => member.IsVoter || member.IsStandby || !Missing.Contains(member)).ToList();
             var hasVoter = left.Exists(static member => !member.IsStandby);
-            return left.ConvertAll(member => member with { IsStandby = hasVoter && member.IsStandby });
+            return left.ConvertAll(member => member with
+            {
+                // --initial-cluster merges members of one name.
+                Name = left.Count(other => other.Name == member.Name) > 1 ? $"{member.Name}-{member.Id}" : member.Name,
+                IsStandby = hasVoter && member.IsStandby,
+            });
         }
     }
 

@@ -9,7 +9,7 @@ internal sealed class OverflowHandler(IHttpHandler api, IRejectedConnectionListe
 {
     private static readonly byte[] Reason = Encoding.ASCII.GetBytes(ConnectionMemory.Reason);
 
-    /// <summary>Refuses a gRPC client, with ENHANCE_YOUR_CALM (RFC 9113 §6.8). After SETTINGS it would reconnect without backoff.</summary>
+    /// <summary>Refuses a gRPC client with ENHANCE_YOUR_CALM (RFC 9113 §6.8). After SETTINGS it would reconnect without backoff.</summary>
     public static ReadOnlyMemory<byte> GoAway { get; } =
         (byte[])[0, 0, (byte)(8 + Reason.Length), 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 11, .. Reason];
 

@@ -105,7 +105,7 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
     {
         var targets = await ResolveAsync(peerUrls, cancellationToken);
         var own = await ResolveAsync([.. options.AdvertisePeerUrls ?? [], .. options.ListenPeerUrls], cancellationToken);
-        return targets.Intersect(own).Any();
+        return targets.Intersect(own).Any() || peerUrls.Intersect(options.AdvertisePeerUrls ?? []).Any(); // DNS may be down.
     }
 
     private bool MatchesWildcard(IEnumerable<string> peerUrls) => options.ListenPeerUrls.Select(ParseOrNull).Any(

@@ -1,4 +1,3 @@
-using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.Advice.AdvisedCluster;
 
 namespace Netcd.Ctl.Tests.Advice;

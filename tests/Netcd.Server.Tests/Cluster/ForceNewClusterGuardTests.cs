@@ -81,7 +81,7 @@ public sealed class ForceNewClusterGuardTests
         };
         var inquiry = new StartInquiry(new MemberOptions { Name = "a", DataDirectory = "a", AdvertisePeerUrls = [Url] }, cluster.Network);
 
-        var (found, _) = await inquiry.AskMembersAsync(new StartFindings(), new(member.Id, new(1)), known, CancellationToken.None);
+        var (found, _) = await inquiry.AskMembersAsync(new() { HasData = true }, new(member.Id, new(1)), known, CancellationToken.None);
 
         Assert.False(found.IsCopy || found.MayBeCopy);
     }

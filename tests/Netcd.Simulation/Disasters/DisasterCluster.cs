@@ -215,7 +215,7 @@ internal sealed class DisasterCluster : ISimulatedCluster
         [.. Leader.Cluster.Members.Values.Select(static row => new InitialMember(new Uri(row.PeerUrls[0]).Host, row.PeerUrls))];
 
     public (MemberOptions, ILoggerFactory, Action) PrepareStart(Host host, MemberOptions options, TimeProvider time) =>
-        (options, NullLoggerFactory.Instance, static () => { });
+        (options, NullLoggerFactory.Instance, DoNothing);
 
     public bool MayRefuse(Host host, MemberStartException refusal) => false;
 
@@ -241,4 +241,8 @@ internal sealed class DisasterCluster : ISimulatedCluster
 
     private void Propose(EntryKind kind, ReadOnlyMemory<byte> body) => Call(async leader =>
         await leader.Proposals.ProposeRequestAsync(kind, body, int.MaxValue, CancellationToken.None) is ProposalResult.V3Applied);
+
+    private static void DoNothing()
+    {
+    }
 }

@@ -7,7 +7,6 @@ using Netcd.Host.Tls;
 using Netcd.Platform.Tls;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Time;
-using Netcd.Tests.Tls;
 using Netcd.Tests.Tls.Chains;
 using Netcd.Tls;
 

@@ -30,7 +30,9 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
         using var buffered = memory.Reserve();
         while (true)
         {
+#pragma warning disable CA2012 // After AsTask, the variable holds another ValueTask.
             var reading = body.ReadAsync(cancellationToken);
+#pragma warning restore CA2012
             if (method.HasRequestStream && !reading.IsCompletedSuccessfully)
             {
                 // A reset is how clients end a stream. An exception through all layers would cost more than a renewal.

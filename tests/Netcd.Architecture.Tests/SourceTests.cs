@@ -61,12 +61,15 @@ public sealed partial class SourceTests
 
     /// <summary>Whatever awaits such a socket must never block, so a library must not get one (decision 9).</summary>
     [Fact]
-    public void Only_listeners_peer_streams_and_the_proxy_complete_on_socket_threads()
+    public void Only_listeners_peer_streams_renewals_and_the_proxy_complete_on_socket_threads()
     {
         string[] switches = ["SOCKETS_INLINE_COMPLETIONS", "SocketThreads.CompleteInline(", "CompletesInline = true"];
 
         Assert.Equal(
-            ["HttpListeners", "LimitedListenerFactory", "PeerHttp", "PeerTransport", "ProxyServer", "SocketThreads"],
+            [
+                "ClusterInquiry", "HttpListeners", "LeaseTtlService", "LimitedListenerFactory", "PeerHttp", "PeerTransport", "ProxyServer",
+                "SocketThreads",
+            ],
             from project in Repository.Projects
             where project.IsSource
             from file in project.SourceFiles

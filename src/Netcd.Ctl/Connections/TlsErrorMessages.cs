@@ -18,9 +18,18 @@ internal static class TlsErrorMessages
             : Mentions(PathSearch.UnknownAuthority) ? PathSearch.UnknownAuthority
             : reason.StartsWith("x509: ", StringComparison.Ordinal) ? reason.Split(" [")[0]
             : Mentions("SSL routines:") && Mentions(Alert)
-                ? $"remote error: tls: {reason[(reason.IndexOf(Alert, StringComparison.Ordinal) + Alert.Length)..]}"
+                ? $"remote error: tls: {GoNameOf(reason[(reason.IndexOf(Alert, StringComparison.Ordinal) + Alert.Length)..])}"
             : Mentions("frame size") ? "tls: first record does not look like a TLS handshake"
             : Mentions("(ResponseEnded)") ? "EOF"
             : null;
     }
+
+    private static string GoNameOf(string alert) => alert switch
+    {
+        "unknown ca" => "unknown certificate authority",
+        "certificate expired" => "expired certificate",
+        "certificate revoked" => "revoked certificate",
+        "certificate unknown" => "unknown certificate",
+        _ => alert,
+    };
 }

@@ -105,6 +105,7 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "archive list --backup-url s3://bucket/prod",
         "archive changes /app/ --backup-url s3://bucket/prod --since 1h",
         "archive verify --backup-url s3://bucket/prod",
+        "archive dismiss --backup-url s3://bucket/prod --history NAME",
         "undo /app/ --backup-url s3://bucket/prod --at 10m --dry-run",
         "restore --backup-url s3://bucket/prod --output-dir new --initial-cluster n1=http://10.0.0.1:2380",
         "verify --data-dir /var/lib/etcd/default",

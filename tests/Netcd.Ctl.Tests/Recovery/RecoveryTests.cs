@@ -85,7 +85,7 @@ public sealed class RecoveryTests : IDisposable
 
         Assert.Equal(5, verified.ExitCode);
         Assert.Contains($"{Wal}, byte ", verified.Output, StringComparison.Ordinal);
-        Assert.Contains("netcdctl restore", verified.Output, StringComparison.Ordinal);
+        Assert.Contains("netcdctl recover", verified.Output, StringComparison.Ordinal);
         Assert.Equal(5, repaired.ExitCode);
         Assert.Equal(bytes, await File.ReadAllBytesAsync(Wal));
     }

@@ -34,6 +34,11 @@ def main(folder: str) -> int:
         passed += good
         failed += ran - good
         skipped += total - ran
+    # Written if a test hangs or ends its process. The folder has each such file twice.
+    sequences = [xml.parse(file).getroot() for file in pathlib.Path(folder).rglob("Sequence_*.xml")]
+    for name in sorted({test.get("Name", "") for tests in sequences for test in tests if test.get("Completed") != "True"}):
+        failed += 1
+        failures.append(f"{name} did not end")
     print(f"slowest {SLOWEST} classes:")
     for name in sorted(seconds, key=lambda name: -seconds[name])[:SLOWEST]:
         print(f"  {seconds[name]:5.0f} s  {name}")

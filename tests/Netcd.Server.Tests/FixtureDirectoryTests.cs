@@ -17,6 +17,7 @@ namespace Netcd.Server.Tests;
 /// <summary>
 /// Opens data directories written by real members. Works below the API, which would serve no keys with authentication enabled.
 /// </summary>
+[Trait("Threads", "Real")]
 public class FixtureDirectoryTests
 {
     [Fact]

@@ -2,6 +2,7 @@ using Netcd.Disk.Files;
 using Netcd.Server.Entries;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Tests.Running;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Events;
 using Netcd.Store.V2.Watching;
@@ -59,7 +60,7 @@ internal sealed class RunningMember : IAsyncDisposable
         while (!await condition())
         {
             Clock.Advance(Options.HeartbeatInterval);
-            await Member.DrainInboxAsync(); // Or the clock would outrun the disk, which then seems to hang.
+            await MemberLoop.OfTest.WhenIdleAsync();
         }
     }
 
@@ -96,7 +97,7 @@ internal sealed class RunningMember : IAsyncDisposable
     {
         var network = new MemoryNetwork(clock);
         var member = await Member.StartAsync(
-            options, files, clock, log, network.Connect, network, CancellationToken.None);
+            options with { Threads = MemberLoop.Threads }, files, clock, log, network.Connect, network, CancellationToken.None);
         try
         {
             await member.Published;

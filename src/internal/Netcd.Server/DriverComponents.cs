@@ -52,7 +52,7 @@ internal sealed class DriverComponents
         Installer = installer;
 
         var values = new ValueFetcher(node.Id, directory, membership, shared.Inquiry, options);
-        if (options.Threads is DedicatedThreads) // A simulator has no thread that could wait.
+        if (options.Threads.MayBlock)
         {
             directory.CopyReader = new PeerValues(values, options.RequestTimeout).Read;
         }

@@ -9,6 +9,7 @@ using Netcd.TestKit.Files;
 namespace Netcd.Api.V3.Tests.Calls;
 
 /// <summary>The tests block all long-work threads, so a call that still completes must have run on a shared thread.</summary>
+[Trait("Threads", "Real")]
 public sealed class LongWorkTests : IAsyncLifetime
 {
     private const int ManyKeys = 21_000;

@@ -5,6 +5,7 @@ using Netcd.Server.Admission;
 using Netcd.Server.Quotas;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Server.Tests.Running;
 using Netcd.Simulation.Clients.V3;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Processes;
@@ -288,14 +289,14 @@ public sealed class PrefixQuotaTests : IAsyncLifetime, IDisposable
     {
         public Task Gate { get; set; } = Task.CompletedTask;
 
-        public TaskCreationOptions CompletionOptions => DedicatedThreads.Instance.CompletionOptions;
+        public TaskCreationOptions CompletionOptions => MemberLoop.OfTest.CompletionOptions;
 
-        public void Start(IDriverLoop driver) => DedicatedThreads.Instance.Start(driver);
+        public void Start(IDriverLoop driver) => MemberLoop.OfTest.Start(driver);
 
         public async Task Run(Action work)
         {
             await Gate;
-            await DedicatedThreads.Instance.Run(work);
+            await MemberLoop.OfTest.Run(work);
         }
     }
 }

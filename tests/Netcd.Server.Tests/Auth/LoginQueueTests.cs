@@ -4,6 +4,7 @@ using Netcd.Server.Admission;
 
 namespace Netcd.Server.Tests.Auth;
 
+[Trait("Threads", "Real")]
 public sealed class LoginQueueTests : IDisposable
 {
     private readonly SemaphoreSlim _entered = new(initialCount: 0);

@@ -8,6 +8,7 @@ using Netcd.TestKit.Time;
 namespace Netcd.Server.Tests.Auth;
 
 /// <summary>When bcrypt runs and when a cached digest is used instead. In these tests a hash is "right:" plus the password.</summary>
+[Trait("Threads", "Real")]
 public sealed class PasswordAuthenticatorTests
 {
     private static readonly ClientKey Home = ClientKey.Of(new IPEndPoint(IPAddress.Parse("192.0.2.1"), 0));

@@ -10,7 +10,6 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Store.V2;
 using Netcd.TestKit.Logging;
-using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 using Netcd.Wire;
 
@@ -121,15 +120,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
             && TryReadSpans().Any(span =>
                 (span.Last.Revision, span.Last.V2Index) == (leader.V3.Store.CurrentRevision, leader.V2Store.CurrentIndex)));
 
-    /// <summary>Advances the clock, which the archiver needs, until its threads have brought a condition about.</summary>
-    public Task UntilAsync(string what, Func<bool> condition) => Poll.UntilAsync(
-        what,
-        async () =>
-        {
-            await Cluster.TickAsync(1);
-            return condition() ? "" : null;
-        },
-        () => $"{Cluster.FindLeader()?.ArchiveStatus} {string.Join('\n', TryReadSpans())}\n{Log.All}");
+    public Task UntilAsync(string what, Func<bool> condition) => Cluster.TickUntilAsync(condition, what);
 
     public IReadOnlyList<ArchiveSpan> ReadSpans() => ArchiveSpan.Read(Store, Store.ListBases());
 

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Text;
+using System.Threading.Channels;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Processes;
+using Netcd.TestKit.Time;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Backup;
@@ -581,7 +583,7 @@ public sealed class BackupFaultTests : IDisposable
     private sealed class PartGate : IDisposable
     {
         private readonly ArchivedCluster _run;
-        private readonly BlockingCollection<bool> _passes = [];
+        private readonly Channel<bool> _passes = Channel.CreateUnbounded<bool>(new() { AllowSynchronousContinuations = true });
         private readonly ConcurrentQueue<string> _attempts = [];
 
         public PartGate(ArchivedCluster run)
@@ -593,9 +595,10 @@ public sealed class BackupFaultTests : IDisposable
                 if (isHeld)
                 {
                     _attempts.Enqueue(name);
+                    EventLoop.Block(_passes.Reader.WaitToReadAsync().AsTask());
                 }
 
-                if (isHeld ? _passes.TryTake(out var fails, Timeout.Infinite) && fails : RefusesSegments && IsSegment(name))
+                if (isHeld ? _passes.Reader.TryRead(out var fails) && fails : RefusesSegments && IsSegment(name))
                 {
                     throw new IOException("The link is down.");
                 }
@@ -610,12 +613,12 @@ public sealed class BackupFaultTests : IDisposable
             return BaseName.Parse(_attempts.First())!.Value;
         }
 
-        public void Pass(bool fails) => _passes.Add(fails);
+        public void Pass(bool fails) => _passes.Writer.TryWrite(fails);
 
         public void Dispose()
         {
             _run.BeforeCreate = null;
-            _passes.CompleteAdding();
+            _passes.Writer.TryComplete();
         }
     }
 }

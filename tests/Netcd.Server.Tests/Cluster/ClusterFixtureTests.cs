@@ -4,6 +4,7 @@ using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using Netcd.Server.Tests.Running;
 using Netcd.Store.V2;
 using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Network;
@@ -53,6 +54,7 @@ public class ClusterFixtureTests
             new MemberOptions
             {
                 Name = name,
+                Threads = MemberLoop.OfTest,
                 DataDirectory = Path.Combine(fixture.Root, name),
                 AdvertisePeerUrls = [url],
                 AdvertiseClientUrls = [$"http://{name}:2379"],

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft.Messages;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Tests.Running;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
@@ -47,8 +48,8 @@ public sealed class DelayMetricsTests : IDisposable
         var clock = new LaggingClock();
         var network = new MemoryNetwork(clock);
         await using var member = await Member.StartAsync(
-            new MemberOptions { Name = "default", DataDirectory = "/data", Meter = _meter }, new MemoryFileSystem(), clock,
-            NullLoggerFactory.Instance, network.Connect, network, CancellationToken.None);
+            new MemberOptions { Name = "default", DataDirectory = "/data", Meter = _meter, Threads = MemberLoop.OfTest },
+            new MemoryFileSystem(), clock, NullLoggerFactory.Instance, network.Connect, network, CancellationToken.None);
         await member.Published;
         var before = Read("etcd_disk_wal_write_bytes_total");
 

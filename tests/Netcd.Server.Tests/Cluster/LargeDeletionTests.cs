@@ -1,12 +1,11 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Proposals;
 using Netcd.Server.V3.Leases;
-using Netcd.TestKit.Processes;
+using Netcd.TestKit.Time;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -57,13 +56,13 @@ public sealed class LargeDeletionTests : IAsyncLifetime
         var revision = _leader.V3.Store.CurrentRevision;
         Member[] slow = isLeaderSlow ? [_leader] : [.. Followers];
         await BeginAsync(kind, slow);
-        await Poll.UntilAsync("a member shows it", () => _cluster.Members.Any(member => member.V3.Store.CurrentRevision > revision));
+        Assert.Contains(_cluster.Members, member => member.V3.Store.CurrentRevision > revision);
         var read = slow[0].Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask();
         var renewal = _leader.V3.LeaseTimes.RenewLocalAsync(new([LargeLease, OtherLease]), CancellationToken.None).AsTask();
 
         await PassSlicesAsync(Slices - 5);
 
-        await Poll.UntilAsync("the renewal is confirmed", () => renewal.IsCompleted);
+        Assert.True(renewal.IsCompleted);
         Assert.Equal([kind == EntryKind.LeaseRevoke ? LeaseTtl.NotFound : LeaseTtl.Renewed(600), LeaseTtl.Renewed(600)], (await renewal)!);
         Assert.False(read.IsCompleted);
         Assert.All(_cluster.Members, member => Assert.Equal((term, _leader.Id), (member.Progress.Term, member.Progress.Leader)));
@@ -81,7 +80,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
 
         await PassSlicesAsync(10);
 
-        await Poll.UntilAsync("the reads are confirmed", () => early.TrueForAll(static read => read.IsCompleted));
+        Assert.True(early.TrueForAll(static read => read.IsCompleted));
         Assert.All(await Task.WhenAll(early), Assert.Null);
         Assert.All(_cluster.Members, member => Assert.Equal(revision, member.V3.Store.CurrentRevision));
         _slow[0].Dispose();
@@ -147,7 +146,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
 
         await PassSlicesAsync(10);
 
-        await Poll.UntilAsync("the renewal is confirmed", () => ofOld.IsCompleted);
+        Assert.True(ofOld.IsCompleted);
         Assert.Equal([LeaseTtl.Renewed(600)], (await ofOld)!);
         _slow.ForEach(static store => store.Dispose());
         Assert.Equal([LeaseTtl.Renewed(600)], (await _cluster.TickUntilDoneAsync(ofNew))!);
@@ -189,7 +188,8 @@ public sealed class LargeDeletionTests : IAsyncLifetime
         await _cluster.SettleAsync();
         _cluster.Network.ShouldDrop = static _ => false;
         _ = ProposeAsync(EntryKind.DeleteRange, static writer => writer.Bytes(field: 1, "none"u8)); // Its append reveals the loss.
-        await Task.WhenAll(_slow.Select(static store => store.Paused));
+        await _cluster.SettleAsync();
+        Assert.All(_slow, static store => Assert.True(store.HasBegun));
     }
 
     /// <summary>Lets each slice take a tick, in which the other members handle all that they get.</summary>
@@ -198,12 +198,8 @@ public sealed class LargeDeletionTests : IAsyncLifetime
         for (var slice = 0; slice < count; slice++)
         {
             _cluster.Clock.Advance(TimeSpan.FromMilliseconds(sliceMs));
-            await Task.WhenAll(_slow.Select(static store => store.ContinueAsync()));
-            foreach (var member in _cluster.Members.Except(_slow.Select(static store => store.Member)))
-            {
-                await member.DrainInboxAsync();
-                await member.DrainInboxAsync();
-            }
+            _slow.ForEach(static store => store.Continue());
+            await _cluster.SettleAsync();
         }
     }
 
@@ -225,8 +221,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
     /// <summary>Holds a member's driver at the end of each slice, until it is disposed of.</summary>
     private sealed class SlowStore : IDisposable
     {
-        private readonly BlockingCollection<TaskCompletionSource> _turns = [];
-        private volatile TaskCompletionSource _paused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private TaskCompletionSource _turn = new();
 
         public SlowStore(Member member)
         {
@@ -235,28 +230,19 @@ public sealed class LargeDeletionTests : IAsyncLifetime
             var serveHeartbeats = store.OnLongWork;
             store.OnLongWork = () =>
             {
-                _paused.TrySetResult();
-                if (_turns.TryTake(out var next, Timeout.Infinite))
-                {
-                    _paused = next;
-                }
-
+                HasBegun = true;
+                EventLoop.Block(_turn.Task);
                 serveHeartbeats?.Invoke();
             };
         }
 
         public Member Member { get; }
 
-        public Task Paused => _paused.Task;
+        public bool HasBegun { get; private set; }
 
         /// <summary>Lets it run to the end of the next slice.</summary>
-        public Task ContinueAsync()
-        {
-            var next = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _turns.Add(next);
-            return next.Task;
-        }
+        public void Continue() => Interlocked.Exchange(ref _turn, new()).SetResult();
 
-        public void Dispose() => _turns.CompleteAdding();
+        public void Dispose() => _turn.TrySetResult();
     }
 }

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Netcd.Mvcc;
 using Netcd.Server.Options;
 using Netcd.TestKit.Logging;
-using Netcd.TestKit.Processes;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -22,15 +21,8 @@ public sealed class PeerSettingsTests : IDisposable
     {
         await using var cluster = await StartAsync(("corrupt-check-time", "1s"), ("compact-hash-check-time", "1s"));
 
-        // A hash is computed on another thread.
-        await Poll.UntilAsync(
-            "both checks",
-            async () =>
-            {
-                await cluster.TickAsync(1);
-                return _log.Has("finished peer corruption check") && _log.Has("finished compaction hash check") ? "" : null;
-            },
-            () => _log.All);
+        await cluster.TickUntilAsync(
+            () => _log.Has("finished peer corruption check") && _log.Has("finished compaction hash check"), "both checks");
     }
 
     [Theory]
@@ -94,11 +86,7 @@ public sealed class PeerSettingsTests : IDisposable
         new SaferSettings([new(ImmutableSortedDictionary<string, string>.Empty.Add(SharedSettings.BcryptCost, reported))])
             .RaiseBcryptCost(own));
 
-    private static Task PollPeersAsync(RunningCluster cluster, Func<bool> isDone) => Poll.UntilAsync("the next comparison", () =>
-    {
-        cluster.Clock.Jump(TimeSpan.FromSeconds(10));
-        return isDone();
-    });
+    private static Task PollPeersAsync(RunningCluster cluster, Func<bool> isDone) => cluster.TickUntilAsync(isDone, "the next comparison");
 
     private static byte[] StatusOf(IReadOnlyDictionary<string, string> settings) =>
         JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, v3AuthEnabled = false, settings });

@@ -145,9 +145,7 @@ public sealed class RepairTests
             Flip(cluster.DiskOf(names[number < names.Length ? number : 0]), Backend, ValueOf(key));
         }
 
-        await Task.Factory.StartNew(
-            () => BlockingThread.Run(() => AssertValues(cluster["a"])),
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        BlockingThread.Run(() => AssertValues(cluster["a"]));
         Array.ForEach(names, name => cluster[name].Scrubber.Request());
         await cluster.TickUntilAsync(
             () => cluster.Members.All(static member => !member.Scrubber.Status.IsRunning && !member.IsDamaged), "the repairs");

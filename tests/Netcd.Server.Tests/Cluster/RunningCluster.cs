@@ -7,24 +7,26 @@ using Netcd.Raft.Roles;
 using Netcd.Server.Entries;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
+using Netcd.Server.Tests.Running;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Events;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
-using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Tests.Cluster;
 
-/// <summary>Several members in one process, with an in-memory network, in-memory disks and a manual clock.</summary>
+/// <summary>Several members in the test's event loop, with an in-memory network, in-memory disks and a manual clock.</summary>
 internal sealed class RunningCluster : IAsyncDisposable
 {
     private const int MaxTicks = 20_000;
 
     private readonly SortedDictionary<string, Node> _nodes = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, PieceResponder> _pieces = new(StringComparer.Ordinal); // By peer URL.
+    private readonly MemberLoop _loop = MemberLoop.OfTest;
     private readonly Func<MemberOptions, MemberOptions> _adapt;
     private readonly Func<string, TimeSpan> _skewOf;
 
@@ -97,6 +99,7 @@ internal sealed class RunningCluster : IAsyncDisposable
             AdvertiseClientUrls = [$"http://{name}:2379"],
             AdvertisePeerUrls = [UrlOf(name)],
             Seed = node.Seed,
+            Threads = _loop,
             ServePieces = respond =>
             {
                 _pieces[UrlOf(name)] = respond;
@@ -119,17 +122,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         var node = _nodes[name];
         var stopping = node.Member!.DisposeAsync().AsTask();
-        await TickUntilAsync(() => node.Member.Completion.IsCompleted, $"{name} to stop"); // A leader waits for a successor.
-        if (node.Member.ArchiveStatus is not null)
-        {
-            // Only a trial needs the clock. Its other waits would time out before the uploads.
-            await Poll.UntilAsync($"{name} to upload its last writes", () =>
-            {
-                Clock.Advance(TimeSpan.FromMilliseconds(node.Member.ArchiveStatus.AwaitsTrial ? 100 : 0));
-                return stopping.IsCompleted;
-            });
-        }
-
+        await TickUntilAsync(() => stopping.IsCompleted, $"{name} to stop"); // A leader waits for a successor.
         await stopping;
         node.Member = null;
         _pieces.TryRemove(UrlOf(name), out _);
@@ -137,8 +130,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     }
 
     /// <summary>Stops a member but keeps it registered, so that the test and the other members can still query it.</summary>
-    public Task TickUntilStoppedAsync(Member member) =>
-        TickUntilDoneAsync(member.StopAsync().ContinueWith(static _ => true, TaskScheduler.Default));
+    public Task TickUntilStoppedAsync(Member member) => TickUntilDoneAsync(Task.WhenAny(member.StopAsync()));
 
     /// <summary>Simulates a crash. The member's next start uses a copy of its disk as of this moment.</summary>
     public async Task CrashAsync(string name, CrashKind kind)
@@ -184,7 +176,6 @@ internal sealed class RunningCluster : IAsyncDisposable
         {
             Assert.True(ticks < MaxTicks, $"waited {MaxTicks} ticks in vain for {what}");
             Clock.Advance(TimeSpan.FromMilliseconds(100));
-            await Task.Yield(); // Lets work outside the drivers run too.
             await SettleAsync();
         }
     }
@@ -218,20 +209,7 @@ internal sealed class RunningCluster : IAsyncDisposable
             : null;
 
     /// <summary>Waits until all members are idle, without advancing the clock.</summary>
-    public async Task SettleAsync()
-    {
-        long before;
-        do
-        {
-            before = Network.MessageCount;
-            foreach (var member in Members.ToList())
-            {
-                await member.DrainInboxAsync(); // The first iteration processes pending work.
-                await member.DrainInboxAsync(); // The second confirms that the first has finished.
-            }
-        }
-        while (Network.MessageCount != before || Network.IsSnapshotInFlight);
-    }
+    public Task SettleAsync() => _loop.WhenIdleAsync();
 
     public async ValueTask DisposeAsync()
     {
@@ -249,8 +227,21 @@ internal sealed class RunningCluster : IAsyncDisposable
             ? (await member.V3.Hashes.ComputeForPeerAsync(revision, CancellationToken.None)).Hash
             : null;
 
-    private async Task<byte[]?> ServePiecesAsync(string peerUrl, ReadOnlyMemory<byte> request) =>
-        _pieces.TryGetValue(peerUrl, out var respond) ? await respond(request) : null;
+    private async Task<byte[]?> ServePiecesAsync(string peerUrl, ReadOnlyMemory<byte> request)
+    {
+        if (!_pieces.TryGetValue(peerUrl, out var respond))
+        {
+            return null;
+        }
+
+        var response = respond(request);
+        if (BlockingThread.IsCurrent)
+        {
+            EventLoop.Block(response); // The caller would block the whole loop.
+        }
+
+        return await response;
+    }
 
     private sealed class Node
     {

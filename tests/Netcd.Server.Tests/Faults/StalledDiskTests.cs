@@ -7,15 +7,16 @@ using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Server.Tests.Running;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Watching;
 using Netcd.TestKit.Files;
-using Netcd.TestKit.Processes;
+using Netcd.TestKit.Time;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Faults;
 
-/// <summary>A member whose syncs do not return, on real threads.</summary>
+/// <summary>A member whose syncs do not return.</summary>
 public sealed class StalledDiskTests
 {
     [Fact]
@@ -32,10 +33,10 @@ public sealed class StalledDiskTests
             Assert.Null(running.Read("/a"));
 
             var begunAt = running.Clock.GetTimestamp();
-            await TickUntilStalledAsync(member, () => running.Clock.Advance(running.Options.HeartbeatInterval));
+            await running.TickUntilAsync(() => Task.FromResult(member.Disk.IsStalled));
             Assert.True(running.Clock.GetElapsedTime(begunAt) >= member.RequestTimeout - running.Options.HeartbeatInterval);
 
-            await Poll.UntilAsync("the log names the disk", () => running.Log.Has("this member's disk hangs"));
+            Assert.True(running.Log.Has("this member's disk hangs"));
             Assert.False(await member.IsHealthyAsync(TimeSpan.FromSeconds(1), CancellationToken.None));
             Assert.Same(ProposalResult.DiskStalled, await member.Proposals.ProposeAsync(RunningMember.Put("/b", "1"), default));
             Assert.False(member.FallingBehind.IsCancellationRequested); // Nothing can happen without it.
@@ -76,14 +77,12 @@ public sealed class StalledDiskTests
         await using var running = await RunningMember.StartAsync(
             disk, new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true, Memory = memory });
         var member = running.Member;
-        using var begun = new SemaphoreSlim(0);
-        var turns = new BlockingCollection<bool>();
+        TaskCompletionSource? turn = null;
         disk.Syncing = path =>
         {
-            if (path.EndsWith("/db", StringComparison.Ordinal) && !turns.IsAddingCompleted)
+            if (path.EndsWith("/db", StringComparison.Ordinal))
             {
-                begun.Release();
-                turns.TryTake(out _, Timeout.Infinite);
+                EventLoop.Block((turn = new()).Task);
             }
         };
         var put = V3ReplicationTests.Put("k", new string('x', (int)memory.UnsavedBytesMax));
@@ -92,7 +91,7 @@ public sealed class StalledDiskTests
         var wasStalled = false;
         for (var sync = 1; sync <= 4; sync++)
         {
-            await begun.WaitAsync();
+            await MemberLoop.OfTest.WhenIdleAsync();
             while (member.CommitWait < sync * running.Options.RequestTimeout / 3)
             {
                 running.Clock.Advance(running.Options.HeartbeatInterval);
@@ -100,10 +99,9 @@ public sealed class StalledDiskTests
                 wasStalled |= member.Disk.IsStalled;
             }
 
-            turns.Add(true);
+            turn!.SetResult();
         }
 
-        turns.CompleteAdding();
         disk.Syncing = null;
         await running.TickUntilAsync(() => Task.FromResult(member.V3.Store.ReadSize().UnsavedBytes == 0));
         Assert.False(wasStalled);
@@ -133,10 +131,7 @@ public sealed class StalledDiskTests
 
             for (var tick = 0; tick < 100 && leader.Progress.Role == RaftRole.Leader; tick++)
             {
-                cluster.Clock.Advance(TimeSpan.FromMilliseconds(100));
-                await leader.ReadStatusAsync();
-                await leader.ReadStatusAsync(); // The tick's heartbeats are sent by now.
-                await Task.WhenAll(followers.Select(static follower => follower.DrainInboxAsync()));
+                await cluster.TickAsync(1);
             }
 
             Assert.NotEqual(RaftRole.Leader, leader.Progress.Role);
@@ -176,7 +171,7 @@ public sealed class StalledDiskTests
 
         await leader.Proposals.ProposeAsync(RunningMember.Put("/a", "1"), CancellationToken.None);
         Assert.NotNull(await watcher.NextAsync(CancellationToken.None));
-        await TickUntilStalledAsync(follower, () => cluster.Clock.Advance(TimeSpan.FromMilliseconds(100)), [.. cluster.Members]);
+        await cluster.TickUntilAsync(() => follower.Disk.IsStalled, "the stall");
 
         Assert.Null(await watcher.NextAsync(CancellationToken.None));
     }
@@ -189,13 +184,13 @@ public sealed class StalledDiskTests
         var (follower, disk) = await FindFollowerAsync(cluster);
         var leader = cluster.FindLeader()!;
         var value = new string('x', (int)MemoryBudget.MiB);
+        MemberLoop.OfTest.WritesWaitForSyncs = true;
         using (new SyncStall(disk))
         {
             for (var i = 0; i < 16; i++)
             {
                 var put = RunningMember.Put("/a", $"{i}{value}");
-                Assert.IsType<ProposalResult.V2Applied>(await leader.Proposals.ProposeAsync(put, CancellationToken.None));
-                await follower.ReadStatusAsync();
+                Assert.IsType<ProposalResult.V2Applied>(await cluster.DoAsync(leader, put));
                 Assert.True(i >= 9 || follower.Disk.Problem is not DiskProblem.BackedUp, "nine of ten MiB are no backlog");
             }
 
@@ -203,6 +198,7 @@ public sealed class StalledDiskTests
             Assert.InRange(follower.UnsyncedBytes, memory.UnsavedBytesMax, memory.UnsavedBytesMax + (3 * MemoryBudget.MiB));
         }
 
+        MemberLoop.OfTest.WritesWaitForSyncs = false;
         await cluster.TickUntilAsync(() => RunningCluster.Read(follower, "/a") == $"15{value}", "the follower has caught up");
     }
 
@@ -224,11 +220,11 @@ public sealed class StalledDiskTests
             var put = V3ReplicationTests.Put("k", new string('x', (int)memory.UnsavedBytesMax));
             var proposal = stalled.Proposals.ProposeRequestAsync(EntryKind.Put, put, int.MaxValue, default).AsTask();
             Assert.IsType<ProposalResult.V3Applied>(await cluster.TickUntilDoneAsync(proposal));
-            await TickUntilStalledAsync(stalled, () => cluster.Clock.Advance(TimeSpan.FromMilliseconds(100)), [.. cluster.Members]);
+            await cluster.TickUntilAsync(() => stalled.Disk.IsStalled, "the stall");
 
-            await Poll.UntilAsync("its watches end", () => stalled.FallingBehind.IsCancellationRequested);
-            cluster.Clock.Advance(TimeSpan.FromMilliseconds(100));
-            await Poll.UntilAsync("another member leads", () => cluster.FindLeader() is { } next && next != stalled);
+            Assert.True(stalled.FallingBehind.IsCancellationRequested);
+            await cluster.TickAsync(1);
+            Assert.True(cluster.FindLeader() is { } next && next != stalled);
         }
 
         await cluster.TickUntilAsync(() => !stalled.Disk.IsStalled, "the disk responds");
@@ -240,18 +236,5 @@ public sealed class StalledDiskTests
         await cluster.SettleAsync();
         var follower = cluster.Members.First(member => member != leader);
         return (follower, cluster.DiskOf(follower.Statistics.Self.Name));
-    }
-
-    /// <summary>Lets each driver see each tick. The cluster's own ticks would wait for the disk.</summary>
-    private static async Task TickUntilStalledAsync(Member stalled, Action tick, params Member[] others)
-    {
-        while (!stalled.Disk.IsStalled)
-        {
-            tick();
-            foreach (var member in others.Append(stalled))
-            {
-                await member.ReadStatusAsync();
-            }
-        }
     }
 }

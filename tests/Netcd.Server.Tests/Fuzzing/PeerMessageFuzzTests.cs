@@ -6,6 +6,7 @@ using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Raft.Wire;
 using Netcd.Server.Entries;
+using Netcd.Server.Tests.Running;
 using Netcd.Store.V2;
 using Netcd.TestKit;
 using Netcd.TestKit.Fuzzing;
@@ -108,6 +109,7 @@ public sealed class PeerMessageFuzzTests
         try
         {
             await follower.Receiver.ReceiveSnapshotAsync(dataStream, () => message, buffer => backendStream.ReadAsync(buffer), default);
+            await MemberLoop.OfTest.WhenIdleAsync();
             return true;
         }
         catch (IOException)

@@ -4,9 +4,9 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Options;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Server.Tests.Running;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
-using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 using Netcd.Transport;
 
@@ -45,6 +45,7 @@ internal sealed class ScriptedMember : IAsyncDisposable
             ServesV3 = true,
             SnapshotCount = 40,
             Seed = 1,
+            Threads = MemberLoop.OfTest,
         };
         var member = scripted.Member = await Member.StartAsync(
             options,
@@ -95,7 +96,7 @@ internal sealed class ScriptedMember : IAsyncDisposable
         while (!Member.Completion.IsCompleted) // A leader first waits for a successor.
         {
             _clock.Advance(TimeSpan.FromMilliseconds(100));
-            await Member.DrainInboxAsync().WaitAsync(Poll.Deadline);
+            await MemberLoop.OfTest.WhenIdleAsync();
         }
 
         await stopping;
@@ -103,8 +104,7 @@ internal sealed class ScriptedMember : IAsyncDisposable
 
     private async Task SettleAsync()
     {
-        await Member.DrainInboxAsync().WaitAsync(Poll.Deadline);
-        await Member.DrainInboxAsync().WaitAsync(Poll.Deadline);
+        await MemberLoop.OfTest.WhenIdleAsync();
         if (Member.Completion.IsCompleted)
         {
             await Member.Completion;

@@ -2,11 +2,11 @@ using Netcd.Server.Entries;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Tests.Running;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
 using Netcd.Store.V2.Watching;
 using Netcd.TestKit.Files;
-using Netcd.TestKit.Processes;
 
 namespace Netcd.Server.Tests.Proposals;
 
@@ -92,8 +92,7 @@ public sealed class V2QuotaTests
         for (var i = 0; i < 90; i++)
         {
             await running.PutAsync($"/k{i % 14}", Large);
-            await running.Member.DrainInboxAsync();
-            await Poll.UntilAsync("no snapshot is being saved", () => !running.Member.IsSavingSnapshot);
+            await MemberLoop.OfTest.WhenIdleAsync();
 
             var snapshot = files.List("/data/member/snap").LastOrDefault(static name => name.EndsWith(".snap", StringComparison.Ordinal));
             var entries = running.Member.Progress.AppliedIndex - Convert.ToUInt64(snapshot?[17..33], fromBase: 16);
@@ -134,14 +133,13 @@ public sealed class V2QuotaTests
         Assert.IsType<V2WatchResult.Refused>(store.Watch(KeySpaces.Client, recursive: true, stream: false, sinceIndex: 40));
     }
 
-    /// <summary>Moves the clock only for a write that polls, so that none times out.</summary>
+    /// <summary>Moves the clock for the writes that poll for room.</summary>
     private static async Task FinishAsync(RunningMember running, Task writes)
     {
         var interval = TimeSpan.FromMilliseconds(5);
         while (!writes.IsCompleted)
         {
-            await Poll.UntilAsync("a write polls", () => writes.IsCompleted || running.Clock.ListDueTimes().Min() <= interval);
-            await running.Member.DrainInboxAsync();
+            await MemberLoop.OfTest.WhenIdleAsync();
             running.Clock.Advance(interval);
         }
 

@@ -10,6 +10,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Server.Tests.Scheduling;
 
 /// <summary>The WAL's queue on real threads, which the simulator replaces. No tick hides a lost wakeup here.</summary>
+[Trait("Threads", "Real")]
 public sealed class DriverThreadsTests
 {
     private const int Writes = 3000;

@@ -8,6 +8,7 @@ using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Options;
+using Netcd.Server.Tests.Running;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
@@ -47,8 +48,8 @@ public sealed class LearnerReplayTests
         for (var start = 0; start < 2; start++)
         {
             await using var member = await Member.StartAsync(
-                new MemberOptions { Name = "a", DataDirectory = "/data" }, disk, clock, NullLoggerFactory.Instance, network.Connect,
-                network, CancellationToken.None);
+                new MemberOptions { Name = "a", DataDirectory = "/data", Threads = MemberLoop.OfTest }, disk, clock,
+                NullLoggerFactory.Instance, network.Connect, network, CancellationToken.None);
 
             await member.ReadStatusAsync(); // Waits for the driver, which elects a sole voter at once.
             await member.ReadStatusAsync();

@@ -5,6 +5,7 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
 using Netcd.Server.Startup;
+using Netcd.Server.Tests.Running;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
@@ -178,7 +179,8 @@ public class StartupStateTests
         static () => new RemoteVersion("3.6.4", "3.5.0"));
 
     private Task<Member> StartAsync(MemberOptions options, MemoryFileSystem disk, PeerTransportFactory connect) => Member.StartAsync(
-        options, disk, new TestClock(DateTimeOffset.UnixEpoch), NullLoggerFactory.Instance, connect, _network, CancellationToken.None);
+        options with { Threads = MemberLoop.OfTest }, disk, new TestClock(DateTimeOffset.UnixEpoch), NullLoggerFactory.Instance, connect,
+        _network, CancellationToken.None);
 
     private async Task<string> StartErrorAsync(MemberOptions options) =>
         (await Assert.ThrowsAsync<MemberStartException>(() => StartAsync(options, new MemoryFileSystem(), _network.Connect))).Message;

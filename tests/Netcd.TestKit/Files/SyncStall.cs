@@ -1,3 +1,5 @@
+using Netcd.TestKit.Time;
+
 namespace Netcd.TestKit.Files;
 
 /// <summary>Blocks the syncs of a disk, or of the files whose path ends with a suffix, until it is disposed of.</summary>
@@ -11,7 +13,7 @@ public sealed class SyncStall : IDisposable
         if (path.EndsWith(suffix, StringComparison.Ordinal))
         {
             _begun.TrySetResult();
-            _ended.Task.Wait();
+            EventLoop.Block(_ended.Task);
         }
     };
 

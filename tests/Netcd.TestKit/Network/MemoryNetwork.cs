@@ -17,21 +17,13 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     private int _statusRequests;
 
     private readonly HashSet<MemberId> _isolated = [];
-    private long _messageCount;
     private int _snapshotCount;
-    private int _snapshotsInFlight;
     private int _snapshotBytesMax = int.MaxValue;
     private Func<Message, bool> _shouldDrop = static _ => false;
     private Func<Message, Message> _transform = static message => message;
 
-    /// <summary>The number of messages sent so far, including lost ones.</summary>
-    public long MessageCount => Volatile.Read(ref _messageCount);
-
     /// <summary>The number of snapshots sent so far, including those that did not arrive.</summary>
     public int SnapshotCount => Volatile.Read(ref _snapshotCount);
-
-    /// <summary>Whether a snapshot is in flight and its result is not reported yet.</summary>
-    public bool IsSnapshotInFlight => Volatile.Read(ref _snapshotsInFlight) > 0;
 
     /// <summary>The number of data bytes after which a snapshot transfer is aborted. Default: no limit.</summary>
     public int SnapshotBytesMax
@@ -196,15 +188,7 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         }
     }
 
-    internal void Count(int messages) => Interlocked.Add(ref _messageCount, messages);
-
-    internal void BeginSnapshot()
-    {
-        Interlocked.Increment(ref _snapshotCount);
-        Interlocked.Increment(ref _snapshotsInFlight);
-    }
-
-    internal void EndSnapshot() => Interlocked.Decrement(ref _snapshotsInFlight);
+    internal void CountSnapshot() => Interlocked.Increment(ref _snapshotCount);
 
     internal void Unregister(MemoryTransport transport)
     {

@@ -46,8 +46,6 @@ internal sealed class MemoryTransport(
                 receiver.ReportUnreachable(message.To);
             }
         }
-
-        network.Count(messages.Count); // Only now: a test that sees the count must find these messages in the inboxes.
     }
 
     public void SendSnapshot(Message message, ISnapshotContent content)
@@ -58,12 +56,8 @@ internal sealed class MemoryTransport(
             return;
         }
 
-        network.BeginSnapshot();
-        _ = Task.Run(async () =>
-        {
-            await TransferSnapshotAsync(message, content);
-            network.EndSnapshot();
-        });
+        network.CountSnapshot();
+        _ = TransferSnapshotAsync(message, content);
     }
 
     public ConnectionStart? ActiveSince(MemberId member) =>
@@ -102,6 +96,7 @@ internal sealed class MemoryTransport(
 
     private async Task TransferSnapshotAsync(Message message, ISnapshotContent content)
     {
+        await Task.Yield();
         var isReceived = false;
         if (_peers.TryGetValue(message.To, out var peer) && FindReachable(message.To, peer.Urls) is { } other)
         {

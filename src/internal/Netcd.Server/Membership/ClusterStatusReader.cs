@@ -28,6 +28,7 @@ internal sealed class ClusterStatusReader(
     V2Gate v2,
     DriverInbox inbox,
     PeerStatusReader statuses,
+    TaskCreationOptions completionOptions,
     TimeProvider time,
     Task completion)
 {
@@ -103,7 +104,7 @@ internal sealed class ClusterStatusReader(
     /// <summary>Callers share a read that has not begun, so they cannot fill the inbox of a stalled driver.</summary>
     private Task<ClusterStatus> QueueRead()
     {
-        var read = new TaskCompletionSource<ClusterStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var read = new TaskCompletionSource<ClusterStatus>(completionOptions);
         if (Interlocked.CompareExchange(ref _queued, read, comparand: null) is { } queued)
         {
             return queued.Task;

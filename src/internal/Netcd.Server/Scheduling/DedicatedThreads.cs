@@ -12,6 +12,8 @@ internal sealed class DedicatedThreads : IMemberThreads
     /// <summary>The driver must not run a waiter's continuation, which would put HTTP work on its thread.</summary>
     public TaskCreationOptions CompletionOptions => TaskCreationOptions.RunContinuationsAsynchronously;
 
+    public bool MayBlock => true;
+
     public void Start(IDriverLoop driver) => DriverThreads.Start(driver);
 
     /// <summary>Avoids the thread pool, which has one thread per processor: requests would lose one of them for seconds.</summary>

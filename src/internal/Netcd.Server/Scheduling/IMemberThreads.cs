@@ -9,6 +9,9 @@ internal interface IMemberThreads
     /// </summary>
     TaskCreationOptions CompletionOptions { get; }
 
+    /// <summary>Whether background work may block until a peer responds. Under a simulator, that would stop the peer too.</summary>
+    bool MayBlock => false;
+
     /// <summary>Starts running the driver and its disk jobs.</summary>
     void Start(IDriverLoop driver);
 

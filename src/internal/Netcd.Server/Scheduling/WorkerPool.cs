@@ -15,6 +15,12 @@ internal sealed class WorkerPool(string threadName, int threadsMax)
     /// <summary>Runs work, which must not throw. If it is canceled while it waits, it runs on the thread pool, to end at once.</summary>
     public void Start(Action work, object? client, int connection, long cost, CancellationToken cancellationToken)
     {
+        if (SynchronizationContext.Current is IMemberThreads simulator)
+        {
+            _ = simulator.Run(() => Run(work, takeNext: static () => null));
+            return;
+        }
+
         lock (_gate)
         {
             if (_threads == threadsMax)
@@ -30,11 +36,11 @@ internal sealed class WorkerPool(string threadName, int threadsMax)
 
         try
         {
-            new Thread(() => Run(work)) { IsBackground = true, Name = threadName }.UnsafeStart();
+            new Thread(() => Run(work, TakeNext)) { IsBackground = true, Name = threadName }.UnsafeStart();
         }
         catch (OutOfMemoryException)
         {
-            _ = Task.Run(() => Run(work), CancellationToken.None); // The process cannot start more threads.
+            _ = Task.Run(() => Run(work, TakeNext), CancellationToken.None); // The process cannot start more threads.
         }
     }
 
@@ -73,10 +79,10 @@ internal sealed class WorkerPool(string threadName, int threadsMax)
         }
     }
 
-    private void Run(Action first)
+    private void Run(Action first, Func<Action?> takeNext)
     {
         Current = this;
-        for (var next = first; next is not null; next = TakeNext())
+        for (var next = first; next is not null; next = takeNext())
         {
             next();
         }

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Host.Tls;
 using Netcd.Platform.Tls;
 using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 using Netcd.Tests.Tls.Chains;
 using Netcd.Tls;
@@ -92,7 +93,7 @@ public sealed class TlsSessionTests : IDisposable
             "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, "--trusted-ca-file", _tls.Authority.File);
         var files = new TlsFileReloader(settings.ClientTls, _clock, NullLogger.Instance);
         var serving = new TlsServer(files, _clock).Begin(offersHttp2: true);
-        using var listener = new TcpListener(IPAddress.Loopback, port: 0);
+        using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Take());
         listener.Start();
         using var dialed = new TcpClient("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
         await using var server = Open(serving.Options, await listener.AcceptTcpClientAsync(), isServerDirect);
@@ -113,11 +114,43 @@ public sealed class TlsSessionTests : IDisposable
             isDirect ? handshake.Open(socket.GetStream()) : new SslStreamSession(socket.GetStream(), handshake);
     }
 
-    private static async Task<string> GetAsync(TlsHost host, string[] options)
+    [Theory]
+    [InlineData(true, "P-384:X25519:P-256", "prime256v1")]
+    [InlineData(true, "P-521:P-256", "prime256v1")]
+    [InlineData(true, "P-384", "secp384r1")]
+    [InlineData(true, "X25519:P-256", "X25519")]
+    [InlineData(false, "P-384:P-256", "secp384r1")]
+    public async Task A_backlog_asks_for_a_cheaper_key_exchange_if_the_client_has_one(bool isBacklogged, string groups, string chosen)
+    {
+        var settings = TestSettings.FromFlags("--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile);
+        var server = new TlsServer(new TlsFileReloader(settings.ClientTls, _clock, NullLogger.Instance), _clock);
+        using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Take());
+        listener.Start();
+        await ConnectAsync("P-256"); // Shows that the system allows it.
+
+        var seen = await ConnectAsync(groups);
+
+        Assert.Matches($"Temp Key: .*{chosen}", seen);
+        Assert.Equal(!isBacklogged, seen.Contains("New Session Ticket", StringComparison.Ordinal));
+
+        async Task<string> ConnectAsync(string offered)
+        {
+            var output = GetAsync(((IPEndPoint)listener.LocalEndpoint).Port, ["-groups", offered]);
+            using var socket = await listener.AcceptTcpClientAsync();
+            await using var session = (server.Begin(false).Options with { IsBacklogged = isBacklogged }).Open(socket.GetStream());
+            await session.HandshakeAsync(CancellationToken.None);
+            await session.ShutdownAsync();
+            return await output;
+        }
+    }
+
+    private static Task<string> GetAsync(TlsHost host, string[] options) => GetAsync(host.SecurePort, options);
+
+    private static async Task<string> GetAsync(int port, string[] options)
     {
         const string Script = @"printf 'GET / HTTP/1.0\r\n\r\n' | openssl s_client -ign_eof -connect ""$@"" 2>&1";
         using var client = Process.Start(
-            new ProcessStartInfo("sh", ["-c", Script, "sh", $"127.0.0.1:{host.SecurePort}", .. options]) { RedirectStandardOutput = true });
+            new ProcessStartInfo("sh", ["-c", Script, "sh", $"127.0.0.1:{port}", .. options]) { RedirectStandardOutput = true });
         return await client!.StandardOutput.ReadToEndAsync();
     }
 }

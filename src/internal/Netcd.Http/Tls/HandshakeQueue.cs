@@ -23,6 +23,8 @@ internal enum HandshakeStep
 /// </remarks>
 public sealed class HandshakeQueue
 {
+    internal static readonly TimeSpan LongWait = TimeSpan.FromMilliseconds(500);
+
     private readonly Lock _lock = new();
     private readonly LinkedList<Action> _begun = [];
     private readonly LinkedList<Action> _grpc = [];
@@ -62,7 +64,7 @@ public sealed class HandshakeQueue
     public bool IsBacklogged => Count > 64 * _stepsMax;
 
     /// <summary>Whether steps have waited without a break for half a second, however many they are.</summary>
-    internal bool HasLasted(TimeProvider time) => Count > 0 && time.GetElapsedTime(Volatile.Read(ref _emptyAt)).TotalSeconds >= 0.5;
+    internal bool HasLasted(TimeProvider time) => Count > 0 && time.GetElapsedTime(Volatile.Read(ref _emptyAt)) >= LongWait;
 
     /// <summary>The code after the await is the step.</summary>
     /// <param name="step">Decides its place.</param>

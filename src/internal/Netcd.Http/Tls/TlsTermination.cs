@@ -12,9 +12,13 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
 {
     private const int LeadMax = 32;
 
+    /// <summary>So many open handshakes are a crowd. Its own machines may be the bottleneck, so that our queue stays short.</summary>
+    private const int CrowdMin = 64;
+
     private static readonly StreamPipeReaderOptions ReaderOptions = new(leaveOpen: true, useZeroByteReads: true);
 
     private int _acceptedLead; // Of recent handshakes, the accepted less the failed. Lost updates do no harm.
+    private int _openCount;
 
     /// <summary>How long a port without plain HTTP waits for the first bytes.</summary>
     public static TimeSpan HelloTimeout => HandshakeTimeout.TimeMax;
@@ -70,6 +74,8 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
         ServerHandshake? handshake = null;
         ITlsSession? tls = null;
         string reason;
+        var arrivedAt = time.GetTimestamp();
+        Interlocked.Increment(ref _openCount);
         try
         {
             if (queue.IsBacklogged)
@@ -86,14 +92,15 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
 
             timeout.Resume();
             (handshake, stream.Handshake) = (server.Begin(offersHttp2), timeout);
-            tls = handshake.Options.Open(stream);
+            tls = (queue.IsBacklogged ? handshake.Options with { IsBacklogged = true } : handshake.Options).Open(stream);
             await tls.HandshakeAsync(timeout.TimedOut);
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.TimedOut, connection.ConnectionClosed);
             if (await server.CheckAsync(handshake.Validation().Certificate, connection.RemoteEndPoint, linked.Token) is not { } error)
             {
                 connection.Features.Set(new TlsPeer(handshake.Validation().CommonNames));
                 _acceptedLead = Math.Min(_acceptedLead + 1, LeadMax);
-                if (_acceptedLead > 0 && queue.HasLasted(time))
+                var wasSlowInCrowd = _openCount > CrowdMin && time.GetElapsedTime(arrivedAt) >= HandshakeQueue.LongWait;
+                if (_acceptedLead > 0 && (wasSlowInCrowd || queue.HasLasted(time)))
                 {
                     OnBacklog?.Invoke();
                 }
@@ -121,6 +128,7 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
         finally
         {
             stream.Handshake = null;
+            Interlocked.Decrement(ref _openCount);
         }
 
         _acceptedLead = Math.Max(_acceptedLead - 1, -LeadMax);

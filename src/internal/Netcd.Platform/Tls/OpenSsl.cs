@@ -102,7 +102,7 @@ internal static unsafe partial class OpenSsl
     public static partial void SSL_free(nint ssl);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial nint SSL_ctrl(nint ssl, int command, nint value, string text);
+    public static partial nint SSL_ctrl(nint ssl, int command, nint value, string? text);
 
     [LibraryImport(Library)]
     public static partial void SSL_set_bio(nint ssl, nint input, nint output);

@@ -28,6 +28,7 @@ internal sealed unsafe class OpenSslHandshake
     private readonly TlsHandshake _settings;
     private X509Certificate2? _verified;
     private Exception? _failure;
+    private bool _hasHello;
 
     public OpenSslHandshake(nint ssl, TlsHandshake settings)
     {
@@ -75,6 +76,11 @@ internal sealed unsafe class OpenSslHandshake
         _current = this;
         var isDone = SSL_do_handshake(_ssl) == 1;
         _current = null;
+        if (_hasHello)
+        {
+            KeyShareRetry.ReadPolicy(_ssl);
+        }
+
         if (_failure is not null)
         {
             ERR_clear_error();
@@ -86,10 +92,24 @@ internal sealed unsafe class OpenSslHandshake
             : isDone;
     }
 
-    /// <summary>A ticket is costly to make, so only a client that can resume gets one. Go's cannot by default.</summary>
+    /// <summary>A ticket is costly to make, so only a client that can resume gets one, and not in a backlog.</summary>
     [UnmanagedCallersOnly]
-    private static int OnHello(nint ssl, nint alert, nint argument) =>
-        SSL_set_num_tickets(ssl, SSL_client_hello_get0_ext(ssl, PskModesExtension, out _, out _));
+    private static int OnHello(nint ssl, nint alert, nint argument)
+    {
+        if (Current is not { _settings.IsBacklogged: true } current)
+        {
+            return SSL_set_num_tickets(ssl, SSL_client_hello_get0_ext(ssl, PskModesExtension, out _, out _));
+        }
+
+        // A second hello has the group that was requested. In TLS 1.2 the groups also limit the client's certificate.
+        if (!current._hasHello && current._settings.Context.Protocols.HasFlag(SslProtocols.Tls13))
+        {
+            current._hasHello = true;
+            KeyShareRetry.RequestIfCheaper(ssl);
+        }
+
+        return SSL_set_num_tickets(ssl, count: 0);
+    }
 
     /// <summary>Prefers HTTP/2, as etcd does: proxies offer both protocols for gRPC. OpenSSL has checked the list's lengths.</summary>
     [UnmanagedCallersOnly]

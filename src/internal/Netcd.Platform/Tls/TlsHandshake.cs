@@ -14,6 +14,9 @@ public sealed record TlsHandshake(TlsContext Context, ICertificateVerifier? Veri
     /// <summary>Whether ALPN prefers HTTP/2. Without it there is no ALPN, which means HTTP/1.1.</summary>
     public bool OffersHttp2 { get; init; }
 
+    /// <summary>Whether many other handshakes wait for this server, so that its CPU time counts more than a round trip.</summary>
+    public bool IsBacklogged { get; init; }
+
     public ITlsSession Open(Stream transport) =>
         OperatingSystem.IsLinux() ? new OpenSslStream(transport, this) : new SslStreamSession(transport, this);
 

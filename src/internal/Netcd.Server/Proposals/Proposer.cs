@@ -16,6 +16,9 @@ namespace Netcd.Server.Proposals;
 /// <summary>The entry point for proposals and linearizable reads. Thread-safe.</summary>
 public sealed class Proposer
 {
+    /// <summary>With more waiters, the pool sends v2 responses sooner, while the driver still applies.</summary>
+    private const int InlineV2WaitersMax = 4;
+
     private readonly DriverInbox _inbox;
     private readonly PendingProposals _pending;
     private readonly RequestIdSequence _requestIds;
@@ -255,7 +258,7 @@ public sealed class Proposer
 
         var requestId = _requestIds.Next();
         var proposal = new Proposal(requestId, V2CommandCodec.Encode(command with { RequestId = requestId }));
-        return await PostAsync(proposal, from, completeInline, cancellationToken);
+        return await PostAsync(proposal, from, completeInline && _pending.Count < InlineV2WaitersMax, cancellationToken);
     }
 
     /// <summary>Waits as a request does, so that it times out and ends with the member.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Conformance.V2.Tests.Running;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.V2.Tests;
 
@@ -11,7 +12,7 @@ public sealed class RandomSequenceTests
     public static TheoryData<int> Seeds =>
         Environment.GetEnvironmentVariable("NETCD_SEED") is { Length: > 0 } seed
             ? [int.Parse(seed, CultureInfo.InvariantCulture)]
-            : [1, 2, Random.Shared.Next()];
+            : [1, 2, CommitSeed.Value];
 
     [Theory]
     [MemberData(nameof(Seeds))]

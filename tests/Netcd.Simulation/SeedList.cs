@@ -1,12 +1,13 @@
 using System.Globalization;
+using Netcd.TestKit;
 
 namespace Netcd.Simulation;
 
 /// <summary>The seeds that CI always runs (Seeds.txt).</summary>
 internal static class SeedList
 {
-    /// <summary>Within one day, a change is tested with the same seeds before and after.</summary>
-    public static ulong FirstOfToday => ulong.Parse($"{DateTimeOffset.UtcNow:yyyyMMdd}000000", CultureInfo.InvariantCulture);
+    /// <summary>The first of the seeds that this commit adds to the list.</summary>
+    public static ulong FirstOfCommit => (ulong)CommitSeed.Value * 1_000_000;
 
     public static IEnumerable<ulong> Read() => File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Seeds.txt"))
         .Where(line => line.Length > 0 && line[0] != '#')

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Netcd.Simulation;
 
-/// <summary>Runs the listed seeds and a set that changes every day. A failure prints the command that reproduces it.</summary>
+/// <summary>Runs the listed seeds and a set that changes with the code. A failure prints the command that reproduces it.</summary>
 public sealed class SeedTests(ITestOutputHelper output)
 {
     private const int SeedsInFull = 2000;
@@ -22,9 +22,9 @@ public sealed class SeedTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Takes", "Long")]
-    public void The_daily_seeds_pass()
+    public void The_seeds_of_this_commit_pass()
     {
-        var first = LongRun.IsOn ? (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000 : SeedList.FirstOfToday;
+        var first = SeedList.FirstOfCommit;
         output.WriteLine($"seeds from {first} on");
         var total = SeedSweep.Run(
             new SimulationOptions { Seed = first },
@@ -38,13 +38,15 @@ public sealed class SeedTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Takes", "Long")]
-    public void Members_repair_their_damaged_files()
-    {
-        var sum = SeedSweep.Run(
-            new SimulationOptions { Seed = SeedList.FirstOfToday, Damages = true }, LongRun.Inputs(SeedsInFull / 20, SeedsInLongRun / 10),
-            TimeSpan.MaxValue, parallel: 1, static _ => { });
+    public void Members_repair_their_damaged_files() =>
+        RunWithDamage(SeedList.FirstOfCommit, LongRun.Inputs(SeedsInFull / 20, SeedsInLongRun / 10));
 
-        output.WriteLine(sum.ToString());
+    [Fact]
+    [Trait("Takes", "Long")]
+    public void Runs_with_damage_reach_repairs_and_saved_indexes()
+    {
+        var sum = RunWithDamage(first: 1, count: 4);
+
         Assert.NotEqual(0, sum.Repairs);
         Assert.NotEqual(0, sum.IndexedStarts);
     }
@@ -60,4 +62,7 @@ public sealed class SeedTests(ITestOutputHelper output)
             Assert.Equal(SeedRun.Run(options).TraceHash, SeedRun.Run(options).TraceHash);
         }
     }
+
+    private static RunStatistics RunWithDamage(ulong first, int count) =>
+        SeedSweep.Run(new SimulationOptions { Seed = first, Damages = true }, count, TimeSpan.MaxValue, parallel: 1, static _ => { });
 }

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Alerts;
 using Netcd.EndToEnd.Tests.Cluster;
 using Netcd.EndToEnd.Tests.Faults;
+using Netcd.TestKit;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
@@ -18,7 +19,7 @@ namespace Netcd.EndToEnd.Tests.Backup;
 public sealed class RestoredMomentTests(ITestOutputHelper output)
 {
     private static readonly string[] Faults = ["kill", "stop", "kill all", "stop all", "pause", "cut off", "cut off", "replace"];
-    private static readonly int Seed = Setting("NETCD_BACKUP_SEED", Random.Shared.Next());
+    private static readonly int Seed = Setting("NETCD_BACKUP_SEED", CommitSeed.Value);
 
     private readonly Random _random = new(Seed);
     private readonly List<(string Flag, string State)> _moments = [];

@@ -53,7 +53,7 @@ internal sealed record ChaosOptions
     public static ChaosOptions? FromEnvironment() => ReadInt("NETCD_CHAOS_MEMBERS") is { } members
         ? new ChaosOptions
         {
-            Seed = ReadInt("NETCD_SEED") ?? Random.Shared.Next(),
+            Seed = ReadInt("NETCD_SEED") ?? CommitSeed.Value,
             Members = members,
             Etcds = ReadInt("NETCD_CHAOS_ETCDS") ?? 0,
         }

@@ -18,6 +18,10 @@ internal static partial class NormalizedResponse
         return Normalize(name: string.Empty, root, ranks);
     }
 
+    /// <summary>The TTLs that <see cref="Of"/> leaves out, since they count down.</summary>
+    public static int[] TtlsOf(string json) =>
+        [.. Ttl().Matches(json).Select(static match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))];
+
     private static void CollectIndexes(JsonNode? node, List<ulong> indexes)
     {
         switch (node)
@@ -53,6 +57,7 @@ internal static partial class NormalizedResponse
         {
             "createdIndex" or "modifiedIndex" => $"index {ranks[node!.GetValue<ulong>()]}", // Not null, as in CollectIndexes.
             "index" => "some index",
+            "ttl" => "some seconds",
             "expiration" or "startTime" or "uptime" => "some time",
             "id" or "leader" => "some ID",
             "name" or "clientURLs" or "peerURLs" => "some name",
@@ -63,6 +68,9 @@ internal static partial class NormalizedResponse
             _ => node?.ToJsonString(JsonSerializerOptions.Default) ?? "null",
         },
     };
+
+    [GeneratedRegex("\"ttl\": *(-?[0-9]+)")]
+    private static partial Regex Ttl();
 
     [GeneratedRegex("/([0-9]{20})$")]
     private static partial Regex InOrderKey();

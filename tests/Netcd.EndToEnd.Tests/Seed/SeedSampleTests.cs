@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Netcd.TestKit.Processes;
 
@@ -17,6 +18,7 @@ public sealed class SeedSampleTests
         using var directory = new TemporaryDirectory();
         using var server = await TestServers.StartNetcdAsync(directory);
         ChildProcess? request = null;
+        var clock = Stopwatch.StartNew();
         try
         {
             foreach (var (mark, command) in sample.Commands)
@@ -42,6 +44,9 @@ public sealed class SeedSampleTests
             Assert.NotNull(request);
             Assert.Equal(0, await request.WaitForExitAsync());
             Assert.Equal(NormalizedResponse.Of(sample.Response), NormalizedResponse.Of(request.Output));
+            Assert.All(
+                NormalizedResponse.TtlsOf(sample.Response).Zip(NormalizedResponse.TtlsOf(request.Output)),
+                ttl => Assert.InRange(ttl.First - ttl.Second, 0, (int)clock.Elapsed.TotalSeconds));
         }
         finally
         {

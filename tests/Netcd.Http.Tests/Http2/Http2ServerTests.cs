@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Netcd.Http.Http2;
 using Netcd.Http.Tests.Bridging;
+using Netcd.TestKit;
 
 namespace Netcd.Http.Tests.Http2;
 
@@ -107,7 +108,7 @@ public sealed class Http2ServerTests
     public async Task No_random_authority_is_refused()
     {
         const string Alphabet = "[]::..019afz%/,@";
-        var seed = Random.Shared.Next();
+        var seed = CommitSeed.Value;
         var random = new Random(seed);
         await using var host = await BridgeHost.StartAsync();
         for (var connection = 0; connection < 10; connection++)

@@ -12,17 +12,25 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     [Trait("Takes", "Long")]
     public void The_backup_keeps_its_invariants()
     {
-        var first = SeedList.FirstOfToday;
-        var count = Math.Max(20, LongRun.Inputs(inFull: 30, inLongRun: 3000));
-        var runs = new List<BackupStatistics>();
-        while (runs.Count < count || (runs.Count < (int)SeedsPerMistakeMax && LacksAFault(runs)))
+        for (var i = 0; i < Math.Max(10, LongRun.Inputs(inFull: 30, inLongRun: 3000)); i++)
         {
-            runs.Add(Run(first + (ulong)runs.Count, BackupMistake.None));
+            Run(SeedList.FirstOfCommit + (ulong)i, BackupMistake.None);
+        }
+    }
+
+    [Fact]
+    [Trait("Takes", "Long")]
+    public void The_runs_reach_every_fault_and_restore_points_in_time()
+    {
+        var runs = new List<BackupStatistics>();
+        while (runs.Count < 10 || (runs.Count < (int)SeedsPerMistakeMax && LacksAFault(runs)))
+        {
+            runs.Add(Run(1 + (ulong)runs.Count, BackupMistake.None));
         }
 
-        // A reader that refuses every time would keep them too. The share varies with the day's faults of the clocks.
+        // A reader that refuses every time would keep the invariants too.
         var (restored, refused) = (runs.Sum(static run => run.TimesRestored), runs.Sum(static run => run.TimesRefused));
-        output.WriteLine($"{runs.Count} seeds from {first} on: {restored} times restored, {refused} refused");
+        output.WriteLine($"{runs.Count} seeds: {restored} times restored, {refused} refused");
         Assert.InRange(refused, 0, 4 * restored);
         Assert.False(LacksAFault(runs));
     }

@@ -13,7 +13,7 @@ public sealed class DisasterTests(ITestOutputHelper output)
 
     [Fact]
     public void The_plan_brings_the_cluster_back_after_drawn_disasters() =>
-        Search([.. Shuffle(SeedList.FirstOfToday).Take(LongRun.Inputs(inFull: 300, inLongRun: 3000))]);
+        Search([.. Shuffle(SeedList.FirstOfCommit).Take(LongRun.Inputs(inFull: 300, inLongRun: 3000))]);
 
     [Theory]
     [Trait("Runs", "Release")]

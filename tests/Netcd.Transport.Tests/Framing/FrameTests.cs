@@ -13,6 +13,8 @@ using Netcd.Wire;
 namespace Netcd.Transport.Tests.Framing;
 
 /// <summary>Tests the frames of both stream types, from bytes that etcd wrote to malformed input.</summary>
+[Collection(nameof(FrameTests))]
+[CollectionDefinition(nameof(FrameTests), DisableParallelization = true)] // One counts the allocations of the whole process.
 public sealed class FrameTests
 {
     private static readonly MemberId From = new(0xa);

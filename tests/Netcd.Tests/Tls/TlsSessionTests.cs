@@ -82,6 +82,19 @@ public sealed class TlsSessionTests : IDisposable
         Assert.Equal("True own/ca", await http.GetStringAsync(new Uri($"https://127.0.0.1:{host.SecurePort}/")));
     }
 
+    [Fact]
+    public async Task A_strong_key_is_served_under_an_intermediate_with_a_short_one()
+    {
+        var between = CertificateDraft.NewCa("between", CertificateDraft.NewCa("ca", issuer: null));
+        between.Key = CertificateDraft.NewKey("RSA", 1024);
+        var own = new CertificateDraft("own") { Issuer = between };
+        var file = _tls.Child("own.pem");
+        await File.WriteAllTextAsync(file, own.Pem + between.Pem + own.KeyPem);
+        await using var host = await TlsHost.StartAsync(TestSettings.FromFlags("--cert-file", file, "--key-file", file).ClientTls);
+
+        Assert.Matches("(?s)1 s:CN ?= ?between.*200 OK", await GetAsync(host, []));
+    }
+
     /// <summary>Also the only run on Linux of what other systems use.</summary>
     [Theory]
     [InlineData(true, false)]

@@ -22,6 +22,8 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
     /// <summary>Go's and .NET's for TLS 1.2. OpenSSL's own include suites without forward secrecy.</summary>
     private const string DefaultSuites = "ECDHE+AES128+AESGCM:ECDHE+AESGCM:ECDHE+CHACHA20:ECDHE+AES:!AESCCM";
 
+    private const string Tls13Suites = "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
+
     public OpenSslContext(TlsContext settings)
         : base(ownsHandle: true)
     {
@@ -53,7 +55,7 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
 
     private void SetIdentity(TlsIdentity own)
     {
-        if (own.Key is not null && own.Intermediates.Append(own.Certificate).Any(static one => one.GetRSAPublicKey()?.KeySize < 2048))
+        if (own.Intermediates.Append(own.Certificate).Any(static one => one.GetRSAPublicKey()?.KeySize < 2048))
         {
             SSL_CTX_set_security_level(handle, level: 1); // Allows 1024 bits, as Go does.
         }
@@ -90,6 +92,11 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
     {
         var configured = ListSuites();
         Require(SSL_CTX_set_cipher_list(handle, chosen is null ? "DEFAULT" : "ALL"), "the cipher suites");
+        if (chosen is not null)
+        {
+            Require(SSL_CTX_set_ciphersuites(handle, Tls13Suites), "the cipher suites"); // "ALL" leaves the system's.
+        }
+
         var known = ListSuites();
         var suites = chosen?.SelectMany(id => known.Where(suite => suite.Id == id)).ToArray()
             ?? [.. configured.OrderBy(static suite => suite.Id != TlsCipherSuite.TLS_AES_128_GCM_SHA256)]; // The cheapest, and Go's first.

@@ -1,51 +1,11 @@
-using System.Security.Cryptography;
-using System.Text.Json.Nodes;
-using Netcd.EndToEnd.Tests.Clients;
-using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
-/// <summary>What netcd 0.3.0 has stored opens whole.</summary>
-public sealed class Netcd030FixtureTests : IDisposable
+public sealed class Netcd030FixtureTests() : ReleaseFixtureTests("netcd-e55fc8d4-v3")
 {
-    private const string Name = "netcd-e55fc8d4-v3";
-    private const int LongestRecordedValue = 300;
-
-    private readonly EtcdFixture _fixture = EtcdFixture.Unpack(Name);
-
-    private JsonNode Facts => JsonNode.Parse(_fixture.Facts.GetRawText())!;
-
-    public void Dispose() => _fixture.Dispose();
-
-    [Theory]
-    [InlineData("")]
-    [InlineData("-salvaged")]
-    [InlineData("-backup", "--force-new-cluster")]
-    public async Task A_directory_opens(string suffix, params string[] flags)
-    {
-        var options = new ServerOptions { DataDir = PathOf(suffix), Extra = flags };
-        using var server = await ServerProcess.StartAsync(TestServers.Netcd, options);
-
-        await AssertStateAsync(server, Facts, hasV2: true);
-        Assert.Equal($"{Facts["hashkv"]?["hash"]} compacted at {Facts["compacted"]}", await (await LogInAsync(options)).HashAsync());
-    }
-
-    [Theory]
-    [InlineData("--snapshot", ".snapshot.db", null)]
-    [InlineData("--backup-url", "-archive", null)]
-    [InlineData("--backup-url", "-archive", "40")]
-    public async Task A_backup_restores(string flag, string suffix, string? revision)
-    {
-        var isContinuous = flag == "--backup-url";
-        string[] key = isContinuous ? ["--backup-key-file", PathOf(".key")] : [];
-        string[] point = revision is null ? [] : ["--revision", revision];
-
-        ChildProcess.Succeed(TestServers.Netcdctl, ["restore", flag, PathOf(suffix), .. key, .. point, "--output-dir", PathOf("-new")]);
-
-        using var server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions { DataDir = PathOf("-new/default") });
-        await AssertStateAsync(server, revision is null ? Facts : Facts["earlier"]!, hasV2: isContinuous);
-    }
+    [Fact]
+    public Task A_salvaged_directory_opens() => A_directory_opens("-salvaged");
 
     [Fact]
     public async Task The_damaged_value_is_found()
@@ -56,48 +16,4 @@ public sealed class Netcd030FixtureTests : IDisposable
         Assert.Equal(5, run.Status);
         Assert.Contains("revision 64, with the key \"notice\"", run.Output + run.Errors, StringComparison.Ordinal);
     }
-
-    private static void AssertSame(JsonNode? expected, JsonNode? actual) =>
-        Assert.True(JsonNode.DeepEquals(expected, actual), $"expected {expected?.ToJsonString()}\nactual {actual?.ToJsonString()}");
-
-    private async Task AssertStateAsync(ServerProcess server, JsonNode expected, bool hasV2)
-    {
-        var root = await LogInAsync(server.Options);
-        var keys = (await root.CallAsync("kv/range", $"{{{V3GatewayClient.AllKeys}}}"))["kvs"]!.AsArray();
-        foreach (var key in keys)
-        {
-            if (Convert.FromBase64String($"{key!["value"]}") is { Length: > LongestRecordedValue } value)
-            {
-                key["value"] = $"sha256:{Convert.ToHexStringLower(SHA256.HashData(value))}";
-            }
-        }
-
-        AssertSame(expected["kvs"], keys);
-        foreach (var (id, lease) in expected["lease_details"]!.AsObject())
-        {
-            var found = await root.CallAsync("lease/timetolive", $$"""{"ID":"{{id}}","keys":true}""");
-            AssertSame(lease?["grantedTTL"], found["grantedTTL"]);
-            AssertSame(lease?["keys"], found["keys"]);
-        }
-
-        foreach (var (user, roles) in expected["users"]!.AsObject())
-        {
-            AssertSame(roles, (await root.CallAsync("auth/user/get", $$"""{"name":"{{user}}"}"""))["roles"]);
-        }
-
-        foreach (var (role, permissions) in expected["roles"]!.AsObject())
-        {
-            AssertSame(permissions, (await root.CallAsync("auth/role/get", $$"""{"role":"{{role}}"}"""))["perm"]);
-        }
-
-        if (hasV2)
-        {
-            AssertSame(expected["v2"], JsonNode.Parse((await server.GetAsync("/v2/keys/?recursive=true&sorted=true")).Body)?["node"]);
-        }
-    }
-
-    private Task<V3GatewayClient> LogInAsync(ServerOptions options) =>
-        new V3GatewayClient(options).LogInAsync("root", $"{Facts["passwords"]?["root"]}");
-
-    private string PathOf(string suffix) => Path.Combine(_fixture.Root, Name + suffix);
 }

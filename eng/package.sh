@@ -4,6 +4,7 @@
 # the libraries, for machines with .NET; at the end SHA256SUMS. A Linux target also gives the packages that stand for etcd's releases.
 #   eng/package.sh [linux-x64] [linux-x64-baseline] [linux-arm64] [win-x64] [osx-arm64]      (without a target: all five)
 #   eng/package.sh image [linux-x64] [linux-arm64]      (also a container image of each; without one of these, of both)
+#   eng/package.sh rpm [linux-x64-baseline] [linux-arm64]      (also an RPM of each)
 #   eng/package.sh dotnet                      (only what is for machines with .NET)
 #   eng/package.sh Netcd.Client                (only this library, or another one)
 #   eng/package.sh --without-nuget TARGET...   (after a Release build: all but what is for machines with .NET)
@@ -11,7 +12,8 @@
 #   eng/package.sh --publish-only TARGET       (only the programs, into artifacts/native/TARGET)
 # linux-x64 needs a processor with AVX2, BMI2 and FMA; linux-x64-baseline does without. The version is the tag vX.Y.Z of the
 # commit, or else that of Directory.Build.props. Needs gcc or clang, dpkg-deb and, for Arm on another machine, gcc-aarch64-linux-gnu,
-# which it installs as root.
+# which it installs as root. With micromamba, linux-x64-baseline and linux-arm64 need only glibc 2.28.
+# NETCD_ETCD_RELEASES="3.5.21 3.6.4" chooses the releases that packages stand for. For amd64 they have the baseline build.
 set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -23,7 +25,11 @@ fail() {
 
 without_nuget=
 [ "${1:-}" != --without-nuget ] || { without_nuget=1; shift; }
-etcd_releases="3.5.33 3.6.14 3.7.1" # Those of AnnouncedVersion.
+etcd_releases=${NETCD_ETCD_RELEASES:-3.5.33 3.6.14 3.7.1} # Those of ReportedVersion.
+for release in $etcd_releases; do
+    echo "$release" | grep -Eqx '3\.[567]\.(0|[1-9][0-9]{0,2})' ||
+        fail "NETCD_ETCD_RELEASES has '$release'; give releases from 3.5.0 to 3.7.999, separated by spaces"
+done
 [ "${1:-}" != --without-etcd ] || { etcd_releases=; shift; }
 publish_only=
 [ "${1:-}" != --publish-only ] || { publish_only=1; shift; }
@@ -40,11 +46,27 @@ case " $* " in
     fi
     ;;
 esac
+with_rpm=
+case " $* " in
+*" rpm "*)
+    with_rpm=1
+    case "$*" in *linux-*) ;; *) set -- "$@" linux-x64-baseline linux-arm64 ;; esac
+    if ! command -v rpmbuild >/dev/null; then
+        [ "$(id -u)" = 0 ] || fail "rpmbuild is missing; install Debian's package rpm, or run this as root"
+        apt-get -qq update
+        DEBIAN_FRONTEND=noninteractive apt-get -qq install --yes --no-install-recommends rpm >/dev/null
+    fi
+    ;;
+esac
+case " $* " in
+*" linux-x64-baseline "*) ;;
+*" linux-x64 "*) [ -z "$etcd_releases$with_rpm" ] || set -- "$@" linux-x64-baseline ;;
+esac
 for target in "$@"; do
     case "$target" in
-    linux-x64 | linux-x64-baseline | linux-arm64 | win-x64 | osx-arm64 | dotnet | image) ;;
+    linux-x64 | linux-x64-baseline | linux-arm64 | win-x64 | osx-arm64 | dotnet | image | rpm) ;;
     Netcd.*) [ -e "src/$target/PACKAGE.md" ] || fail "there is no library $target" ;;
-    *) fail "unknown target '$target'; there are linux-x64, linux-x64-baseline, linux-arm64, win-x64, osx-arm64, image, dotnet, and the libraries" ;;
+    *) fail "unknown target '$target'; there are linux-x64, linux-x64-baseline, linux-arm64, win-x64, osx-arm64, image, rpm, dotnet, and the libraries" ;;
     esac
 done
 
@@ -62,11 +84,12 @@ compile() {
     runtime=${1%-baseline}
     set -- "$1" --runtime "$runtime" --configuration Release --output "$work/$1" --verbosity quiet "-p:Version=$version" \
         -p:RunAnalyzers=false
-    target=$1
+    target=$1 machine=
     shift
     case "$target" in
-    *-baseline) set -- "$@" -p:IlcInstructionSet=x86-64-v2 ;;
+    *-baseline) set -- "$@" -p:IlcInstructionSet= && machine=x86_64 ;;
     linux-arm64)
+        machine=aarch64
         if [ "$(uname -m)" != aarch64 ] && ! command -v aarch64-linux-gnu-gcc >/dev/null; then
             [ "$(id -u)" = 0 ] || fail "gcc-aarch64-linux-gnu is missing; install it, or run this as root"
             apt-get -qq update
@@ -75,7 +98,14 @@ compile() {
         fi
         ;;
     esac
-    rm -rf "${work:?}/$target"
+    if [ -n "$machine" ] && command -v micromamba >/dev/null; then
+        sysroot=$(eng/sysroot.sh "$machine")
+        set -- "$@" "-p:SysRoot=$sysroot"
+    elif [ -n "$machine" ]; then
+        echo "package: micromamba is missing, so $target needs a C library as new as this machine's" >&2
+    fi
+    # MSBuild would not link again for another C library.
+    rm -rf "${work:?}/$target" src/Netcd/bin/Release/*/"$runtime"/native src/Netcd.Ctl/bin/Release/*/"$runtime"/native
     dotnet publish src/Netcd "$@"
     dotnet publish src/Netcd.Ctl "$@"
 }
@@ -153,10 +183,19 @@ debian() {
     gzip --no-name --best <"$from/CHANGELOG.md" >"$root/usr/share/doc/netcd/changelog.gz"
     install -m 755 packaging/debian/postinst packaging/debian/prerm packaging/debian/postrm "$root/DEBIAN"
     echo /etc/default/netcd >"$root/DEBIAN/conffiles"
-    sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@SIZE_KIB@/$(du -sk "$root" | cut -f 1)/" \
+    glibc=$(readelf --version-info "$from/netcd" "$from/netcdctl" | sed -n 's/.*Name: GLIBC_\([0-9.]*\) .*/\1/p' | sort -V | tail -n 1)
+    sed -e "s/@GLIBC@/$glibc/" -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@SIZE_KIB@/$(du -sk "$root" | cut -f 1)/" \
         packaging/debian/control >"$root/DEBIAN/control"
     chmod -R u=rwX,go=rX "$root"
     dpkg-deb --root-owner-group --build "$root" "$packages/netcd_${version}_$2.deb" >/dev/null
+}
+
+# Call it after debian.
+red_hat() { # name of the variant, architecture
+    [ -z "$with_rpm" ] || rpmbuild --quiet -bb --target "$2-linux" --define "_topdir $PWD/$work/rpm" --define "_rpmdir $PWD/$packages" \
+        --define "_rpmfilename netcd-$version-1.$2.rpm" --define "netcd_version $(echo "$version" | tr - '~')" \
+        --define "netcd_root $PWD/$work/debian-$1" --define '_buildhost localhost' --define 'use_source_date_epoch_as_buildtime 1' \
+        --define 'clamp_mtime_to_source_date_epoch 1' packaging/rpm/netcd.spec
 }
 
 # The same files, stamped, under the names of etcd's tarball. Each is a file of its own, since installers copy them one by one.
@@ -168,8 +207,8 @@ stand_for() { # etcd release, folder, name of the variant, architecture
     cp -r "$2/docs" "$2/licenses" "$2/monitoring" "$2"/*.md "$2/LICENSE" "$to"
     install -m 755 "$2/netcd" "$to/etcd"
     install -m 755 "$2/netcdctl" "$to/etcdctl"
-    eng/stamp.sh "${1%.*}" "$to/etcd"
-    eng/stamp.sh "${1%.*}" "$to/etcdctl"
+    eng/stamp.sh "$1" "$to/etcd"
+    eng/stamp.sh "$1" "$to/etcdctl"
     install -m 755 "$to/etcdctl" "$to/etcdutl"
     ln -s etcd "$to/netcd"
     ln -s etcdctl "$to/netcdctl"
@@ -178,11 +217,11 @@ stand_for() { # etcd release, folder, name of the variant, architecture
     rm -rf "$to"
 }
 
-linux() { # folder, name of the variant, architecture
+linux() { # folder, name of the variant, architecture, name of the variant that stands for etcd
     debian "$@"
     [ -z "$with_image" ] || eng/image.sh "$1" "$3" "$version" "$packages/netcd-$version-image-$2.tar"
     for release in $etcd_releases; do
-        stand_for "$release" "$@"
+        stand_for "$release" "$1" "$4" "$3"
     done
 }
 
@@ -203,7 +242,7 @@ pack_tool
 [ -n "$without_nuget" ] || pack_libraries Netcd Netcd.Aspire.Hosting Netcd.Client Netcd.Client.V3 Netcd.Embedded \
     Netcd.Extensions.Client Netcd.Extensions.Configuration Netcd.Extensions.Hosting Netcd.Testing
 for target in "$@"; do
-    case "$target" in dotnet | image) continue ;; esac
+    case "$target" in dotnet | image | rpm) continue ;; esac
     compile "$target"
     [ "$target" != linux-x64 ] || eng/report-stale-methods.sh "$work/$target/netcd.dbg"
     name="netcd-$version-$target"
@@ -211,9 +250,18 @@ for target in "$@"; do
     archive "$work" "$name" "$name"
     [ ! -e "$work/$target/netcd.dbg" ] || archive "$work/$target" "$name-symbols" netcd.dbg netcdctl.dbg
     case "$target" in
-    linux-x64) linux "$work/$name" amd64 amd64 ;;
-    linux-x64-baseline) linux "$work/$name" amd64-baseline amd64 ;;
-    linux-arm64) linux "$work/$name" arm64 arm64 ;;
+    linux-x64) linux "$work/$name" amd64 amd64 amd64-avx2 ;;
+    linux-x64-baseline)
+        linux "$work/$name" amd64-baseline amd64 amd64
+        red_hat amd64-baseline x86_64
+        for file in "$packages"/etcd-v*-amd64.tar*; do # Also under their names of 0.4.0.
+            [ ! -e "$file" ] || ln "$file" "${file%-amd64.*}-amd64-baseline.${file##*-amd64.}"
+        done
+        ;;
+    linux-arm64)
+        linux "$work/$name" arm64 arm64 arm64
+        red_hat arm64 aarch64
+        ;;
     esac
     echo "$packages/$name.tar.gz"
 done

@@ -8,7 +8,7 @@ cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 all=(packages random disasters soak chaos replace upgrade last-release client-runtimes kubernetes kubernetes-soak chart compose backup
-    alerts burst tenants full etcd-e2e wine)
+    alerts burst tenants full etcd-e2e old-linux wine)
 first=(build)
 [ "${1:-}" != --no-build ] || { first=(); shift; }
 [ $# -gt 0 ] || set -- "${all[@]}"
@@ -33,7 +33,7 @@ run_check() {
     case "$1" in
     build)
         eng/install-test-tools.sh nghttp2-client podman qemu-user runc && eng/etcd35.sh && eng/debian-root.sh &&
-            dotnet build netcd.slnx --configuration Release && eng/run.sh --version && eng/package.sh image "$target"
+            dotnet build netcd.slnx --configuration Release && eng/run.sh --version && eng/package.sh image rpm "$target"
         ;;
     packages)
         others=(SoakTests Cluster.Releases. EndToEnd.Tests.Alerts. EndToEnd.Tests.Backup. Disaster) # They have their own checks.
@@ -43,7 +43,7 @@ run_check() {
     disasters) run_tests disasters ForRelease 'FullyQualifiedName~Disaster' ;;
     soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
     chaos) eng/chaos.sh --seed 141 --seconds 300 && eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
-    upgrade) for release in b245ae1 c0695c13 6acc161d e55fc8d4; do eng/upgrade-check.sh "$release" || return; done ;;
+    upgrade) for release in b245ae1 c0695c13 6acc161d e55fc8d4 6f586e13; do eng/upgrade-check.sh "$release" || return; done ;;
     client-runtimes) eng/client-runtimes.sh "$NETCD_PROGRAM" ;;
     backup)
         [ -x artifacts/seaweedfs/bin/weed ] ||

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Makes all files of a release in artifacts/packages: the packages of every target, the images, the chart, a bill of materials
-# and SHA256SUMS. It publishes nothing. Needs Debian and helm; as root, it installs the rest.
-#   eng/release.sh [TARGET...]      the targets of eng/package.sh; default: all, and the images
+# and SHA256SUMS. It publishes nothing. Needs Debian, helm and micromamba; as root, it installs the rest.
+#   eng/release.sh [TARGET...]      the targets of eng/package.sh; default: all, the images and the RPMs
 set -eu
 cd "$(dirname "$0")/.."
 packages=artifacts/packages
@@ -13,7 +13,7 @@ fail() {
 
 command -v helm >/dev/null || fail "helm is missing: see https://helm.sh/docs/intro/install"
 [ -z "$(git status --porcelain)" ] || fail "there are changes that no commit has, so the files would name the wrong one"
-[ $# -gt 0 ] || set -- linux-x64 linux-x64-baseline linux-arm64 win-x64 osx-arm64 image
+[ $# -gt 0 ] || set -- linux-x64 linux-x64-baseline linux-arm64 win-x64 osx-arm64 image rpm
 
 eng/package.sh "$@"
 version=$(basename "$packages"/netcdctl.*.nupkg .nupkg | cut -d . -f 2-)

@@ -113,7 +113,7 @@ internal static class Program
         }
 
         var version = name == "etcdctl"
-            ? ReleaseStamp.Read()?.Server.ToString() ?? EtcdctlVersion
+            ? ReleaseStamp.Read()?.ForClients.ToString() ?? EtcdctlVersion
             : typeof(Program).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
         var tool = new CommandLineTool(name, version, v2, GlobalFlags.All, GlobalFlags.Extra)
         {

@@ -12,7 +12,7 @@ internal static class V3HelpPages
 
     public static string ApiVersion => Release.ToString(fieldCount: 2);
 
-    private static Version Release => ReleaseStamp.Read()?.Server ?? new Version(3, 5, 30);
+    private static Version Release => ReleaseStamp.Read()?.ForClients ?? new Version(3, 5, 30);
 
     public static string OfEtcdctl(CommandPath path)
     {

@@ -29,7 +29,7 @@ internal static class V3Commands
 
     public static Command Etcdutl() => new("etcdutl", "An administrative command line tool for etcd3.")
     {
-        Flags = [V3GlobalFlags.WriteOut],
+        Flags = [V3GlobalFlags.WriteOut, OfflineCommands.LockTimeout],
         Subcommands =
         [
             OfflineCommands.Backup, OfflineCommands.Defrag, OfflineCommands.EtcdutlSnapshot, Version("etcdutl"), V2StoreCheck.Group,

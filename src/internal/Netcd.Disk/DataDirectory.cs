@@ -352,6 +352,15 @@ public sealed class DataDirectory : IDisposable
         }
     }
 
+    /// <summary>Call it if a start fails. Installers take the folder <c>member</c> for a member that has joined.</summary>
+    public void DeleteIfUnused()
+    {
+        if (_wal is null && !Startup.IsInitialized)
+        {
+            _layout.DeleteUnused();
+        }
+    }
+
     /// <summary>Unlocks the directory and leaves the files as a crash would.</summary>
     public void Dispose()
     {

@@ -15,6 +15,7 @@ internal sealed class DirectoryLayout
     private const string ProbeName = ".touch";
     private const string LostAndFoundName = "lost+found";
 
+    private readonly List<string> _created = [];
     private readonly IFileSystem _fileSystem;
     private readonly DataDirectoryOptions _options;
 
@@ -39,14 +40,12 @@ internal sealed class DirectoryLayout
 
     public void Prepare(ILogger logger)
     {
-        RequireDirectory(_options.Path);
-        _fileSystem.CreateDirectory(_options.Path);
+        Create(_options.Path);
         MigrateOldLayout(logger);
         CheckNames(logger);
         foreach (var directory in (string[])[Member, Wal, Snapshots])
         {
-            RequireDirectory(directory);
-            _fileSystem.CreateDirectory(directory);
+            Create(directory);
         }
 
         foreach (var directory in (string[])[_options.Path, Member, Wal, Snapshots])
@@ -67,6 +66,26 @@ internal sealed class DirectoryLayout
                 SyncIfReadable(parent);
             }
         }
+    }
+
+    /// <summary>Deletes the directories that <see cref="Prepare"/> has created, if they are still empty.</summary>
+    public void DeleteUnused()
+    {
+        foreach (var directory in _created.OrderByDescending(static path => path.Length))
+        {
+            _fileSystem.DeleteIfEmpty(directory);
+        }
+    }
+
+    private void Create(string directory)
+    {
+        RequireDirectory(directory);
+        for (var path = directory; path is [_, ..] && !_fileSystem.DirectoryExists(path); path = Path.GetDirectoryName(path))
+        {
+            _created.Add(path);
+        }
+
+        _fileSystem.CreateDirectory(directory);
     }
 
     /// <summary>Syncs a parent directory, which may belong to another user and be inaccessible.</summary>

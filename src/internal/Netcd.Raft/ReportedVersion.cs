@@ -33,7 +33,11 @@ public sealed record ReportedVersion
     public required Version Server { get; init; }
 
     /// <summary>The version that is reported to clients. They choose features by it.</summary>
-    public Version ForClients => Features.HasV3Api && Server < Etcd35.Server ? Etcd35.Server : Server;
+    public Version ForClients => PatchForClients is { } patch ? new(Server.Major, Server.Minor, patch)
+        : Features.HasV3Api && Server < Etcd35.Server ? Etcd35.Server : Server;
+
+    /// <summary>The patch release that a package was made for, if any. It changes nothing for peers.</summary>
+    public int? PatchForClients { get; init; }
 
     /// <summary>What the announced release has.</summary>
     public EtcdFeatures Features => EtcdFeatures.Of(Server);

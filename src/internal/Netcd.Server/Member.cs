@@ -335,6 +335,7 @@ public sealed class Member : IAsyncDisposable
                 await peers.DisposeAsync();
             }
 
+            directory.DeleteIfUnused();
             directory.Dispose();
             archive?.Dispose();
             if (failure is OutOfMemoryException)

@@ -24,7 +24,7 @@ public sealed class EtcdPackage : IDisposable
     private readonly TemporaryDirectory _folder = new();
 
     /// <param name="tests">The assembly that names the programs.</param>
-    /// <param name="version">3.5, 3.6 or 3.7.</param>
+    /// <param name="version">3.5, 3.6 or 3.7, with or without a patch release.</param>
     public EtcdPackage(Assembly tests, string version)
     {
         // A child process copies them. If this one had them open for writing, a child that starts meanwhile would make exec fail.

@@ -11,7 +11,8 @@ internal static class FileLockWaiter
 
     /// <param name="tryLock">Returns the lock, or null while it is held.</param>
     /// <param name="onWaiting">Called once, after a second. It may throw to give up.</param>
-    public static async Task<T> AcquireAsync<T>(Func<T?> tryLock, Action onWaiting)
+    /// <param name="timeout">When to give up with an <see cref="IOException"/>. Zero is never.</param>
+    public static async Task<T> AcquireAsync<T>(Func<T?> tryLock, Action onWaiting, TimeSpan timeout = default)
         where T : class, IDisposable
     {
         for (var waited = TimeSpan.Zero; ; waited += PollInterval)
@@ -19,6 +20,11 @@ internal static class FileLockWaiter
             if (TryLock(tryLock) is { } held)
             {
                 return held;
+            }
+
+            if (timeout != TimeSpan.Zero && waited >= timeout)
+            {
+                throw new IOException("timeout: a running member still has the lock");
             }
 
             if (waited == WarningDelay)

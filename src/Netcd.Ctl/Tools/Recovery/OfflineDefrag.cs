@@ -12,7 +12,7 @@ internal static class OfflineDefrag
 {
     /// <summary>Waits until no member runs on the directory, and then replaces the file atomically.</summary>
     /// <exception cref="CommandException">The file is missing, corrupt or cannot be written.</exception>
-    public static async Task RunAsync(string dataDir, Terminal console)
+    public static async Task RunAsync(string dataDir, Terminal console, TimeSpan lockTimeout = default)
     {
         var files = SourceDirectory.Files;
         var reader = new DirectoryReader(files, new DataDirectoryOptions { Path = dataDir });
@@ -27,9 +27,8 @@ internal static class OfflineDefrag
             }
 
             // netcd locks the directory, and etcd the file.
-            using var netcdLock = await FileLockWaiter.AcquireAsync(
-                () => files.TryLockDirectory(Path.Combine(dataDir, "member")), () => Warn(console, waiting));
-            using var etcdLock = await FileLockWaiter.AcquireAsync(() => LockedBackend.TryLock(files, path), () => Warn(console, waiting));
+            using var netcdLock = await LockAsync(() => files.TryLockDirectory(Path.Combine(dataDir, "member")));
+            using var etcdLock = await LockAsync(() => LockedBackend.TryLock(files, path));
             reader.RequireNoRepair(); // The member may have begun one meanwhile.
             using var file = files.Open(path, FileOpenMode.Observe);
             var database = new BoltFile(file);
@@ -41,6 +40,9 @@ internal static class OfflineDefrag
         {
             throw V3Exit.Fail($"Failed to defragment etcd data[{dataDir}] ({problem.Message})");
         }
+
+        Task<T> LockAsync<T>(Func<T?> tryLock)
+            where T : class, IDisposable => FileLockWaiter.AcquireAsync(tryLock, () => Warn(console, waiting), lockTimeout);
     }
 
     private static void Warn(Terminal console, string line)

@@ -22,6 +22,10 @@ internal static class OfflineCommands
     private static readonly Command Restore =
         new("restore", "Restores an etcd member snapshot to an etcd directory") { Run = RestoreAsync };
 
+    /// <summary>Only <c>defrag</c> waits for a lock.</summary>
+    public static CommandFlag LockTimeout { get; } =
+        new(FlagKind.Duration, "timeout", "how long to wait for the lock on the db file (0: no limit)", "0s") { IsOfEtcd36 = true };
+
     public static Command EtcdctlSnapshot { get; } = SnapshotGroup(
         SnapshotSaveCommand.Command,
         Deprecated(Restore) with
@@ -56,7 +60,7 @@ internal static class OfflineCommands
     public static Command Defrag { get; } = new("defrag", "Defragments the storage of the etcd")
     {
         Flags = [new(FlagKind.Text, "data-dir", "Required. Defragments a data directory not in use by etcd.") { IsRequired = true }],
-        Run = call => SucceedAsync(OfflineDefrag.RunAsync(call.Flags.Text("data-dir"), call.Console)),
+        Run = call => SucceedAsync(OfflineDefrag.RunAsync(call.Flags.Text("data-dir"), call.Console, call.Global.Duration("timeout"))),
     };
 
     public static Command Backup { get; } = new("backup", "[legacy] offline backup of etcd directory")

@@ -24,6 +24,11 @@ public interface IFileSystem
 
     void DeleteFile(string path);
 
+    /// <summary>Deletes a directory if it is empty and that is allowed. It never throws.</summary>
+    void DeleteIfEmpty(string directory)
+    {
+    }
+
     /// <summary>Gives a file the owner and permissions of another, as far as this user may. A tool may run as root.</summary>
     void CopyAccess(string original, string path)
     {

@@ -42,6 +42,18 @@ public sealed class PhysicalFileSystem : IFileSystem
 
     public void DeleteFile(string path) => SystemErrors.Guard(path, "delete", Files.Delete);
 
+    public void DeleteIfEmpty(string directory)
+    {
+        try
+        {
+            Directory.Delete(directory);
+        }
+        catch (Exception kept) when (kept is IOException or UnauthorizedAccessException)
+        {
+            // It has entries, or is gone.
+        }
+    }
+
     public void CopyAccess(string original, string path) => SystemErrors.Guard(path, "open", () => Files.TryCopyAccess(original, path));
 
     public void MakePrivate(string path)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using Netcd.Raft;
 
@@ -8,9 +9,13 @@ public static class ReleaseStamp
 {
     /// <summary>Returns the release, or null in netcd's own packages.</summary>
     /// <remarks>Do not keep the result in a static field: the native compiler would calculate it before the file is stamped.</remarks>
-    public static ReportedVersion? Read() =>
-        Stamp()[^1] is >= (byte)'5' and <= (byte)'7' and var minor ? ReportedVersion.ForCluster(new Version(3, minor - '0')) : null;
+    public static ReportedVersion? Read() => Stamp()[^5..] is [>= (byte)'5' and <= (byte)'7' and var minor, _, .. var digits]
+        ? ReportedVersion.ForCluster(new Version(3, minor - '0')) with
+        {
+            PatchForClients = int.TryParse(digits.TrimEnd((byte)'-'), CultureInfo.InvariantCulture, out var patch) ? patch : null,
+        }
+        : null;
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static ReadOnlySpan<byte> Stamp() => "netcd's release stamp: etcd 3.-"u8;
+    private static ReadOnlySpan<byte> Stamp() => "netcd's release stamp: etcd 3.-----"u8;
 }

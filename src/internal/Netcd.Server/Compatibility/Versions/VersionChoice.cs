@@ -30,7 +30,7 @@ internal sealed class VersionChoice(
 
     public ReportedVersion Current =>
         dialect == Dialect.Etcd23 ? ReportedVersion.Etcd2
-        : package is not null ? ReportedVersion.ForCluster(Max(Cluster, Packaged(package)))
+        : package is not null ? ChooseFor(package)
         : ReportedVersion.ForCluster(membership.Current.IsDowngrading ? Cluster : Max(Cluster, Max(_requested, Followed)));
 
     /// <summary>The cluster version. A member that is still catching up knows it from its peers.</summary>
@@ -54,6 +54,9 @@ internal sealed class VersionChoice(
 
     private static Version? Max(Version? left, Version? right) => left > right ? left : right;
 
+    private ReportedVersion ChooseFor(ReportedVersion release) =>
+        ReportedVersion.ForCluster(Max(Cluster, Packaged(release))) is var chosen && chosen.Server != release.Server ? chosen : release;
+
     /// <summary>Returns the package's release, or null in an older cluster which that etcd would not raise.</summary>
     private Version? Packaged(ReportedVersion release) =>
         Cluster is { } cluster && cluster < release.Cluster && EtcdFeatures.Of(cluster).IsDecided
@@ -69,11 +72,11 @@ internal sealed class VersionChoice(
         _logged = versionChoice;
         if (versionChoice.Server > package.Server)
         {
-            MemberLog.PackageIsOlder(logger, package.Server, versionChoice.Server);
+            MemberLog.PackageIsOlder(logger, package.ForClients, versionChoice.Server);
         }
         else if (versionChoice.Server < package.Server)
         {
-            MemberLog.PackageIsHeldBack(logger, package.Server, package.Cluster.ToString(fieldCount: 2));
+            MemberLog.PackageIsHeldBack(logger, package.ForClients, package.Cluster.ToString(fieldCount: 2));
         }
     }
 

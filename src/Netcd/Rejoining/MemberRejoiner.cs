@@ -22,7 +22,7 @@ internal sealed class MemberRejoiner(
     IRejoinClient cluster, MemberOptions options, IFileSystem files, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>How long a member with data waits for a peer that starts together with it, and for a response.</summary>
     private static readonly TimeSpan ShortRetryTimeout = TimeSpan.FromSeconds(3);
@@ -51,7 +51,7 @@ internal sealed class MemberRejoiner(
         ],
     };
 
-    /// <summary>Like <see cref="PrepareAsync"/>, but returns null if the member has data and the cluster cannot be asked.</summary>
+    /// <summary>Like <see cref="PrepareAsync"/>, but returns null if the member has data and cannot rejoin.</summary>
     /// <remarks>The cluster may need this very member to respond. If it was removed, its peers will say so.</remarks>
     public async Task<MemberOptions?> TryPrepareAsync(CancellationToken cancellationToken)
     {
@@ -81,15 +81,15 @@ internal sealed class MemberRejoiner(
             return null;
         }
 
-        var identity = _directory.ReadIdentity();
-        var found = new StartFindings { HasData = true, Rejoins = true, Peers = VerdictOf(identity, listed.Id, listed.Members) };
-        if (found.Peers == PeerVerdict.OtherCluster && StartTable.Choose(found).Step == StartStep.Continue)
+        try
         {
-            HostLog.IgnoresRejoin(logger, DescribeOtherCluster(identity, listed.Id));
+            return await RejoinAsync(listed.Id, listed.Members, cancellationToken);
+        }
+        catch (MemberStartException failure)
+        {
+            HostLog.IgnoresRejoin(logger, failure.Message); // The list may be stale, or another cluster's.
             return null;
         }
-
-        return await RejoinAsync(listed.Id, listed.Members, cancellationToken);
     }
 
     /// <summary>Prepares the rejoin and returns the options to start with.</summary>
@@ -115,7 +115,7 @@ internal sealed class MemberRejoiner(
         var identity = _directory.ReadIdentity();
         var verdict = VerdictOf(identity, id, members);
 
-        // A member that gets here with another cluster's directory was removed from that, or has never run.
+        // Another cluster's directory is nothing to join this one with.
         var hasData = verdict is PeerVerdict.Known or PeerVerdict.Removed;
         var (step, _) = StartTable.Choose(new StartFindings { HasData = hasData, Rejoins = true, Peers = verdict });
         if (step == StartStep.Refuse)
@@ -212,12 +212,12 @@ internal sealed class MemberRejoiner(
         }
     }
 
-    /// <summary>Never gives up: the others may start much later, and members that rejoin together take turns.</summary>
+    /// <summary>The others may start later, and members that rejoin together take turns.</summary>
     private async Task RetryAsync(Func<Task<string?>> attempt, CancellationToken cancellationToken)
     {
-        while (await TryForAsync(ReminderInterval, attempt, cancellationToken) is not null)
+        if (await TryForAsync(RetryTimeout, attempt, cancellationToken) is { } reason)
         {
-            // Each round logs the reason again.
+            throw new MemberStartException($"--rejoin: {reason}, for {RetryTimeout.TotalMinutes} minutes; nothing was changed here");
         }
     }
 

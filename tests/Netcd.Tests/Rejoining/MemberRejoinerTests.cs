@@ -265,24 +265,55 @@ public sealed class MemberRejoinerTests : IDisposable
     }
 
     [Fact]
-    public async Task An_empty_member_waits_for_a_cluster_that_starts_much_later()
+    public async Task A_cluster_that_never_starts_is_reported()
     {
-        _cluster.ConnectFailuresLeft = 130; // One a second.
+        _cluster.ConnectFailuresLeft = int.MaxValue;
 
-        Assert.True((await PrepareAsync()).JoinsExisting);
+        var refused = await Assert.ThrowsAsync<MemberStartException>(() => CreateRejoiner().TryPrepareAsync(CancellationToken.None));
+
+        Assert.Equal("--rejoin: connection refused, for 2 minutes; nothing was changed here", refused.Message);
     }
 
     [Fact]
-    public async Task A_cluster_without_a_leader_is_waited_for_and_the_reason_is_repeated()
+    public async Task A_change_rejected_for_two_minutes_fails_with_the_reason_and_keeps_the_data()
     {
-        _cluster.ConnectFailuresLeft = 60;
-        _cluster.LeaderlessListsLeft = 200;
-        _cluster.RejectionsLeft = 200;
+        const int AttemptsAtOnePerSecond = 122;
+        CreateDataDirectory(Cluster, Old);
+        _cluster.RejectionsLeft = int.MaxValue;
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+
+        Assert.Equal("--rejoin: another one is waited for, for 2 minutes; nothing was changed here", refused.Message);
+        Assert.Equal(Enumerable.Repeat("refused", AttemptsAtOnePerSecond), _cluster.Changes);
+        Assert.Equal(["member"], NamesInDataDirectory());
+    }
+
+    [Fact]
+    public async Task A_cluster_without_a_leader_is_waited_for()
+    {
+        _cluster.LeaderlessListsLeft = 100;
 
         await PrepareAsync();
 
-        Assert.Equal($"add {OwnUrl}", _cluster.Changes[^1]);
-        Assert.Equal([2, 7, 7], _waits.CountBy(static reason => reason).Select(static count => count.Value));
+        Assert.Equal([$"add {OwnUrl}"], _cluster.Changes);
+        Assert.Equal(["no leader"], _waits);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_with_data_starts_from_it_despite_a_stale_list(bool listsPredecessor)
+    {
+        using (var directory = CreateDataDirectory(Cluster, New, keepOpen: true))
+        {
+            directory.Wal.Save(new HardState(Term: 1, New, Commit: 0), []);
+        }
+
+        _cluster.Members.AddRange(listsPredecessor ? [new ListedMember(Old, "own", [OwnUrl])] : []);
+        _cluster.RejectionsLeft = int.MaxValue;
+
+        Assert.Null(await CreateRejoiner().TryPrepareAsync(CancellationToken.None));
+        Assert.Equal(["member"], NamesInDataDirectory());
     }
 
     [Fact]

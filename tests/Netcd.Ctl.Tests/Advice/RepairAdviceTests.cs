@@ -45,7 +45,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         var advice = await _cluster.SucceedAsync("n1", $"recover {string.Join(' ', Three.Select(_cluster.PathOf))}");
 
         Read(advice, "(?s)copy is n2.*Restart the clients");
-        Read(await FollowAsync(advice), "(?s)only with --force-new-cluster.*is ready to start.*Restart the clients");
+        Read(await FollowAsync(advice), "(?s)must not meet its former peers.*netcdctl recover.*Restart the clients");
         await _cluster.AssertStoredAsync(Three);
 
         _cluster.KillAll();
@@ -54,6 +54,28 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         Read(advice, "(?s)n3: no copy.*--rejoin-login-file, or root's --client-cert-file.*put them into that file");
         await FollowAsync(advice);
         await _cluster.AssertStoredAsync("n3");
+    }
+
+    [Fact]
+    [Trait("Runs", "Release")]
+    public async Task A_member_whose_peers_have_founded_the_cluster_again_keeps_its_data_or_joins_empty()
+    {
+        await _cluster.BootstrapAsync(Three, "--backup-url=");
+        await _cluster.StoreAsync();
+        _cluster.KillAll();
+        Array.ForEach(Three[..2], name => _cluster.MoveAway(_cluster.DataOf(name)));
+        Array.ForEach(Three[..2], name => _cluster.Start(name));
+        await Task.WhenAll(Three[..2].Select(name => _cluster.UntilAsync(name, "put other x", "OK")));
+
+        await _cluster.ProvokeAsync("n3", "founded cluster .* again.*netcdctl recover.*move the directory away and start again");
+        var old = _cluster.MoveAway(_cluster.DataOf("n3"));
+        var asked = await _cluster.RunAsync("n1", $"recover {_cluster.DataOf("n1")} {_cluster.DataOf("n2")} {old}");
+        Read(asked.Output, "(?s)have forked.*founded the cluster again");
+        _cluster.Start("n3");
+        await _cluster.UntilAsync("n3", "get other", "other");
+
+        await FollowAsync(await _cluster.SucceedAsync("n1", $"recover --from n3 {old}"));
+        await _cluster.AssertStoredAsync(Three);
     }
 
     [Fact]

@@ -54,6 +54,9 @@ public sealed class RecoveryPlanTests
         ["a later term beats a longer tail"] = ([Deposed, Cut("b", 16, backend: 16) with { Runs = Term3(20) }], Rebuild, "b"),
         ["a quorum was rolled back"] = (
             [Intact("a", 54), Intact("b", 18) with { Runs = Term3(18) }, Intact("c", 18) with { Runs = Term3(18) }], Fork, "a"),
+        ["a majority has founded it again"] = ([Seen("a", 9, "ab"), Seen("b", 9, "ab"), Seen("c", 50, "abc")], Fork, "c"),
+        ["it was founded again, and has grown"] = ([Seen("a", 90, "ab"), Seen("c", 50, "abc")], Fork, "a"),
+        ["one has stopped before another ran"] = ([Seen("a", 9, "ab"), Seen("b", 50, "abc"), Seen("c", 50, "abc")], Start, "b"),
         ["a db without a log is newer"] = ([Intact("c", 16), LoneBackend(76)], Choose, "lone"),
     };
 
@@ -158,6 +161,34 @@ public sealed class RecoveryPlanTests
         Assert.Equal(["n-a", "n-b", "c"], RecoveryPlan.Of([copy], wanted: null).NewMembers.Select(static member => member.Name));
     }
 
+    [Theory]
+    [InlineData(100, "a", "--endpoints b member remove a")]
+    [InlineData(90, "a", "--data-dir /a .* --initial-cluster b=http://b,c=http://c ")] // Only its copy has the last writes.
+    [InlineData(100, "a,b", "--initial-cluster c=http://c ")]
+    public void The_copy_of_a_member_that_is_gone_counts_but_does_not_vote(ulong lastOfOthers, string gone, string step)
+    {
+        SurvivingCopy[] copies = [Seen("a", 100, "abc"), Seen("b", lastOfOthers, "abc"), Seen("c", lastOfOthers, "abc")];
+
+        var plan = RecoveryPlan.Of(copies, SurvivingBackup.None, wanted: null, gone.Split(','));
+
+        Assert.Matches(step, string.Join('\n', AdviceOf(plan).ListSteps()));
+    }
+
+    [Theory]
+    [InlineData(1_000_000_570, 2_000_000_500)]
+    [InlineData(20, 1_000_000_000)]
+    public void A_rebuild_repeats_no_revision_of_another_timeline(long reached, long bump)
+    {
+        var copy = Intact("a", 100);
+        var backup = new SurvivingBackup(EndingAt(70), [EndingAt(reached)], Rivals: [], Unread: []);
+
+        var plan = RecoveryPlan.Of([copy], backup, copy, gone: []);
+
+        Assert.Matches($"--bump-revision {bump} ", string.Join('\n', AdviceOf(plan).ListSteps()));
+
+        static SurvivingCopy EndingAt(long revision) => Backup with { End = new() { Revision = revision } };
+    }
+
     [Fact]
     public void Pods_get_the_name_of_their_survivor()
     {
@@ -191,6 +222,11 @@ public sealed class RecoveryPlanTests
     };
 
     private static SurvivingCopy Intact(string name, ulong last) => Log(name, new EntryRun(2, 1, last));
+
+    private static SurvivingCopy Seen(string name, ulong last, string published) => Intact(name, last) with
+    {
+        Members = [.. Intact(name, last).Members.Select(row => row with { ClientUrls = published.Contains(row.Id[0]) ? [row.Id] : [] })],
+    };
 
     private static SurvivingCopy Snapshot(string name, ulong term, ulong index) =>
         Intact(name, index) with { Runs = [new(term, index, index)], LastV2Write = index };

@@ -61,6 +61,7 @@ internal sealed class DisasterCluster : ISimulatedCluster
                 ServesV3 = true,
                 Repairs = true,
                 RestartsForRepair = true,
+                ChecksFounding = true,
                 AddsStandbyLearners = true,
                 Memory = new MemoryBudget(1024 * MemoryBudget.MiB),
                 SegmentBytes = 65_536,
@@ -158,7 +159,7 @@ internal sealed class DisasterCluster : ISimulatedCluster
         EntryKind.UserAdd,
         V3AuthCodec.EncodeChange(new V3AuthChange(EntryKind.UserAdd) { User = name, NoPassword = true, IsFromNetcd = true }));
 
-    /// <summary>Starts a host with <c>--rejoin</c>, and does not wait.</summary>
+    /// <summary>Starts a host with <c>--rejoin</c>, and does not wait. If it gives up, its unit starts it again.</summary>
     public void StartRejoining(Host host, Host through)
     {
         var process = new SimulatedProcess(Timeline, _random.Fork(), static () => { });
@@ -166,8 +167,15 @@ internal sealed class DisasterCluster : ISimulatedCluster
         var rejoiner = new MemberRejoiner(new SimulatedRejoin(through, process), host.Options, host.Files, time, NullLogger.Instance);
         process.Spawn(async () =>
         {
-            host.Options = await rejoiner.PrepareAsync(CancellationToken.None);
-            Timeline.After(TimeSpan.Zero, host.Start);
+            try
+            {
+                host.Options = await rejoiner.PrepareAsync(CancellationToken.None);
+                Timeline.After(TimeSpan.Zero, host.Start);
+            }
+            catch (MemberStartException)
+            {
+                Timeline.After(TimeSpan.FromSeconds(5), () => StartRejoining(host, through));
+            }
         });
     }
 

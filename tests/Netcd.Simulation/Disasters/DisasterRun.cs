@@ -25,6 +25,7 @@ internal sealed class DisasterRun(Disaster disaster, PlanMistake mistake)
     private const double SecondsBetweenStarts = 2.5;
 
     private readonly ClusterPast _past = ClusterPast.Of(disaster.Voters, disaster.Fates.Length, disaster.WasRestored);
+    private (RecoveryPlan Plan, MemoryFileSystem[] Disks)? _prepared;
 
     private MemoryBucket? Bucket => disaster.Backup switch
     {
@@ -34,8 +35,25 @@ internal sealed class DisasterRun(Disaster disaster, PlanMistake mistake)
         _ => _past.CurrentBackup,
     };
 
+    /// <param name="order">That of the starts. All orders share the steps before.</param>
     /// <exception cref="SimulationFailedException">The plan has failed.</exception>
-    public void Run()
+    public void Run(int[] order)
+    {
+        var (plan, placed) = _prepared ??= Prepare();
+        var cluster = Start(plan, placed, order);
+        if (plan.Verdict == RecoveryVerdict.TryStart && !TryFinish(plan, cluster))
+        {
+            var disks = cluster.CopyDisks();
+            plan = Plan(disks, insists: true);
+            cluster = Start(plan, Place(plan, disks), order);
+        }
+
+        Require(TryFinish(plan, cluster), $"no cluster after {plan.Verdict}");
+        Check(plan, cluster);
+    }
+
+    /// <summary>Takes the steps before the first start.</summary>
+    private (RecoveryPlan Plan, MemoryFileSystem[] Disks) Prepare()
     {
         MemoryFileSystem[] disks = [.. disaster.Fates.Select((fate, member) => _past.DiskOf(member, fate))];
         var plan = Plan(disks, insists: false);
@@ -44,17 +62,11 @@ internal sealed class DisasterRun(Disaster disaster, PlanMistake mistake)
         Require((disaster.Backup == BackupFate.Forked) == (plan.Backup.Rivals.Count > 0) || plan.Copies.Count == 0, "wrong timelines");
         Require(plan.Backup.Rivals.Except([plan.Source.Name]).All(id => losses.Contains(id, StringComparison.Ordinal)), "a hidden rival");
         plan = plan.Verdict is RecoveryVerdict.Choose or RecoveryVerdict.Fork ? Plan(disks, insists: true) : plan;
-        var cluster = Start(plan, disks);
-        if (plan.Verdict == RecoveryVerdict.TryStart && !TryFinish(plan, cluster))
-        {
-            disks = cluster.CopyDisks();
-            plan = Plan(disks, insists: true);
-            cluster = Start(plan, disks);
-        }
-
-        Require(TryFinish(plan, cluster), $"no cluster after {plan.Verdict}");
-        Check(plan, cluster);
+        return (plan, Place(plan, disks));
     }
+
+    private MemoryFileSystem[] Place(RecoveryPlan plan, MemoryFileSystem[] disks) =>
+        plan.Verdict == RecoveryVerdict.Rebuild ? SimulatedRestore.Run(plan, disks, Bucket, seed: 2) : disks;
 
     private static void Require(bool condition, string failure)
     {
@@ -83,14 +95,12 @@ internal sealed class DisasterRun(Disaster disaster, PlanMistake mistake)
             PlanMistake.HideUnread => backup with { Unread = [] },
             _ => backup,
         };
-        var plan = RecoveryPlan.Of(copies, backup, wanted: null);
+        string[] gone = [.. Enumerable.Range(0, disks.Length).Except(disaster.Order).Select(DisasterCluster.NameOf)];
+        var plan = RecoveryPlan.Of(copies, backup, wanted: null, gone);
 
         // Without a member's copy, only the operator knows that the fork is not wanted.
         var suggested = copies.Count == 0 && disaster.Backup == BackupFate.Forked ? backup.Others[^2] : plan.Source;
-        plan = (insists ? RecoveryPlan.Of(copies, backup, suggested) : plan) with
-        {
-            Gone = [.. Enumerable.Range(0, disks.Length).Except(disaster.Order).Select(DisasterCluster.NameOf)],
-        };
+        plan = insists ? RecoveryPlan.Of(copies, backup, suggested, gone) : plan;
         return mistake switch
         {
             PlanMistake.TakeOldestCopy => plan with { Source = plan.Copies.MinBy(static copy => copy.Commit) ?? plan.Source },
@@ -102,12 +112,11 @@ internal sealed class DisasterRun(Disaster disaster, PlanMistake mistake)
         };
     }
 
-    private DisasterCluster Start(RecoveryPlan plan, MemoryFileSystem[] disks)
+    private DisasterCluster Start(RecoveryPlan plan, MemoryFileSystem[] disks, int[] order)
     {
-        var placed = plan.Verdict == RecoveryVerdict.Rebuild ? SimulatedRestore.Run(plan, disks, Bucket, seed: 2) : disks;
-        var cluster = new DisasterCluster(disaster.Voters, placed, Bucket, ClusterPast.HourAfter);
+        var cluster = new DisasterCluster(disaster.Voters, disks, Bucket, ClusterPast.HourAfter);
         cluster.Bucket?.IsDown = disaster.Backup == BackupFate.Unreadable;
-        foreach (var member in disaster.Order)
+        foreach (var member in order)
         {
             cluster.Pass(SecondsBetweenStarts);
             if (Rejoins(plan, member) && cluster.Hosts.Find(host => host.Name == plan.Contact?.Name) is { } contact)

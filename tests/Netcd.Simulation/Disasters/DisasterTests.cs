@@ -19,7 +19,7 @@ public sealed class DisasterTests(ITestOutputHelper output)
     [Trait("Runs", "Release")]
     [MemberData(nameof(Parts))]
     public void The_plan_brings_the_cluster_back_after_every_disaster(int part) =>
-        Search([.. Shuffle(seed: 1).Where((_, position) => position % PartCount == part)]);
+        Search([.. ByState(Shuffle(seed: 1)).Where((_, position) => position % PartCount == part).SelectMany(static orders => orders)]);
 
     [Theory]
     [MemberData(nameof(Mistakes))]
@@ -38,15 +38,24 @@ public sealed class DisasterTests(ITestOutputHelper output)
         return Disaster.ListAll().Where(static disaster => disaster.IsRecoverable).OrderBy(_ => random.Next());
     }
 
-    private static Exception? Try(Disaster disaster, PlanMistake mistake) => Record.Exception(new DisasterRun(disaster, mistake).Run);
+    private static Exception? Try(Disaster disaster, PlanMistake mistake) =>
+        Record.Exception(() => new DisasterRun(disaster, mistake).Run(disaster.Order));
+
+    private static IEnumerable<IEnumerable<Disaster>> ByState(IEnumerable<Disaster> disasters) =>
+        disasters.GroupBy(static disaster => $"{disaster with { Order = [] }}");
 
     private void Search(Disaster[] disasters)
     {
-        var failures = disasters.Select(static disaster => (Disaster: disaster, Error: Try(disaster, PlanMistake.None)))
-            .Where(static run => run.Error is not null).Take(20).ToList();
+        var failures = (
+            from orders in ByState(disasters)
+            let run = new DisasterRun(orders.First(), PlanMistake.None)
+            from disaster in orders
+            let error = Record.Exception(() => run.Run(disaster.Order))
+            where error is not null
+            select (Disaster: disaster, Error: error)).Take(20).ToList();
 
         output.WriteLine($"{disasters.Length} disasters");
-        var lines = string.Join('\n', failures.Select(static run => $"{run.Disaster}: {run.Error!.Message}"));
+        var lines = string.Join('\n', failures.Select(static run => $"{run.Disaster}: {run.Error.Message}"));
         Assert.True(failures.Count == 0, $"{lines}\n{failures.FirstOrDefault().Error}");
     }
 }

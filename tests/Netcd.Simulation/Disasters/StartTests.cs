@@ -65,18 +65,111 @@ public sealed class StartTests
     }
 
     [Theory]
-    [InlineData(true, false, false)] // The third has the data.
-    [InlineData(false, false, true)] // A new cluster at an old URL.
-    [InlineData(false, true, true)] // The store is down.
-    public void An_empty_quorum_that_the_backup_knows_waits_for_the_last_member(bool hasData, bool isDown, bool founds)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_quorum_founds_a_new_cluster_at_an_old_URL(bool isStoreDown)
     {
-        var cluster = Boot(Wiped, Wiped, hasData ? Current : Wiped);
-        cluster.Bucket!.IsDown = isDown;
+        var cluster = Boot(Wiped, Wiped, Wiped);
+        cluster.Bucket!.IsDown = isStoreDown;
 
         Start(cluster, 0, 1);
-        Assert.Equal(isDown, cluster.FindLeader() is not null);
+        Assert.NotNull(cluster.FindLeader());
         Start(cluster, 2);
-        Assert.Equal(founds, cluster.FindLeader() is not null);
+        Assert.True(cluster.Hosts[2].HasPublished);
+    }
+
+    [Fact]
+    public void An_empty_quorum_founds_nothing_if_the_member_with_the_data_starts_with_it()
+    {
+        for (var seed = 0; seed < 10; seed++)
+        {
+            var cluster = new DisasterCluster(voters: 3, [new(), new(), _past.Current[2]], bucket: null, ClusterPast.HourAfter + seed);
+            cluster.Hosts[..2].ForEach(static host => host.Start());
+            cluster.Await("both to run", () => cluster.Hosts[..2].TrueForAll(static host => host.Member is not null));
+
+            Start(cluster, 2);
+
+            Assert.Null(cluster.FindLeader());
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_does_not_mix_its_data_with_a_cluster_that_was_founded_again(bool hasLeader)
+    {
+        var cluster = new DisasterCluster(voters: 3, [new(), new(), _past.Current[2]], bucket: null, ClusterPast.HourAfter);
+        Start(cluster, 0, 1);
+        cluster.Write("other");
+        if (!hasLeader)
+        {
+            cluster = new DisasterCluster(voters: 3, cluster.CopyDisks(), bucket: null, ClusterPast.HourAfter + 1);
+            cluster.Hosts[..2].ForEach(static host => host.Start());
+            cluster.Pass(seconds: 0.8);
+        }
+
+        Assert.Matches("founded cluster .* again", Assert.Throws<SimulationFailedException>(() => Start(cluster, 2)).Message);
+    }
+
+    [Fact]
+    public void A_member_that_has_stopped_before_it_published_itself_starts_again()
+    {
+        var cluster = new DisasterCluster(voters: 3, [new(), new(), new()], bucket: null, hour: 1);
+        Start(cluster, 2);
+        cluster.Hosts[2].CutPower(CrashKind.KillProcess);
+
+        Start(cluster, 0, 1, 2);
+
+        Assert.True(cluster.Hosts[2].HasPublished);
+    }
+
+    [Fact]
+    public void A_member_that_has_run_without_client_URLs_starts_again()
+    {
+        var cluster = Boot(Current, Current, Current);
+        var host = cluster.Hosts[2];
+        host.Options = host.Options with { AdvertiseClientUrls = [] };
+        Start(cluster, 0, 1, 2);
+        host.CutPower(CrashKind.KillProcess);
+
+        Start(cluster, 2);
+
+        Assert.True(host.HasPublished);
+    }
+
+    [Fact]
+    public void A_member_rejoins_a_quorum_that_starts_long_after_it()
+    {
+        var cluster = Boot(Current, Current, Wiped, Current);
+        cluster.StartRejoining(cluster.Hosts[2], through: cluster.Hosts[0]);
+        for (var halfMinutes = 0; halfMinutes < 10; halfMinutes++)
+        {
+            cluster.Pass(seconds: 30);
+        }
+
+        Start(cluster, 0, 1, 3);
+
+        cluster.Await("it to catch up", () => DisasterCluster.Has(cluster.Hosts[2].ServingMember, "new3"));
+    }
+
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 3)]
+    public void A_leftover_force_begins_a_timeline_only_for_a_copy(bool isCopy, int timelines)
+    {
+        var cluster = Boot(Current, Gone, Gone, Gone);
+        var host = cluster.Hosts[0];
+        Force(cluster, 0, insists: false);
+        cluster.AwaitBackup();
+        host.CutPower(CrashKind.KillProcess);
+        host.Options = isCopy ? host.Options with { AdvertisePeerUrls = ["http://copy:2380"] } : host.Options;
+
+        Start(cluster, 0);
+        cluster.Write("later");
+        cluster.AwaitBackup();
+
+        using var store = DisasterCluster.Open(cluster.Bucket!);
+        Assert.Equal(timelines, store.ListBases().DistinctBy(static name => name.Chain.TimelineId).Count());
     }
 
     [Fact]
@@ -160,7 +253,7 @@ public sealed class StartTests
         RecoveryPlan Plan()
         {
             var copies = Array.ConvertAll(cluster.CopyDisks(), static disk => SurvivingCopy.Read(disk, DisasterCluster.Directory)!);
-            return RecoveryPlan.Of(copies, SurvivingBackup.Read(store, copies, named: null, scratch: ""), wanted: null);
+            return RecoveryPlan.Of(copies, SurvivingBackup.Read(store, copies, named: null, scratch: ""), wanted: null, gone: []);
         }
     }
 

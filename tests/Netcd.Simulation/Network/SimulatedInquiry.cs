@@ -38,6 +38,7 @@ internal sealed class SimulatedInquiry(
         timeout,
         member => Encoding.UTF8.GetBytes(
             (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{")
+            + $"\"leader\":\"{member.Progress.Leader}\","
             + (member.IsStateDamaged ? "\"stateDamaged\":true," : "")
             + $"\"commitIndex\":{member.Progress.CommitIndex}," + $$"""
             "sendsRepairs":true,"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}

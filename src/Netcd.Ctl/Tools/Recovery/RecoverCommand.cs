@@ -38,14 +38,12 @@ internal static class RecoverCommand
         var wanted = SourceDirectory.Optional(call, "from") is not { } name ? null
             : all.Find(copy => copy.Name == name || copy.Member == name || (copy.IsBackup && copy.Timelines[0] == name))
                 ?? throw Error($"--from must be one of {string.Join(", ", all.Select(static copy => copy.Name))}");
-        var plan = RecoveryPlan.Of(copies, backup, wanted) with
+        var gone = call.Flags.Text("without").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var plan = RecoveryPlan.Of(copies, backup, wanted, gone);
+        var names = plan.Members.Select(static member => member.Name).ToList();
+        if (plan.Verdict != RecoveryVerdict.Choose && gone.Length > 0 && (gone.Except(names).Any() || plan.NewMembers is []))
         {
-            Gone = call.Flags.Text("without").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
-        };
-        var missing = plan.Missing.Select(static member => member.Name).ToList();
-        if (plan.Verdict != RecoveryVerdict.Choose && plan.Gone.Count > 0 && (plan.Gone.Except(missing).Any() || plan.NewMembers is []))
-        {
-            throw Error($"--without takes members without a copy ({string.Join(", ", missing.DefaultIfEmpty("none"))}), and one must stay");
+            throw Error($"--without takes names of members ({string.Join(", ", names.DefaultIfEmpty("none"))}), and one must stay");
         }
 
         Print(call, plan);

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Netcd.Server.Backup.Archive;
 using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -11,7 +10,8 @@ namespace Netcd.Ctl.Tools.Recovery;
 internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool isEncrypted)
 {
     private const string FlagNotes =
-        "With authentication on, --rejoin needs --rejoin-login-file, or root's --client-cert-file and --client-key-file.\n"
+        "--rejoin exits if it has waited two minutes for the others. The unit, or you, can start it again at any time.\n"
+        + "With authentication on, --rejoin needs --rejoin-login-file, or root's --client-cert-file and --client-key-file.\n"
         + "A member with --config-file ignores flags: put them into that file, as in \"rejoin: URL\". "
         + "There, client-cert-file and client-key-file go under client-transport-security.";
 
@@ -47,7 +47,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
     private bool ArePods => plan.Members.Count > 0 && plan.Members.All(static member => member.PeerUrls.Any(url =>
         url.Contains($"://{member.Name}.", StringComparison.Ordinal) && url.Contains(".svc", StringComparison.Ordinal)));
 
-    private string? PodNote => !ArePods || Source.IsDamaged ? null
+    private string? PodNote => !ArePods || Source.IsDamaged || plan.Gone.Contains(Source.Name) ? null
         : Source.IsBackup ? "The chart's pods can restore the backup by themselves: see \"Restore\" in docs/helm.md."
         : $"With the chart, and no quorum among its pods, this is enough: set survivor={Source.Name}, which may stay, and delete that pod.";
 
@@ -71,6 +71,8 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
            select $"the writes that only history {rival} has. To go on from that history instead, add --from {rival}",
         .. from unread in plan.Backup.Unread select $"what could not be read of {unread}",
         .. from copy in plan.Copies where IsFromOtherTimeline select $"the writes of {copy.Name} that history {Source.Name} lacks",
+        .. from copy in plan.LeftBehind
+           select $"all writes of {copy.Name}, or all of the members that have founded the cluster again without it",
         .. ListLossesOfCopies(),
     ];
 
@@ -171,7 +173,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
     {
         var isEtcd23 = plan.Copies.Any(static copy => copy.IsEtcd23);
         var dialect = isEtcd23 ? " --dialect 2.3" : "";
-        var bump = isEtcd23 ? dialect : $" --bump-revision {RestoreBump.Margin} --mark-compacted";
+        var bump = isEtcd23 ? dialect : $" --bump-revision {plan.Backup.Bump} --mark-compacted";
         return Source.LoneBackend is { } db ? $"--snapshot {DamageAdvice.Quote(db)}{bump}"
             : Source.DataDirectory is { } path ? $"--data-dir {DamageAdvice.Quote(path)}{Flag("wal-dir", Source.WalDirectory)}{bump}"
             : $"{backupFlags} --history {Source.Timelines[0]}{Flag("at", Source.EndsBeforeDamageAt)}{dialect}";

@@ -41,7 +41,17 @@ internal sealed record RecoveryPlan(
     public IEnumerable<CopyMember> Rejoining => Missing.Where(member => Verdict != RecoveryVerdict.Rebuild && !Gone.Contains(member.Name));
 
     /// <summary>The voter through which they rejoin.</summary>
-    public CopyMember? Contact => Members.Except(Missing).FirstOrDefault(static member => member is { IsVoter: true, ClientUrls: [_, ..] });
+    public CopyMember? Contact => Members.Except(Missing)
+        .FirstOrDefault(member => member is { IsVoter: true, ClientUrls: [_, ..] } && !Gone.Contains(member.Name));
+
+    /// <summary>The copies whose peers have since founded the cluster again. Terms and indexes do not show that.</summary>
+    /// <remarks>In one history, that a member has run is in the logs of a majority, and in each that has committed further.</remarks>
+    public IEnumerable<SurvivingCopy> LeftBehind =>
+        from copy in Copies
+        where copy.HasSeenRun(copy) == true
+        let unaware = Copies.Where(other => !other.IsDamaged && other.HasSeenRun(other) == true && other.HasSeenRun(copy) == false).ToList()
+        where unaware.Exists(other => unaware.Count >= Majority.Of(other.Members.Count) || other.Commit >= copy.Last.Index)
+        select copy;
 
     /// <summary>The members after a rebuild. A learner that never came is left out, and standbys vote if nobody else is left.</summary>
     public IReadOnlyList<CopyMember> NewMembers
@@ -61,10 +71,12 @@ internal sealed record RecoveryPlan(
     }
 
     /// <summary>Adds the backup to the members' copies. Only a person can give up what cannot be compared with them.</summary>
-    public static RecoveryPlan Of(IReadOnlyList<SurvivingCopy> ofMembers, SurvivingBackup backup, SurvivingCopy? wanted)
+    public static RecoveryPlan Of(
+        IReadOnlyList<SurvivingCopy> ofMembers, SurvivingBackup backup, SurvivingCopy? wanted, IReadOnlyList<string> gone)
     {
         var copies = backup.Own is { } own ? [.. ofMembers, own] : ofMembers;
-        var plan = Of(copies, wanted ?? (copies.Count > 0 ? null : backup.Others.MaxBy(static timeline => timeline.End?.TimeMs)));
+        var latest = copies.Count > 0 ? null : backup.Others.MaxBy(static timeline => timeline.End?.TimeMs);
+        var plan = Compare(copies, wanted ?? latest, gone);
         var mustAsk = wanted is null && plan.Verdict != RecoveryVerdict.Fork
             && (copies.Count == 0 || backup.Rivals.Count > 0 || (backup.IsOwnUnread && plan.Verdict == RecoveryVerdict.Rebuild));
         return plan with { Backup = backup, Verdict = mustAsk ? RecoveryVerdict.Choose : plan.Verdict };
@@ -72,7 +84,10 @@ internal sealed record RecoveryPlan(
 
     /// <param name="copies">At least one, all of one cluster.</param>
     /// <param name="wanted">The copy that the operator has chosen, or null.</param>
-    public static RecoveryPlan Of(IReadOnlyList<SurvivingCopy> copies, SurvivingCopy? wanted)
+    public static RecoveryPlan Of(IReadOnlyList<SurvivingCopy> copies, SurvivingCopy? wanted) => Compare(copies, wanted, gone: []);
+
+    /// <summary>The copy of a member that is gone has no vote, but its writes count.</summary>
+    private static RecoveryPlan Compare(IReadOnlyList<SurvivingCopy> copies, SurvivingCopy? wanted, IReadOnlyList<string> gone)
     {
         List<SurvivingCopy> ranked =
         [
@@ -91,17 +106,18 @@ internal sealed record RecoveryPlan(
 
         // A member that was started empty under an ID that has run before does not vote.
         var voters = ranked.FindAll(copy => !copy.Abstains && members.Any(member => member.IsVoter && member.Id == copy.Member
-            && (copy.Last.Term > 1 || copy.Runs[0].Last > 0 || member.ClientUrls.Count == 0)));
+            && !gone.Contains(member.Name) && (copy.Last.Term > 1 || copy.Runs[0].Last > 0 || member.ClientUrls.Count == 0)));
         var intact = voters.FindAll(static copy => !copy.IsDamaged);
         var quorum = Majority.Of(members.Count(static member => member.IsVoter));
         var losesWrites = copies.Any(other => Lacks(source, other)) || (copies.Count > 1 && (source.LosesState || source.LostValues > 0));
+        var plan = new RecoveryPlan(RecoveryVerdict.Rebuild, source, copies, members) { Gone = gone };
         var verdict = wanted is not null ? RecoveryVerdict.Rebuild
-            : copies.Any(copy => copies.Any(other => CopyComparison.Of(copy, other).IsFork)) ? RecoveryVerdict.Fork
+            : plan.LeftBehind.Any() || copies.Any(copy => copies.Any(other => CopyComparison.Of(copy, other).IsFork)) ? RecoveryVerdict.Fork
             : ElectSafely(intact) ? RecoveryVerdict.Start
             : ElectSafely(voters.FindAll(static copy => copy.HasLogEnd)) && (losesWrites || intact.Count > 0) ? RecoveryVerdict.TryStart
             : losesWrites ? RecoveryVerdict.Choose
             : RecoveryVerdict.Rebuild;
-        return new RecoveryPlan(verdict, verdict == RecoveryVerdict.Start ? intact[0] : source, copies, members);
+        return plan with { Verdict = verdict, Source = verdict == RecoveryVerdict.Start ? intact[0] : source };
 
         bool ElectSafely(List<SurvivingCopy> voting) => voting.Count >= quorum
             && copies.All(other => voting.Count(copy => Lacks(copy, other)) < quorum && voting.Exists(copy => !Lacks(copy, other)));

@@ -24,7 +24,7 @@ internal static class SalvageCommand
             var preview = SalvagePreview.Read(SourceDirectory.Files, options, static member => IdentityHash.OfCluster([member]));
             hasPeers = Approve(call, preview.Backend, preview.Log);
             preview.Files.EndRepair();
-            call.Console.Errors.WriteLine("The unfinished repair is given up. Start this member only with --force-new-cluster.");
+            call.Console.Errors.WriteLine("The unfinished repair is given up. This member must not meet its former peers.");
         }
 
         var (repaired, losses) = DirectorySalvage.Run(
@@ -52,6 +52,7 @@ internal static class SalvageCommand
         var done = $"Repaired {string.Join(" and ", repaired)}{(losses.Count == 0 ? " without a loss" : "")}. "
             + "The old files are kept as *.broken. ";
         var result = $"{(repaired.Count == 0 ? "" : done)}{options.Path} is ready to start{(hasPeers ? " with --force-new-cluster" : "")}."
+            + (hasPeers ? " The steps of \"netcdctl recover --from\" need no such start, and bring back all members." : "")
             + (losses.Count == 0 ? "" : " Restart the clients that cache keys.");
         ResultPrinter.Print(call, result, json =>
         {

@@ -15,6 +15,9 @@ internal sealed record SurvivingBackup(
     /// <summary>Whether what could not be read may be the members' own timeline.</summary>
     public bool IsOwnUnread { get; init; }
 
+    /// <summary>How far the restore of a member's copy raises its revisions. Another timeline may have raised its own before.</summary>
+    public ulong Bump => RestoreBump.Of(Own?.End ?? default, Others.Select(static other => other.End ?? default), RestoreBump.Margin);
+
     public static SurvivingBackup Unreadable(string reason) => None with { Unread = [$"the backup: {reason}"], IsOwnUnread = true };
 
     /// <summary>A forced cluster keeps its ID, so only the members know which timeline is theirs.</summary>

@@ -168,6 +168,9 @@ internal sealed record SurvivingCopy(
     /// <summary>Whether the log or the snapshot has all of an entry.</summary>
     public bool HasEntry(ulong index) => index <= Runs[0].Last || Runs.Any(run => run.First <= index && index <= run.Last);
 
+    /// <summary>Whether it has seen the member of a copy publish itself; null if it does not list that member.</summary>
+    public bool? HasSeenRun(SurvivingCopy other) => Members.FirstOrDefault(member => member.Id == other.Member)?.ClientUrls.Any();
+
     public bool HasV3Write(ulong index) => index <= BackendIndex || HasEntry(index);
 }
 

@@ -181,7 +181,8 @@ public static class DirectorySalvage
     {
         var commit = new BoltReader(file);
         BackendChecksums.Verify(commit);
-        return BackendCheck.Run(fileSystem, file.Path) is [] ? BackendSummary.Read(commit) : null;
+        var summary = BackendCheck.Run(fileSystem, file.Path) is [] ? BackendSummary.Read(commit) : null;
+        return summary is { HasKeys: true, Index: null } ? null : summary;
     });
 
     /// <summary>Returns the consistent index; 0 if it cannot be read.</summary>

@@ -280,12 +280,6 @@ internal static partial class MemberLog
             + "elected a leader and it has caught up. If they cannot, \"netcdctl recover\" gives the steps")]
     public static partial void EmptyMemberAbstains(ILogger logger, MemberId peer);
 
-    [LoggerMessage(EventId = 7005, Level = LogLevel.Error,
-        Message = "this member is empty, but its backup knows this cluster, and member {Peer} may still have the data. It does not vote "
-            + "until that member runs. \"netcdctl recover\" brings the data back; a new cluster without that member needs another "
-            + "--backup-url")]
-    public static partial void EmptyMemberWaits(ILogger logger, MemberId peer);
-
     [LoggerMessage(EventId = 7004, Level = LogLevel.Warning,
         Message = "history {History} of the backup may have writes that this cluster lacks. \"netcdctl recover\" brings them back, and "
             + "\"netcdctl archive dismiss\" ends this warning")]

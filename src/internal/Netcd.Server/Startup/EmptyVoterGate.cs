@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
-using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
@@ -19,6 +18,7 @@ internal sealed class EmptyVoterGate(
     DriverInbox inbox, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FoundingTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<MemberId, Message> _pending = [];
@@ -27,8 +27,6 @@ internal sealed class EmptyVoterGate(
     private volatile bool _isOpen = !markers.Abstains && (start.IsRepair || !IsEmpty(start.State));
     private bool _abstains = markers.Abstains;
     private ulong _votedTerm = start.State.HardState.Vote == MemberId.None ? 0 : start.State.HardState.Term;
-    private Task<bool>? _isInBackup;
-    private bool _hasLoggedWait;
 
     /// <summary>Ends the check, once the member has all that its cluster has committed.</summary>
     public void Open()
@@ -78,7 +76,7 @@ internal sealed class EmptyVoterGate(
             case MessageType.Vote or MessageType.PreVote or MessageType.VoteResponse or MessageType.PreVoteResponse when _abstains:
                 return options.Guards.Report(Guard.EmptyVoter, refusal: false);
             case MessageType.Vote or MessageType.PreVote:
-                var mayVote = _cleared.Contains(message.From) || (IsFromEmptyCandidate(message) && options.Archive is null);
+                var mayVote = _cleared.Contains(message.From) || (IsFromEmptyCandidate(message) && !options.ChecksFounding);
                 if (mayVote && message.Type == MessageType.Vote)
                 {
                     _votedTerm = message.Term;
@@ -104,45 +102,33 @@ internal sealed class EmptyVoterGate(
         // A sender that was added later is not listed here. Any peer can speak for it.
         var peers = membership.Current.Members.Values.Concat(_joined).Where(peer => peer.Id != membership.Id)
             .DistinctBy(static peer => peer.Id).OrderBy(peer => peer.Id != message.From).ToList();
-        var asksAll = IsFromEmptyCandidate(message) && peers.Count > 1 && await (_isInBackup ??= IsInBackupAsync());
         RemoteCluster? known = null;
-        MemberId? silent = null;
-        foreach (var peer in peers.TakeWhile(_ => known is null || (asksAll && !StartInquiry.HasRun(known, membership.Id))))
+        if (IsFromEmptyCandidate(message))
         {
-            var responses = await Task.WhenAll(peer.PeerUrls.Select(url => inquiry.GetMembersAsync(url, Timeout, CancellationToken.None)));
-            var response = responses.FirstOrDefault(
-                cluster => cluster?.Id == membership.ClusterId && cluster.Members.Any(member => member.Id == message.From));
-            known = response ?? known;
-            if (asksAll && response is null)
+            // Only another member can still have the data. One that is down stops no new cluster.
+            var all = await Task.WhenAll(peers.Select(peer => QueryAsync(peer, FoundingTimeout)));
+            known = Array.Find(all, cluster => cluster is not null && StartInquiry.HasRun(cluster, membership.Id));
+        }
+        else
+        {
+            foreach (var peer in peers.TakeWhile(_ => known is null))
             {
-                silent = peer.Id;
+                known = await QueryAsync(peer, Timeout);
             }
         }
 
-        Judge(message.From, known, silent);
-    }
+        Judge(message.From, known, isFounding: IsFromEmptyCandidate(message));
 
-    /// <summary>A store that is down stops no start.</summary>
-    private async Task<bool> IsInBackupAsync()
-    {
-        try
-        {
-            return options.Archive is { } archive && await options.Threads.CallAsync(() =>
-            {
-                using var store = ArchiveStore.Open(archive, time);
-                return store.ListBases().Any(name => name.Chain.Cluster == membership.ClusterId.Value);
-            }).WaitAsync(Timeout, time);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or TimeoutException)
-        {
-            return false;
-        }
+        async Task<RemoteCluster?> QueryAsync(MemberRecord peer, TimeSpan timeout) => Array.Find(
+            await Task.WhenAll(peer.PeerUrls.Select(url => inquiry.GetMembersAsync(url, timeout, CancellationToken.None))),
+            cluster => cluster?.Id == membership.ClusterId
+                && (IsFromEmptyCandidate(message) || cluster.Members.Any(member => member.Id == message.From)));
     }
 
     /// <param name="sender">The member whose message waits.</param>
-    /// <param name="cluster">What it or another peer knows; null if none has responded.</param>
-    /// <param name="silent">A member that may have the data of the backup's cluster, and has not responded.</param>
-    private void Judge(MemberId sender, RemoteCluster? cluster, MemberId? silent)
+    /// <param name="cluster">What it or another peer knows; null if none has anything to say.</param>
+    /// <param name="isFounding">Whether the sender is empty too.</param>
+    private void Judge(MemberId sender, RemoteCluster? cluster, bool isFounding)
     {
         using var scope = _gate.EnterScope();
         if (!_pending.Remove(sender, out var message) || _isOpen)
@@ -150,7 +136,11 @@ internal sealed class EmptyVoterGate(
             return;
         }
 
-        if (cluster is null)
+        if (cluster is null && isFounding)
+        {
+            _cleared.Add(sender);
+        }
+        else if (cluster is null)
         {
             SetAbstains(_abstains || IsFromLeader(message)); // It must catch up all the same. A candidate will ask again.
         }
@@ -163,15 +153,6 @@ internal sealed class EmptyVoterGate(
             }
 
             SetAbstains(value: true);
-        }
-        else if (silent is { } peer)
-        {
-            options.Guards.Report(Guard.EmptyVoter);
-            if (!_hasLoggedWait)
-            {
-                _hasLoggedWait = true;
-                MemberLog.EmptyMemberWaits(logger, peer);
-            }
         }
         else
         {

@@ -35,6 +35,9 @@ public enum PeerVerdict
     Quorum,
     Removed,
     OtherCluster,
+
+    /// <summary>They have begun another history under the same IDs.</summary>
+    Refounded,
 }
 
 /// <summary>What the backup has beyond a member's log.</summary>
@@ -96,9 +99,10 @@ public static class StartTable
         { HasData: false, Restores: true, Backup: BackupLead.Newer } => (StartStep.Restore, null),
         { HasData: false } and ({ Restores: true } or { IsPod: true, Backup: not BackupLead.None }) => (StartStep.Refuse, null),
         { HasData: false } => (StartStep.Found, null),
+        { Peers: PeerVerdict.Refounded } => (StartStep.Refuse, null),
         { Forcing: Forcing.None } => (StartStep.Continue, null),
         { IsCopy: true } => (StartStep.Force, null),
-        { HasPeers: true } or { IsPod: true } when found.LastForcing >= found.Forcing =>
+        { HasPeers: true } or { MayBeCopy: false } when found.LastForcing >= found.Forcing =>
             (found.MayBeCopy ? StartStep.Refuse : StartStep.Continue, "an earlier start has had it"),
         { Forcing: Forcing.DespiteQuorum } => (StartStep.Force, null),
         { Peers: PeerVerdict.Quorum } =>

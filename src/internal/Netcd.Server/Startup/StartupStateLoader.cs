@@ -187,8 +187,8 @@ internal sealed class StartupStateLoader(
         if (forces)
         {
             var forced = ForceNewClusterRewriter.Rewrite(options, directory, identity, stored, state, recovered, logger);
-            RecordFlags();
             directory.Repairs.Finish(RepairStage.DropLog); // It had not begun.
+            RecordFlags();
             return start with { State = forced };
         }
 
@@ -252,9 +252,16 @@ internal sealed class StartupStateLoader(
 
         // The peers and the backup are asked only if their response can change the step.
         string[] running = [];
-        if (found.HasPeers && StepOf(found with { IsCopy = true }) != StepOf(found with { Peers = PeerVerdict.Quorum }))
+        if ((found.HasPeers || found.LastForcing >= found.Forcing)
+            && StepOf(found with { IsCopy = true }) != StepOf(found with { Peers = PeerVerdict.Quorum }))
         {
             (found, running) = await new StartInquiry(options, inquiry).AskMembersAsync(found, identity, view, cancellationToken);
+        }
+
+        if (options.ChecksFounding && StepOf(found) == StartStep.Continue
+            && await new RefoundingCheck(options, identity, inquiry, time).RunAsync(state, view, cancellationToken))
+        {
+            found = found with { Peers = PeerVerdict.Refounded };
         }
 
         var newer = StepOf(found with { Backup = BackupLead.Newer }) == StepOf(found)
@@ -263,10 +270,18 @@ internal sealed class StartupStateLoader(
         var (step, reason) = StartTable.Choose(found with { Backup = newer.Lead });
         if (step == StartStep.Refuse)
         {
-            throw new MemberStartException($"--force-new-cluster is refused: {ExplainRefusal(found, identity.Cluster, running, newer)}");
+            throw new MemberStartException(found.Peers == PeerVerdict.Refounded
+                ? $"the other members have founded cluster {identity.Cluster} again, without the data in {options.DataDirectory}, and the "
+                    + "two must not mix; nothing was changed. \"netcdctl recover\" gives the steps that bring this data back. If nobody "
+                    + "needs it, move the directory away and start again."
+                : $"--force-new-cluster is refused: {ExplainRefusal(found, identity.Cluster, running, newer)}");
         }
 
-        if (reason is not null)
+        if (reason is not null && !found.HasPeers)
+        {
+            MemberLog.TakeFlagAway(logger);
+        }
+        else if (reason is not null)
         {
             if (directory.Repairs.IsUnfinished)
             {

@@ -10,10 +10,13 @@ public static class RestoreBump
     /// <remarks>An earlier restore has a timeline of its own, with higher revisions.</remarks>
     public static ulong Of(ArchiveStore archive, IReadOnlyList<ArchiveSpan> timeline, ArchivePoint point, ulong margin)
     {
-        var passed = archive.ListBases().GroupBy(static name => name.Chain.TimelineId)
+        var spans = archive.ListBases().GroupBy(static name => name.Chain.TimelineId)
             .Where(other => other.Key != timeline[0].Chain.TimelineId)
-            .SelectMany(other => ArchiveSpan.TryRead(archive, [other.Last()])).Concat(timeline)
-            .Max(span => Math.Max(span.Last.Revision - point.Revision, (long)span.Last.V2Index - (long)point.V2Index));
-        return margin + (ulong)Math.Max(passed, 0);
+            .SelectMany(other => ArchiveSpan.TryRead(archive, [other.Last()])).Concat(timeline);
+        return Of(point, spans.Select(static span => span.Last), margin);
     }
+
+    /// <summary>Returns the margin, plus the distance from the restored point to the highest of these.</summary>
+    public static ulong Of(ArchivePoint point, IEnumerable<ArchivePoint> ends, ulong margin) =>
+        margin + (ulong)ends.Append(point).Max(end => Math.Max(end.Revision - point.Revision, (long)end.V2Index - (long)point.V2Index));
 }

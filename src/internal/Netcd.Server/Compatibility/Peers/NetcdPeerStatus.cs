@@ -31,6 +31,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>The ID of the member that has responded, as text.</summary>
     public string? ReportedBy { get; init; }
 
+    /// <summary>The ID of its leader, as text; null if it has none.</summary>
+    public string? Leader { get; init; }
+
     /// <summary>Its tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
     public string? Backup { get; init; }
 
@@ -49,6 +52,7 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                 {
                     SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
                     ReportedBy = TextOf(root, "answeredBy"),
+                    Leader = TextOf(root, "leader"),
                     Backup = TextOf(root, "backup"),
                     Settings = SharedSettings.Read(root),
                     IsStateDamaged = root.TryGetProperty("stateDamaged", out _),

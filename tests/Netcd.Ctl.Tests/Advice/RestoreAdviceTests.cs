@@ -57,12 +57,13 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
             damage();
             await _cluster.ProvokeAsync("n1", advice);
             var recover = $"recover --backup-url {backup} {Data}";
-            var plan = await _cluster.SucceedAsync("n1", recover);
-            if (plan.Contains("If a member then refuses its files", StringComparison.Ordinal))
+            var plan = (await _cluster.RunAsync("n1", recover)).Output;
+            if (plan.Contains("run this command again with --from backup", StringComparison.Ordinal))
             {
                 plan = await _cluster.SucceedAsync("n1", $"{recover} --from backup");
             }
 
+            Read(plan, "The chosen copy is");
             await RecoverySteps.FollowAsync(_cluster, plan, ["n1"]);
             await _cluster.AssertStoredAsync("n1");
         }

@@ -6,6 +6,7 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.BothApisFixture;
 
@@ -175,6 +176,33 @@ public sealed class DamagedMemberTests : IDisposable
         var salvage = await RunAsync($"repair --salvage --without-peers --data-dir {Data}");
         Assert.EndsWith("Nothing was changed.\n", salvage.Errors, StringComparison.Ordinal);
         Assert.True(File.Exists(Path.Combine(Data, "member", "repair")));
+    }
+
+    [Theory]
+    [InlineData("consistent_index")]
+    [InlineData("key")]
+    public async Task Recover_sees_what_a_db_without_checksums_has_lost(string name)
+    {
+        using var fixture = EtcdFixture.Unpack("etcd-3.4.23-v3");
+        FileText.Flip(Path.Combine(fixture.DataDirectories[0], "member", "snap", "db"), name);
+
+        Assert.Matches("damaged, has lost data in db", (await RunAsync($"recover {fixture.DataDirectories[0]}")).Output);
+    }
+
+    [Fact]
+    public async Task Recover_does_not_go_on_from_the_db_of_another_cluster()
+    {
+        using var fixture = EtcdFixture.Unpack("etcd-3.4.23-v3");
+        var (own, other) = (await RestoreAsync("own"), await RestoreAsync("other"));
+        File.Copy(Path.Combine(other, "member", "snap", "db"), Path.Combine(own, "member", "snap", "db"), overwrite: true);
+
+        Assert.Matches("of no use: .* is of another cluster", (await RunAsync($"recover {own}")).Errors);
+
+        async Task<string> RestoreAsync(string name)
+        {
+            await RunAsync($"restore --data-dir {fixture.DataDirectories[0]} --output-dir {_directory.Child(name)}");
+            return Path.Combine(_directory.Child(name), "default");
+        }
     }
 
     [Fact]

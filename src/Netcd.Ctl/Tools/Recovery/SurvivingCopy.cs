@@ -104,6 +104,11 @@ internal sealed record SurvivingCopy(
                 : null;
         }
 
+        if (preview.BackendMembers is [_, ..] listed && !listed.Intersect([.. view.Members.Keys, .. view.Removed]).Any())
+        {
+            throw new IOException($"{preview.Backend} is of another cluster than the log, which can be used once that file is gone.");
+        }
+
         var start = log.Snapshot?.Id ?? EntryId.Zero;
         var gaps = preview.Losses.Select(static loss => loss.Entries).Where(static gap => gap.Last > 0).ToList();
         var entries = log.Entries.Where(entry => !gaps.Exists(gap => gap.First <= entry.Index && entry.Index <= gap.Last)).ToList();

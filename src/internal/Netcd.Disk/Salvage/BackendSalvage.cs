@@ -45,7 +45,7 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
         var meta = reader.ReadBucket(BackendSchema.MetaBucket).Pairs
             .ToDictionary(static pair => Encoding.Latin1.GetString(pair.Key), static pair => pair.Value);
         var compacted = BinaryPrimitives.TryReadInt64BigEndian(meta.GetValueOrDefault(BackendSchema.CompactionKey), out var at) ? at : -1;
-        var keys = new KeySalvage(reader, hasRoot: true, puts);
+        var keys = new KeySalvage(reader, hasRoot: reader.FindBucket(BackendSchema.KeyBucket) is not null, puts);
         losses.AddRange(keys.ListLosses(compacted));
         if (index < logStart)
         {

@@ -182,7 +182,7 @@ public static class DirectorySalvage
         var commit = new BoltReader(file);
         BackendChecksums.Verify(commit);
         var summary = BackendCheck.Run(fileSystem, file.Path) is [] ? BackendSummary.Read(commit) : null;
-        return summary is { HasKeys: true, Index: null } ? null : summary;
+        return summary is { HasKeys: true, Index: null } or { HasLostKeyBucket: true, Index: > 0 } ? null : summary;
     });
 
     /// <summary>Returns the consistent index; 0 if it cannot be read.</summary>

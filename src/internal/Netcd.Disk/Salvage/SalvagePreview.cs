@@ -1,3 +1,5 @@
+using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Disk.Repair;
@@ -20,6 +22,9 @@ public sealed record SalvagePreview(
     /// <summary>What <c>db</c> has lost and the log does not bring back, which may be of any age. Null if it needs no salvage.</summary>
     public IReadOnlyList<SalvageLoss>? BackendLosses { get; init; }
 
+    /// <inheritdoc cref="DirectoryStartup.ListBackendMembers"/>
+    public IReadOnlyList<MemberId> BackendMembers { get; init; } = [];
+
     /// <summary>Reads the whole directory, and neither locks nor changes it.</summary>
     public static SalvagePreview Read(IFileSystem fileSystem, DataDirectoryOptions options, Func<MemberId, ClusterId> clusterOf)
     {
@@ -40,7 +45,11 @@ public sealed record SalvagePreview(
             {
                 IsDamaged = files.HasUnfinishedRepair || plan.Wal is not null || plan.Backend is not null,
                 BackendLosses = plan.Backend?.Losses,
+                BackendMembers = file is null ? [] : Damage.UnlessFound(() => ListMembers(new BoltReader(file))) ?? [],
             };
         }
+
+        static List<MemberId> ListMembers(BoltReader commit) =>
+            BackendSummary.Read(commit) is { IsCheckpoint: true, IsFromEtcd: false } ? DamagedBackend.ReadMembers(commit) : [];
     }
 }

@@ -19,8 +19,6 @@ internal sealed class RefoundingCheck(MemberOptions options, WalMetadata identit
     /// <summary>Two election timeouts to elect a leader, and one in which it applies its log.</summary>
     private const int RoundsMax = 4;
 
-    /// <summary>All that silent peers add to a restart.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns true if a majority with a leader has never seen this member run, although it has.</summary>
@@ -32,7 +30,7 @@ internal sealed class RefoundingCheck(MemberOptions options, WalMetadata identit
         var hadLeader = false;
         for (var round = 0; round < RoundsMax && peers.Count >= quorum; round++)
         {
-            var unaware = await ListUnawareAsync(peers, cancellationToken);
+            var unaware = await ListUnawareAsync(peers, isSuspected: round > 0, cancellationToken);
             if (unaware.Count < quorum || !HasPublished(state, view))
             {
                 return false;
@@ -52,12 +50,15 @@ internal sealed class RefoundingCheck(MemberOptions options, WalMetadata identit
     }
 
     /// <summary>Returns the peers that have run, and list this member as one that has not. Returns none as soon as one knows it.</summary>
-    private async Task<List<MemberRecord>> ListUnawareAsync(List<MemberRecord> peers, CancellationToken cancellationToken)
+    private async Task<List<MemberRecord>> ListUnawareAsync(List<MemberRecord> peers, bool isSuspected, CancellationToken cancellationToken)
     {
         var unaware = new List<MemberRecord>();
         var pending = peers.ConvertAll(async peer => (peer, await inquiry.GetMembersAsync(peer, Timeout, cancellationToken)));
-        var deadline = Task.Delay(Patience, time, cancellationToken);
-        while (pending.Count > 0 && await Task.WhenAny([.. pending, deadline]) is Task<(MemberRecord, RemoteCluster?)> response)
+
+        // Peers that start at the same time are silent, so only a suspicion is worth the whole timeout.
+        var deadline = Task.Delay(options.ElectionTimeout / 2, time, cancellationToken);
+        while (pending.Count > 0
+            && await Task.WhenAny(isSuspected ? pending : pending.Append<Task>(deadline)) is Task<(MemberRecord, RemoteCluster?)> response)
         {
             pending.Remove(response);
             var (peer, cluster) = await response;
@@ -74,6 +75,7 @@ internal sealed class RefoundingCheck(MemberOptions options, WalMetadata identit
             if (StartInquiry.HasRun(cluster, peer.Id) && cluster.Members.Any(member => member.Id == identity.Member))
             {
                 unaware.Add(peer);
+                isSuspected = true;
             }
         }
 

@@ -13,7 +13,7 @@ fi
 
 ip link set lo up
 work=$(mktemp -d) members=()
-trap 'kill -9 "${members[@]}" || true; wait; rm -rf "$work"' EXIT
+trap 'kill -9 "${members[@]}" || true; wait 2>/dev/null; rm -rf "$work"' EXIT
 trap 'echo "old-linux: line $LINENO failed" >&2; tail "$work"/*.log >&2' ERR
 cd "$work"
 tarballs=("$artifacts"/packages/etcd-v*-linux-amd64.tar.gz)
@@ -41,7 +41,7 @@ ctl 1 put key value
 grep -q 'libc-2\.28\.so' "/proc/${members[1]}/maps"
 grep -q 'libssl\.so\.1\.1' "/proc/${members[1]}/maps"
 kill -9 "${members[2]}"
-wait "${members[2]}" || true
+wait "${members[2]}" 2>/dev/null || true
 start 2
 [ "$(ctl 2 get key --print-value-only)" = value ]
 ctl 3 snapshot save saved.db

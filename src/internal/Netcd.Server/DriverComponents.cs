@@ -6,7 +6,6 @@ using Netcd.Server.Driver;
 using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
 using Netcd.Server.Repair;
-using Netcd.Server.Scheduling;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
 using Netcd.Server.Storage;

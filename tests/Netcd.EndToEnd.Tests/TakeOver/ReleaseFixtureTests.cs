@@ -53,6 +53,18 @@ public abstract class ReleaseFixtureTests(string name) : IDisposable
     private static void AssertSame(JsonNode? expected, JsonNode? actual) =>
         Assert.True(JsonNode.DeepEquals(expected, actual), $"expected {expected?.ToJsonString()}\nactual {actual?.ToJsonString()}");
 
+    /// <summary>They count down. The expiration times stay.</summary>
+    private static JsonNode? WithoutTtls(JsonNode? node)
+    {
+        node?.AsObject().Remove("ttl");
+        foreach (var child in node?["nodes"]?.AsArray() ?? [])
+        {
+            WithoutTtls(child);
+        }
+
+        return node;
+    }
+
     protected async Task AssertStateAsync(ServerProcess server, JsonNode expected, bool hasV2)
     {
         var root = await LogInAsync(server.Options);
@@ -85,7 +97,8 @@ public abstract class ReleaseFixtureTests(string name) : IDisposable
 
         if (hasV2)
         {
-            AssertSame(expected["v2"], JsonNode.Parse((await server.GetAsync("/v2/keys/?recursive=true&sorted=true")).Body)?["node"]);
+            var listed = JsonNode.Parse((await server.GetAsync("/v2/keys/?recursive=true&sorted=true")).Body);
+            AssertSame(WithoutTtls(expected["v2"]), WithoutTtls(listed?["node"]));
         }
     }
 

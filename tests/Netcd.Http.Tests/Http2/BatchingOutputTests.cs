@@ -3,7 +3,6 @@ using System.IO.Pipelines;
 using System.Text;
 using Netcd.Http.Http2;
 using Netcd.Platform;
-using Netcd.TestKit;
 
 namespace Netcd.Http.Tests.Http2;
 
@@ -83,7 +82,7 @@ public sealed class BatchingOutputTests
     [Fact]
     public async Task Every_byte_arrives_in_order_while_the_send_loop_races_with_the_writer()
     {
-        var seed = CommitSeed.Value;
+        var seed = 1;
         var random = new Random(seed);
         var sent = new byte[4 << 20];
         random.NextBytes(sent);

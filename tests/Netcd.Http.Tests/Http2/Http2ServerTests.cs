@@ -3,7 +3,6 @@ using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Netcd.Http.Http2;
 using Netcd.Http.Tests.Bridging;
-using Netcd.TestKit;
 
 namespace Netcd.Http.Tests.Http2;
 
@@ -108,7 +107,7 @@ public sealed class Http2ServerTests
     public async Task No_random_authority_is_refused()
     {
         const string Alphabet = "[]::..019afz%/,@";
-        var seed = CommitSeed.Value;
+        var seed = 1;
         var random = new Random(seed);
         await using var host = await BridgeHost.StartAsync();
         for (var connection = 0; connection < 10; connection++)

@@ -595,7 +595,7 @@ public sealed class BackupFaultTests : IDisposable
                 if (isHeld)
                 {
                     _attempts.Enqueue(name);
-                    EventLoop.Block(_passes.Reader.WaitToReadAsync().AsTask());
+                    TestLoop.Block(_passes.Reader.WaitToReadAsync().AsTask());
                 }
 
                 if (isHeld ? _passes.Reader.TryRead(out var fails) && fails : RefusesSegments && IsSegment(name))

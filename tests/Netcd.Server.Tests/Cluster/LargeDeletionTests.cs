@@ -231,7 +231,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
             store.OnLongWork = () =>
             {
                 HasBegun = true;
-                EventLoop.Block(_turn.Task);
+                TestLoop.Block(_turn.Task);
                 serveHeartbeats?.Invoke();
             };
         }

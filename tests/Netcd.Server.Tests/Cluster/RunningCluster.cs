@@ -237,7 +237,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         var response = respond(request);
         if (BlockingThread.IsCurrent)
         {
-            EventLoop.Block(response); // The caller would block the whole loop.
+            TestLoop.Block(response); // The caller would block the whole loop.
         }
 
         return await response;

@@ -82,7 +82,7 @@ public sealed class StalledDiskTests
         {
             if (path.EndsWith("/db", StringComparison.Ordinal))
             {
-                EventLoop.Block((turn = new()).Task);
+                TestLoop.Block((turn = new()).Task);
             }
         };
         var put = V3ReplicationTests.Put("k", new string('x', (int)memory.UnsavedBytesMax));

@@ -4,7 +4,7 @@ using Netcd.TestKit.Time;
 namespace Netcd.Server.Tests.Running;
 
 /// <summary>Runs the drivers, disk jobs and background work of all members of a test in that test's event loop.</summary>
-internal sealed class MemberLoop : EventLoop, IMemberThreads
+internal sealed class MemberLoop : TestLoop, IMemberThreads
 {
     /// <summary>The loop of the running test.</summary>
     public static MemberLoop OfTest => OfThread as MemberLoop ?? throw new InvalidOperationException("This test runs on real threads.");

@@ -13,7 +13,7 @@ public sealed class SyncStall : IDisposable
         if (path.EndsWith(suffix, StringComparison.Ordinal))
         {
             _begun.TrySetResult();
-            EventLoop.Block(_ended.Task);
+            TestLoop.Block(_ended.Task);
         }
     };
 

@@ -1,16 +1,16 @@
 namespace Netcd.TestKit.Time;
 
 /// <summary>Runs a test and all that it awaits, one item at a time and in a fixed order. So the machine's load changes nothing.</summary>
-public class EventLoop : SynchronizationContext
+public class TestLoop : SynchronizationContext
 {
     [ThreadStatic]
-    private static EventLoop? _ofThread;
+    private static TestLoop? _ofThread;
 
     private readonly Queue<Action> _ready = []; // Also the lock.
     private readonly Queue<Action> _whenIdle = [];
 
     /// <summary>The loop that this thread runs, if any.</summary>
-    protected static EventLoop? OfThread => _ofThread;
+    protected static TestLoop? OfThread => _ofThread;
 
     /// <summary>Blocks the caller, as a disk would. Another thread runs its loop, until the caller resumes.</summary>
     public static void Block(Task until)

@@ -4,7 +4,7 @@ using static Netcd.Platform.Tls.OpenSsl;
 
 namespace Netcd.Platform.Tls;
 
-/// <summary>Has a TLS 1.3 client repeat its hello with P-256, if its only key share is for P-384 or P-521 (RFC 8446 §4.1.4).</summary>
+/// <summary>Sends a HelloRetryRequest for P-256 if the only key share of a client is for P-384 or P-521 (RFC 8446 §4.1.4).</summary>
 /// <remarks>In OpenSSL 3.0 those cost more than all else in a handshake. Both sides must allow P-256.</remarks>
 [SupportedOSPlatform("linux")]
 internal static unsafe class KeyShareRetry

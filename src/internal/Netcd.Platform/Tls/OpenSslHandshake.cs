@@ -76,7 +76,7 @@ internal sealed unsafe class OpenSslHandshake
         _current = this;
         var isDone = SSL_do_handshake(_ssl) == 1;
         _current = null;
-        if (_hasHello)
+        if (_hasHello && SSL_get_session(_ssl) != 0) // A refused hello may have none.
         {
             KeyShareRetry.ReadPolicy(_ssl);
         }

@@ -1,17 +1,21 @@
 #!/bin/bash
-# Runs the last release's tests of whole programs against this netcd and netcdctl, and compares the names that both charts render.
-#   eng/last-release.sh [FILTER]      FILTER selects tests as for dotnet test; default: all of eng/test.sh
+# Runs the last release's tests of whole programs against this netcd and netcdctl. Compares the names that both charts render, and
+# with eng/capacity.sh what both servers hold.
+#   eng/last-release.sh [FILTER]      FILTER selects tests as for dotnet test, and skips the capacity; default: all of eng/test.sh
 # Most old tests of netcdctl run it in their own process, so they try the old netcdctl on the new server and its backup.
 # Needs what eng/test.sh has built and installed, and helm or micromamba. Leaves the results in artifacts/last-release.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
-release=e55fc8d4
+release=6f586e13
 projects=(EndToEnd Ctl Conformance.V2 Conformance.V3 Console Client Client.V3)
 
 # The old tests that no longer hold although nothing broke, such as those of a corrected wrong result. Each has its reason.
 corrected=(
     A_killed_leader_and_a_lost_quorum_are_reported # It reads netcd's version in the console.
-    A_full_store_is_analyzed_and_repaired_on_a_member_without_v2 # Its selector also finds the new table of the largest prefixes.
+    A_corrupt_WAL_is_reported # It compares the whole message, which now advises netcdctl recover.
+    One_of_two_that_has_lost_its_log_comes_back_by_force_and_rejoin # It takes its steps from a message that now advises netcdctl recover.
+    A_directory_of_another_cluster_is_not_touched # It expects an exit. A leftover --rejoin no longer keeps a member with data down.
+    A_forgotten_force_new_cluster_is_taken_away # It expects a refusal. A leftover --force-new-cluster is now ignored.
 )
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}
@@ -47,6 +51,8 @@ for values in replicas=3 fullnameOverride=store nameOverride=store "$everything"
     lost=$(comm -23 <(echo "$before") <(echo "$after"))
     [ -z "$lost" ] || { printf 'last-release: with %s, the chart no longer renders:\n%s\n' "$values" "$lost"; status=1; }
 done
+
+[ $# -gt 0 ] || eng/capacity.sh "$release" || status=1
 
 programs=$(printf '|FullyQualifiedName~Netcd.%s.Tests.' "${projects[@]}")
 filter="Runs!=Release&(${programs:1})${1:+&($1)}"

@@ -17,6 +17,7 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
 
     private static readonly TimeSpan TimeBeforeKill = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TimeAfterKill = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMilliseconds(250);
 
     public override Measurement Measure(BenchTarget target)
@@ -29,6 +30,7 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
         var killed = Stopwatch.GetTimestamp();
         leader.Kill();
         Thread.Sleep(TimeAfterKill);
+        var hasRecovered = SpinWait.SpinUntil(() => writers.Any(writer => writer.HasWrittenSince(killed)), RecoveryTimeout);
         var first = writers.Min(writer => writer.StopAndFindFirstAfter(killed));
         var lost = writers.Sum(writer => writer.CountLost());
         return new Measurement(
@@ -36,7 +38,7 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
                 new("ms to next write", first.TotalMilliseconds, Better.Lower),
                 new("acknowledged writes lost", lost, Better.Lower),
             ],
-            ErrorCount: 0);
+            ErrorCount: hasRecovered ? 0 : 1);
     }
 
     /// <summary>Writes consecutive keys, each once.</summary>
@@ -46,6 +48,7 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
         private readonly string _prefix;
         private readonly Thread _thread;
         private readonly List<(int Key, long SentAt, long AnsweredAt)> _acknowledged = [];
+        private long _lastAcknowledgedSentAt;
         private volatile bool _stopped;
 
         public Writer(IPEndPoint server, string prefix)
@@ -54,6 +57,8 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
             _thread = new Thread(Run) { IsBackground = true };
             _thread.Start();
         }
+
+        public bool HasWrittenSince(long time) => Volatile.Read(ref _lastAcknowledgedSentAt) > time;
 
         public TimeSpan StopAndFindFirstAfter(long time)
         {
@@ -85,6 +90,7 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
                         if (status / 100 == 2)
                         {
                             _acknowledged.Add((key, sentAt, Stopwatch.GetTimestamp()));
+                            Volatile.Write(ref _lastAcknowledgedSentAt, sentAt);
                         }
                     }
                 }

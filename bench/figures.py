@@ -1,170 +1,286 @@
 #!/usr/bin/python3
-"""Measures the figures of docs/performance.md, bench/README.md and the READMEs, and writes them there.
+"""Measures netcd beside etcd, and writes the tables of docs/performance.md and the five figures of the READMEs.
 
-    bench/figures.py [--only PATTERNS] NETCD
-
-A row names its own source in its last cell, or in a comment there: "`WORKLOAD OPTIONS`: METRIC" is a row of Netcd.LoadTest. In
-bench/README.md, a row begins with workload and metric, and the command above its table has the options. Three tables combine
-several metrics, and follow the comments "day", "cloud" and "flood". All of it takes an hour, as root on an idle machine.
+Run it as root on an idle machine. NETCD is the native file, with netcdctl beside it. The part "main" takes about ten minutes. The others
+take up to an hour each; "day" and "millions" need TMPDIR on a tmpfs. A table whose measurement fails stays as it was.
 """
 import argparse
+import os
 import re
 import subprocess
 import sys
-from collections.abc import Callable
-from fnmatch import fnmatch
-from functools import cache
+import tempfile
+import time
+from dataclasses import dataclass, field
 from pathlib import Path
+from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
-PAGES = [ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "README.zh-CN.md", ROOT / "bench/README.md"]
-LOAD_TEST = "bench/Netcd.LoadTest"
-SOURCE = re.compile(r"`([^`]+)`: ([^|]+?)(?: -->)? \|$")
-COMMAND = re.compile(r"^dotnet run .*Netcd.LoadTest -- --only '?([^' ]+)'? ?(.*)$")
-DEFAULTS = re.compile(r" --rounds 3\b| --seconds 2\b")
-COMBINED_TABLE = re.compile(r"(<!-- (day|cloud|flood) -->\n\n.*\n.*\n)(?:\|.*\n)+")
-ONCE = "--rounds 1 --seconds 10"
-DAY = "kubeday --rounds 1 --seconds 3 --mtls --volume 125,3000,800 --rate 300"
-PHASES = {
-    "no event": "steady",
-    "a compaction of 300 MB": "compact",
-    "`snapshot save`": "snapshot",
-    "a list of all pods": "list",
-    "a follower starts after 30 s, with an empty page cache": "reboot",
-    "the leader restarts": "leader",
-    "a member is replaced": "replace",
-    "a list from an empty page cache": "coldlist",
+PAGE = ROOT / "docs/performance.md"
+READMES = [ROOT / "README.md", ROOT / "README.zh-CN.md"]
+LOAD_TEST = ROOT / "bench/Netcd.LoadTest"
+ETCD_FOR_V2, ETCD_FOR_V3 = Path("/usr/bin/etcd"), ROOT / "artifacts/etcd-3.5/etcd"
+OPTIONS = "--rounds 3 --seconds 2"
+SMOKE_OPTIONS = "--rounds 1 --keys 2000 --pods 3000 --pod-bytes 500 --reports 10000 --clients 100"
+README_ROW = re.compile(r"^\| ([^|]+) \|.*(<!-- `([^`]+)`: (.+) -->) \|$", re.MULTILINE)
+
+
+class MeasurementError(Exception):
+    pass
+
+
+class Figure(NamedTuple):
+    """The medians of a metric over the rounds, as the load test prints them."""
+    netcd: str
+    etcd: str
+    ratio: str
+    spread: str
+
+    def format_comparison(self) -> list[str]:
+        return [self.netcd, self.etcd, f"**{self.ratio}**" if self.ratio.startswith("0.") else self.ratio]
+
+
+@dataclass
+class LoadTest:
+    """Runs each source once. A source is a workload with its options."""
+    netcd: Path
+    overrides: str
+    results: dict[str, dict[str, Figure]] = field(default_factory=dict)
+
+    def measure(self, source: str, metric: str) -> Figure:
+        if source not in self.results:
+            self.results[source] = self._run(source)
+        figures = self.results[source]
+        if "INVALID: errors" in figures:
+            raise MeasurementError(f"requests failed in {source}")
+        if metric not in figures or "-" in (figures[metric].netcd, figures[metric].etcd):
+            raise MeasurementError(f"{source} gave no '{metric}' for both programs")
+        return figures[metric]
+
+    def _run(self, source: str) -> dict[str, Figure]:
+        command = [str(LOAD_TEST / "bin/Release/net10.0/Netcd.LoadTest.dll"), "--netcd", str(self.netcd),
+                   "--netcdctl", str(self.netcd.with_name("netcdctl")), *f"{OPTIONS} --only {source} {self.overrides}".split()]
+        began, idle = time.monotonic(), read_idle_seconds()
+        output = subprocess.run(["dotnet", *command], cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False).stdout
+        seconds = time.monotonic() - began
+        busy = 1 - (read_idle_seconds() - idle) / seconds / (os.cpu_count() or 1)
+        print(f"{output}figures: {source} took {seconds:.0f} s, and the CPUs were {busy:.0%} busy", file=sys.stderr)
+        rows = [[cell.strip() for cell in line[1:-1].split("|")] for line in output.splitlines()]
+        return {cells[1]: Figure(*cells[2:]) for cells in rows if cells[0] == source.split()[0]}
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """A table with one figure in each row: its title, source and metric."""
+    rows: list[tuple[str, str, str]]
+
+    def measure(self, test: LoadTest) -> list[list[str]]:
+        lines = [["", "netcd", "etcd", "Ratio", "Range", "Workload"], ["---", "---:", "---:", "---:", "---", "---"]]
+        for title, source, metric in self.rows:
+            figure = test.measure(source, metric)
+            lines.append([title, *figure.format_comparison(), figure.spread, f"`{source}`"])
+        return lines
+
+    def describe_command(self) -> str:
+        return OPTIONS
+
+
+@dataclass(frozen=True)
+class EventTable:
+    """A table with a row for each event, and a column for each metric. In the source and the metrics, {} stands for the event."""
+    source: str
+    events: dict[str, str]
+    metrics: dict[str, str]
+
+    def measure(self, test: LoadTest) -> list[list[str]]:
+        lines = [["netcd; etcd", *self.metrics], ["---", *["---:" for _ in self.metrics]]]
+        for title, event in self.events.items():
+            figures = [test.measure(self.source.format(event), metric.format(event)) for metric in self.metrics.values()]
+            lines.append([title, *[f"{figure.netcd}; {figure.etcd}" for figure in figures]])
+        return lines
+
+    def describe_command(self) -> str:
+        return f"{OPTIONS} --only {self.source.format('EVENT')}"
+
+
+SLOW_SYNCS, FAR_ZONES = "cloud --sync-delay 2.5", "cloud --round-trip 20"
+KUBERNETES = "kubeday --mtls --volume 125,3000,800 --rate 300"
+MILLIONS = f"{KUBERNETES} --pods 2000 --reports 2000000 --phases leader,purge"
+CROWD = "crowd --clients 1000 --events {}"
+
+# Each table goes between the page's comments "figures: NAME" and "end". The READMEs' figures come first.
+PARTS: dict[str, dict[str, Comparison | EventTable]] = {
+    "main": {
+        "calls": Comparison([
+            ("a serializable get", "costs", "serializable get: CPU of all us"),
+            ("a linearizable get", "costs", "linearizable get: CPU of all us"),
+            ("a lease renewal, on a stream of its own", "costs", "renewal: CPU of all us"),
+            ("an update with three watchers", "costs", "watched update: CPU of all us"),
+            ("a new connection and its first call", "costs", "connection: CPU of all us"),
+        ]),
+        "client": Comparison([
+            ("Kubernetes' updates a second", "v3update1", "requests/s"),
+            ("v2 writes a second", "put1", "requests/s"),
+            ("v2 reads a second", "get1", "requests/s"),
+        ]),
+        "memory": Comparison([
+            ("an idle member, MB (v2)", "startup", "idle RSS MB"),
+            ("at the end of 100,000 puts, MB", "v3load", "RSS MB under load"),
+            ("five seconds later, MB", "v3load", "RSS MB"),
+            ("a watch, on top of 100,000 others, kB", "v3watchmore", "memory kB/further watch"),
+        ]),
+        "faults": Comparison([
+            ("from the leader's kill to the next write, ms (v2)", "failover", "ms to next write"),
+            ("a put and a get, once the leader's syncs take 200 ms, ms", "diskleader", "after 3 s, p50 ms"),
+            ("from a first start to the first write, ms (v2)", "startup", "first PUT ms"),
+            ("from a kill to the next read, with 100,000 keys, ms", "v3load", "recovery ms"),
+        ]),
+        "cloud": Comparison([
+            ("slow syncs: a put", SLOW_SYNCS, "put at a follower, p50 ms"),
+            ("slow syncs: a linearizable get", SLOW_SYNCS, "linearizable get at a follower, p50 ms"),
+            ("slow syncs: from a put to its watch event", SLOW_SYNCS, "watch event at a follower, p50 ms"),
+            ("far zones: a put", FAR_ZONES, "put at a follower, p50 ms"),
+            ("far zones: a linearizable get", FAR_ZONES, "linearizable get at a follower, p50 ms"),
+            ("far zones: a lease renewal", FAR_ZONES, "lease renewal at a follower, p50 ms"),
+            ("far zones: a lease renewal at the leader", FAR_ZONES, "lease renewal at the leader, p50 ms"),
+        ]),
+    },
+    "day": {
+        "day": EventTable(
+            f"{KUBERNETES} --pods 30000",
+            {
+                "no event": "steady",
+                "a compaction": "compact",
+                "`snapshot save`": "snapshot",
+                "a list of all pods": "list",
+                "a follower starts after 30 s, with an empty page cache": "reboot",
+                "the leader restarts": "leader",
+                "a member is replaced": "replace",
+                "a list from an empty page cache": "coldlist",
+            },
+            {"Takes, s": "{}, s", "Write p99, ms": "{}, write p99 ms", "Failed requests": "{}, failed requests"}),
+    },
+    "crowd": {
+        "crowd-at-rest": Comparison([
+            ("memory of the members for each client, kB", CROWD.format("hiccup"), "memory kB/client"),
+            ("their CPU time to let it in, ms", CROWD.format("hiccup"), "server CPU ms/client to connect"),
+        ]),
+        "crowd": EventTable(
+            CROWD,
+            {
+                "the leader pauses for 0.7 s": "hiccup",
+                "the leader pauses for 5 s": "pause",
+                "the leader is killed": "kill",
+                "all members restart in turn": "restart",
+                "all clients reconnect": "reconnect",
+                "the name server is silent": "dns",
+                "100,000 watched keys are deleted": "delete",
+            },
+            {
+                "Leases lost": "{}: leases lost",
+                "Late while connected": "{}: leases late while connected",
+                "Late while reconnecting": "{}: leases late while reconnecting",
+                "Events missed": "{}: events missed",
+                "All are settled, s": "{}: s until all are settled",
+            }),
+    },
+    "millions": {
+        "millions": EventTable(
+            MILLIONS,
+            {"the leader restarts": "leader", "two million keys are deleted": "purge"},
+            {
+                "Takes, s": "{}, s",
+                "Longest write, ms": "{}, longest write ms",
+                "Get p99, ms": "{}, get p99 ms",
+                "Failed requests": "{}, failed requests",
+            }),
+    },
 }
-CLOUDS = {
-    "syncs of 11 ms": "cloud --sync-delay 10.5",
-    "syncs of 3 ms": "cloud --sync-delay 2.5",
-    "a follower's syncs of 200 ms": "cloudslow --sync-delay 10.5",
-    "round trips of 20 ms": "cloud --round-trip 20",
-}
-FLOODS = {
-    "p99 alone, ms": ("floodput", "alone, p99 ms"),
-    "p99 beside 2,000 small puts in flight, ms": ("floodput", "beside it, p99 ms"),
-    "p99 beside 64 puts of 100 KB, ms": ("floodlargeput", "beside it, p99 ms"),
-    "p99 beside 16 lists of 50,000 keys, ms": ("floodlist", "beside it, p99 ms"),
-    "p99 beside 2,000 small gets in flight, ms": ("floodget", "beside it, p99 ms"),
-    "median from 3 s after the leader's syncs begin to take 200 ms, ms": ("diskleader", "after 3 s, p50 ms"),
-    "longest wait from 0.5 s after the leader's disk stalls, ms": ("diskstall", "at first, longest ms"),
-}
 
 
-def run(*command: str) -> str:
-    print("figures:", *command, file=sys.stderr)
-    output = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False).stdout
-    print(output, file=sys.stderr)
-    return output
+def read_idle_seconds() -> float:
+    idle, io_wait = Path("/proc/stat").read_text().split()[4:6]
+    return (int(idle) + int(io_wait)) / os.sysconf("SC_CLK_TCK")
 
 
-def is_match(name: str, patterns: str) -> bool:
-    return any(fnmatch(name, pattern) for pattern in patterns.split(","))
+def read_output(*command: str | Path) -> str:
+    return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
-def split_cells(row: str) -> list[str]:
-    return [cell.strip() for cell in row.strip()[1:-1].split("|")]
+def describe_setup(netcd: Path) -> str:
+    def read_version(program: Path) -> str:
+        version = read_output(program, "--version").splitlines()[0].split(": ")[1]
+        return re.sub(r"(?<=commit \w{8})\w+", "", version)
+
+    model = re.search(r"^model name\s*: (.+)$", Path("/proc/cpuinfo").read_text(), re.MULTILINE)
+    cpu = re.sub(r"\((R|TM)\)", "", model[1]) if model else os.uname().machine
+    memory_gib = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
+    file_system = read_output("df", "--output=fstype", tempfile.gettempdir()).split()[-1]
+    return (f"netcd {read_version(netcd)}, etcd {read_version(ETCD_FOR_V3)}, and {read_version(ETCD_FOR_V2)} for v2.\n"
+            f"{os.cpu_count()} CPUs ({cpu}), {memory_gib:.0f} GiB, {file_system}.")
 
 
-@cache
-def run_workload(netcd: str, source: str) -> dict[str, list[str]]:
-    """Returns netcd's value, etcd's, the ratio and its range, by metric. Failed requests of netcd end the run."""
-    workload, *options = source.split()
-    output = run("dotnet", "run", "-c", "Release", "--no-build", "--project", LOAD_TEST, "--", "--netcd", netcd, "--only", workload,
-                 "--rounds", "3", "--seconds", "2", *options)
-    rows = {cells[1]: cells[2:] for cells in map(split_cells, output.splitlines()) if cells[0] == workload}
-    if rows.get("INVALID: errors", ["0"])[0] != "0":
-        raise SystemExit(f"figures: requests to netcd failed in {source}:\n{output}")
-    return rows
+def format_row(cells: list[str]) -> str:
+    return f"| {' | '.join(cells)} |".replace("|  |", "| |")
 
 
-def measure(netcd: str, source: str, metric: str) -> list[str]:
-    """Returns the cells of a row: netcd's value, etcd's, the ratio and its range."""
-    if not (values := run_workload(netcd, source).get(metric)):
-        raise SystemExit(f"figures: {source} has no metric '{metric}'")
-    ours, theirs, ratio, spread = values
-    return [ours, theirs, f"**{ratio}**" if ratio.startswith("0.") else ratio, "one round" if "--rounds 1" in source else spread]
+def replace_table(page: str, name: str, text: str) -> str:
+    before, begin, rest = page.partition(f"<!-- figures: {name} -->\n")
+    _, end, after = rest.partition("<!-- end -->\n")
+    if not end:
+        raise MeasurementError(f"{PAGE.name} has no place for it")
+    return f"{before}{begin}\n{text}\n\n{end}{after}"
 
 
-def fill_workload_row(row: str, above: list[str], netcd: str, is_chosen: Callable[[str], bool]) -> str:
-    """Replaces the cells after a workload and its metric, if the table compares with etcd and a command of its section runs that."""
-    section = above[max((number for number, line in enumerate(above) if line.startswith("#")), default=0):]
-    if not row.startswith("| ") or not any(line.startswith("| workload | metric | netcd | etcd |") for line in section):
-        return row
-    title, metric, *old = split_cells(row)
-    workload = title.removesuffix(", TLS")
-    for command in filter(None, map(COMMAND.match, section)):
-        if is_match(workload, command[1]) and ("--tls" in command[2]) == (title != workload) and is_chosen(workload):
-            source = DEFAULTS.sub("", f"{workload} {command[2]}").strip()
-            return f"| {' | '.join([title, metric, *measure(netcd, source, metric)[:len(old)]])} |"
-    return row
+def replace_readme_rows(page: str, test: LoadTest, table: Comparison) -> str:
+    """A row names its source and metric in a comment. It changes only with the table that has them."""
+    def replace(row: re.Match[str]) -> str:
+        title, comment, source, metric = row.groups()
+        if not any(other[1:] == (source, metric) for other in table.rows):
+            return row[0]
+        netcd, etcd, ratio = test.measure(source, metric).format_comparison()
+        return format_row([title, netcd, etcd, f"{ratio} {comment}"])
+
+    return README_ROW.sub(replace, page)
 
 
-def fill_row(row: str, netcd: str, is_chosen: Callable[[str], bool]) -> str:
-    """Replaces the cells between a row's title and its source."""
-    if not (match := SOURCE.search(row)) or not is_chosen(match[1]):
-        return row
-    ours, theirs, ratio, spread = measure(netcd, match[1], match[2])
-    title, *old, last = split_cells(row)
-    if last.endswith("-->"):
-        return f"| {title} | {ours} | {theirs} | {ratio} {last[last.index('<!--'):]} |"
-    return f"| {' | '.join([title, *[ours, theirs, ratio, spread][:len(old)], last])} |"
+def measure_pages(name: str, table: Comparison | EventTable, test: LoadTest, setup: str) -> dict[Path, str]:
+    """Measures a table, and returns the pages with its figures."""
+    text = "\n".join(map(format_row, table.measure(test))) + f"\n\n`{table.describe_command()}`: {setup}"
+    print(f"{text}\n", flush=True)
+    pages = {PAGE: replace_table(PAGE.read_text(encoding="utf-8"), name, text)}
+    if isinstance(table, Comparison):
+        pages |= {path: replace_readme_rows(path.read_text(encoding="utf-8"), test, table) for path in READMES}
+    return pages
 
 
-def measure_once(netcd: str, source: str, metric: str) -> list[str]:
-    return measure(netcd, f"{source} {ONCE}", metric)[:2]
-
-
-def measure_day(netcd: str) -> dict[str, list[str]]:
-    def measure_cell(metric: str) -> str:
-        return "-" if metric == "steady, s" else "; ".join(measure(netcd, DAY, metric)[:2])
-
-    return {title: [measure_cell(f"{phase}, {metric}") for metric in ("s", "write p99 ms", "failed requests")]
-            for title, phase in PHASES.items()}
-
-
-def measure_clouds(netcd: str) -> dict[str, list[str]]:
-    def measure_cells(source: str, call: str) -> list[str]:
-        columns = zip(*(measure_once(netcd, source, f"{call} at {member}, {percentile} ms")
-                        for member in ("the leader", "a follower") for percentile in ("p50", "p99")))
-        return ["{} ({}) / {} ({})".format(*column) for column in columns]
-
-    rows = {f"{title}: {call}": measure_cells(source, call)
-            for title, source in CLOUDS.items() for call in ("put", "linearizable get", "lease renewal", "watch event")}
-    return rows | {"updates/s of 64 clients, syncs of 3 ms": measure_once(netcd, "v3update64 --members 3 --sync-delay 2.5", "requests/s")}
-
-
-def measure_floods(netcd: str) -> dict[str, list[str]]:
-    return {title: measure_once(netcd, *source) for title, source in FLOODS.items()}
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser()
-    parser.add_argument("netcd", type=lambda path: str(Path(path).resolve(strict=True)))
-    parser.add_argument("--only", default="*", help="workloads and tables, separated by commas, with wildcards: 'v3update*,flood'")
+def main() -> int:
+    tables = {name: table for part in PARTS.values() for name, table in part.items()}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("netcd", metavar="NETCD", type=Path)
+    parser.add_argument("--only", action="append", choices=list(PARTS | tables), help="a part, or one of its tables; default: main")
+    parser.add_argument("--no-build", action="store_true", help="use the load test as it was last built")
+    parser.add_argument("--smoke", action="store_true", help="run one round with few keys, pods and clients, and change no page")
     options = parser.parse_args()
-    tables = {"day": measure_day, "cloud": measure_clouds, "flood": measure_floods}
+    test = LoadTest(options.netcd.resolve(), SMOKE_OPTIONS if options.smoke else "")
+    subprocess.run([ROOT / "eng/etcd35.sh"], check=True)
+    for program in (test.netcd, test.netcd.with_name("netcdctl"), ETCD_FOR_V2):
+        if not program.is_file():
+            parser.error(f"{program} is missing")
+    if not options.no_build:
+        subprocess.run(["dotnet", "build", "-c", "Release", "--disable-build-servers", LOAD_TEST], check=True)
 
-    def is_chosen(source: str) -> bool:
-        return is_match(source.split()[0], options.only)
-
-    def fill_table(match: re.Match[str]) -> str:
-        if not is_chosen(match[2]):
-            return match[0]
-        titles = [split_cells(row)[0] for row in match[0].removeprefix(match[1]).splitlines()]  # They may be translated.
-        measured = zip(titles, tables[match[2]](options.netcd).values(), strict=True)
-        return match[1] + "".join(f"| {title} | {' | '.join(cells)} |\n" for title, cells in measured)
-
-    run("eng/etcd35.sh")
-    subprocess.run(["dotnet", "build", "-c", "Release", LOAD_TEST], cwd=ROOT, check=True)
-    for page in PAGES:
-        rows = page.read_text(encoding="utf-8").split("\n")
-        for number, row in enumerate(rows):
-            rows[number] = fill_workload_row(fill_row(row, options.netcd, is_chosen), rows[:number], options.netcd, is_chosen)
-            page.write_text("\n".join(rows), encoding="utf-8")  # An interrupted run keeps what it has measured.
-        page.write_text(COMBINED_TABLE.sub(fill_table, "\n".join(rows)), encoding="utf-8")
+    setup, status = describe_setup(test.netcd), 0
+    for name in [name for chosen in options.only or ["main"] for name in PARTS.get(chosen, [chosen])]:
+        try:
+            for path, page in measure_pages(name, tables[name], test, setup).items():
+                if not options.smoke:
+                    path.write_text(page, encoding="utf-8")  # An interrupted run keeps the tables that it has finished.
+        except MeasurementError as error:
+            print(f"figures: the table {name} is unchanged: {error}", file=sys.stderr)
+            status = 1
+    return status
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

@@ -23,6 +23,7 @@ internal sealed class FillWorkload(string name, IKeyApi api, int keyCount) : Ben
         var cpuBefore = server.Cpu;
         var fill = api.Fill(server, Prefix, keyCount);
         var cpu = server.Cpu - cpuBefore;
+        var loadedRssMB = server.RssMB;
         puts.Stop();
         Thread.Sleep(SettleTime); // Let a running snapshot and the garbage collector finish.
 
@@ -38,6 +39,7 @@ internal sealed class FillWorkload(string name, IKeyApi api, int keyCount) : Ben
                 new("requests/s", fill.RequestsPerSecond, Better.Higher),
                 new("server CPU us/request", cpu.TotalMicroseconds / keyCount, Better.Lower),
                 new($"longest {api.PutName} ms", puts.Latencies.PercentileMs(percent: 100), Better.Lower),
+                new("RSS MB under load", loadedRssMB, Better.Lower),
                 new("RSS MB", rssMB, Better.Lower),
                 new("memory bytes/key", (rssMB - rssBefore) * 1e6 / keyCount, Better.Lower),
                 new("disk MB", diskMB, Better.Lower),

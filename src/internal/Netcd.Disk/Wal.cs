@@ -285,7 +285,7 @@ public sealed class Wal : IDisposable
 
     /// <summary>Returns how many zeros to preallocate with a write: none while it ends within the preallocated space.</summary>
     /// <remarks>
-    /// An fsync costs a third less if the file neither grows nor allocates blocks. Only one write in hundreds pays for the zeros.
+    /// An fsync is faster if the file neither grows nor allocates blocks. Only one write in hundreds pays for the zeros.
     /// </remarks>
     private int ZerosAfter(long end)
     {

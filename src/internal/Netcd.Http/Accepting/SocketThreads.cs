@@ -5,7 +5,7 @@ namespace Netcd.Http.Accepting;
 
 /// <summary>Decides which sockets run their continuations inline, on the runtime's socket threads (decision 9). Thread-safe.</summary>
 /// <remarks>
-/// That saves a thread pool dispatch, a third of the CPU time of a GET. But code that blocks there stops every connection of the thread.
+/// That saves a thread pool dispatch, much of the CPU time of a GET. But code that blocks there stops every connection of the thread.
 /// So each socket must ask for it, and a library's sockets complete on the thread pool.
 /// </remarks>
 public static class SocketThreads

@@ -9,7 +9,7 @@ namespace Netcd.Mvcc.Compaction;
 /// </summary>
 internal sealed class CompactionSweep(RecordLog log, KeyIndex index, ReaderEpochs reads)
 {
-    // These keep a step to about a millisecond: scanning a record takes 0.1 µs, and moving it 1 or 2 µs.
+    // These keep a step short. Scanning a record is much cheaper than moving it.
     private const int RecordsPerStepMax = 2_000;
     private const int MovesPerStepMax = 250;
 

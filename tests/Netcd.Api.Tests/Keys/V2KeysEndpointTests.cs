@@ -1,5 +1,4 @@
 using Netcd.Api.Tests.Running;
-using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.Tests.Keys;
 
@@ -65,8 +64,7 @@ public sealed class V2KeysEndpointTests
         await server.SendAsync("PUT", "/v2/keys/d/before", "value=x&ttl=600");
 
         server.Clock.StepWallClock(TimeSpan.FromHours(1));
-        server.Clock.Advance(TimeSpan.FromMilliseconds(100));
-        await Poll.UntilAsync("the member has seen the step", () => server.Member.Clock.OffsetNs != 0);
+        await server.AdvanceAsync(TimeSpan.FromMilliseconds(100));
 
         Assert.Contains(InTenMinutes, (await server.SendAsync("PUT", "/v2/keys/after", "value=x&ttl=600")).Body, StringComparison.Ordinal);
         foreach (var target in (string[])["d", "d/before", "after?wait=true&waitIndex=1"])
@@ -283,7 +281,7 @@ public sealed class V2KeysEndpointTests
         await using var server = await ApiServer.StartAsync();
 
         var set = await server.SendAsync("PUT", "/v2/keys/a", "value=1&ttl=5");
-        server.Clock.Advance(TimeSpan.FromMilliseconds(1500));
+        await server.AdvanceAsync(TimeSpan.FromMilliseconds(1500));
         var later = await server.GetAsync("/v2/keys/a");
 
         Assert.Contains("\"expiration\":\"2026-11-20T18:13:05Z\",\"ttl\":5,", set.Body);

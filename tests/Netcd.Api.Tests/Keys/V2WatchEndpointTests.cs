@@ -50,24 +50,13 @@ public sealed class V2WatchEndpointTests
         await watcher.ReadHeadAsync();
 
         var idle = watcher.ReadChunkAsync();
-        var seconds = 0;
-        for (; !idle.IsCompleted; seconds++)
-        {
-            server.Clock.Advance(TimeSpan.FromSeconds(1));
-            await Task.Yield();
-        }
+        await server.AdvanceAsync(TimeSpan.FromSeconds(29));
+        Assert.False(idle.IsCompleted);
+        await server.AdvanceAsync(TimeSpan.FromSeconds(1));
 
         Assert.Equal("\n", await idle);
         await server.SendAsync("PUT", "/v2/keys/a", "value=1");
-
-        // The clock ran on while the first keep-alive was in transit. Each 30 seconds may have sent one.
-        var chunk = await watcher.ReadChunkAsync();
-        for (var keepAlives = 1; chunk == "\n" && keepAlives < seconds / 30; keepAlives++)
-        {
-            chunk = await watcher.ReadChunkAsync();
-        }
-
-        Assert.Contains("\"action\":\"set\"", chunk, StringComparison.Ordinal);
+        Assert.Contains("\"action\":\"set\"", await watcher.ReadChunkAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -191,7 +180,7 @@ public sealed class V2WatchEndpointTests
         await watcher.WriteAsync("GET", "/v2/keys/a?wait=true", form: "");
         await watcher.ReadHeadAsync();
 
-        server.Clock.Advance(TimeSpan.FromSeconds(2));
+        await server.AdvanceAsync(TimeSpan.FromSeconds(2));
 
         Assert.StartsWith("""{"action":"expire","node":{"key":"/a",""", await watcher.ReadChunkAsync());
     }

@@ -11,6 +11,7 @@ using Netcd.Http.Tls;
 using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Server.Options;
+using Netcd.Server.Tests.Running;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.RawHttp;
 using Netcd.TestKit.Time;
@@ -98,6 +99,7 @@ internal sealed class ApiServer : IAsyncDisposable
                 JoinsExisting = joins,
                 Dialect = Dialect.Etcd34,
                 Meter = meters.Meter,
+                Threads = MemberLoop.Threads,
             },
             new PhysicalFileSystem(),
             clock,
@@ -122,6 +124,14 @@ internal sealed class ApiServer : IAsyncDisposable
 
         IPeerTransport Connect(TransportOptions transportOptions, IPeerReceiver receiver) =>
             transport = new PeerTransport(transportOptions, receiver, clock, NullLoggerFactory.Instance);
+    }
+
+    /// <summary>Advances the clock between two idle states of the member.</summary>
+    public async Task AdvanceAsync(TimeSpan time)
+    {
+        await MemberLoop.OfTest.WhenIdleAsync();
+        Clock.Advance(time);
+        await MemberLoop.OfTest.WhenIdleAsync();
     }
 
     public ApiConnection Connect() => Connect(_clientPort);

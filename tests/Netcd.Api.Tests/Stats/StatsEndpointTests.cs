@@ -8,7 +8,7 @@ public sealed class StatsEndpointTests
     public async Task Self_stats_report_the_leader_and_its_uptime()
     {
         await using var server = await ApiServer.StartAsync();
-        server.Clock.Advance(TimeSpan.FromSeconds(263.5));
+        await server.AdvanceAsync(TimeSpan.FromSeconds(263.5));
 
         var response = await server.GetAsync("/v2/stats/self");
 

@@ -23,6 +23,10 @@ def main(folder: str) -> int:
             if result.get("outcome") == "Failed":
                 message = result.findtext(f".//{NAMESPACE}Message") or ""
                 failures.append("\n    ".join([result.get("testName", ""), *message.splitlines()[:MESSAGE_LINES]]))
+        for text in (info.findtext(f"{NAMESPACE}Text") or "" for info in run.iter(f"{NAMESPACE}RunInfo")):
+            if "test run was aborted" in text:  # A test hung, or ended its process.
+                failed += 1
+                failures.append("\n    ".join(text.splitlines()[:MESSAGE_LINES]))
         counters = run.find(f"{NAMESPACE}ResultSummary/{NAMESPACE}Counters")
         if counters is None:
             failed += 1  # A run without counters was cut off: that is a failure too.
@@ -34,11 +38,6 @@ def main(folder: str) -> int:
         passed += good
         failed += ran - good
         skipped += total - ran
-    # Written if a test hangs or ends its process. The folder has each such file twice.
-    sequences = [xml.parse(file).getroot() for file in pathlib.Path(folder).rglob("Sequence_*.xml")]
-    for name in sorted({test.get("Name", "") for tests in sequences for test in tests if test.get("Completed") != "True"}):
-        failed += 1
-        failures.append(f"{name} did not end")
     print(f"slowest {SLOWEST} classes:")
     for name in sorted(seconds, key=lambda name: -seconds[name])[:SLOWEST]:
         print(f"  {seconds[name]:5.0f} s  {name}")

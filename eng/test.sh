@@ -10,6 +10,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # The run is bound by the processor, and most of its programs end before it pays to profile and optimize them. The numbers of .NET
 # are hexadecimal. etcd and etcdctl save the search for work on a second core, and most of their collections.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_EnableWriteXorExecute=0 GOMAXPROCS=1 GOGC=400
+export NETCD_HANG_SECONDS=600
 results=artifacts/test-results
 rm -rf "$results"
 started=$(date +%s)
@@ -28,7 +29,7 @@ run_tests() { # niceness, options of dotnet test
     shift
     # A shell has its background jobs ignore Ctrl-C, and all that they start; tests send it to netcdctl.
     env --default-signal=INT nice -n "$niceness" dotnet test eng/tests.proj --configuration Release --no-build \
-        --logger trx --results-directory "$results" --blame-hang-timeout 10m --blame-hang-dump-type none "$@"
+        --logger trx --results-directory "$results" "$@"
 }
 
 status=0

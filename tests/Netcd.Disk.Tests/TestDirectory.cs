@@ -62,6 +62,13 @@ internal static class TestDirectory
     public static void AssertSame(IEnumerable<Entry> expected, IReadOnlyList<Entry> actual)
     {
         var list = expected.ToList();
+        if (list.Count == actual.Count && list.Zip(actual).All(static pair =>
+            (pair.First.Id, pair.First.Type) == (pair.Second.Id, pair.Second.Type)
+            && pair.First.Data.Span.SequenceEqual(pair.Second.Data.Span)))
+        {
+            return; // The assertions cost more than a recovery.
+        }
+
         Assert.Equal(list.Select(entry => entry.Id), actual.Select(entry => entry.Id));
         for (var i = 0; i < list.Count; i++)
         {

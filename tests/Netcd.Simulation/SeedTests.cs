@@ -55,7 +55,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [Trait("Takes", "Long")]
     public void A_seed_always_produces_the_same_run()
     {
-        for (ulong seed = 1; seed <= 20; seed++)
+        for (ulong seed = 1; seed <= (ulong)Math.Max(5, LongRun.Inputs(inFull: 20, inLongRun: 20)); seed++)
         {
             var options = new SimulationOptions { Seed = seed };
 

@@ -6,6 +6,7 @@ namespace Netcd.Simulation;
 /// <summary>Runs clusters at version 3.6 and 3.7: upgrades, downgrades and the first v2 write, under all faults.</summary>
 public sealed class VersionTests
 {
+    private const int SeedsMin = 3;
     private const int Seeds = 9;
     private const int SeedsInLongRun = 3000;
 
@@ -14,7 +15,7 @@ public sealed class VersionTests
     [InlineData(7)]
     public void Clusters_change_their_version_under_faults(int minor)
     {
-        for (var seed = 1; seed <= (LongRun.IsOn ? SeedsInLongRun : Seeds); seed++)
+        for (var seed = 1; seed <= Math.Max(SeedsMin, LongRun.Inputs(Seeds, SeedsInLongRun)); seed++)
         {
             SeedRun.Run(new SimulationOptions { Seed = (ulong)((minor * 100_000) + seed), Minor = minor });
         }

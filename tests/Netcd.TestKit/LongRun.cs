@@ -18,6 +18,12 @@ public static class LongRun
     /// <summary>Returns the number of random inputs or rounds of a test.</summary>
     public static int Inputs(int inFull, int inLongRun) => IsOn ? inLongRun : (int)Math.Max((long)inFull * InputsPercent / 100, 1);
 
+    /// <summary>Returns the variants to try at one position of an exhaustive test. Every position gets at least one.</summary>
+    /// <remarks>If inputs are cut, the variants take turns from one position to the next, and from commit to commit.</remarks>
+    public static IEnumerable<T> Variants<T>(int position, params IReadOnlyList<T> all) =>
+        Enumerable.Range(0, Inputs(inFull: all.Count, inLongRun: all.Count))
+            .Select(turn => all[(int)(((long)CommitSeed.Value + position + turn) % all.Count)]);
+
     /// <summary>Returns a size or duration that is never cut.</summary>
     public static int Choose(int inCi, int inLongRun) => IsOn ? inLongRun : inCi;
 }

@@ -1,4 +1,5 @@
 using Netcd.Api.Tests.Running;
+using Netcd.TestKit;
 using Netcd.TestKit.Permissions;
 using Netcd.TestKit.RawHttp;
 
@@ -23,9 +24,9 @@ public sealed class V2PermissionMatrixTests
         List<string> failures = [];
         foreach (var user in PermissionMatrix.Users)
         {
-            foreach (var request in PermissionMatrix.Requests)
+            foreach (var (number, request) in PermissionMatrix.Requests.Index())
             {
-                foreach (var key in user.IsKnown || user.Name.Length == 0 ? PermissionMatrix.Keys : FewKeys)
+                foreach (var key in user.IsKnown || user.Name.Length == 0 ? PermissionMatrix.Keys : LongRun.Variants(number, FewKeys))
                 {
                     if (!await BehavesAsExpectedAsync(server, user, request, key))
                     {

@@ -1,5 +1,6 @@
 using Netcd.Disk.Files;
 using Netcd.Raft;
+using Netcd.TestKit;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Disk.Tests.Crashes;
@@ -21,7 +22,8 @@ public class CrashRecoveryTests
     [Theory, MemberData(nameof(Faults))]
     public void A_failed_operation_loses_nothing(Dialect dialect, bool servesV3, DiskError error)
     {
-        for (var operation = 1; operation <= CountOperations(dialect, servesV3); operation++)
+        var operations = CountOperations(dialect, servesV3);
+        for (var operation = 1; operation <= operations; operation++)
         {
             foreach (var kind in Enum.GetValues<CrashKind>())
             {
@@ -36,11 +38,12 @@ public class CrashRecoveryTests
     [InlineData(Dialect.Etcd34, true)]
     public void A_power_failure_with_torn_writes_at_any_operation_loses_nothing(Dialect dialect, bool servesV3)
     {
-        for (var operation = 1; operation <= CountOperations(dialect, servesV3) + 1; operation++)
+        var operations = CountOperations(dialect, servesV3);
+        for (var operation = 1; operation <= operations + 1; operation++)
         {
-            for (ulong seed = 0; seed < TearsPerOperation; seed++)
+            foreach (var seed in LongRun.Variants<int>(operation, [.. Enumerable.Range(0, TearsPerOperation)]))
             {
-                RunAndCheck(dialect, servesV3, operation, DiskError.InputOutput, keepFailing: true, CrashKind.TearSectors, seed);
+                RunAndCheck(dialect, servesV3, operation, DiskError.InputOutput, keepFailing: true, CrashKind.TearSectors, (ulong)seed);
             }
         }
     }

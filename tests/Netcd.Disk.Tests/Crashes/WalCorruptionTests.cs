@@ -1,5 +1,6 @@
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.TestKit;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Disk.Tests.Crashes;
@@ -9,6 +10,8 @@ public class WalCorruptionTests
 {
     private static readonly List<Entry> Entries =
         [.. Enumerable.Range(1, 9).Select(index => TestDirectory.Entry(term: 1, (ulong)index, bytes: 40 + (97 * index)))];
+
+    private readonly Dictionary<Dialect, MemoryFileSystem> _newDisks = [];
 
     public static TheoryData<Dialect, bool> Logs => new()
     {
@@ -24,7 +27,8 @@ public class WalCorruptionTests
         var end = LogEnd(log);
         for (var offset = 0; offset < end; offset++)
         {
-            foreach (var damage in (byte[])[(byte)(log[offset] ^ 1), (byte)(log[offset] ^ 0x80), (byte)~log[offset], 0])
+            byte[] damages = [(byte)(log[offset] ^ 1), (byte)(log[offset] ^ 0x80), (byte)~log[offset], 0];
+            foreach (var damage in LongRun.Variants<byte>(offset, [.. damages.Where(damage => damage != log[offset])]))
             {
                 var damaged = log.ToArray();
                 damaged[offset] = damage;
@@ -51,7 +55,8 @@ public class WalCorruptionTests
     public void A_log_truncated_anywhere_is_recovered_up_to_that_point(Dialect dialect, bool isClosedCleanly)
     {
         var log = Write(dialect, isClosedCleanly);
-        for (var length = 0; length < LogEnd(log); length++)
+        var end = LogEnd(log);
+        for (var length = 0; length < end; length++)
         {
             AssertPrefix(dialect, log[..length], length);
         }
@@ -61,7 +66,8 @@ public class WalCorruptionTests
     public void A_log_zeroed_from_anywhere_is_recovered_up_to_that_point(Dialect dialect, bool isClosedCleanly)
     {
         var log = Write(dialect, isClosedCleanly);
-        for (var length = 0; length < LogEnd(log); length++)
+        var end = LogEnd(log);
+        for (var length = 0; length < end; length++)
         {
             var damaged = log.ToArray();
             damaged.AsSpan(length).Clear();
@@ -164,7 +170,7 @@ public class WalCorruptionTests
 
     private static int LogEnd(byte[] log) => log.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
 
-    private static void AssertPrefix(Dialect dialect, byte[] damaged, int length)
+    private void AssertPrefix(Dialect dialect, byte[] damaged, int length)
     {
         try
         {
@@ -177,7 +183,7 @@ public class WalCorruptionTests
         }
     }
 
-    private static RecoveredState Recover(Dialect dialect, byte[] log)
+    private RecoveredState Recover(Dialect dialect, byte[] log)
     {
         var disk = Disk(dialect, log);
         using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null));
@@ -186,10 +192,15 @@ public class WalCorruptionTests
             : new RecoveredState(TestDirectory.Metadata, Snapshot: null, OpenSnapshotData: null, State: default, Entries: []);
     }
 
-    private static MemoryFileSystem Disk(Dialect dialect, byte[] log)
+    private MemoryFileSystem Disk(Dialect dialect, byte[] log)
     {
-        var disk = new MemoryFileSystem();
-        TestDirectory.Create(disk, TestDirectory.Options(dialect)).Dispose();
+        if (!_newDisks.TryGetValue(dialect, out var original))
+        {
+            _newDisks[dialect] = original = new MemoryFileSystem();
+            TestDirectory.Create(original, TestDirectory.Options(dialect)).Dispose();
+        }
+
+        var disk = original.Crash(CrashKind.KillProcess, seed: 0);
         disk.WriteAll(TestDirectory.FirstSegment, log);
         return disk;
     }

@@ -8,6 +8,9 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
 {
     private const ulong SeedsPerMistakeMax = 300;
 
+    /// <summary>They shorten the search for all faults. If it becomes long again, take new ones from the test's output.</summary>
+    private static readonly int[] SeedsWithRareFaults = [69];
+
     [Fact]
     [Trait("Takes", "Long")]
     public void The_backup_keeps_its_invariants()
@@ -23,9 +26,14 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     public void The_runs_reach_every_fault_and_restore_points_in_time()
     {
         var runs = new List<BackupStatistics>();
-        while (runs.Count < 10 || (runs.Count < (int)SeedsPerMistakeMax && LacksAFault(runs)))
+        var runsMin = Math.Max(10, LongRun.Inputs(inFull: 70, inLongRun: 70));
+        foreach (var seed in SeedsWithRareFaults.Union(Enumerable.Range(1, (int)SeedsPerMistakeMax))
+            .TakeWhile(_ => runs.Count < runsMin || LacksAFault(runs)))
         {
-            runs.Add(Run(1 + (ulong)runs.Count, BackupMistake.None));
+            var run = Run((ulong)seed, BackupMistake.None);
+            output.WriteLine($"seed {seed}: {run.Repairs} repairs; new faults: "
+                + string.Join(", ", run.Faults.Except(runs.SelectMany(static earlier => earlier.Faults))));
+            runs.Add(run);
         }
 
         // A reader that refuses every time would keep the invariants too.

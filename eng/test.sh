@@ -67,12 +67,13 @@ else
     # The build has checked the format of the projects' files.
     { nice dotnet format whitespace --folder --verify-no-changes --include bench/ samples/ && nice eng/lint.sh; } &
     linting=$!
-    compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 eng/package.sh --without-nuget --without-etcd "$target" ||
-        { wait; exit 1; }
+    compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 NETCD_NATIVE_FOR_TESTS=1 \
+        eng/package.sh --without-nuget --without-etcd "$target" || { wait; exit 1; }
     wait "$root" || true # Without it, the tests that need it fail and say so.
     step packaged
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
-    run_tests 0 -maxcpucount:5 -p:Calculating=false --filter 'Runs!=Release' "$@" || status=$?
+    # This limits the clusters: four test hosts run at once, each with at most one test per core.
+    run_tests 0 -maxcpucount:4 -p:Calculating=false --filter 'Runs!=Release' "$@" || status=$?
     step "tested the servers"
     wait "$calculating" || status=$?
     wait "$linting" || { status=$?; echo "test: formatting or linting failed; see above"; }

@@ -6,7 +6,8 @@
 #   eng/kubernetes.sh soak [--minutes N]      30 minutes of steady load, in which memory and file size must level off
 #   eng/kubernetes.sh tenants                 two API servers on one cluster, of which one runs away into its quota
 #   eng/kubernetes.sh full                    11 minutes, in which a full store and a full prefix end at default intervals
-#   eng/kubernetes.sh chart | compose         the Helm chart, or the compose file; both need the image of eng/package.sh, and runc
+#   eng/kubernetes.sh node [SCENARIO...]      a real node in an emulated machine: the Helm chart, limits, the static pod, the systemd unit
+#   eng/kubernetes.sh compose                 the compose file. Both need the files of "eng/package.sh image linux-x64"
 # NETCD_PROGRAM and NETCDCTL_PROGRAM name the programs; else they are built. Needs root, micromamba, Python 3.11, curl and ip.
 # Installs Kubernetes from conda-forge into artifacts/kubernetes, and leaves the logs in artifacts/kubernetes-run.
 set -eu
@@ -18,6 +19,17 @@ work=$root/artifacts/kubernetes-run
 fail() {
     echo "kubernetes: $1" >&2
     exit 1
+}
+
+prepare_node() {
+    KUBERNETES_SCRIPT=on_node.py
+    [ "$(uname -m)" = x86_64 ] || fail "the emulated machine is an x86-64: run this on one"
+    [ -x "$programs/bin/coredns" ] || micromamba install --yes --quiet --prefix "$programs" --override-channels --channel conda-forge coredns
+    "$root/eng/install-test-tools.sh" qemu-system-x86
+    "$root/eng/kubernetes/node-root.sh"
+    NETCD_DEBIAN_PACKAGE=$(echo "$root"/artifacts/packages/netcd_*_amd64.deb)
+    NETCD_LAST_RELEASE=$("$root/eng/build-release.sh")
+    export NETCD_DEBIAN_PACKAGE NETCD_LAST_RELEASE
 }
 
 export NETCD_ETCD="$root/artifacts/etcd-3.5"
@@ -53,15 +65,16 @@ tenants | full)
     KUBERNETES_SCRIPT=$1.py
     shift
     ;;
-chart | compose)
+node | compose)
     KUBERNETES_SCRIPT=$1.py
-    shift
     [ -x "$programs/bin/helm" ] ||
         micromamba install --yes --quiet --prefix "$programs" --override-channels --channel conda-forge kubernetes-helm docker-compose
     "$root/eng/install-test-tools.sh" runc skopeo umoci
     NETCD_IMAGE_ARCHIVE=${NETCD_IMAGE_ARCHIVE:-$(echo "$root"/artifacts/packages/netcd-*-image-"$(dpkg --print-architecture)".tar)}
     [ -f "$NETCD_IMAGE_ARCHIVE" ] || fail "there is no image: run eng/package.sh image"
     export NETCD_IMAGE_ARCHIVE
+    [ "$1" != node ] || prepare_node
+    shift
     ;;
 esac
 "$root/eng/etcd35.sh"
@@ -69,16 +82,16 @@ if [ -z "${NETCD_PROGRAM:-}" ]; then
     dotnet build "$root/src/Netcd" --configuration Release --verbosity quiet --nologo
     NETCD_PROGRAM=$root/src/Netcd/bin/Release/net10.0/netcd
 fi
-netcd=$(realpath "$NETCD_PROGRAM")
+NETCD_PROGRAM=$(realpath "$NETCD_PROGRAM")
 if [ -z "${NETCDCTL_PROGRAM:-}" ]; then
     dotnet build "$root/src/Netcd.Ctl" --configuration Release --verbosity quiet --nologo
     NETCDCTL_PROGRAM=$root/src/Netcd.Ctl/bin/Release/net10.0/netcdctl
 fi
 NETCDCTL_PROGRAM=$(realpath "$NETCDCTL_PROGRAM")
-export NETCDCTL_PROGRAM
+export NETCD_PROGRAM NETCDCTL_PROGRAM
 
 # kubeadm fixes ports and paths. The namespaces keep them off this machine, and end all processes at the exit.
 rm -rf "$work"
 mkdir -p "$work"
 exec unshare --net --mount --pid --fork --kill-child --mount-proc \
-    python3 "$root/eng/kubernetes/${KUBERNETES_SCRIPT:-proof.py}" --netcd "$netcd" --work "$work" "$@"
+    python3 "$root/eng/kubernetes/${KUBERNETES_SCRIPT:-proof.py}" --netcd "$NETCD_PROGRAM" --work "$work" "$@"

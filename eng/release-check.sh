@@ -7,7 +7,7 @@ set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages random disasters soak chaos replace upgrade last-release client-runtimes kubernetes kubernetes-soak chart compose backup
+all=(packages random disasters soak chaos replace upgrade last-release client-runtimes kubernetes kubernetes-soak node compose backup
     alerts burst tenants full etcd-e2e old-linux wine)
 first=(build)
 [ "${1:-}" != --no-build ] || { first=(); shift; }
@@ -52,7 +52,7 @@ run_check() {
         ;;
     alerts) run_tests alerts ForRelease 'FullyQualifiedName~EndToEnd.Tests.Alerts.' ;;
     kubernetes-soak) eng/kubernetes.sh soak ;;
-    burst | tenants | full | chart | compose) eng/kubernetes.sh "$1" ;;
+    burst | tenants | full | node | compose) eng/kubernetes.sh "$1" ;;
     *) "eng/$1.sh" ;;
     esac
 }

@@ -9,7 +9,6 @@ DATA, HEADERS, RESET, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 3, 4, 6, 8  # RFC 91
 END_STREAM = ACK = 1
 END_HEADERS = INITIAL_WINDOW_SIZE = 4
 FIRST_WINDOW, LARGE_WINDOW, FRAME_BYTES_MAX = 65_535, 1 << 30, 16_384
-TIMEOUT_SECONDS = 20
 
 
 def field(number: int, value: bytes) -> bytes:
@@ -24,8 +23,8 @@ def field(number: int, value: bytes) -> bytes:
 class Connection:
     """Has one stream at a time. Raises OSError if the member closes the connection, fails the call or is silent."""
 
-    def __init__(self, port: int, tls: ssl.SSLContext | None = None) -> None:
-        self._socket = socket.create_connection(("127.0.0.1", port), TIMEOUT_SECONDS)
+    def __init__(self, port: int, tls: ssl.SSLContext | None = None, address: str = "127.0.0.1", timeout_seconds: int = 20) -> None:
+        self._socket = socket.create_connection((address, port), timeout_seconds)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls:
             self._socket = tls.wrap_socket(self._socket, server_hostname="127.0.0.1")

@@ -13,8 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from containers import Container, Process, Runtime, run
-from kubelet import DIRECT
-from machine import KUBERNETES, REPOSITORY, ProofError, require, wait_until
+from machine import DIRECT, KUBERNETES, REPOSITORY, ProofError, require, wait_until
 from proof import isolate, report
 
 MEMBERS = ("n1", "n2", "n3")

@@ -17,6 +17,7 @@ ETCD = Path(os.environ["NETCD_ETCD"])
 ETCD_VERSION = subprocess.run([ETCD / "etcd", "--version"], capture_output=True, text=True, check=True).stdout.split()[2]
 HAS_FEATURE_GATES = int(ETCD_VERSION.split(".")[1]) >= 6
 DEADLINE_SECONDS = 300
+DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 PODS = ("etcd", "kube-apiserver", "kube-controller-manager")
 STATIC_PODS = (*PODS, "kube-scheduler")
 
@@ -71,6 +72,15 @@ def with_etcd(commands: str) -> str:
     return re.sub(r"/netcd\n( *imageTag:) .*", rf"/upstream\n\1 {ETCD_VERSION}-0", commands)
 
 
+def commands_below(heading: str, name: str = "kubernetes.md") -> str:
+    """Returns the commands below a heading of the manual."""
+    page = (REPOSITORY / "docs" / name).read_text()
+    section = re.search(rf"^#+ {re.escape(heading)}\n(.*?)(?=^##|\Z)", page, re.M | re.S)
+    blocks = re.findall(r"^```sh kubernetes\n(.*?)^```", section[1] if section else "", re.M | re.S)
+    require(blocks, f"docs/{name} has no commands below '{heading}'")
+    return "".join(blocks)
+
+
 def wait_until(what: str, condition: Callable[[], object]) -> None:
     deadline = time.monotonic() + DEADLINE_SECONDS
     while not condition():
@@ -108,13 +118,9 @@ class Machine:
         self._kubelet = threading.Thread(target=self._run_kubelet, daemon=True)
         self._kubelet.start()
 
-    def follow(self, heading: str, edit: Callable[[str], str] = str, name: str = "kubernetes.md") -> None:
+    def follow(self, heading: str, edit: Callable[[str], str] = str) -> None:
         """Runs the commands below a heading of the manual."""
-        page = (REPOSITORY / "docs" / name).read_text()
-        section = re.search(rf"^#+ {re.escape(heading)}\n(.*?)(?=^##|\Z)", page, re.M | re.S)
-        blocks = re.findall(r"^```sh kubernetes\n(.*?)^```", section[1] if section else "", re.M | re.S)
-        require(blocks, f"docs/{name} has no commands below '{heading}'")
-        self.shell(edit("".join(blocks)).replace("127.0.0.1", self._loopback))
+        self.shell(edit(commands_below(heading)).replace("127.0.0.1", self._loopback))
 
     def shell(self, script: str) -> str:
         """Runs commands on this machine, and returns their output."""
@@ -151,7 +157,7 @@ class Machine:
             for kind in ("startupProbe", "livenessProbe", "readinessProbe"):
                 probe = container[kind]["httpGet"]
                 url = f"http://{self._loopback}:{ports[probe['port']]}{probe['path']}"
-                urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=container[kind]["timeoutSeconds"]).close()
+                DIRECT.open(url, timeout=container[kind]["timeoutSeconds"]).close()
         except OSError:
             return False
         return True

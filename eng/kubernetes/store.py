@@ -1,16 +1,19 @@
-"""A client of the members that the chart runs. It writes all the time, and checks that no write is lost."""
+"""A client of the members that run in pods. It writes all the time, and checks that no write is lost."""
 
 import base64
 import http.client
 import itertools
 import json
+import socket
 import ssl
 import threading
 import time
 from typing import Any
 
-from kubelet import Kubelet, Pod
 from machine import require, wait_until
+from pods import Pod, Pods
+
+TIMEOUT_SECONDS = 20
 
 
 def encode(text: str) -> str:
@@ -18,27 +21,35 @@ def encode(text: str) -> str:
 
 
 class Store:
-    def __init__(self, kubelet: Kubelet, tls: ssl.SSLContext | None, password: str) -> None:
-        self._kubelet, self._tls, self.password = kubelet, tls, password
+    def __init__(self, pods: Pods, tls: ssl.SSLContext | None, password: str) -> None:
+        self._pods, self._tls, self.password = pods, tls, password
         self._stopping = threading.Event()
         self._threads: list[threading.Thread] = []
+        self._connections: dict[tuple[int, str], http.client.HTTPConnection] = {}
         self.acknowledged: dict[str, float] = {}
         self.failures = 0
         self.anonymous_statuses: set[int] = set()
 
+    def connect(self, pod: Pod) -> socket.socket:
+        plain = socket.create_connection((pod.address, 2379), TIMEOUT_SECONDS)
+        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        return self._tls.wrap_socket(plain, server_hostname=pod.host) if self._tls and pod.has_tls else plain
+
     def call(self, pod: Pod, path: str, request: object, is_root: bool = True) -> tuple[int, Any]:
-        """Returns the status 0 without a response."""
-        connection = (http.client.HTTPSConnection(pod.host, 2379, context=self._tls, timeout=10) if pod.has_tls
-                      else http.client.HTTPConnection(pod.host, 2379, timeout=10))
+        """Returns the status 0 without a response. Each thread keeps its connections: an emulated CPU makes few handshakes."""
+        key = (threading.get_ident(), pod.container)
+        connection = self._connections.pop(key, None) or http.client.HTTPConnection(pod.address, 2379, TIMEOUT_SECONDS)
         try:
+            connection.sock = connection.sock or self.connect(pod)
             login = {"Authorization": "Basic " + encode(f"root:{self.password}")} if is_root and self.password else {}
             connection.request("POST", f"/v3/{path}", json.dumps(request), login)
             response = connection.getresponse()
-            return response.status, json.loads(response.read())
+            result = response.status, json.loads(response.read())
         except (OSError, http.client.HTTPException, ValueError):
-            return 0, None
-        finally:
             connection.close()
+            return 0, None
+        self._connections[key] = connection
+        return result
 
     def start(self) -> None:
         self._threads = [threading.Thread(target=work, daemon=True) for work in (self._write, self._write_anonymously)]
@@ -55,7 +66,7 @@ class Store:
         members: list[Any] = []
 
         def is_settled() -> bool:
-            pods = list(self._kubelet.pods().values())
+            pods = list(self._pods().values())
             if len(pods) != replicas or not all(pod.is_ready for pod in pods):
                 return False
             status, response = self.call(pods[0], "cluster/member/list", {"linearizable": True})
@@ -65,9 +76,9 @@ class Store:
 
         wait_until(f"{replicas} ready members", is_settled)
         count = len(self.acknowledged)
-        wait_until("more writes", lambda: len(self.acknowledged) >= count + 20)
+        wait_until("more writes", lambda: len(self.acknowledged) >= count + 5)
         expected = set(self.acknowledged.copy())
-        for pod in self._kubelet.pods().values():
+        for pod in self._pods().values():
             lost = expected - self.read_keys(pod)
             require(not lost, f"{pod.name} lacks {len(lost)} acknowledged writes, such as {sorted(lost)[:3]}")
         return {member["name"]: member["ID"] for member in members}
@@ -86,9 +97,9 @@ class Store:
     def _write(self) -> None:
         """Uses the ready pods in turn, as the service does."""
         for number in itertools.count():
-            if self._stopping.wait(0.1):
+            if self._stopping.wait(1):
                 return
-            if ready := [pod for pod in self._kubelet.pods().values() if pod.is_ready]:
+            if ready := [pod for pod in self._pods().values() if pod.is_ready]:
                 if self.call(ready[number % len(ready)], "kv/put", {"key": encode(f"/w/{number}"), "value": encode("x")})[0] == 200:
                     self.acknowledged[f"/w/{number}"] = time.monotonic()
                 else:
@@ -96,10 +107,10 @@ class Store:
 
     def _write_anonymously(self) -> None:
         """Tries each pod from its start, ready or not. A connection waits at the port until the member serves it."""
-        tried: set[tuple[str, int]] = set()
-        while self.password and not self._stopping.wait(0.05):
-            for pod in self._kubelet.pods().values():
-                if (run := (pod.address, pod.restarts)) not in tried:
+        tried: set[str] = set()
+        while self.password and not self._stopping.wait(0.2):
+            for pod in self._pods().values():
+                if pod.container not in tried:
                     if status := self.call(pod, "kv/put", {"key": encode("/anonymous")}, is_root=False)[0]:
-                        tried.add(run)
+                        tried.add(pod.container)
                         self.anonymous_statuses.add(status)

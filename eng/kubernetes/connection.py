@@ -1,0 +1,1 @@
+../capacity/connection.py

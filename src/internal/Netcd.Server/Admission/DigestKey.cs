@@ -4,7 +4,7 @@ namespace Netcd.Server.Admission;
 
 /// <summary>Computes SHA-256 digests keyed with 32 random bytes that never leave this object. Thread-safe.</summary>
 /// <remarks>
-/// Hashes the key followed by the text, because HMAC takes twice as long. HMAC only adds protection against length extension, which
+/// Hashes the key followed by the text, because HMAC hashes twice. HMAC only adds protection against length extension, which
 /// does not apply since the digests are never exposed. Each thread caches a hash context, since creating one costs as much as using it.
 /// The library zeroes the hashed input in the context.
 /// </remarks>

@@ -5,7 +5,7 @@ namespace Netcd.Server.Cluster;
 
 /// <summary>The first 8 bytes of a SHA-1 (RFC 3174), from which etcd derives its IDs.</summary>
 /// <remarks>
-/// The framework's SHA-1 would load OpenSSL, which costs 4 MB of memory and a tenth of the startup time. A member without TLS or
+/// The framework's SHA-1 would load OpenSSL, which costs memory and startup time. A member without TLS or
 /// passwords has no other use for it. Nothing security-relevant depends on this hash.
 /// </remarks>
 internal static class Sha1Prefix

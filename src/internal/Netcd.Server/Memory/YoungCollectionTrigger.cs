@@ -4,7 +4,7 @@ namespace Netcd.Server.Memory;
 /// <remarks>
 /// A collection pauses for as long as it takes to move what survives: the writes since the last one, and the requests in flight. The
 /// runtime's budget follows the processor's cache, and its pauses set the tail latency of writes. But a fixed small budget would move the
-/// requests in flight again and again, and cost a client with thousands of them a third of its throughput.
+/// requests in flight again and again, and slow a client that has thousands of them.
 /// </remarks>
 /// <param name="readHeap">Reads the bytes allocated and the collections done since the process started.</param>
 /// <param name="collect">Collects the youngest generation.</param>

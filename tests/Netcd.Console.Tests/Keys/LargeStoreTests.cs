@@ -15,7 +15,7 @@ public sealed class LargeStoreTests(BrowserFixture browser, ITestOutputHelper ou
 
     private static readonly int KeyCount = LongRun.Choose(inCi: 20_000, inLongRun: 1_000_000);
 
-    /// <summary>The tab's heap limit. A directory of 100,000 keys alone takes about 30 MB.</summary>
+    /// <summary>The tab's heap limit.</summary>
     private static readonly double MaxHeapMb = LongRun.Choose(inCi: 40, inLongRun: 120);
 
     [Fact]

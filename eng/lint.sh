@@ -45,13 +45,14 @@ check() { # name, command
     "${@:2}" || failed+=("$1")
 }
 
-shell=() python=() javascript=() typed_python=() typed_javascript=()
+shell=() python=() javascript=() typed_javascript=()
+declare -A typed_python # The files of each folder, a line each.
 while IFS= read -r file; do
     case "$(language_of "$file")" in
     shell) shell+=("$file") ;;
     python)
         python+=("$file")
-        [[ $file == tests/* ]] || typed_python+=("$file")
+        [[ $file == tests/* ]] || typed_python[$(dirname "$file")]+=$file$'\n'
         ;;
     javascript)
         javascript+=("$file")
@@ -62,8 +63,9 @@ done < <(list_candidates)
 
 [ ${#shell[@]} = 0 ] || check shellcheck shellcheck --exclude SC1091 "${shell[@]}" # SC1091: a sourced file is not followed.
 [ ${#python[@]} = 0 ] || check flake8 flake8 --max-line-length 140 "${python[@]}"
-for file in "${typed_python[@]}"; do # One at a time: scripts in different folders may share a module name.
-    check mypy mypy --strict --follow-imports silent --no-error-summary --cache-dir "$config/../../artifacts/mypy" "$file"
+for folder in "${!typed_python[@]}"; do # Scripts in different folders may share a module name.
+    mapfile -t files <<<"${typed_python[$folder]%$'\n'}"
+    check mypy mypy --strict --follow-imports silent --no-error-summary --cache-dir "$config/../../artifacts/mypy" "${files[@]}"
 done
 [ ${#javascript[@]} = 0 ] ||
     check eslint "$config/node_modules/.bin/eslint" --config "$config/eslint.config.mjs" --max-warnings 0 "${javascript[@]}"

@@ -33,9 +33,12 @@ def adopt_volumes(space: Namespace) -> None:
     manifest = json.dumps({"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "store-etcd"}, "spec": {
         "replicas": 3, "serviceName": "store-etcd-headless", "podManagementPolicy": "Parallel", "selector": {"matchLabels": labels},
         "template": template, "volumeClaimTemplates": [claim]}})
+    service = json.dumps({"apiVersion": "v1", "kind": "Service", "metadata": {"name": "store-etcd-headless"}, "spec": {
+        "clusterIP": "None", "publishNotReadyAddresses": True, "selector": labels, "ports": [{"port": 2380}]}})
     space.shell(f"""
         mkdir -p old/templates && printf 'apiVersion: v2\\nname: etcd\\nversion: 1.0.0\\n' >old/Chart.yaml
         echo {base64.b64encode(manifest.encode()).decode()} | base64 -d >old/templates/statefulset.json
+        echo '{service}' >old/templates/service.json
         helm install store old""")
     store = Store(space.pods, tls=None, password="")
     store.start()

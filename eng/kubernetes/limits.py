@@ -2,6 +2,7 @@
 
 import re
 import ssl
+from collections.abc import Callable
 from contextlib import suppress
 
 from connection import Connection, field
@@ -12,7 +13,7 @@ from proof import report
 from store import Store, encode
 
 LIMIT_MIB = 256
-REFUSALS_MAX, CLIENTS_MAX, KEYS_MAX = 20, 10_000, 5_000_000
+CLIENTS_PER_ROUND, CLIENTS_MAX, KEYS_MAX = 40, 10_000, 5_000_000
 KEYS_PER_TRANSACTION = 100
 PREFIX, END = "/registry/configmaps/default/", "/registry/configmaps/default0"
 SIZING_RULE_KEYS = ((LIMIT_MIB - 200) << 20) // 600  # docs/sizing.md
@@ -31,17 +32,9 @@ def fill_small_member(space: Namespace) -> None:
     def connect() -> Connection:
         return Connection(2379, grpc, pod.address, timeout_seconds=120)
 
-    writer, clients, refusals = connect(), [], 0
+    writer = connect()
     writer.call("KV/Range", field(1, b"watched"))
-    while refusals < REFUSALS_MAX and len(clients) < CLIENTS_MAX:
-        try:
-            client = connect()
-            client.open("Watch/Watch")
-            client.send([field(1, field(1, b"watched"))])
-            client.receive()
-            clients.append(client)
-        except OSError:
-            refusals += 1
+    clients = add_clients(connect)
     used = check_alive(space, pod)
     require(used > LIMIT_MIB / 2, f"the member refuses after {len(clients)} clients, and uses only {used} MiB")
     space.wait_for_log(pod.name, "too little memory for another connection")
@@ -65,6 +58,24 @@ def fill_small_member(space: Namespace) -> None:
     empty(store, pod, keys)
     check_alive(space, pod)
     report("it restarts while it is full, and takes writes again after a deletion and a compaction; it was never killed")
+
+
+def add_clients(connect: Callable[[], Connection]) -> list[Connection]:
+    """A full member still accepts a client, and closes another for it. So this ends when their number stops growing."""
+    clients: list[Connection] = []
+    while len(clients) < CLIENTS_MAX:
+        before = len(clients)
+        for _ in range(CLIENTS_PER_ROUND):
+            with suppress(OSError):
+                client = connect()
+                client.open("Watch/Watch")
+                client.send([field(1, field(1, b"watched"))])
+                client.receive()
+                clients.append(client)
+        clients = [client for client in clients if not client.is_closed]
+        if len(clients) - before < CLIENTS_PER_ROUND / 2:
+            break
+    return clients
 
 
 def empty(store: Store, pod: Pod, keys: int) -> None:

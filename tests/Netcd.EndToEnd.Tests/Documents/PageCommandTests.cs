@@ -56,10 +56,10 @@ public sealed class PageCommandTests
 
     [Theory]
     [InlineData("docs/kubernetes.md", "proof.py")]
-    [InlineData("docs/helm.md", "chart.py")]
-    public void Commands_that_need_Kubernetes_are_covered_by_its_script(string page, string file)
+    [InlineData("docs/helm.md", "chart.py", "adoption.py")]
+    public void Commands_that_need_Kubernetes_are_covered_by_its_scripts(string page, params string[] files)
     {
-        var script = File.ReadAllText(Path.Combine(DocPage.Repository, "eng", "kubernetes", file));
+        var script = string.Concat(files.Select(file => File.ReadAllText(Path.Combine(DocPage.Repository, "eng", "kubernetes", file))));
         var headings = new DocPage(page).KubernetesBlockHeadings.ToArray();
 
         Assert.NotEmpty(headings);

@@ -73,11 +73,16 @@ public sealed class DialTests
             PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), new RecordingReceiver(), clock);
         host.Transport.AddPeer(new MemberId(0xb), [server.Url]);
         await Poll.UntilAsync("both streams are up", () => host.Log.Count("established") == 2);
-        await Poll.UntilAsync("both are dialed again", () =>
-        {
-            clock.Advance(TimeSpan.FromSeconds(1));
-            return host.Log.Has("i/o timeout") && server.Connections >= 4;
-        });
+        var (readTimeout, redialDelay) = (TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(10));
+
+        await clock.WaitForTimersAsync(readTimeout, count: 2);
+        clock.Advance(readTimeout);
+        await clock.WaitForTimersAsync(redialDelay, count: 2);
+        Assert.True(host.Log.Has("i/o timeout"));
+        clock.Advance(redialDelay);
+
+        await clock.WaitForTimersAsync(readTimeout, count: 2);
+        Assert.True(server.Connections >= 4);
     }
 
     private static string ErrorResponse(int status, string body) =>

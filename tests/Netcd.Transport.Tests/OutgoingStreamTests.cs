@@ -17,10 +17,11 @@ public sealed class OutgoingStreamTests
         var clock = new TestClock(DateTimeOffset.UnixEpoch);
         await using var host = await StartAsync(new RecordingReceiver(), clock);
         using var appends = await RawDialer.DialAsync(host, "msgapp", Dialer);
-        await UntilAttachedAsync(host, "stream MsgApp v2");
+        var period = TimeSpan.FromSeconds(5) / 3;
+        await clock.WaitForTimersAsync(period);
         for (var beat = 0; beat < 3; beat++)
         {
-            clock.Advance(TimeSpan.FromSeconds(5) / 3);
+            clock.Advance(period);
             Assert.Equal("\0", await appends.ReadChunkAsync());
         }
     }

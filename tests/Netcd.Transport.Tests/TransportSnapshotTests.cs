@@ -77,11 +77,12 @@ public sealed class TransportSnapshotTests
         try
         {
             await Poll.UntilAsync("the snapshot is announced", () => pair.Right.Log.Has("receiving") && content.IsAtBackend);
-            await Poll.UntilAsync("bytes arrive during the pause", () =>
+            for (var second = 1; second <= 6; second++)
             {
+                await clock.WaitForTimersAsync(TimeSpan.FromSeconds(1));
                 clock.Advance(TimeSpan.FromSeconds(1));
-                return pair.RightReceiver.SnapshotBytes >= sentBytes + 6;
-            });
+                await Poll.UntilAsync("a byte arrives during the pause", () => pair.RightReceiver.SnapshotBytes >= sentBytes + second);
+            }
         }
         finally
         {

@@ -1,3 +1,5 @@
+using Netcd.TestKit.Processes;
+
 namespace Netcd.TestKit.Time;
 
 /// <summary>A clock that advances only when a test moves it. Its timers fire on the thread that moves it.</summary>
@@ -19,6 +21,15 @@ public sealed class TestClock(DateTimeOffset start) : TimeProvider
         }
     }
 
+    /// <summary>Waits until other threads have set their timers. A clock that moved sooner would leave them behind.</summary>
+    public Task WaitForTimersAsync(TimeSpan duration, int count = 1) => Poll.UntilAsync($"{count} timers are set to {duration}", () =>
+    {
+        lock (_gate)
+        {
+            return _timers.Count(timer => timer.DueAt != long.MaxValue && timer.Duration == duration) == count;
+        }
+    });
+
     public override DateTimeOffset GetUtcNow()
     {
         lock (_gate)
@@ -39,7 +50,7 @@ public sealed class TestClock(DateTimeOffset start) : TimeProvider
     public void Advance(TimeSpan time)
     {
         var until = GetTimestamp() + time.Ticks;
-        while (NextDue(until) is { } timer)
+        while (TakeNextDue(until) is { } timer)
         {
             timer.Fire();
         }
@@ -75,20 +86,20 @@ public sealed class TestClock(DateTimeOffset start) : TimeProvider
         return timer;
     }
 
-    private TestTimer? NextDue(long until)
+    /// <summary>Rearms the timer under the lock, so that no concurrent change of it is lost.</summary>
+    private TestTimer? TakeNextDue(long until)
     {
-        TestTimer? next;
         lock (_gate)
         {
-            next = _timers.Where(timer => timer.DueAt <= until).MinBy(timer => timer.DueAt);
-        }
+            var next = _timers.Where(timer => timer.DueAt <= until).MinBy(timer => timer.DueAt);
+            if (next is not null)
+            {
+                MoveTo(next.DueAt);
+                next.Rearm();
+            }
 
-        if (next is not null)
-        {
-            MoveTo(next.DueAt);
+            return next;
         }
-
-        return next;
     }
 
     private void MoveTo(long timestamp)
@@ -107,17 +118,21 @@ public sealed class TestClock(DateTimeOffset start) : TimeProvider
 
         public long DueAt { get; private set; } = long.MaxValue;
 
-        public void Fire()
-        {
-            DueAt = _periodTicks > 0 ? clock.GetTimestamp() + _periodTicks : long.MaxValue;
-            callback(state);
-        }
+        public TimeSpan Duration { get; private set; }
+
+        public void Rearm() => DueAt = _periodTicks > 0 ? clock._timestamp + _periodTicks : long.MaxValue;
+
+        public void Fire() => callback(state);
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            DueAt = dueTime == Timeout.InfiniteTimeSpan ? long.MaxValue : clock.GetTimestamp() + dueTime.Ticks;
-            _periodTicks = period == Timeout.InfiniteTimeSpan ? 0 : period.Ticks;
-            return true;
+            lock (clock._gate)
+            {
+                DueAt = dueTime == Timeout.InfiniteTimeSpan ? long.MaxValue : clock._timestamp + dueTime.Ticks;
+                Duration = dueTime;
+                _periodTicks = period == Timeout.InfiniteTimeSpan ? 0 : period.Ticks;
+                return true;
+            }
         }
 
         public void Dispose()

@@ -60,7 +60,9 @@ def start_from_snapshot_and_turn_tls_on(space: Namespace) -> Store:
         {ETCD}/etcdctl --endpoints 127.0.0.1:12379 put /w/saved x
         {ETCD}/etcdctl --endpoints 127.0.0.1:12379 snapshot save etcd.db
         kill $!""")
-    space.node.put(space.home / "etcd.db", f"{space.create_claim('snapshots')}/etcd.db")
+    folder = space.create_claim("snapshots")
+    space.node.put(space.home / "etcd.db", f"{folder}/etcd.db")
+    space.node.shell(f"chown --recursive 1001 {folder}")
     store = Store(space.pods, space.create_authority(), password="")
     space.follow("Start from a snapshot", SLOW_ELECTIONS)
     store.acknowledged["/w/saved"] = time.monotonic()

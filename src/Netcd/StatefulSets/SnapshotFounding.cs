@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
+using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Server.Backup;
 using Netcd.Server.Options;
@@ -18,14 +19,17 @@ internal static class SnapshotFounding
             return null;
         }
 
-        if (!Path.Exists(file))
-        {
-            return new Placement.Wait($"--restore-snapshot: {file} does not exist. Put it there, or correct the path and delete this pod");
-        }
-
         try
         {
             Restore(options, file);
+        }
+        catch (DiskFailedException failure) when (failure.File == file && failure.Error == DiskError.NotFound)
+        {
+            return new Placement.Wait($"--restore-snapshot: {file} does not exist. Put it there, or correct the path and delete this pod");
+        }
+        catch (DiskFailedException failure) when (failure.File == file && failure.Error == DiskError.Denied)
+        {
+            return new Placement.Wait($"--restore-snapshot: {file}: permission denied. Let the pod's user read the file and its folder");
         }
         catch (Exception failure) when (DataCopy.IsDataError(failure))
         {

@@ -16,7 +16,8 @@ run() { # member, scheme of its peer port, flags
     local n=$1 scheme=$2 host
     host=s-$((n % 3)).$([ "$n" -lt 3 ] && echo one || echo two).test
     shift 2
-    "$NETCD" --name "${host%%.*}" --data-dir "data$n" --listen-client-urls "http://127.0.0.1$n:2379" \
+    setpriv --inh-caps -all --bounding-set -dac_override,-dac_read_search \
+        "$NETCD" --name "${host%%.*}" --data-dir "data$n" --listen-client-urls "http://127.0.0.1$n:2379" \
         --advertise-client-urls "http://127.0.0.1$n:2379" --listen-peer-urls "$scheme://127.0.0.1$n:2380" \
         --initial-advertise-peer-urls "$scheme://$host:2380" "$@" >"log$n" 2>&1 &
     pids[n]=$!
@@ -114,9 +115,12 @@ found_from_copies() {
     stop 0 1 2
     mock_kubernetes
     scale 1 0
-    run 3 http --statefulset --backup-url backup --restore-snapshot snapshot
+    run 3 http --statefulset --backup-url backup --restore-snapshot claim/snapshot
     await grep 'snapshot does not exist. Put it there' log3
-    mv saved snapshot
+    mkdir --mode 000 claim
+    mv saved claim/snapshot
+    await grep 'snapshot: permission denied. Let the' log3
+    chmod 700 claim
     await has_key 3
     await "$NETCDCTL" restore --backup-url backup --output-file probe
     stop 3

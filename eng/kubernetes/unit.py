@@ -80,7 +80,8 @@ def boot_badly(node: Node) -> None:
 
 def reset_with_wrong_clock(node: Node, cluster: Cluster, years: int) -> None:
     console = node.work / "console.log"
-    node.shell(f"hwclock --directisa --set --date @{int(time.time()) + years * YEAR_SECONDS} --noadjfile --utc && sync")
+    wrong_time = time.strftime("%F %T", time.gmtime(time.time() + years * YEAR_SECONDS))
+    node.shell(f"hwclock --directisa --set --date '{wrong_time}' --noadjfile --utc && sync")
     offset = console.stat().st_size
     node.monitor("set_link cable off")
     node.monitor("system_reset")

@@ -81,16 +81,6 @@ internal sealed class ClusterTimeline(
         var writer = responses.Values.FirstOrDefault(response => response is { Writer: not 0 } && response.Value.Tag == tag)?.Writer ?? 0;
         IsConfirmed |= writer != 0;
         responses[membership.Id] = (tag, 0);
-        return new TimelineSurvey(
-            HasQuorum: cluster.IsQuorum(responses.ContainsKey),
-            IsSpread: cluster.IsQuorum(
-                voter => responses.TryGetValue(voter, out var response) && (response is null || response.Value.Tag == tag)),
-            writer);
+        return TimelineSurvey.Of(cluster.Members.Count, responses.Values, tag, writer);
     }
 }
-
-/// <summary>What the members have said of the timeline.</summary>
-/// <param name="HasQuorum">Whether a majority has responded.</param>
-/// <param name="IsSpread">Whether a majority has this member's tag, or cannot have one.</param>
-/// <param name="Writer">The claim with which a confirmed peer writes the timeline now; 0 if none does.</param>
-internal sealed record TimelineSurvey(bool HasQuorum, bool IsSpread, uint Writer);

@@ -76,11 +76,31 @@ public sealed class KeyNavigationTests(BrowserFixture browser)
         await session.Cluster.PutAsync($"/{Uri.EscapeDataString(Markup)}", $"{Markup}\u202egnp.exe");
         await session.OpenAsync("keys/");
 
-        await session.Row(Markup).ClickAsync(new() { Delay = 200 }); // A real click lasts longer than one frame.
+        await session.Row(Markup).ClickAsync();
 
         await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync($@"{Markup}\u202egnp.exe");
         await session.ExpectTextAsync("invisible characters");
         await Expect(session.Page.Locator("img")).ToHaveCountAsync(0);
+    });
+
+    [Fact]
+    public Task A_change_during_a_click_does_not_lose_the_click() => browser.VisitAsync(async session =>
+    {
+        await session.Cluster.PutAsync("/pressed", "its value");
+        await session.OpenAsync("keys/");
+        await session.Row("pressed").HoverAsync();
+        await session.Page.Mouse.DownAsync();
+
+        // Chromium synthesizes such a move at times, and it ends ":active".
+        var devTools = await session.Page.Context.NewCDPSessionAsync(session.Page);
+        await devTools.SendAsync("Input.dispatchMouseEvent", new() { ["type"] = "mouseMoved", ["x"] = 0, ["y"] = 0, ["buttons"] = 0 });
+        await session.Cluster.PutAsync("/second", "x");
+        await Expect(session.Main.GetByRole(AriaRole.Link, new() { Name = "second" })).ToBeVisibleAsync();
+        await session.Page.EvaluateAsync("() => new Promise(requestAnimationFrame)"); // The tree draws one frame after the pane.
+        await session.Page.Mouse.UpAsync();
+
+        await Expect(session.ValuePanel).ToHaveTextAsync("its value");
+        await session.ExpectRowsAsync("pressed", "second");
     });
 
     [Fact]

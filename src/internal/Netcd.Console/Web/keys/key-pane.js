@@ -4,6 +4,7 @@ import { read, readIfThere, write } from '../api/keys.js';
 import { tell } from '../parts/dialog.js';
 import { fill, h, hasSigns, named, preview, refill } from '../parts/element.js';
 import { guardJson } from '../parts/json-guard.js';
+import { isPressed } from '../parts/press.js';
 import { bytes, dateAndTime, duration, number, t, time } from '../parts/words.js';
 import { copy, create, erase, exportFrom, ttlField } from './key-dialogs.js';
 import { resolve } from './merge-dialog.js';
@@ -71,7 +72,7 @@ export class KeyPane {
     if (!this.isOutdated || this.isSaving) {
       return;
     }
-    if (this.element.matches(':active')) {
+    if (isPressed(this.element)) {
       requestAnimationFrame(() => this.draw()); // Something in it is pressed.
       return;
     }

@@ -3,6 +3,7 @@ import { explain } from '../api/client.js';
 import { addMember, moveMember, readFigures, readMember, removeMember } from '../api/cluster.js';
 import { ask, checkName, field, nameToType, tell } from '../parts/dialog.js';
 import { fill, h, named, refill } from '../parts/element.js';
+import { isPressed } from '../parts/press.js';
 import { bytes, number, t } from '../parts/words.js';
 import { averages, Chart, rates } from './chart.js';
 import { showClients } from './clients-dialog.js';
@@ -37,7 +38,7 @@ export function membersView(page) {
 
   function draw() {
     const { cluster } = page;
-    if (table.matches(':active')) {
+    if (isPressed(table)) {
       return; // A button in it is pressed.
     }
     if (!cluster) {

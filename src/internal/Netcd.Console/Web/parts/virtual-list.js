@@ -1,5 +1,6 @@
 // A list of any length, of which only the visible rows exist.
 import { fill, h } from './element.js';
+import { isPressed } from './press.js';
 
 /** Browsers cannot lay out more than some ten million pixels; above that, scrolling covers more rows a pixel. */
 const heightMax = 15_000_000;
@@ -43,7 +44,7 @@ export class VirtualList {
   draw() {
     this.frame ??= requestAnimationFrame(() => {
       this.frame = null;
-      if (this.content.matches(':active')) {
+      if (isPressed(this.content)) {
         this.draw(); // A row that is pressed stays until it is let go, or its click would be lost.
       } else {
         this.drawNow();

@@ -1,6 +1,7 @@
 // Lists the leases in pages, and shows one with its keys.
 import { isV3Error } from '../api/v3/gateway.js';
 import { formatId, getLease, listLeases, parseLeaseId, revokeLease } from '../api/v3/leases.js';
+import { isPressed } from '../parts/press.js';
 import { addressOf, currentTarget, navigate } from './address.js';
 import {
   ask, button, checkName, duration, facts, h, hint, keyLabel, nameToType, notify, number, problem, readEach, refill, t, table, textInput,
@@ -45,7 +46,7 @@ export function leasesView(page) {
     const own = generation;
     const elements = await read().catch((error) => problem(page, error));
     if (own === generation) {
-      if (!content.matches(':active')) { // A redraw would lose the click.
+      if (!isPressed(content)) { // A redraw would lose the click.
         refill(content, elements);
       }
       timer = setTimeout(refresh, refreshMs);

@@ -3,6 +3,7 @@ import { formatKey, prefixRange } from '../../api/v3/bytes.js';
 import { get } from '../../api/v3/kv.js';
 import { formatId } from '../../api/v3/leases.js';
 import { hasSigns } from '../../parts/element.js';
+import { isPressed } from '../../parts/press.js';
 import { addressOf } from '../address.js';
 import { button, bytes, facts, fill, h, hint, named, notify, number, problem, refill, t } from '../ui.js';
 import { identify, isEncrypted } from '../values/kubernetes.js';
@@ -62,7 +63,7 @@ export class KeyPane {
     }
     if (this.#editor) {
       this.#editor.warnIfChanged(this.#kv);
-    } else if (this.element.matches(':active')) {
+    } else if (isPressed(this.element)) {
       this.page.drawSoon(); // A redraw would lose the click.
     } else {
       this.#render();

@@ -2,6 +2,7 @@
 import { user } from '../../api/client.js';
 import { isAllKeys } from '../../api/v3/bytes.js';
 import { countKeys } from '../../api/v3/kv.js';
+import { isPressed } from '../../parts/press.js';
 import { addressOf } from '../address.js';
 import { button, facts, fill, h, hint, number, problem, refill, t } from '../ui.js';
 import { backToTree, breadcrumbs } from './breadcrumbs.js';
@@ -48,7 +49,7 @@ export class PrefixPane {
     const source = { scope, key: prefix, isFolder: true, revision };
     try {
       const counted = await countKeys(scope, prefix, revision);
-      if (element.matches(':active')) {
+      if (isPressed(element)) {
         this.#timer ||= setTimeout(() => this.#refresh(), refreshDelayMs); // A redraw would lose the click.
         return;
       }

@@ -1,6 +1,7 @@
 // Shows the quota, the alarms and the compaction of the v3 store, and what fills it.
 import { formatId } from '../../api/v3/leases.js';
 import { compact, disarm, listAlarms, readStatus } from '../../api/v3/maintenance.js';
+import { isPressed } from '../../parts/press.js';
 import { currentTarget, parseRevision } from '../address.js';
 import { ask, button, bytes, facts, field, h, hint, notify, number, problem, refill, t, textInput, textOf } from '../ui.js';
 import { LargestPanel, quotaWarning } from './largest-panel.js';
@@ -55,7 +56,7 @@ export function storageView(page) {
     if (own !== generation) {
       return null;
     }
-    if (!state.matches(':active')) { // A redraw would lose the click.
+    if (!isPressed(state)) { // A redraw would lose the click.
       refill(state, elements);
     }
     timer = setTimeout(status ? refresh : open, refreshMs);

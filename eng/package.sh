@@ -14,6 +14,7 @@
 # commit, or else that of Directory.Build.props. Needs gcc or clang, dpkg-deb and, for Arm on another machine, gcc-aarch64-linux-gnu,
 # which it installs as root. With micromamba, linux-x64-baseline and linux-arm64 need only glibc 2.28.
 # NETCD_ETCD_RELEASES="3.5.21 3.6.4" chooses the releases that packages stand for. For amd64 they have the baseline build.
+# NETCD_REUSE_NATIVE=1 keeps programs whose sources are unchanged. They then name an earlier commit, so it is only for tests.
 set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -79,6 +80,15 @@ export SOURCE_DATE_EPOCH
 work=artifacts/native
 packages=artifacts/packages
 
+# Hashes all that the programs are compiled from, except the commit.
+hash_inputs() { # options of dotnet publish
+    {
+        echo "$* ${CI:-}"
+        dotnet --version
+        find src proto Directory.*.props -type d \( -name bin -o -name obj \) -prune -o -type f -print0 | sort -z | xargs -0 sha256sum
+    } | sha256sum
+}
+
 # Publishes one target into $work/<target>: netcd, netcdctl, and the symbols of both.
 compile() {
     runtime=${1%-baseline}
@@ -104,10 +114,15 @@ compile() {
     elif [ -n "$machine" ]; then
         echo "package: micromamba is missing, so $target needs a C library as new as this machine's" >&2
     fi
+    inputs=$(hash_inputs "$@")
+    [ -z "${NETCD_REUSE_NATIVE:-}" ] || [ ! -x "$work/$target/netcdctl" ] ||
+        [ "$(cat "$work/$target.inputs" 2>/dev/null)" != "$inputs" ] || return 0
+    rm -f "$work/$target.inputs"
     # MSBuild would not link again for another C library.
     rm -rf "${work:?}/$target" src/Netcd/bin/Release/*/"$runtime"/native src/Netcd.Ctl/bin/Release/*/"$runtime"/native
     dotnet publish src/Netcd "$@"
     dotnet publish src/Netcd.Ctl "$@"
+    echo "$inputs" >"$work/$target.inputs"
 }
 
 # netcdctl as a package for dotnet tool install, and what it prints for shells, which is the same on every machine.

@@ -67,7 +67,7 @@ else
     # The build has checked the format of the projects' files.
     { nice dotnet format whitespace --folder --verify-no-changes --include bench/ samples/ && nice eng/lint.sh; } &
     linting=$!
-    compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 NETCD_NATIVE_FOR_TESTS=1 \
+    compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 NETCD_REUSE_NATIVE=1 \
         eng/package.sh --without-nuget --without-etcd "$target" || { wait; exit 1; }
     wait "$root" || true # Without it, the tests that need it fail and say so.
     step packaged

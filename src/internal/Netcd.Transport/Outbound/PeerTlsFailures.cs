@@ -8,11 +8,16 @@ internal static class PeerTlsFailures
     /// <summary>
     /// Describes a failed handshake. A non-null <paramref name="refusal"/> means that this member rejected the peer's certificate.
     /// </summary>
-    public static PeerFailure Of(Exception exception, string? refusal, string address) => refusal is null
-        ? Of(TlsFailures.Describe(exception), address)
-        : new PeerFailure(
+    public static PeerFailure Of(Exception exception, string? refusal, string address) => refusal?.Split(": current time", 2) switch
+    {
+        null => Of(TlsFailures.Describe(exception), address),
+
+        // With the time in it, each second would be a new cause, and escape the log's throttle.
+        [var cause, _] => new($"certificate {cause}", refusal, $"check this machine's clock, or renew the certificate at {address}"),
+        _ => new(
             $"certificate {refusal}", refusal, $"correct the certificate of the member at {address}, or "
-                + "--peer-trusted-ca-file and --peer-cert-allowed-* here");
+                + "--peer-trusted-ca-file and --peer-cert-allowed-* here"),
+    };
 
     /// <summary>
     /// Describes a damaged record or an alert from the peer, or returns null for any other failure. In TLS 1.3 the client's handshake

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import time
 from typing import Any
@@ -13,7 +14,7 @@ from proof import report
 CLUSTER = "n1=https://host.example.com:21380,n2=https://host.example.com:22380,n3=https://node.example.com:2380"
 HOST, NODE = "https://host.example.com:21379,https://host.example.com:22379", "https://node.example.com:2379"
 TTL_SECONDS = 3600
-YEAR_SECONDS = 365 * 24 * 3600
+DAY_SECONDS = 24 * 3600
 
 
 class Cluster:
@@ -55,8 +56,7 @@ class Cluster:
 def boot_badly(node: Node) -> None:
     node.shell("""
         systemctl disable --now kubelet containerd
-        mkdir -p /etc/systemd/system/netcd.service.d
-        printf '[Service]\\nStandardOutput=journal+console\\n' >/etc/systemd/system/netcd.service.d/console.conf""")
+        echo ForwardToConsole=yes >>/etc/systemd/journald.conf""")
     cluster = Cluster(node)
     try:
         wait_until("a write in the machine", lambda: cluster.run(NODE, "put", "first", "x"))
@@ -73,29 +73,30 @@ def boot_badly(node: Node) -> None:
             require(timed and abs(timed["node"]["ttl"] - left) < 60, f"the v2 key has {left:.0f} s left, but is {timed}")
             leased = cluster.run(NODE, "lease", "timetolive", f"{lease:x}")
             require(leased and left - 60 < leased["ttl"] <= TTL_SECONDS + 60, f"the lease has {left:.0f} s left, but is {leased}")
-            report(f"after a boot {years:+} years off and without a network, the member came back by itself, leads, and keeps the TTLs")
+            report(f"after a boot with the hardware clock {years:+} years off and without a network, the member leads, and keeps the TTLs")
     finally:
         cluster.stop()
 
 
 def reset_with_wrong_clock(node: Node, cluster: Cluster, years: int) -> None:
     console = node.work / "console.log"
-    wrong_time = time.strftime("%F %T", time.gmtime(time.time() + years * YEAR_SECONDS))
+    wrong_time = time.strftime("%F %T", time.gmtime(time.time() + years * 365 * DAY_SECONDS))
     node.shell(f"hwclock --directisa --set --date '{wrong_time}' --noadjfile --utc && sync")
     offset = console.stat().st_size
     node.monitor("set_link cable off")
     node.monitor("system_reset")
 
-    def wait_for_console(what: str, text: bytes) -> None:
-        wait_until(what, lambda: text in console.read_bytes()[offset:])
+    def wait_for_console(what: str, pattern: bytes) -> None:
+        wait_until(what, lambda: re.search(pattern, console.read_bytes()[offset:]))
 
     key = f"missed{years}"
     wait_until("a write without the machine", lambda: cluster.run(HOST, "put", key, "x"))
-    wait_for_console("a start without a network", b"netcd[")
+    wait_for_console("a start without a network", rb"netcd\[")
     node.monitor("set_link cable on")
     node.wait_for_boot()
-    require(abs(int(node.shell("date +%s")) - time.time()) > YEAR_SECONDS, "the machine's clock is right")
-    wait_for_console("the member to name the clock", b"clock")
+    # systemd advances an earlier clock to the day of its own build.
+    require(abs(int(node.shell("date +%s")) - time.time()) > 2 * DAY_SECONDS, "the machine's clock is right")
+    wait_for_console("the member to name the clock", rb"netcd\[.*clock")
     node.shell(f"date --set @{time.time()}")
     wait_until("the member to catch up", lambda: (cluster.run(NODE, "get", key) or {}).get("count") == 1)
     wait_until("an active unit", lambda: node.shell("systemctl is-active netcd || true").strip() == "active")

@@ -308,6 +308,7 @@ internal sealed class Simulation : ISimulatedCluster
             return false;
         }
 
+        Checks.Members.CheckCommitIndexOnDisk(host);
         new ForceNewClusterCopy(this, host, random.Fork()).Start(host.CopyFiles(), Checks.CreateCopyCheck(host));
         return true;
     }

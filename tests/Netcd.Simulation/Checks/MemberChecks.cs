@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
@@ -40,7 +42,20 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
         }
 
         seen.Restart(node.Compacted.Index);
+        seen.CommitAtStart = node.CommitIndex;
         AfterIteration(host, host.Member!);
+    }
+
+    /// <summary>etcd's --force-new-cluster drops what follows the commit index, so a copy's must cover all that was applied.</summary>
+    public void CheckCommitIndexOnDisk(Host host)
+    {
+        using var directory = DataDirectory.Open(host.CopyFiles(), host.Options.ForDirectory(instruments: null), NullLogger.Instance);
+        var (commit, applied) = (directory.Startup.Read(static _ => false).State.Commit, SeenOf(host).Applied);
+        if (applied > Math.Max(commit, SeenOf(host).CommitAtStart))
+        {
+            throw new SimulationFailedException(
+                Rule.AcknowledgedWritesAreOnDisk, $"{host.Name} has applied entry {applied}, but its WAL has commit index {commit}");
+        }
     }
 
     /// <summary>
@@ -288,6 +303,9 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
         public ulong Proposed { get; set; }
 
         public ulong Applied { get; set; }
+
+        /// <summary>After a power cut it may come from <c>db</c>, and exceed that of the WAL.</summary>
+        public ulong CommitAtStart { get; set; }
 
         public ulong StoreIndex { get; set; }
 

@@ -206,7 +206,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         FileText.Flip(_cluster.SegmentOf("n2"), "<first>");
         var recover = $"recover {string.Join(' ', Three.Select(_cluster.DataOf))}";
 
-        var from = Read(await _cluster.SucceedAsync("n1", recover), @"(?s)Start all members.*If they still wait.*(--from \S+)")[0];
+        var from = Read(await _cluster.SucceedAsync("n1", recover), @"(?s)Start all members.*If they still wait.*?(--from \S+)")[0];
 
         Array.ForEach(Three, name => _cluster.Start(name));
         await _cluster.AssertStoredAsync(Three);

@@ -101,7 +101,7 @@ public sealed class MemoryGauge(Func<MemoryUse> read, Action<CollectionKind> col
     private bool IsDueAgain(long lastAt, MemoryUse use) =>
         time.GetElapsedTime(lastAt).TotalSeconds > use.LiveBytes / CollectedBytesPerSecond;
 
-    private static void CollectThisProcess(CollectionKind kind) => GC.Collect(
+    internal static void CollectThisProcess(CollectionKind kind) => GC.Collect(
         kind == CollectionKind.Young ? 1 : GC.MaxGeneration,
         kind == CollectionKind.Compacting ? GCCollectionMode.Aggressive : GCCollectionMode.Forced,
         blocking: kind != CollectionKind.Background, compacting: kind == CollectionKind.Compacting);

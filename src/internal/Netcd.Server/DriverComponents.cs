@@ -214,6 +214,12 @@ internal sealed class DriverComponents
             jobs.Add(new LeadershipReturn(_shared.Node, _shared.Successors, _shared.Options.ElectionTicks, _shared.Logger).Tick);
         }
 
+        if (_shared.Options.StartsCollections)
+        {
+            var compaction = IdleCompactionTrigger.ForThisProcess();
+            jobs.Add(() => compaction.Tick(_shared.Node.LastApplied.Index));
+        }
+
         return jobs;
     }
 }

@@ -5,29 +5,30 @@ namespace Netcd.Server.Tests.Memory;
 public sealed class IdleCompactionTriggerTests
 {
     private const long MiB = MemoryBudget.MiB;
-    private const long BusyBytesPerTick = MiB / 4;
+    private const ulong Load = 20_000;
 
     private readonly IdleCompactionTrigger _trigger;
     private readonly List<CollectionKind> _started = [];
-    private HeapState _heap = new() { UsedBytes = 50 * MiB };
+    private HeapState _heap;
+    private ulong _applied = 1_000_000;
     private (long LiveMiB, long FreeMiB)? _found = (20, 40);
 
     public IdleCompactionTriggerTests() => _trigger = new IdleCompactionTrigger(() => _heap, Collect);
 
     [Fact]
-    public void A_member_that_never_had_a_load_starts_no_collection() => Assert.Empty(Pass(allocatedPerTick: 1024));
+    public void A_steady_trickle_of_writes_is_no_load() => Assert.Empty(Pass(entries: Load, ticks: 100_000));
 
     [Fact]
-    public void A_busy_member_starts_no_collection() => Assert.Empty(Pass(BusyBytesPerTick));
+    public void A_busy_member_starts_no_collection() => Assert.Empty(Pass(Load));
 
     [Fact]
     public void It_compacts_once_after_each_load()
     {
         for (var load = 0; load < 2; load++)
         {
-            Pass(BusyBytesPerTick);
+            Pass(Load);
 
-            Assert.Equal([CollectionKind.Background, CollectionKind.Compacting], Pass(allocatedPerTick: 1024));
+            Assert.Equal([CollectionKind.Background, CollectionKind.Compacting], Pass(entries: 400));
         }
     }
 
@@ -37,27 +38,37 @@ public sealed class IdleCompactionTriggerTests
     public void It_compacts_only_few_objects_among_much_free_memory(long liveMiB, long freeMiB)
     {
         _found = (liveMiB, freeMiB);
-        Pass(BusyBytesPerTick);
+        Pass(Load);
 
-        Assert.Equal([CollectionKind.Background], Pass(allocatedPerTick: 0));
+        Assert.Equal([CollectionKind.Background], Pass(entries: 0));
     }
 
     [Fact]
     public void It_waits_for_the_background_collection()
     {
-        (_heap, _found) = (new HeapState { UsedBytes = 20 * MiB, FreeBytes = 40 * MiB }, null);
-        Pass(BusyBytesPerTick);
+        (_heap, _found) = (new HeapState { LiveBytes = 20 * MiB, FreeBytes = 40 * MiB }, null);
+        Pass(Load);
 
-        Assert.Equal([CollectionKind.Background], Pass(allocatedPerTick: 0));
+        Assert.Equal([CollectionKind.Background], Pass(entries: 0));
+    }
+
+    [Fact]
+    public void New_writes_call_off_the_compaction()
+    {
+        Pass(Load);
+        Assert.Equal([CollectionKind.Background], Pass(entries: 0, ticks: 50));
+        Pass(entries: 1000, ticks: 50);
+
+        Assert.Empty(Pass(entries: 0));
     }
 
     [Fact]
     public void A_large_heap_is_not_counted()
     {
         _heap = _heap with { LiveBytes = 100 * MiB };
-        Pass(BusyBytesPerTick);
+        Pass(Load);
 
-        Assert.Empty(Pass(allocatedPerTick: 0));
+        Assert.Empty(Pass(entries: 0));
     }
 
     private void Collect(CollectionKind kind)
@@ -65,19 +76,19 @@ public sealed class IdleCompactionTriggerTests
         _started.Add(kind);
         if (_found is var (live, free))
         {
-            _heap = new HeapState(_heap.AllocatedBytes, live * MiB, _heap.Collections + 1, live * MiB, free * MiB, SmallObjectBytes: 0);
+            _heap = new HeapState { Collections = _heap.Collections + 1, LiveBytes = live * MiB, FreeBytes = free * MiB };
         }
     }
 
-    private List<CollectionKind> Pass(long allocatedPerTick)
+    private List<CollectionKind> Pass(ulong entries, ulong ticks = 2000)
     {
         _started.Clear();
-        for (var tick = 0; tick < 2000; tick++)
+        for (var tick = 1UL; tick <= ticks; tick++)
         {
-            _heap = _heap with { AllocatedBytes = _heap.AllocatedBytes + allocatedPerTick };
-            _trigger.Tick();
+            _trigger.Tick(_applied + (entries * tick / ticks));
         }
 
+        _applied += entries;
         return _started;
     }
 }

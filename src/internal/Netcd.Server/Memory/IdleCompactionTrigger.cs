@@ -1,6 +1,6 @@
 namespace Netcd.Server.Memory;
 
-/// <summary>Compacts a small heap once the member is idle after a load. Driver thread only.</summary>
+/// <summary>Compacts a small heap once a write load has ended. Driver thread only.</summary>
 /// <remarks>
 /// A background collection moves nothing, so the few objects that outlive a load hold on to all its pages. A compaction blocks, in
 /// proportion to the live objects. So a background collection counts them first.
@@ -11,11 +11,10 @@ internal sealed class IdleCompactionTrigger(Func<HeapState> readHeap, Action<Col
 {
     private const int TicksPerCheck = 50;
 
-    /// <summary>What scrapes, probes and a few requests allocate between two checks.</summary>
-    private const long IdleBytesMax = 2 * MemoryBudget.MiB;
+    /// <summary>The entries between two checks that are no load, such as expiries.</summary>
+    private const ulong IdleEntriesMax = 20;
 
-    /// <summary>The allocations between two compactions. They take an idle member ten minutes at least.</summary>
-    private const long LoadBytesMin = 256 * MemoryBudget.MiB;
+    private const ulong LoadEntriesMin = 10_000;
 
     /// <summary>Keeps the pause to about a heartbeat interval.</summary>
     private const long LiveBytesMax = 32 * MemoryBudget.MiB;
@@ -23,14 +22,15 @@ internal sealed class IdleCompactionTrigger(Func<HeapState> readHeap, Action<Col
     private const long FreeBytesMin = 16 * MemoryBudget.MiB;
 
     private int _ticks;
-    private long _allocatedAtCheck;
-    private long _allocatedAtCount;
+    private ulong? _lastApplied;
+    private ulong _loadEntries;
     private long? _collectionBeforeCount;
 
     public static IdleCompactionTrigger ForThisProcess() => new(HeapState.OfThisProcess, MemoryGauge.CollectThisProcess);
 
     /// <summary>Call it on each tick.</summary>
-    public void Tick()
+    /// <param name="applied">The index of the last applied entry.</param>
+    public void Tick(ulong applied)
     {
         _ticks = (_ticks + 1) % TicksPerCheck;
         if (_ticks != 0)
@@ -38,27 +38,43 @@ internal sealed class IdleCompactionTrigger(Func<HeapState> readHeap, Action<Col
             return;
         }
 
-        var heap = readHeap();
-        var isIdle = heap.AllocatedBytes - _allocatedAtCheck < IdleBytesMax;
-        _allocatedAtCheck = heap.AllocatedBytes;
-        if (!isIdle)
+        var entries = applied - (_lastApplied ?? applied);
+        _lastApplied = applied;
+        if (entries > IdleEntriesMax)
+        {
+            (_loadEntries, _collectionBeforeCount) = (_loadEntries + entries, null); // The writes outdate the count.
+        }
+        else if (_loadEntries >= LoadEntriesMin)
+        {
+            _loadEntries = 0;
+            CountLiveObjects(readHeap());
+        }
+        else if (_collectionBeforeCount is not null)
+        {
+            CompactOnceCounted(readHeap());
+        }
+    }
+
+    private void CountLiveObjects(HeapState heap)
+    {
+        if (heap.LiveBytes <= 2 * LiveBytesMax) // Otherwise the heap is surely too large.
+        {
+            _collectionBeforeCount = heap.Collections;
+            collect(CollectionKind.Background);
+        }
+    }
+
+    private void CompactOnceCounted(HeapState heap)
+    {
+        if (heap.Collections == _collectionBeforeCount)
         {
             return;
         }
 
-        // A heap that was far too large at the last full collection is not worth counting.
-        if (heap.AllocatedBytes - _allocatedAtCount >= LoadBytesMin && heap.LiveBytes <= 2 * LiveBytesMax)
+        _collectionBeforeCount = null;
+        if (heap.LiveBytes <= LiveBytesMax && heap.FreeBytes >= FreeBytesMin)
         {
-            (_allocatedAtCount, _collectionBeforeCount) = (heap.AllocatedBytes, heap.Collections);
-            collect(CollectionKind.Background);
-        }
-        else if (heap.Collections > _collectionBeforeCount)
-        {
-            _collectionBeforeCount = null;
-            if (heap.UsedBytes <= LiveBytesMax && heap.FreeBytes >= FreeBytesMin)
-            {
-                collect(CollectionKind.Compacting);
-            }
+            collect(CollectionKind.Compacting);
         }
     }
 }

@@ -32,7 +32,6 @@ internal sealed class BackendCommitter
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly CollectionTrigger? _collector;
-    private readonly IdleCompactionTrigger? _heapCompactor;
     private BackendStore _file;
     private CompactionRelease _compactions;
     private (ValuePins?[] Readers, long Since)? _replaced;
@@ -55,7 +54,6 @@ internal sealed class BackendCommitter
         _wal = wal;
         _shrinking = shrinking;
         _collector = options.StartsCollections ? CollectionTrigger.ForThisProcess() : null;
-        _heapCompactor = options.StartsCollections ? IdleCompactionTrigger.ForThisProcess() : null;
         state.Attach(_file, options.Memory, logger);
     }
 
@@ -126,7 +124,6 @@ internal sealed class BackendCommitter
 
         _state.V3Store.TrimValues();
         _collector?.Tick(size.Bytes + size.MemoryBytes);
-        _heapCompactor?.Tick();
         CloseReplaced();
         _shrinking.Tick(_file, _state.V3Store.CompactedRevision, HasUpkeep);
         var isWanted = (_dirtySince is { } since && _time.GetElapsedTime(since) >= Delay) || HasUpkeep;

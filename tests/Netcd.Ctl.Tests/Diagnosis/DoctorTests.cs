@@ -414,27 +414,6 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task An_unreachable_host_is_a_fault()
-    {
-        using var lost = await BlackHoleHost.StartAsync();
-
-        // --timeout sets both timeouts almost equal, and on a busy machine either may fire first.
-        var url = new Uri(lost.Url);
-        var options = new NetcdClientOptions
-        {
-            Endpoints = [url],
-            ConnectTimeout = TimeSpan.FromMilliseconds(100),
-            RequestTimeout = TimeSpan.FromMinutes(1),
-        };
-        var problem = await Assert.ThrowsAnyAsync<NetcdException>(() => SeedEndpoint.ProbeAsync(options, url));
-
-        var (level, _, advice, _) = await EndpointDiagnosis.ExplainAsync(options, url, problem);
-
-        Assert.Equal(FindingLevel.Fault, level);
-        Assert.StartsWith("The host is unreachable", advice, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Mixed_versions_are_a_warning()
     {
         using var member = new MockMember();

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Client;
+using Netcd.SharedSource;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 
@@ -53,7 +54,10 @@ internal static class EndpointDiagnosis
             case HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }:
                 return "The host name does not resolve. Check the spelling, /etc/hosts and DNS.";
             case OperationCanceledException { InnerException: TimeoutException }:
-                return HostUnreachable;
+                return url.Scheme == "https" && await AcceptsConnectionAsync(options, url) // The connect timeout covers the handshake.
+                    ? "The connection is accepted, but the TLS handshake does not end in time. Check for a member that is suspended or "
+                        + "overloaded. If it is only slow, raise --timeout."
+                    : HostUnreachable;
         }
 
         var certificate = await PresentedCertificate.FetchAsync(options, url);
@@ -75,6 +79,20 @@ internal static class EndpointDiagnosis
                     + "memory or file descriptors.",
             _ => "Check that it is a member's client URL.",
         };
+    }
+
+    private static async Task<bool> AcceptsConnectionAsync(NetcdClientOptions options, Uri url)
+    {
+        using var timeout = new CancellationTokenSource(options.ConnectTimeout);
+        try
+        {
+            using var socket = await TcpConnector.ConnectAsync(new DnsEndPoint(url.Host, url.Port), timeout.Token);
+            return true;
+        }
+        catch (Exception problem) when (problem is SocketException or OperationCanceledException)
+        {
+            return false;
+        }
     }
 
     private static async Task<bool> RespondsWithoutTlsAsync(NetcdClientOptions options, Uri url)

@@ -214,7 +214,7 @@ internal sealed class DriverComponents
             jobs.Add(new LeadershipReturn(_shared.Node, _shared.Successors, _shared.Options.ElectionTicks, _shared.Logger).Tick);
         }
 
-        if (_shared.Options.StartsCollections)
+        if (_shared.Options.StartsCollections && _shared.Options.ElectionTimeout >= IdleCompactionTrigger.ElectionTimeoutMin)
         {
             var compaction = IdleCompactionTrigger.ForThisProcess();
             jobs.Add(() => compaction.Tick(_shared.Node.LastApplied.Index));

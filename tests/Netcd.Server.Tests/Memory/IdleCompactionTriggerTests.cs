@@ -63,6 +63,25 @@ public sealed class IdleCompactionTriggerTests
     }
 
     [Fact]
+    public void A_member_that_is_busy_with_reads_does_not_pause()
+    {
+        Pass(Load);
+        Assert.Equal([CollectionKind.Background], Pass(entries: 0, ticks: 50));
+        _heap = _heap with { AllocatedBytes = 100 * MiB };
+
+        Assert.Empty(Pass(entries: 0));
+    }
+
+    [Fact]
+    public void A_lost_state_is_no_load()
+    {
+        Pass(entries: 0);
+        _applied = 0;
+
+        Assert.Empty(Pass(entries: 0));
+    }
+
+    [Fact]
     public void A_large_heap_is_not_counted()
     {
         _heap = _heap with { LiveBytes = 100 * MiB };

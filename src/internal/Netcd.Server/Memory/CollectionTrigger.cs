@@ -9,14 +9,15 @@ namespace Netcd.Server.Memory;
 /// <param name="collect">Starts a background collection, unless one runs.</param>
 internal sealed class CollectionTrigger(Func<HeapState> readHeap, Action collect)
 {
+    /// <summary>A process that allocates more per tick is about to use its free memory again.</summary>
+    public const long QuietBytesPerTick = MemoryBudget.MiB;
+
     /// <summary>Less is not worth a collection.</summary>
     private const long SlackBytesMin = 24 * MemoryBudget.MiB;
 
     /// <summary>The garbage of a busy member, besides a share of the live objects. It includes the youngest generation.</summary>
     private const long BusyGarbageBytes = 64 * MemoryBudget.MiB;
 
-    /// <summary>A process that allocates more per tick is about to use its free memory again.</summary>
-    private const long QuietBytesPerTick = MemoryBudget.MiB;
     private const int QuietTicksMin = 10;
 
     /// <summary>The runtime returns free memory after up to 20 collections in which it was not needed.</summary>

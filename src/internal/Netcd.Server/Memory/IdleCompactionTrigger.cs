@@ -9,22 +9,25 @@ namespace Netcd.Server.Memory;
 /// <param name="collect">Starts a collection.</param>
 internal sealed class IdleCompactionTrigger(Func<HeapState> readHeap, Action<CollectionKind> collect)
 {
+    /// <summary>With a shorter election timeout, the pause could start an election.</summary>
+    public static readonly TimeSpan ElectionTimeoutMin = TimeSpan.FromSeconds(1);
+
     private const int TicksPerCheck = 50;
 
     /// <summary>The entries between two checks that are no load, such as expiries.</summary>
-    private const ulong IdleEntriesMax = 20;
+    private const long IdleEntriesMax = 20;
 
-    private const ulong LoadEntriesMin = 10_000;
+    private const long LoadEntriesMin = 10_000;
 
-    /// <summary>Keeps the pause to about a heartbeat interval.</summary>
+    /// <summary>Keeps the pause well below the election timeout.</summary>
     private const long LiveBytesMax = 32 * MemoryBudget.MiB;
 
     private const long FreeBytesMin = 16 * MemoryBudget.MiB;
 
     private int _ticks;
     private ulong? _lastApplied;
-    private ulong _loadEntries;
-    private long? _collectionBeforeCount;
+    private long _loadEntries;
+    private HeapState? _beforeCount;
 
     public static IdleCompactionTrigger ForThisProcess() => new(HeapState.OfThisProcess, MemoryGauge.CollectThisProcess);
 
@@ -38,20 +41,20 @@ internal sealed class IdleCompactionTrigger(Func<HeapState> readHeap, Action<Col
             return;
         }
 
-        var entries = applied - (_lastApplied ?? applied);
+        var entries = (long)applied - (long)(_lastApplied ?? applied); // Negative if the member has lost its state.
         _lastApplied = applied;
         if (entries > IdleEntriesMax)
         {
-            (_loadEntries, _collectionBeforeCount) = (_loadEntries + entries, null); // The writes outdate the count.
+            (_loadEntries, _beforeCount) = (_loadEntries + entries, null); // The writes outdate the count.
         }
         else if (_loadEntries >= LoadEntriesMin)
         {
             _loadEntries = 0;
             CountLiveObjects(readHeap());
         }
-        else if (_collectionBeforeCount is not null)
+        else if (_beforeCount is { } before)
         {
-            CompactOnceCounted(readHeap());
+            CompactOnceCounted(before, readHeap());
         }
     }
 
@@ -59,20 +62,21 @@ internal sealed class IdleCompactionTrigger(Func<HeapState> readHeap, Action<Col
     {
         if (heap.LiveBytes <= 2 * LiveBytesMax) // Otherwise the heap is surely too large.
         {
-            _collectionBeforeCount = heap.Collections;
+            _beforeCount = heap;
             collect(CollectionKind.Background);
         }
     }
 
-    private void CompactOnceCounted(HeapState heap)
+    private void CompactOnceCounted(HeapState before, HeapState heap)
     {
-        if (heap.Collections == _collectionBeforeCount)
+        if (heap.Collections == before.Collections)
         {
             return;
         }
 
-        _collectionBeforeCount = null;
-        if (heap.LiveBytes <= LiveBytesMax && heap.FreeBytes >= FreeBytesMin)
+        _beforeCount = null;
+        var isQuiet = heap.AllocatedBytes - before.AllocatedBytes < TicksPerCheck * CollectionTrigger.QuietBytesPerTick;
+        if (isQuiet && heap.LiveBytes <= LiveBytesMax && heap.FreeBytes >= FreeBytesMin)
         {
             collect(CollectionKind.Compacting);
         }

@@ -3,6 +3,14 @@ namespace Netcd.TestKit.Processes;
 /// <summary>The programs of a released netcd. They are built from the history once, into <c>artifacts/releases</c>.</summary>
 public sealed record NetcdRelease(ServerProgram Server, string Netcdctl)
 {
+    /// <summary>Builds the release that <c>eng/last-release.sh</c> names.</summary>
+    public static NetcdRelease BuildLast()
+    {
+        const string Assignment = "release=";
+        var lines = File.ReadLines(ServerProgram.InRepository("eng/last-release.sh"));
+        return Build(lines.Single(line => line.StartsWith(Assignment, StringComparison.Ordinal))[Assignment.Length..]);
+    }
+
     public static NetcdRelease Build(string commit)
     {
         const string Script = """

@@ -15,7 +15,7 @@ public sealed class LastReleaseTests
     [Fact]
     public async Task A_cluster_with_TLS_users_and_a_backup_upgrades_and_rolls_back_with_the_same_flags()
     {
-        var last = NetcdRelease.Build("e55fc8d4");
+        var last = NetcdRelease.BuildLast();
         await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(last.Server, members: 3) with
         {
             CertificatesBy = last.Netcdctl,
@@ -37,7 +37,7 @@ public sealed class LastReleaseTests
                 await cluster.WaitUntilHealthyAsync();
             }
 
-            // So much gives the newer members a saved index, which the older ones leave behind the file.
+            // So much gives the members a saved index, which the other release must open.
             var app = await cluster.Members[round++].AsAsync("app");
             for (var number = 0; number < LargeValues; number++)
             {

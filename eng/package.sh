@@ -51,6 +51,7 @@ with_rpm=
 case " $* " in
 *" rpm "*)
     with_rpm=1
+    command -v micromamba >/dev/null || fail "micromamba is missing, so the RPM would not run on RHEL 8; see https://mamba.readthedocs.io"
     case "$*" in *linux-*) ;; *) set -- "$@" linux-x64-baseline linux-arm64 ;; esac
     if ! command -v rpmbuild >/dev/null; then
         [ "$(id -u)" = 0 ] || fail "rpmbuild is missing; install Debian's package rpm, or run this as root"

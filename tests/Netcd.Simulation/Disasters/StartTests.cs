@@ -191,7 +191,47 @@ public sealed class StartTests
         var restored = ClusterPast.Of(voters: 3, members: 4, wasRestored: true).Current[0];
         var cluster = new DisasterCluster(voters: 3, [restored, new(), new()], bucket: null, ClusterPast.HourAfter);
 
-        Assert.Matches("runs another cluster", Assert.Throws<SimulationFailedException>(() => Start(cluster, 0, 1)).Message);
+        Start(cluster, 0, 1, 2);
+        cluster.Hosts[0].CutPower(CrashKind.KillProcess);
+        cluster.Pass(seconds: 30);
+
+        Assert.All(cluster.Hosts, static host => Assert.Null(host.Member));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_empty_member_beside_another_cluster_joins_or_replaces_it(bool replaces)
+    {
+        var cluster = Boot(Current, Current, Current, Current);
+        var voters = cluster.Hosts[..3];
+        Start(cluster, 0, 1, 2, 3);
+        Replace(0);
+        Assert.Null(cluster.Hosts[0].Member);
+
+        if (replaces)
+        {
+            Replace(1);
+            Replace(2);
+        }
+        else
+        {
+            cluster.Hosts[0].CutPower(CrashKind.KillProcess);
+            cluster.StartRejoining(cluster.Hosts[0], through: cluster.Hosts[1]);
+        }
+
+        cluster.Write("later");
+        cluster.Await("all to serve", () => voters.All(static host => DisasterCluster.Has(host.ServingMember, "later")));
+        Assert.All(voters, host => Assert.Equal(!replaces, DisasterCluster.Has(host.Member, "old")));
+
+        void Replace(int number)
+        {
+            var host = cluster.Hosts[number];
+            host.CutPower(CrashKind.KillProcess);
+            host.Files.Rename($"{DisasterCluster.Directory.Path}/member", "/former");
+            host.Options = host.Options with { InitialClusterToken = "new" };
+            Start(cluster, number);
+        }
     }
 
     [Theory]

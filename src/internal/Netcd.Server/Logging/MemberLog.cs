@@ -285,6 +285,12 @@ internal static partial class MemberLog
             + "\"netcdctl archive dismiss\" ends this warning")]
     public static partial void ArchiveLeftBehind(ILogger logger, string history);
 
+    [LoggerMessage(EventId = 7007, Level = LogLevel.Warning,
+        Message = "cluster ID mismatch: this empty member waits, since {Url} runs another cluster than the flags describe, as after a "
+            + "restore. To join that one, restart with --rejoin, or with the directory that this member had. To replace it, stop all its "
+            + "members, and then start or restart one of the new ones")]
+    public static partial void WaitsBesideOtherCluster(ILogger logger, string url);
+
     [LoggerMessage(EventId = 3050, Level = LogLevel.Information,
         Message = "{Member} starts leadership transfer from {Member} to {Successor}")]
     public static partial void HandsOver(ILogger logger, MemberId member, MemberId successor);

@@ -1,10 +1,19 @@
+using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
+using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
+
+/// <summary>What the other initial members say of an empty one.</summary>
+/// <param name="Verdict">Their verdict.</param>
+/// <param name="Url">The URL that has given it.</param>
+/// <param name="Running">Those that run.</param>
+/// <param name="IsFounded">Whether one runs the cluster that the flags describe.</param>
+internal sealed record InitialPeers(PeerVerdict Verdict, string Url, IReadOnlyCollection<MemberRecord> Running, bool IsFounded);
 
 /// <summary>Asks the peers of a starting member for the findings of the <see cref="StartTable"/>.</summary>
 internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquiry)
@@ -15,42 +24,27 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
     public static bool HasRun(RemoteCluster cluster, MemberId id) =>
         cluster.Members.Any(member => member.Id == id && !member.ClientUrls.IsEmpty);
 
-    /// <summary>Asks the other initial members. Returns their verdict, the URL that has given it, and those that run.</summary>
-    public async Task<(PeerVerdict Verdict, string Url, IReadOnlyCollection<MemberRecord> Running)> AskInitialMembersAsync(
-        ClusterBootstrap bootstrap, CancellationToken cancellationToken)
+    /// <summary>Asks the other initial members.</summary>
+    /// <remarks>
+    /// Beside another cluster, it waits until a peer has founded this one. Silence is not enough: the other cluster may only restart.
+    /// </remarks>
+    public async Task<InitialPeers> AskInitialMembersAsync(
+        ClusterBootstrap bootstrap, TimeProvider time, ILogger logger, CancellationToken cancellationToken)
     {
-        var (identity, members) = bootstrap;
-        var self = members.Single(member => member.Id == identity.Member);
-        var running = new Dictionary<MemberId, MemberRecord>();
-        var foreign = new SortedDictionary<MemberId, string>();
-        var isListed = false;
-        foreach (var (peer, url) in members.Where(peer => peer.Id != self.Id)
-            .SelectMany(static peer => peer.PeerUrls, static (peer, url) => (peer, url)).OrderBy(pair => pair.url, StringComparer.Ordinal))
+        var peers = await AskOnceAsync(bootstrap, cancellationToken);
+        if (peers.Verdict != PeerVerdict.OtherCluster)
         {
-            if (await inquiry.GetMembersAsync(url, BootstrapTimeout, cancellationToken) is not { } cluster)
-            {
-                continue; // Probably not started yet.
-            }
-
-            if (HasRun(cluster, self.Id))
-            {
-                return (PeerVerdict.Known, url, []);
-            }
-
-            running[peer.Id] = peer;
-
-            // A cluster without a version has never had a leader: that peer only has wrong flags.
-            if (cluster.Id != identity.Cluster
-                && Version.TryParse((await inquiry.GetVersionAsync(url, BootstrapTimeout, cancellationToken))?.Cluster, out _))
-            {
-                foreign[peer.Id] = url;
-                isListed |= cluster.Members.Any(member => !member.ClientUrls.IsEmpty && member.PeerUrls.Intersect(self.PeerUrls).Any());
-            }
+            return peers;
         }
 
-        return foreign.Count > 0 && (isListed || members.Length - foreign.Count >= Majority.Of(members.Length))
-            ? (PeerVerdict.OtherCluster, foreign.Values.First(), [])
-            : (PeerVerdict.None, "", running.Values);
+        MemberLog.WaitsBesideOtherCluster(logger, peers.Url);
+        while (peers is { Verdict: PeerVerdict.OtherCluster } or { Verdict: PeerVerdict.None, IsFounded: false })
+        {
+            await Task.Delay(BootstrapTimeout, time, cancellationToken);
+            peers = await AskOnceAsync(bootstrap, cancellationToken);
+        }
+
+        return peers;
     }
 
     /// <summary>Adds whether the running members have a quorum with this one, and whether this process runs on a copy.</summary>
@@ -85,6 +79,43 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
                 || (self is not null && await QueryAsync(identity.Cluster, urls, cancellationToken) is not null),
         };
         return (found, running);
+    }
+
+    private async Task<InitialPeers> AskOnceAsync(ClusterBootstrap bootstrap, CancellationToken cancellationToken)
+    {
+        var (identity, members) = bootstrap;
+        var self = members.Single(member => member.Id == identity.Member);
+        var running = new Dictionary<MemberId, MemberRecord>();
+        var foreign = new SortedDictionary<MemberId, string>();
+        var (isListed, isFounded) = (false, false);
+        foreach (var (peer, url) in members.Where(peer => peer.Id != self.Id)
+            .SelectMany(static peer => peer.PeerUrls, static (peer, url) => (peer, url)).OrderBy(pair => pair.url, StringComparer.Ordinal))
+        {
+            if (await inquiry.GetMembersAsync(url, BootstrapTimeout, cancellationToken) is not { } cluster)
+            {
+                continue; // Probably not started yet.
+            }
+
+            if (HasRun(cluster, self.Id))
+            {
+                return new InitialPeers(PeerVerdict.Known, url, [], IsFounded: true);
+            }
+
+            running[peer.Id] = peer;
+            isFounded |= cluster.Id == identity.Cluster;
+
+            // A cluster without a version has never had a leader: that peer only has wrong flags.
+            if (cluster.Id != identity.Cluster
+                && Version.TryParse((await inquiry.GetVersionAsync(url, BootstrapTimeout, cancellationToken))?.Cluster, out _))
+            {
+                foreign[peer.Id] = url;
+                isListed |= cluster.Members.Any(member => !member.ClientUrls.IsEmpty && member.PeerUrls.Intersect(self.PeerUrls).Any());
+            }
+        }
+
+        return foreign.Count > 0 && (isListed || members.Length - foreign.Count >= Majority.Of(members.Length))
+            ? new InitialPeers(PeerVerdict.OtherCluster, foreign.Values.First(), [], isFounded)
+            : new InitialPeers(PeerVerdict.None, "", running.Values, isFounded);
     }
 
     private async Task<RemoteCluster?> QueryAsync(

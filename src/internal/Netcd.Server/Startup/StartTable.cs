@@ -20,7 +20,7 @@ public enum StartStep
     /// <summary>Append the newer writes of the backup to the log, and then force.</summary>
     ForceWithBackup,
 
-    /// <summary>Change nothing. A pod waits, and any other member exits.</summary>
+    /// <summary>Change nothing. A pod waits, as does an empty member beside another cluster. Any other member exits.</summary>
     Refuse,
 }
 

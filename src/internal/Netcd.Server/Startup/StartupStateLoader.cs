@@ -91,19 +91,17 @@ internal sealed class StartupStateLoader(
         else
         {
             var bootstrap = ClusterBootstrap.Plan(options);
-            var (verdict, url, running) = await new StartInquiry(options, inquiry).AskInitialMembersAsync(bootstrap, cancellationToken);
-            if (StartTable.Choose(found with { Peers = verdict }).Step == StartStep.Refuse)
+            var peers = await new StartInquiry(options, inquiry).AskInitialMembersAsync(bootstrap, time, logger, cancellationToken);
+            if (StartTable.Choose(found with { Peers = peers.Verdict }).Step == StartStep.Refuse)
             {
-                var finding = verdict == PeerVerdict.Known
-                    ? $"member {bootstrap.Identity.Member} has already been bootstrapped: the member at {url} knows it"
-                    : $"cluster ID mismatch: the member at {url} runs another cluster than the flags describe, as after a restore";
                 throw new MemberStartException(
-                    $"{finding}, but {options.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, "
+                    $"member {bootstrap.Identity.Member} has already been bootstrapped: the member at {peers.Url} knows it, but "
+                    + $"{options.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, "
                     + "start it once with --rejoin, which removes the member and adds it again. Without a quorum, "
                     + "\"netcdctl recover\" gives the steps.");
             }
 
-            var survey = await PeerSurvey.TakeAsync(running, inquiry, SurveyTimeout, cancellationToken);
+            var survey = await PeerSurvey.TakeAsync(peers.Running, inquiry, SurveyTimeout, cancellationToken);
             directory.Create(bootstrap.Identity);
             Follow(survey.EtcdRelease, from: 1);
             start = new StartupState

@@ -23,6 +23,7 @@ public sealed class RestoredMomentTests(ITestOutputHelper output)
 
     private readonly Random _random = new(Seed);
     private readonly List<(string Flag, string State)> _moments = [];
+    private readonly HashSet<ProcessMember> _wipedSinceUpload = [];
 
     [Fact]
     public async Task Each_moment_restores_exactly_from_a_directory()
@@ -64,7 +65,7 @@ public sealed class RestoredMomentTests(ITestOutputHelper output)
                 await backup.WaitUntilCurrentAsync(first);
                 for (var clock = Stopwatch.StartNew(); clock.Elapsed.TotalSeconds < Setting("NETCD_BACKUP_SECONDS", 120);)
                 {
-                    await InjectAndHealAsync(cluster, Pick(Faults));
+                    await InjectAndHealAsync(cluster, backup, Pick(Faults));
                 }
 
                 await Retry.UntilAsync("a last write succeeds", () => first.TryPutAsync());
@@ -87,11 +88,18 @@ public sealed class RestoredMomentTests(ITestOutputHelper output)
         }
     }
 
-    private async Task InjectAndHealAsync(ProcessCluster cluster, string fault)
+    private async Task InjectAndHealAsync(ProcessCluster cluster, BackupUnderTest backup, string fault)
     {
         var victims = fault.EndsWith("all", StringComparison.Ordinal) ? cluster.Members : [Pick(cluster.Members)];
         var others = cluster.Members.Except(victims).ToList();
         output.WriteLine($"{fault}: {string.Join(' ', victims.Select(static victim => victim.Name))}");
+        if (fault == "replace" && _wipedSinceUpload.Add(victims[0]) && _wipedSinceUpload.Count == cluster.Members.Count)
+        {
+            // Its WAL may be the last with some writes: a claim's trial holds them back, and begins anew when all members restart.
+            await backup.WaitUntilCurrentAsync(others[0]);
+            _wipedSinceUpload.ExceptWith(others);
+        }
+
         var injected = Task.WhenAll(victims.Select(victim => fault switch
         {
             "cut off" => Task.Run(() => cluster.Network!.Isolate(victim)),

@@ -16,6 +16,7 @@ corrected=(
     One_of_two_that_has_lost_its_log_comes_back_by_force_and_rejoin # It takes its steps from a message that now advises netcdctl recover.
     A_directory_of_another_cluster_is_not_touched # It expects an exit. A leftover --rejoin no longer keeps a member with data down.
     A_forgotten_force_new_cluster_is_taken_away # It expects a refusal. A leftover --force-new-cluster is now ignored.
+    07-tls.txt # The server now sends TLS alerts, as etcd does. The old netcdctl names two of them as OpenSSL does.
 )
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}
@@ -57,7 +58,7 @@ done
 programs=$(printf '|FullyQualifiedName~Netcd.%s.Tests.' "${projects[@]}")
 filter="Runs!=Release&(${programs:1})${1:+&($1)}"
 for name in "${corrected[@]}"; do
-    filter+="&FullyQualifiedName!~$name"
+    filter+="&DisplayName!~$name"
 done
 dotnet build "$old/netcd.slnx" --configuration Release --verbosity quiet -p:RunAnalyzers=false
 env --default-signal=INT dotnet test "$old/eng/tests.proj" --configuration Release --no-build -maxcpucount:4 -p:Calculating=false \

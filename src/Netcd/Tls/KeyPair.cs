@@ -37,10 +37,12 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
             throw keys.ExplainMismatch(leaf, certFile);
         }
 
-        using var rsa = certificate.GetRSAPrivateKey();
+        // Only a short key is opened. Wine crashes on opening a stored one.
+        using var rsa = certificate.GetRSAPublicKey();
+        using var shortKey = rsa is { KeySize: < SentChain.RsaBitsMin } ? certificate.GetRSAPrivateKey() : null;
         return new KeyPair(certificate, [.. chain.Where(one => !CertificateChecks.IsAmong(one, [leaf]))])
         {
-            OpenSslKey = rsa is { KeySize: < SentChain.RsaBitsMin } ? rsa.ExportPkcs8PrivateKey() : keys.FindEd25519Key(certificate),
+            OpenSslKey = shortKey?.ExportPkcs8PrivateKey() ?? keys.FindEd25519Key(certificate),
         };
     }
 

@@ -28,7 +28,7 @@ internal static class RevokedLeaseProbe
         {
             LeaseChecks.OnResponseAfterRevocation(lease, method, await isAlive);
         }
-        catch (RpcException failed) when (failed.StatusCode is StatusCode.Unavailable or StatusCode.ResourceExhausted)
+        catch (RpcException failed) when (TransientErrors.Contain(failed))
         {
             // A failure says nothing about the lease.
         }

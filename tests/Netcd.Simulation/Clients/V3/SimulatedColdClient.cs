@@ -32,7 +32,7 @@ internal sealed class SimulatedColdClient(Simulation simulation, SimulationRando
                 responses.OnTxn(txn, response, known);
                 return () => responses.OnReceived(response.Header.Revision);
             }
-            catch (RpcException error) when (error.StatusCode is StatusCode.Unavailable or StatusCode.ResourceExhausted)
+            catch (RpcException error) when (TransientErrors.Contain(error))
             {
                 return static () => { }; // The outcome is unknown.
             }

@@ -35,7 +35,7 @@ internal sealed class SimulatedV3Client(Simulation simulation, SimulationRandom 
                 var revision = await callAsync(new InProcessV3Api(member, AuthModel.Root));
                 return () => Checks.Responses.OnReceived(revision);
             }
-            catch (RpcException error) when (error.StatusCode is StatusCode.Unavailable or StatusCode.ResourceExhausted)
+            catch (RpcException error) when (TransientErrors.Contain(error))
             {
                 return static () => { }; // The outcome is unknown.
             }

@@ -37,7 +37,7 @@ internal sealed class SimulatedV3User(Simulation simulation, SimulationRandom ra
             {
                 Checks.OnResponse(name, needs, isAllowed: false, local);
             }
-            catch (RpcException error) when (error.StatusCode is StatusCode.Unavailable or StatusCode.ResourceExhausted)
+            catch (RpcException error) when (TransientErrors.Contain(error))
             {
                 // The outcome is unknown.
             }

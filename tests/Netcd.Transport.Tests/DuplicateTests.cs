@@ -71,19 +71,21 @@ public sealed class DuplicateTests
     {
         await using var a = await StartAAsync();
         await using var original = await StartAsync(0xb, _urlOfB);
-        await using var copy = await StartAsync(0xb, PeerHost.NewUrl());
+        var (clockOfCopy, redialDelay) = (new TestClock(DateTimeOffset.UnixEpoch), TimeSpan.FromSeconds(1));
+        await using var copy = await PeerHost.StartAsync(PeerHost.OptionsOf(0xb, PeerHost.NewUrl()), new RecordingReceiver(), clockOfCopy);
         var received = new RecordingReceiver();
         await using var c = await PeerHost.StartAsync(PeerHost.OptionsOf(0xc, PeerHost.NewUrl()), received, _clock);
         c.Transport.AddPeer(B, [PeerHost.NewUrl()]); // It cannot reach the original, so it admits anybody.
         copy.Transport.AddPeer(a.Options.Id, a.Options.PeerUrls);
         await Poll.UntilAsync("the copy is refused", () => copy.Log.Has("another process runs as member b"));
+        await clockOfCopy.WaitForTimersAsync(redialDelay, count: 2);
 
         copy.Transport.AddPeer(c.Options.Id, c.Options.PeerUrls);
         copy.Transport.Send([Heartbeat(term: 1)]);
         a.Transport.UpdatePeer(B, copy.Options.PeerUrls);
+        clockOfCopy.Advance(redialDelay);
         await Poll.UntilAsync("the copy is the member", () =>
         {
-            _clock.Advance(TimeSpan.FromMilliseconds(100));
             copy.Transport.Send([Heartbeat(term: 2)]);
             return received.Messages.Count > 0;
         });

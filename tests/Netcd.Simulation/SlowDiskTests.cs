@@ -51,7 +51,10 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
 
     [Fact]
     public void A_leader_whose_disk_costs_nothing_stays() => Run(
-        (_, leader) => leader.DiskSettings.SlowDown(SlowSync / 2), after: TimeSpan.FromSeconds(3.8), expectedElections: 0);
+        (_, leader) => leader.DiskSettings.SlowDown(SlowSync / 2),
+        after: TimeSpan.FromSeconds(3.8),
+        expectedElections: 0,
+        prepare: SyncOnlyEntries); // An entry then waits for two syncs at most. Three may last for the five ticks of a handover.
 
     [Theory]
     [InlineData(false)]
@@ -61,12 +64,7 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
         foreach (var (seed, simulation) in Simulations(Until).Take(Clusters))
         {
             output.WriteLine($"seed {seed}");
-            simulation.Hosts.ForEach(static host => host.Options = host.Options with
-            {
-                SnapshotCount = 1_000_000, // A snapshot's mark and a new segment do hold up this member's writes.
-                LogBytesMax = 1_000_000_000,
-                SegmentBytes = 1_000_000_000,
-            });
+            SyncOnlyEntries(simulation);
             var doneCount = 0;
             simulation.Timeline.At(FaultAt, () =>
             {
@@ -163,6 +161,14 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
         }
     }
 
+    /// <summary>A snapshot's mark and a new segment do hold up a member's writes.</summary>
+    private static void SyncOnlyEntries(Simulation simulation) => simulation.Hosts.ForEach(static host => host.Options = host.Options with
+    {
+        SnapshotCount = 1_000_000,
+        LogBytesMax = 1_000_000_000,
+        SegmentBytes = 1_000_000_000,
+    });
+
     private static ulong TermOf(Simulation simulation) => simulation.Hosts.Max(static host => host.Member!.Progress.Term);
 
     private static IEnumerable<(ulong Seed, Simulation Simulation)> Simulations(TimeSpan until) => Enumerable.Range(1, int.MaxValue)
@@ -170,11 +176,12 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
         .Select(options => (options.Seed, Simulation: new Simulation(options with { MayHoldUpWrites = false })))
         .Where(run => run.Simulation.Hosts.Count >= 3 && run.Simulation.Hosts[0].Options.Dialect == Dialect.Etcd34);
 
-    private void Run(Action<Simulation, Host> fault, TimeSpan after, ulong expectedElections)
+    private void Run(Action<Simulation, Host> fault, TimeSpan after, ulong expectedElections, Action<Simulation>? prepare = null)
     {
         foreach (var (seed, simulation) in Simulations(Until).Take(Clusters))
         {
             output.WriteLine($"seed {seed}");
+            prepare?.Invoke(simulation);
             simulation.Timeline.At(FaultAt, () =>
             {
                 var (leader, term) = (simulation.FindLeader()!, TermOf(simulation));

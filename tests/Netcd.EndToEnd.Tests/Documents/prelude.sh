@@ -1,6 +1,7 @@
 # What a reader has before the first command of a page: netcd and netcdctl on the PATH, an empty directory, and a clone of the repository.
 # REPOSITORY, RUN_SCRIPT, NETCD, NETCDCTL, LOAD_TEST, BENCHMARKS and SIMULATION are set by the test.
 set -e -o pipefail
+unset "${!NETCD_@}"
 export CURL_HOME=$PWD
 echo silent >.curlrc
 echo show-error >>.curlrc

@@ -144,8 +144,16 @@ public sealed partial class V3SideBySideTests : EtcdComparisonTestBase
         await CompareAsync("no time", static server => server.PostAsync("/v3/kv/range", """{"key":"YQ=="}""", ("Grpc-Timeout", "1n")));
         await CompareAsync(
             "a time that is none", static server => server.PostAsync("/v3/kv/range", """{"key":"YQ=="}""", ("Grpc-Timeout", "soon")));
-        await CompareAsync("no time for all of a stream", static server => server.PostAsync(
-            "/v3/watch", """{"create_request":{"key":"YQ=="}}""", ("Grpc-Timeout", "300m")));
+        await CompareAsync("no time for all of a stream", async server =>
+        {
+            var response = await server.PostAsync("/v3/watch", """{"create_request":{"key":"YQ=="}}""", ("Grpc-Timeout", "300m"));
+
+            // etcd's gateway and its server race for the deadline. The server rarely wins, and then sends no status code.
+            return server != Etcd ? response : response.Replace(
+                """{"grpc_code":2,"http_code":500,"message":"context deadline exceeded","http_status":"Internal Server Error"}""",
+                """{"grpc_code":4,"http_code":504,"message":"context deadline exceeded","http_status":"Gateway Timeout"}""",
+                StringComparison.Ordinal);
+        });
         await CompareAsync("a message that is too long", static server => server.PostAsync(
             "/v3/kv/put", $$"""{"key":"YQ==","value":"{{new string('A', 3_000_000)}}"}"""));
         await CompareAsync(

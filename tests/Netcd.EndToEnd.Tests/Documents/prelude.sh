@@ -2,6 +2,7 @@
 # REPOSITORY, RUN_SCRIPT, NETCD, NETCDCTL, LOAD_TEST, BENCHMARKS and SIMULATION are set by the test.
 set -e -o pipefail
 unset "${!NETCD_@}"
+export ETCD_BCRYPT_COST=4 # On busy cores, a hash of the default cost outlasts the dial timeout of etcdctl.
 export CURL_HOME=$PWD
 echo silent >.curlrc
 echo show-error >>.curlrc

@@ -64,8 +64,9 @@ else
     calculating=$!
     env --default-signal=INT eng/debian-root.sh &
     root=$!
-    # The build has checked the format of the projects' files.
-    { nice dotnet format whitespace --folder --verify-no-changes --include bench/ samples/ && nice eng/lint.sh; } &
+    # The build has checked the format of the projects' files. From the root, dotnet format would follow the links in artifacts.
+    { nice dotnet format whitespace bench --folder --verify-no-changes &&
+        nice dotnet format whitespace samples --folder --verify-no-changes && nice eng/lint.sh; } &
     linting=$!
     compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 NETCD_REUSE_NATIVE=1 \
         eng/package.sh --without-nuget --without-etcd "$target" || { wait; exit 1; }

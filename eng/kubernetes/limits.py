@@ -50,7 +50,8 @@ def fill_small_member(space: Namespace) -> None:
     used = check_alive(space, pod)
     wait_until("the alarm", lambda: "NOSPACE" in str(store.call(pod, "maintenance/alarm", {})[1]))
     require(keys >= SIZING_RULE_KEYS and used > LIMIT_MIB / 2, f"the member refuses after {keys} keys, and uses {used} MiB")
-    report(f"beside them it takes {keys} keys, uses {used} MiB, and raises NOSPACE")
+    kept = sum(not client.is_closed for client in clients)
+    report(f"then it takes {keys} keys, keeps {kept} of the clients, uses {used} MiB, and raises NOSPACE")
 
     space.shell(f"kubectl delete pod {pod.name}")
     space.wait_for_pods("the full member to restart", 1, lambda new: new.is_ready and new.container != pod.container)

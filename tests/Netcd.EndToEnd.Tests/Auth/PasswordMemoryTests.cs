@@ -72,22 +72,24 @@ public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
         List<string> leaks = [];
         await Poll.UntilAsync(
             "only the user's hash is in memory",
-            () => Task.FromResult((leaks = FindLeaks()) is [] ? "yes" : null), // A response may arrive just before its password is wiped.
+            () => Task.FromResult((leaks = FindLeaks()) is [] ? "yes" : null), // A response may precede the wipe of its password.
             explain: () => string.Join(", ", leaks));
     }
 
     /// <summary>
-    /// A collection during a request moves its head, and leaves a copy that netcd cannot wipe. After this, the next one is 4 MiB away.
+    /// A collection during a request moves its head, and leaves a copy that is not wiped. After this one, the next is 4 MiB away.
     /// </summary>
     private async Task ProvokeCollectionAsync()
     {
         var before = await CountCollectionsAsync();
         while (await CountCollectionsAsync() == before)
         {
-            Assert.InRange(await SendAsync(BasicAuth.Request("PUT", $"/v2/keys/a?value={new string('x', 30_000)}", login: "")), 200, 201);
+            var put = BasicAuth.Request("PUT", $"/v2/keys/a?value={new string('x', 30_000)}", login: "");
+            Assert.InRange(await SendAsync(put), 200, 201);
         }
 
-        async Task<int> CountCollectionsAsync() => (int)JsonNode.Parse((await _server.GetAsync("/debug/vars")).Body)!["memstats"]!["NumGC"]!;
+        async Task<int> CountCollectionsAsync() =>
+            (int)JsonNode.Parse((await _server.GetAsync("/debug/vars")).Body)!["memstats"]!["NumGC"]!;
     }
 
     /// <summary>Returns the passwords that are still in memory, as UTF-8 or UTF-16, plain or base64-encoded as in a header.</summary>

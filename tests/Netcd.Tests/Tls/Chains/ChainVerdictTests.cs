@@ -43,7 +43,8 @@ public sealed class ChainVerdictTests : IDisposable
         var random = new SeededRandom((ulong)FuzzSeed.Value);
         var (valid, wrong) = (ChainShapes.Valid.ToArray(), ChainShapes.Wrong.ToArray());
         var drawn = Enumerable.Range(0, LongRun.Inputs(inFull: 500, inLongRun: 5000))
-            .Select(_ => Save(random.Pick(valid), random.Pick(valid), random.Pick(random.OneIn(3) ? valid : wrong)));
+            .Select(_ => Save(random.Pick(valid), random.Pick(valid), random.Pick(random.OneIn(3) ? valid : wrong)))
+            .Where(static chain => !IsWithheldFromEtcd(chain));
         foreach (var chains in drawn.Chunk(ChainsPerServer))
         {
             _differences.AddRange(
@@ -75,6 +76,12 @@ public sealed class ChainVerdictTests : IDisposable
 
         Assert.True(_differences.Count == 0, string.Join('\n', _differences));
     }
+
+    /// <summary>OpenSSL's client sends etcd no leaf with this signature. For a trusted leaf, that would look like a rejection.</summary>
+    private static bool IsWithheldFromEtcd(SavedChain chain) =>
+        chain.Name.Contains("RSA-PSS with SHA-1", StringComparison.Ordinal)
+        && (chain.Name.Contains("the leaf is trusted", StringComparison.Ordinal)
+            || chain.Name.Contains("a trusted leaf signs itself", StringComparison.Ordinal));
 
     private static async Task<bool> DialAsync(Uri url, string own, string caFile)
     {

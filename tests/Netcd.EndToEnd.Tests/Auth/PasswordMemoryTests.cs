@@ -77,7 +77,8 @@ public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
     }
 
     /// <summary>
-    /// A collection during a request moves its head, and leaves a copy that is not wiped. After this one, the next is 4 MiB away.
+    /// A garbage collection moves the headers of a running request, and leaves a copy that is not wiped. So this provokes one before
+    /// any password is sent. The next comes only after the member has allocated 4 MiB.
     /// </summary>
     private async Task ProvokeCollectionAsync()
     {

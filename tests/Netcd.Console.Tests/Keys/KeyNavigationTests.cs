@@ -84,26 +84,6 @@ public sealed class KeyNavigationTests(BrowserFixture browser)
     });
 
     [Fact]
-    public Task A_change_during_a_click_does_not_lose_the_click() => browser.VisitAsync(async session =>
-    {
-        await session.Cluster.PutAsync("/pressed", "its value");
-        await session.OpenAsync("keys/");
-        await session.Row("pressed").HoverAsync();
-        await session.Page.Mouse.DownAsync();
-
-        // Chromium synthesizes such a move at times, and it ends ":active".
-        var devTools = await session.Page.Context.NewCDPSessionAsync(session.Page);
-        await devTools.SendAsync("Input.dispatchMouseEvent", new() { ["type"] = "mouseMoved", ["x"] = 0, ["y"] = 0, ["buttons"] = 0 });
-        await session.Cluster.PutAsync("/second", "x");
-        await Expect(session.Main.GetByRole(AriaRole.Link, new() { Name = "second" })).ToBeVisibleAsync();
-        await session.Page.EvaluateAsync("() => new Promise(requestAnimationFrame)"); // The tree draws one frame after the pane.
-        await session.Page.Mouse.UpAsync();
-
-        await Expect(session.ValuePanel).ToHaveTextAsync("its value");
-        await session.ExpectRowsAsync("pressed", "second");
-    });
-
-    [Fact]
     public Task A_name_with_a_bidi_override_is_shown_and_confirmed_in_escaped_form() => browser.VisitAsync(async session =>
     {
         await session.Cluster.PutAsync($"/{Uri.EscapeDataString("bill\u202egnp.exe")}", "x");

@@ -15,6 +15,7 @@ import { membersView } from './members/members-view.js';
 import { ask, field } from './parts/dialog.js';
 import { fill, h, named } from './parts/element.js';
 import { prefer, preference } from './parts/preferences.js';
+import { isPressed, whenReleased } from './parts/press.js';
 import { currentLanguage, languageNames, speak, t } from './parts/words.js';
 import { passwordField, usersView } from './users/users-view.js';
 import { V3Session } from './v3/session.js';
@@ -181,12 +182,12 @@ function placeNow() {
 function readAuthState() {
   isOn().then((isAuthOn) => {
     page.isAuthOn = isAuthOn;
-    drawHeader();
+    whenReleased(header, drawHeader);
   }, () => {});
   isAuthEnabled().then((isV3AuthOn) => {
     if (isV3AuthOn !== page.isV3AuthOn) {
       page.isV3AuthOn = isV3AuthOn;
-      drawHeader();
+      whenReleased(header, drawHeader);
     }
   });
 }
@@ -233,7 +234,7 @@ async function refreshCluster() {
   looking = null;
   isSlow = false;
   drawWarning();
-  drawState();
+  whenReleased(header, drawState);
   view?.oncluster?.();
 }
 
@@ -247,10 +248,15 @@ function drawWarning() {
           : isSlow || cluster.isSlow ? t('bannerSlow')
             : api === 'v2' && page.feedState instanceof Error && page.feedState.isLogin ? t(user() ? 'bannerSome' : 'bannerLogin', { user: user() })
               : cluster.isDamaged ? t('bannerDamaged') : cluster.wasRepaired ? t('bannerRepaired') : '';
-  if (warning.textContent !== text) {
-    fill(warning, text); // Said once, not at every look.
+  if (warning.textContent === text) {
+    return; // Said once, not at every look.
   }
-  warning.hidden = text === '';
+  if (isPressed(main)) {
+    requestAnimationFrame(drawWarning); // The banner would move the view from under the pointer.
+  } else {
+    fill(warning, text);
+    warning.hidden = text === '';
+  }
 }
 
 function drawState() {

@@ -26,7 +26,6 @@ export function keysView(page) {
     row: rowOf,
     onkey: press,
   });
-  list.element.addEventListener('click', click);
   const pane = new KeyPane(page, { onchoose: (path) => page.go(`keys${path}`), ongone: leave });
   const element = h('section', { class: 'keys' },
     h('div', { class: 'side' },
@@ -98,7 +97,7 @@ export function keysView(page) {
       'aria-selected': String(node === selected),
       'aria-expanded': node.isDirectory ? String(node.isOpen) : null,
       class: [node === selected && 'chosen', isFresh && 'fresh', node.isHidden && 'hidden-key'],
-      'data-place': place,
+      onclick: (event) => click(event, node),
       style: { paddingInlineStart: `${Math.min(node.depth - 1, 12) * 14 + 4}px`, ...(isFresh && { animationDelay: `${-sinceMs}ms` }) },
     },
     h('span', { class: ['twist', node.isDirectory && (node.isOpen ? 'open' : 'shut')], 'aria-hidden': 'true' }),
@@ -109,12 +108,7 @@ export function keysView(page) {
     node.expires > 0 && clock());
   }
 
-  function click(event) {
-    const row = event.target.closest('.row');
-    if (!row) {
-      return;
-    }
-    const node = tree.visible[Number(row.dataset.place)];
+  function click(event, node) {
     if (event.target.closest('.twist') && node.isDirectory) {
       toggle(node);
     } else {

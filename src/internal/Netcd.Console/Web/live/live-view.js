@@ -11,14 +11,8 @@ export function liveView(page) {
   const list = new VirtualList({
     attributes: { role: 'list', 'aria-label': t('changes'), class: 'changes' },
     size: () => shown.length,
-    row: (place) => rowOf(shown[shown.length - 1 - place], place),
+    row: (place) => rowOf(shown[shown.length - 1 - place]),
     onkey: (key, place) => key === 'Enter' && follow(shown[shown.length - 1 - place]),
-  });
-  list.element.addEventListener('click', (event) => {
-    const row = event.target.closest('.row');
-    if (row) {
-      follow(shown[shown.length - 1 - Number(row.dataset.place)]);
-    }
   });
   const state = h('p', { class: 'hint', role: 'status' });
   const pause = h('button', { type: 'button', 'aria-pressed': 'false', onclick: () => toggle() }, t('pause'));
@@ -58,13 +52,13 @@ export function liveView(page) {
     draw();
   }
 
-  function rowOf(entry, place) {
+  function rowOf(entry) {
     const clock = h('time', { datetime: entry.at.toISOString() }, time(entry.at));
     if (entry.lost) {
-      return h('div', { role: 'listitem', class: 'lost', 'data-place': place }, clock, h('strong', null, t('historyLost', entry.lost)));
+      return h('div', { role: 'listitem', class: 'lost' }, clock, h('strong', null, t('historyLost', entry.lost)));
     }
     const { action, node } = entry.event;
-    return h('div', { role: 'listitem', 'data-place': place, class: `action-${action}` },
+    return h('div', { role: 'listitem', class: `action-${action}`, onclick: () => follow(entry) },
       clock,
       h('span', { class: 'index' }, number(node.modifiedIndex)),
       h('span', { class: 'tag' }, t(`action_${action}`)),

@@ -38,7 +38,7 @@ export function membersView(page) {
 
   function draw() {
     const { cluster } = page;
-    if (isPressed(table)) {
+    if (isPressed(element)) {
       return; // A button in it is pressed.
     }
     if (!cluster) {

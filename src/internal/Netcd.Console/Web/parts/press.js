@@ -13,3 +13,12 @@ for (const type of ['pointerup', 'pointercancel', 'contextmenu']) {
 
 /** `:active` covers the keyboard, but Chromium clears it when it synthesizes a mouse move. @param {Element} element */
 export const isPressed = (element) => element.contains(pressed) || element.matches(':active');
+
+/** Draws at once, or as soon as nothing in the element is pressed. @param {Element} element @param {() => void} draw */
+export function whenReleased(element, draw) {
+  if (isPressed(element)) {
+    requestAnimationFrame(() => whenReleased(element, draw));
+  } else {
+    draw();
+  }
+}

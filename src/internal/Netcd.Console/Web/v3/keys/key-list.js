@@ -24,7 +24,7 @@ export class KeyList {
   constructor(onchoose) {
     this.onchoose = onchoose;
     this.list = virtualList({
-      attributes: { role: 'tree', 'aria-label': t('keys'), class: 'tree', onclick: this.#click.bind(this) },
+      attributes: { role: 'tree', 'aria-label': t('keys'), class: 'tree' },
       size: () => this.rows.length,
       row: (index) => this.#drawRow(index),
       onkey: (key, index) => this.#press(key, index),
@@ -69,7 +69,8 @@ export class KeyList {
   #drawRow(index) {
     const { node, isMore } = this.rows[index];
     const level = node.depth + (isMore ? 1 : 0);
-    const attributes = { role: 'treeitem', 'aria-level': level, 'data-index': index };
+    const onclick = (/** @type {MouseEvent} */ event) => this.#click(event, node, isMore);
+    const attributes = { role: 'treeitem', 'aria-level': level, onclick };
     const style = { paddingInlineStart: `${Math.min(level - 1, 12) * 14 + 4}px` };
     if (isMore) {
       if (!node.error) {
@@ -94,14 +95,12 @@ export class KeyList {
     node.hasLease && clock());
   }
 
-  /** @param {MouseEvent} event */
-  #click(event) {
-    const target = /** @type {Element} */ (event.target);
-    const row = this.rows[Number(target.closest('.row')?.getAttribute('data-index') ?? -1)];
-    if (row && !row.isMore && row.node.isFolder && target.closest('.twist')) {
-      this.tree?.setOpen(row.node, !row.node.isOpen);
-    } else if (row) {
-      this.#choose(row.node, row.isMore);
+  /** @param {MouseEvent} event @param {KeyNode} node @param {boolean} isMore */
+  #click(event, node, isMore) {
+    if (!isMore && node.isFolder && /** @type {Element} */ (event.target).closest('.twist')) {
+      this.tree?.setOpen(node, !node.isOpen);
+    } else {
+      this.#choose(node, isMore);
     }
   }
 

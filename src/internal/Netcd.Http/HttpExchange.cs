@@ -170,6 +170,7 @@ public sealed class HttpExchange
     /// <remarks>Waits for a slow client. Does nothing after the client disconnects: see <see cref="Aborted"/>.</remarks>
     public ValueTask FlushAsync()
     {
+        _head.Unpin(); // A watch may last for days, and long pins fragment the heap.
         if (!_response.HasStarted && !_requestBody.IsDone)
         {
             return SkipBodyAndFlushAsync();

@@ -30,7 +30,6 @@ public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task No_password_stays_in_memory_whether_it_is_set_cached_or_rejected()
     {
-        await ProvokeCollectionAsync();
         Assert.Equal(201, await PutAsync("root", Root, login: ""));
         Assert.Equal(201, await PutAsync("al", Track("al", "Set-with-auth-off"), login: ""));
         Assert.Equal(200, await SendAsync(BasicAuth.Request("PUT", "/v2/auth/enable", login: "")));
@@ -69,28 +68,35 @@ public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
         await SendTruncatedAsync(
             BasicAuth.Request("PUT", Users + "al", $"root:{Root}", Body("al", Track("al", "Cut-body-zebra"))).Bytes, missingBytes: 1);
 
+        await ExpectNoLeakAsync();
+    }
+
+    [Fact]
+    public async Task A_garbage_collection_during_a_write_leaves_no_copy_of_its_password()
+    {
+        Assert.Equal(201, await PutAsync("root", Root, login: ""));
+
+        // After 4 MiB of allocations, the member collects while it applies a write.
+        var before = await CountCollectionsAsync();
+        while (await CountCollectionsAsync() == before)
+        {
+            var put = BasicAuth.Request("PUT", $"/v2/keys/a?value={new string('x', 30_000)}", $"root:{Track("root", "Moved-zebra")}");
+            Assert.InRange(await SendAsync(put), 200, 201);
+        }
+
+        await ExpectNoLeakAsync();
+
+        async Task<int> CountCollectionsAsync() =>
+            (int)JsonNode.Parse((await _server.GetAsync("/debug/vars")).Body)!["memstats"]!["NumGC"]!;
+    }
+
+    private async Task ExpectNoLeakAsync()
+    {
         List<string> leaks = [];
         await Poll.UntilAsync(
             "only the user's hash is in memory",
             () => Task.FromResult((leaks = FindLeaks()) is [] ? "yes" : null), // A response may precede the wipe of its password.
             explain: () => string.Join(", ", leaks));
-    }
-
-    /// <summary>
-    /// A garbage collection moves the headers of a running request, and leaves a copy that is not wiped. So this provokes one before
-    /// any password is sent. The next comes only after the member has allocated 4 MiB.
-    /// </summary>
-    private async Task ProvokeCollectionAsync()
-    {
-        var before = await CountCollectionsAsync();
-        while (await CountCollectionsAsync() == before)
-        {
-            var put = BasicAuth.Request("PUT", $"/v2/keys/a?value={new string('x', 30_000)}", login: "");
-            Assert.InRange(await SendAsync(put), 200, 201);
-        }
-
-        async Task<int> CountCollectionsAsync() =>
-            (int)JsonNode.Parse((await _server.GetAsync("/debug/vars")).Body)!["memstats"]!["NumGC"]!;
     }
 
     /// <summary>Returns the passwords that are still in memory, as UTF-8 or UTF-16, plain or base64-encoded as in a header.</summary>

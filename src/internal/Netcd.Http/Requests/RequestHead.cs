@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -18,6 +19,7 @@ internal sealed class RequestHead
     private const int InitialFields = 8;
 
     private byte[] _bytes = [];
+    private PinnedGCHandle<byte[]> _pin;
     private int _length;
     private int _searched;
     private int _lineStart;
@@ -62,6 +64,7 @@ internal sealed class RequestHead
                 CryptographicOperations.ZeroMemory(_bytes.AsSpan(0, _length));
             }
 
+            Unpin();
             ArrayPool<byte>.Shared.Return(_bytes);
             _bytes = [];
         }
@@ -75,6 +78,9 @@ internal sealed class RequestHead
             _fields = new HeaderField[InitialFields];
         }
     }
+
+    /// <summary>Lets the GC move a head with credentials, which leaves a copy that is not wiped.</summary>
+    public void Unpin() => _pin.Dispose();
 
     /// <summary>Consumes <paramref name="input"/> up to the end of the head.</summary>
     /// <returns>True once the head is complete or is rejected with <paramref name="problem"/>.</returns>
@@ -244,6 +250,7 @@ internal sealed class RequestHead
         {
             DecodePath();
             _isWellFormed = true;
+            _pin = _hasCredentials ? new(_bytes) : default;
         }
 
         return problem;

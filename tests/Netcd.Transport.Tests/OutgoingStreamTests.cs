@@ -67,17 +67,14 @@ public sealed class OutgoingStreamTests
         await using var host = await StartAsync(receiver, clock);
         using var stalled = await RawDialer.DialAsync(host, "msgapp", Dialer);
         await UntilAttachedAsync(host, "stream MsgApp v2");
-        var append = Append(host, new byte[1024 * 1024]);
-        for (var i = 0; i < 200; i++)
-        {
-            host.Transport.Send([append]);
-        }
+        var append = Append(host, new byte[32 << 20]); // More than the sockets buffer, so the first write never ends.
+        host.Transport.Send([append, append]);
+        await clock.WaitForTimersAsync(TimeSpan.FromSeconds(5));
 
-        await Poll.UntilAsync("the stream is cut", () =>
-        {
-            clock.Advance(TimeSpan.FromSeconds(5));
-            return host.Log.Has("lost the TCP streaming connection with peer b (stream MsgApp v2 writer)");
-        });
+        clock.Advance(TimeSpan.FromSeconds(5));
+
+        await Poll.UntilAsync(
+            "the stream is cut", () => host.Log.Has("lost the TCP streaming connection with peer b (stream MsgApp v2 writer)"));
         Assert.Equal(1, receiver.UnreachableCount);
     }
 

@@ -11,7 +11,6 @@ using Netcd.Embedded;
 using Netcd.Embedded.Tls;
 using Netcd.Extensions.Hosting;
 using Netcd.Testing;
-using Netcd.Testing.Time;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 
@@ -85,9 +84,10 @@ public sealed class V3ClientServicesTests
     {
         await using var cluster = await NetcdTestCluster.StartAsync(2);
         await V3Users.EnableAsync(cluster.V3Client);
+        var clock = new ObservedClock(cluster);
+        var options = new NetcdV3ClientOptions { Endpoints = [cluster.Endpoints[0]], Time = clock };
         var services = new ServiceCollection().AddLogging();
-        services.AddNetcdV3Client(_ => V3Users.AsUser(new NetcdV3ClientOptions { Endpoints = [cluster.Endpoints[0]], Time = cluster.Time }))
-            .AddHealthChecks().AddNetcdV3Client();
+        services.AddNetcdV3Client(_ => V3Users.AsUser(options)).AddHealthChecks().AddNetcdV3Client();
         await using var provider = services.BuildServiceProvider();
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync(provider)).Status);
 
@@ -98,12 +98,9 @@ public sealed class V3ClientServicesTests
         Assert.Contains("NOSPACE", degraded.Description, StringComparison.Ordinal);
 
         await cluster.Members[1].KillAsync();
+        clock.ForgetTimers();
         var check = CheckAsync(provider);
-        await Poll.UntilAsync("the check times out", () =>
-        {
-            ((OffsetTimeProvider)cluster.Time).Advance(TimeSpan.FromSeconds(1));
-            return check.IsCompleted;
-        });
+        await clock.SkipTimerAsync(options.RequestTimeout, options.RequestTimeout);
         Assert.Equal(HealthStatus.Unhealthy, (await check).Status);
     }
 

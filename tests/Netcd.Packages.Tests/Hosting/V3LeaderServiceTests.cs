@@ -6,7 +6,6 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Transactions;
 using Netcd.Extensions.Hosting;
 using Netcd.Testing;
-using Netcd.Testing.Time;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Processes;
 
@@ -16,6 +15,8 @@ namespace Netcd.Packages.Tests.Hosting;
 public sealed class V3LeaderServiceTests : IDisposable
 {
     private const string Election = "/elections/work";
+
+    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(5);
 
     private readonly Channel<(string Text, IV3Leadership Leadership)> _events = Channel.CreateUnbounded<(string, IV3Leadership)>();
     private readonly RecordingLog _log = new();
@@ -49,13 +50,14 @@ public sealed class V3LeaderServiceTests : IDisposable
     public async Task Work_is_canceled_when_the_lease_is_lost_and_the_process_campaigns_again()
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
-        using var worker = await StartAsync(cluster.V3Client, "paused");
+        var clock = new ObservedClock(cluster);
+        using var worker = await StartAsync(cluster.CreateV3Client(options => options with { Time = clock }), "paused");
         var old = await ExpectAsync("paused begins");
 
         await cluster.AdvanceAsync(TimeSpan.FromHours(2));
 
         await ExpectAsync("paused ends");
-        await AdvanceUntilAsync(cluster, () => _events.Reader.Count > 0);
+        await clock.SkipTimerAsync(RetryDelayMax / 2, RetryDelayMax);
         Assert.True((await ExpectAsync("paused begins")).FencingToken > old.FencingToken);
         Assert.True(_log.Has("timed out or was replaced"), _log.All);
         await worker.StopAsync(CancellationToken.None);
@@ -66,21 +68,18 @@ public sealed class V3LeaderServiceTests : IDisposable
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
         await cluster.Members[0].KillAsync();
-        using var worker = await StartAsync(cluster.V3Client, "early");
+        var clock = new ObservedClock(cluster);
+        var client = cluster.CreateV3Client(options => options with { Time = clock });
+        using var worker = await StartAsync(client, "early");
 
-        await AdvanceUntilAsync(cluster, () => _log.Has("was interrupted"));
+        await clock.SkipTimerAsync(client.Options.RequestTimeout, client.Options.RequestTimeout);
+        await Poll.UntilLoggedAsync("was interrupted", () => _log.All);
         await cluster.Members[0].StartAsync();
 
-        await AdvanceUntilAsync(cluster, () => _events.Reader.Count > 0);
+        await clock.SkipTimerAsync(RetryDelayMax / 2, RetryDelayMax);
         await ExpectAsync("early begins");
         await worker.StopAsync(CancellationToken.None);
     }
-
-    private static Task AdvanceUntilAsync(NetcdTestCluster cluster, Func<bool> condition) => Poll.UntilAsync("the worker retries", () =>
-    {
-        ((OffsetTimeProvider)cluster.Time).Advance(TimeSpan.FromMilliseconds(100));
-        return condition();
-    });
 
     private async Task<IV3Leadership> ExpectAsync(string expected)
     {

@@ -40,7 +40,7 @@ const page = {
   },
   refreshCluster,
   askForLogin,
-  drawHeader,
+  drawHeader: () => whenReleased(header, drawHeader),
   drawSoon,
   restart: startAnew,
   v3: new V3Session(drawSoon),
@@ -182,12 +182,12 @@ function placeNow() {
 function readAuthState() {
   isOn().then((isAuthOn) => {
     page.isAuthOn = isAuthOn;
-    whenReleased(header, drawHeader);
+    page.drawHeader();
   }, () => {});
   isAuthEnabled().then((isV3AuthOn) => {
     if (isV3AuthOn !== page.isV3AuthOn) {
       page.isV3AuthOn = isV3AuthOn;
-      whenReleased(header, drawHeader);
+      page.drawHeader();
     }
   });
 }

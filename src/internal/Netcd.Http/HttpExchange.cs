@@ -129,6 +129,9 @@ public sealed class HttpExchange
     /// <summary>Zeroes the body after the handler returns. Call it before reading a body that contains a password.</summary>
     public void MarkBodySecret() => _requestBody.MarkSecret();
 
+    /// <summary>Unpins headers with credentials, as a flush does. Call it before a long wait, since long pins fragment the heap.</summary>
+    public void UnpinHeaders() => _head.Unpin();
+
     /// <summary>Reads the request body. Call it at most once.</summary>
     /// <param name="bytesMax">The size limit. Reading stops one byte past it, and the connection then closes after the response.</param>
     public ValueTask<RequestBody> ReadBodyAsync(int bytesMax) => _requestBody.ReadAsync(bytesMax);
@@ -170,7 +173,7 @@ public sealed class HttpExchange
     /// <remarks>Waits for a slow client. Does nothing after the client disconnects: see <see cref="Aborted"/>.</remarks>
     public ValueTask FlushAsync()
     {
-        _head.Unpin(); // A watch may last for days, and long pins fragment the heap.
+        UnpinHeaders();
         if (!_response.HasStarted && !_requestBody.IsDone)
         {
             return SkipBodyAndFlushAsync();

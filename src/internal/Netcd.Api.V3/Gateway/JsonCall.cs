@@ -14,6 +14,11 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
 
     public async ValueTask RunAsync(CallDispatcher dispatcher, CallMetadata origin)
     {
+        if (method.IsLongLived)
+        {
+            exchange.UnpinHeaders();
+        }
+
         using var timer = CallDeadline.StartTimer(origin, exchange.Aborted);
         try
         {

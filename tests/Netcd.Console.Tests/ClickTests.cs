@@ -14,7 +14,7 @@ public sealed class ClickTests(BrowserFixture browser)
     public Task A_v2_key_keeps_its_click_when_another_takes_its_row() => browser.VisitAsync(async session =>
     {
         await session.Cluster.PutAsync("/pressed", "its value");
-        await OpenWithBannerAsync(session, "keys/");
+        await OpenWithBannerAsync(session, () => session.OpenAsync("keys/"));
 
         await ClickAsync(session, session.Row("pressed"), meanwhile: async () =>
         {
@@ -30,7 +30,7 @@ public sealed class ClickTests(BrowserFixture browser)
     public Task A_v3_key_keeps_its_click_when_another_takes_its_row() => browser.VisitAsync(async session =>
     {
         await session.V3.PutAsync("pressed", "its value");
-        await OpenWithBannerAsync(session, "v3/keys");
+        await OpenWithBannerAsync(session, () => session.OpenAsync("v3/keys"));
         await session.ExpectTextAsync("its value"); // The row is complete.
 
         await ClickAsync(session, session.Row("pressed"), meanwhile: async () =>
@@ -45,8 +45,7 @@ public sealed class ClickTests(BrowserFixture browser)
     [Fact]
     public Task A_listed_change_keeps_its_click_when_a_newer_one_arrives() => browser.VisitAsync(async session =>
     {
-        await OpenWithBannerAsync(session, "live/");
-        await session.ExpectTextAsync("Nothing has changed since this page was opened.");
+        await OpenWithBannerAsync(session, session.OpenLiveAsync);
         await session.Cluster.PutAsync("/pressed", "its value");
 
         await ClickAsync(session, session.Main.GetByRole(AriaRole.Listitem), meanwhile: async () =>
@@ -62,7 +61,7 @@ public sealed class ClickTests(BrowserFixture browser)
     public Task The_banner_does_not_move_the_view_during_a_click() => browser.VisitAsync(async session =>
     {
         await session.Cluster.PutAsync("/pressed", "its value");
-        await OpenWithBannerAsync(session, "keys/");
+        await OpenWithBannerAsync(session, () => session.OpenAsync("keys/"));
 
         await ClickAsync(session, session.Row("pressed"), meanwhile: async () =>
         {
@@ -75,10 +74,10 @@ public sealed class ClickTests(BrowserFixture browser)
     });
 
     /// <summary>Otherwise the banner of a slow member comes and goes with the load, also just before the press.</summary>
-    private static async Task OpenWithBannerAsync(ConsoleSession session, string view)
+    private static async Task OpenWithBannerAsync(ConsoleSession session, Func<Task> open)
     {
         await session.Page.RouteAsync(Status, static route => route.AbortAsync());
-        await session.OpenAsync(view);
+        await open();
         await session.ExpectTextAsync("This member is unreachable.");
     }
 

@@ -50,7 +50,7 @@ public sealed class RecipeTests
         var held = await new DistributedLock(crashing, "/locks/b", options).AcquireAsync();
         crashing.Dispose(); // Stops the TTL refreshes.
 
-        await using var next = await new DistributedLock(other, "/locks/b", options).AcquireAsync();
+        await using var next = await new DistributedLock(other, "/locks/b").AcquireAsync();
 
         Assert.False(held.IsHeld);
         Assert.True(next.IsHeld);

@@ -30,6 +30,10 @@ internal sealed class ConsoleSession(ConsoleCluster cluster, IPage page)
         await Expect(Page.GetByRole(AriaRole.Main)).Not.ToBeEmptyAsync();
     }
 
+    /// <summary>Opens the list of v2 changes, and waits for its watch. An earlier write may not be listed.</summary>
+    public Task OpenLiveAsync() => Page.RunAndWaitForRequestAsync(
+        () => OpenAsync("live/"), static request => request.Url.Contains("wait=true", StringComparison.Ordinal));
+
     public ILocator Row(string name) =>
         Tree.GetByRole(AriaRole.Treeitem).Filter(new() { Has = Page.Locator(".name").GetByText(name, new() { Exact = true }) });
 

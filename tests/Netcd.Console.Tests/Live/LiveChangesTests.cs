@@ -13,7 +13,7 @@ public sealed class LiveChangesTests(BrowserFixture browser)
     [Fact]
     public Task Changes_are_listed_filtered_and_paused() => browser.VisitAsync(async session =>
     {
-        await session.OpenAsync("live/");
+        await session.OpenLiveAsync();
         var rows = session.Page.GetByRole(AriaRole.Listitem);
         await session.ExpectTextAsync("Nothing has changed since this page was opened.");
         await session.Cluster.PutAsync("/app/colour", "red");
@@ -42,6 +42,7 @@ public sealed class LiveChangesTests(BrowserFixture browser)
     {
         await session.Cluster.PutAsync("/app/colour", "red");
         await session.OpenAsync("keys/app");
+        await session.ExpectRowsAsync("app", "colour");
         await session.Cluster.PutAsync("/app/port", "8080");
 
         await Expect(session.Row("port")).ToContainTextAsync("8080");
@@ -108,7 +109,7 @@ public sealed class LiveChangesTests(BrowserFixture browser)
         browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 3, async session =>
     {
         await session.Cluster.PutAsync("/app/first", "1");
-        await session.OpenAsync("live/");
+        await session.OpenLiveAsync();
         await session.Cluster.PutAsync("/app/seen", "1");
         await Expect(session.Page.GetByRole(AriaRole.Listitem)).ToHaveCountAsync(1);
 

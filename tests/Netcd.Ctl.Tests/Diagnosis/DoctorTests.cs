@@ -410,7 +410,7 @@ public sealed class DoctorTests
 
         var result = await Netcdctl.RunAtAsync($"http://{silent.LocalEndpoint}", "--timeout", "300ms", "doctor");
 
-        Expect(result, ExitUnhealthy, "fault", "The connection is accepted, but no response arrives");
+        Expect(result, ExitUnhealthy, "fault", $"{silent.LocalEndpoint}"); // DoctorTimeoutTests has the advice for each step.
     }
 
     [Fact]

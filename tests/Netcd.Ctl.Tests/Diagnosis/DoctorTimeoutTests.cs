@@ -42,6 +42,23 @@ public sealed class DoctorTimeoutTests
     }
 
     [Fact]
+    public async Task A_slow_response_is_no_unreachable_host()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Take());
+        listener.Start();
+        var (url, clock) = (new Uri($"http://{listener.LocalEndpoint}"), new TestClock(DateTimeOffset.UnixEpoch));
+        var options = OptionsFor(url) with { Time = clock };
+
+        var probe = SeedEndpoint.ProbeAsync(options, url);
+        using var asked = await listener.AcceptSocketAsync();
+        await asked.ReceiveAsync(new byte[1]);
+        listener.Stop(); // Ends the search for a certificate at once.
+        clock.Advance(LongTimeout);
+
+        await AssertAdviceAsync("The connection is accepted, but no response arrives", options, probe);
+    }
+
+    [Fact]
     public async Task A_slow_response_is_no_missing_client_certificate()
     {
         using var certificates = new CertificateFolder();

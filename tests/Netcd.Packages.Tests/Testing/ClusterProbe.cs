@@ -10,10 +10,15 @@ internal static class ClusterProbe
     /// <summary>Returns the value of the first member's only series that starts with a text.</summary>
     public static async Task<long> MetricAsync(NetcdTestCluster cluster, string series)
     {
-        using var http = new HttpClient();
-        var lines = (await http.GetStringAsync(new Uri(cluster.Endpoints[0], "/metrics"))).Split('\n');
+        var lines = (await MetricsAsync(cluster.Endpoints[0])).Split('\n');
         var value = lines.Single(line => line.StartsWith(series, StringComparison.Ordinal)).Split(' ')[^1];
         return long.Parse(value, CultureInfo.InvariantCulture);
+    }
+
+    public static async Task<string> MetricsAsync(Uri endpoint)
+    {
+        using var http = new HttpClient();
+        return await http.GetStringAsync(new Uri(endpoint, "/metrics"));
     }
 
     /// <summary>Advances the cluster's clock in steps until a condition holds.</summary>

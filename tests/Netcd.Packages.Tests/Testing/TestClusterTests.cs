@@ -4,6 +4,7 @@ using Netcd.Client.Keys;
 using Netcd.Client.Locks;
 using Netcd.Testing;
 using Netcd.TestKit.Processes;
+using Netcd.TestKit.Time;
 
 namespace Netcd.Packages.Tests.Testing;
 
@@ -32,12 +33,20 @@ public sealed class TestClusterTests
     {
         await using var cluster = await NetcdTestCluster.StartAsync(3);
         var leader = await cluster.FindLeaderAsync();
-        using var cutOff = new NetcdClient(
-            new NetcdClientOptions { Endpoints = [leader.Endpoint], RequestTimeout = TimeSpan.FromSeconds(1) });
+        var clock = new TestClock(DateTimeOffset.UnixEpoch);
+        var timed = new NetcdClientOptions { Endpoints = [leader.Endpoint], Time = clock };
+        using var cutOff = new NetcdClient(timed);
         var onlyNew = new WriteOptions { PreviousExists = false }; // A write without a response may still commit after the partition.
 
         cluster.Partition(leader);
-        var failure = await Assert.ThrowsAnyAsync<NetcdException>(() => cutOff.Keys.SetAsync("/a", "lost", onlyNew));
+        var write = cutOff.Keys.SetAsync("/a", "lost", onlyNew);
+        await Poll.UntilAsync(
+            "the write has arrived",
+            async () => (await ClusterProbe.MetricsAsync(leader.Endpoint)).Split('\n')
+                .FirstOrDefault(static line => line == "etcd_http_received_total{method=\"PUT\"} 1"),
+            explain: () => "");
+        clock.Advance(timed.RequestTimeout);
+        var failure = await Assert.ThrowsAnyAsync<NetcdException>(() => write);
         var others = cluster.CreateClient(
             options => options with { Endpoints = [.. cluster.Endpoints.Where(endpoint => endpoint != leader.Endpoint)] });
         Assert.NotEqual(leader, await FindOtherLeaderAsync(cluster, leader));

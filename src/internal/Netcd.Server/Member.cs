@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Raft.Roles;
 using Netcd.Server.Admission;
 using Netcd.Server.Backup.Archive;
@@ -368,6 +369,7 @@ public sealed class Member : IAsyncDisposable
     {
         Backup = BackupAnnouncement,
         IsStateDamaged = IsStateDamaged,
+        LastEntry = LastEntry,
         HasHadRoom = V3.AutoDisarm.HasHadRoom,
         Settings = Settings,
     };
@@ -456,6 +458,9 @@ public sealed class Member : IAsyncDisposable
 
     /// <inheritdoc cref="ClusterStatus.Backup"/>
     internal string? BackupAnnouncement => _archive?.Archiver.Announcement;
+
+    /// <inheritdoc cref="ClusterStatus.LastEntry"/>
+    internal EntryId? LastEntry => Repair.Started.IsCompleted ? Progress.Last : null;
 
     /// <inheritdoc cref="ClusterStatus.IsStateDamaged"/>
     internal bool IsStateDamaged => !Repair.Started.IsCompleted || Damage.List().Any(static place => place.Part == DamagedPart.Backend);

@@ -332,6 +332,30 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task An_undo_brings_a_cluster_up_to_date_that_was_restored_from_a_snapshot_file()
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("data") });
+        await member.V2.Keys.SetAsync("/a", "saved");
+        await Task.WhenAll("abc".Select(key => member.PutAsync($"{key}", "nightly")));
+        await EtcdctlV3.TryRunAsync(member.Url, ["snapshot", "save", _directory.Child("saved.db")]);
+        await member.PutAsync("a", "later");
+        await WaitForAsync("(revision 5,");
+        var options = new ServerOptions { DataDir = _directory.Child("new/n1") };
+        await Netcdctl.RunAtAsync(
+            member.Url, "restore", "--snapshot", _directory.Child("saved.db"), "--output-dir", _directory.Child("new"),
+            "--initial-cluster", $"n1={options.PeerUrl}");
+        using var restored = new TestMember(await ServerProcess.StartAsync(NetcdProgram, options));
+        await restored.PutAsync("own", "1");
+
+        await SucceedAsync("--endpoints", restored.Url, "undo", "a", "--revision", "5", "--api", "v2");
+        await SucceedAsync("--endpoints", restored.Url, "undo", "a", "--revision", "5", "--api", "v3");
+
+        Assert.Equal("=later", await restored.ListAsync("a"));
+        Assert.Equal("saved", (await restored.V2.Keys.GetAsync("/a")).Node.Value);
+    }
+
+    [Fact]
     public async Task An_undo_that_does_not_fit_does_not_begin_and_finishes_after_a_compaction()
     {
         _backup = ["--backup-url", _directory.Child("backup")];

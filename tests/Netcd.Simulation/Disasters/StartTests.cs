@@ -89,7 +89,7 @@ public sealed class StartTests
 
             Start(cluster, 2);
 
-            Assert.Null(cluster.FindLeader());
+            cluster.Await("the data", () => cluster.Hosts.TrueForAll(static host => DisasterCluster.Has(host.ServingMember, "new3")));
         }
     }
 
@@ -193,9 +193,74 @@ public sealed class StartTests
 
         Start(cluster, 0, 1, 2);
         cluster.Hosts[0].CutPower(CrashKind.KillProcess);
+        cluster.Pass(seconds: 10);
+        Start(cluster, 0);
         cluster.Pass(seconds: 30);
 
-        Assert.All(cluster.Hosts, static host => Assert.Null(host.Member));
+        Assert.All(cluster.Hosts[1..], static host => Assert.Null(host.Member));
+    }
+
+    [Fact]
+    public void New_members_stop_waiting_for_a_cluster_that_is_gone()
+    {
+        var cluster = Boot(Current, Wiped, Wiped);
+        cluster.Hosts.ForEach(static host => host.Options = host.Options with { InitialClusterToken = "new" });
+        Start(cluster, 0, 1, 2);
+        Assert.Null(cluster.FindLeader());
+
+        cluster.Hosts[0].CutPower(CrashKind.KillProcess);
+
+        cluster.Write("key");
+    }
+
+    [Fact]
+    public void New_members_do_not_wait_for_a_cluster_that_never_listed_them()
+    {
+        var stray = ClusterPast.Of(voters: 1, members: 1, wasRestored: false).Current[0];
+        var cluster = new DisasterCluster(voters: 3, [stray, new(), new()], bucket: null, ClusterPast.HourAfter);
+
+        Start(cluster, 0, 1, 2);
+
+        Assert.All(cluster.Hosts, static host => Assert.True(host.HasPublished));
+    }
+
+    [Fact]
+    public void An_emptied_majority_elects_the_survivor_once_all_voters_respond()
+    {
+        var cluster = Boot(Current, Wiped, Wiped, Gone);
+        var all = cluster.Hosts[3].Options.InitialCluster;
+        cluster.Hosts.ForEach(host => host.Options = host.Options with { JoinsExisting = true, InitialCluster = all });
+        Start(cluster, 0, 1);
+        Assert.Null(cluster.FindLeader());
+
+        Start(cluster, 2);
+
+        cluster.Await("the data", () => cluster.Hosts[..3].TrueForAll(static host => DisasterCluster.Has(host.ServingMember, "new3")));
+    }
+
+    [Fact]
+    public void An_emptied_majority_does_not_elect_a_survivor_that_is_behind_a_standby()
+    {
+        var cluster = Boot(Stale, Wiped, Wiped, Current);
+        var all = cluster.Hosts[3].Options.InitialCluster;
+        cluster.Hosts.ForEach(host => host.Options = host.Options with { JoinsExisting = true, InitialCluster = all });
+
+        Start(cluster, 3, 0, 1, 2);
+
+        Assert.Null(cluster.FindLeader());
+    }
+
+    [Fact]
+    public void A_member_that_insists_forces_a_new_cluster_at_each_failover()
+    {
+        var cluster = Boot(Current, Wiped, Gone, Gone);
+        Force(cluster, 0, insists: true);
+        cluster.Rejoin(cluster.Hosts[1], asStandby: false);
+        cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
+
+        Start(cluster, 0);
+
+        Assert.Single(cluster.Leader.Cluster.Members);
     }
 
     [Theory]
@@ -307,7 +372,7 @@ public sealed class StartTests
         cluster.Rejoin(cluster.Hosts[1], asStandby: false);
         cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
 
-        Start(cluster, 0, 1);
+        Start(cluster, insists ? [1, 0] : [0, 1]);
 
         Assert.Equal(2, cluster.Leader.Cluster.Members.Count);
     }

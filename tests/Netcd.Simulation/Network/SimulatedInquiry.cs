@@ -39,6 +39,7 @@ internal sealed class SimulatedInquiry(
         member => Encoding.UTF8.GetBytes(
             (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{")
             + $"\"leader\":\"{member.Progress.Leader}\","
+            + (member.LastEntry is { } last ? $"\"lastTerm\":{last.Term},\"lastIndex\":{last.Index}," : "")
             + (member.IsStateDamaged ? "\"stateDamaged\":true," : "")
             + $"\"commitIndex\":{member.Progress.CommitIndex}," + $$"""
             "sendsRepairs":true,"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}

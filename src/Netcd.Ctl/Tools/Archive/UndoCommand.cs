@@ -50,7 +50,8 @@ internal static class UndoCommand
         var span = FindSpan(session, pointInTime, end => index > end.V2Index);
         var (point, wanted, root) = ReadV2(session, span, pointInTime, prefix);
         if (!call.Flags.Switch("other-cluster")
-            && !await UndoOrigin.IsOwnV2Async(session, span, (root, point.V2Index), cluster.Options, (undo.TopKey, index)))
+            && !await UndoOrigin.IsOwnV2Async(session, span, (root, point.V2Index), cluster.Options, (undo.TopKey, index))
+            && !await SharesV3KeysAsync(call, session, span, pointInTime, prefix))
         {
             RefuseOtherCluster(report, span);
         }
@@ -60,6 +61,22 @@ internal static class UndoCommand
             call, cluster.Client, $"{undo.TopKey.TrimEnd('/')}/", report,
             () => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time));
         return report.Finish(point);
+    }
+
+    /// <summary>A cluster that was restored from a snapshot file has no v2 keys to compare.</summary>
+    private static async Task<bool> SharesV3KeysAsync(
+        Invocation call, ArchiveSession session, ArchiveSpan span, PointInTime pointInTime, byte[] prefix)
+    {
+        try
+        {
+            using var client = V3Clients.Open(V2Session.OptionsOf(call));
+            using var replay = span.Last.Revision > 1 ? session.Replay(span, pointInTime, ArchiveSession.ScratchFolder) : null;
+            return replay is not null && await UndoOrigin.IsOwnV3Async(session, span, replay.V3Store, client, prefix);
+        }
+        catch (NetcdV3Exception)
+        {
+            return false; // It serves no v3, or not to this user.
+        }
     }
 
     private static (ArchivePoint Point, StoreNode? Node, StoreNode? Root) ReadV2(

@@ -17,6 +17,7 @@ namespace Netcd.Ctl.Tools.Archive;
 internal static class UndoOrigin
 {
     private const int SampleKeys = 20;
+    private const int SharedKeysMin = 3;
     private const long Margin = (long)RestoreBump.Margin;
 
     public static async Task<bool> IsOwnV3Async(
@@ -32,7 +33,12 @@ internal static class UndoOrigin
 
         // Keys keep their revisions. Unless those were raised, two young clusters may have an identical one.
         var old = (await SampleAsync(V3KeyRange.All) ?? await SampleAsync(range))?.Kvs ?? [];
-        return old.Any(IsArchived) && (header.Revision >= span.First.Revision + Margin || old.All(IsArchived));
+        var matches = old.OrderBy(static pair => pair.ModRevision).Select(IsArchived).OfType<bool>().ToList();
+
+        // After the restore of a snapshot file, the cluster's own writes take revisions that the backup has used too.
+        var shared = matches.TakeWhile(static isArchived => isArchived).Count();
+        return matches.Contains(true) && (header.Revision >= span.First.Revision + Margin || shared == matches.Count
+            || (shared >= SharedKeysMin && shared > matches.Count / 2));
 
         async Task<bool> HasAsync(long revision) =>
             await TryReadAsync(client, new() { Key = range.Key, Revision = revision, CountOnly = true }) is not null;
@@ -40,8 +46,17 @@ internal static class UndoOrigin
         Task<RangeResponse?> SampleAsync(V3KeyRange keys) => TryReadAsync(
             client, new() { Key = keys.Key, RangeEnd = keys.End, MaxModRevision = archived.CurrentRevision, Limit = SampleKeys });
 
-        bool IsArchived(KeyValue pair) => archived.Range(new(KeyRange.Of(pair.Key.Memory))) is V3Result.Found { Keys: [var record] }
-            && pair.Equals(KeyValue.Parser.ParseFrom(record.ReadStored()));
+        // Null if a compaction has taken what could be compared.
+        bool? IsArchived(KeyValue pair) => archived.Range(new(KeyRange.Of(pair.Key.Memory)) { Revision = pair.ModRevision }) switch
+        {
+            V3Result.Found then => pair.Equals(PairOf(then)),
+            _ => PairOf(archived.Range(new(KeyRange.Of(pair.Key.Memory)))) is { } last && last.ModRevision <= pair.ModRevision
+                ? pair.Equals(last)
+                : null,
+        };
+
+        static KeyValue? PairOf(V3Result result) =>
+            result is V3Result.Found { Keys: [var record] } ? KeyValue.Parser.ParseFrom(record.ReadStored()) : null;
     }
 
     /// <param name="session">The backup.</param>

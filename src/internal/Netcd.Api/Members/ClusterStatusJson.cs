@@ -85,6 +85,14 @@ internal static class ClusterStatusJson
         }
 
         json.Raw("]"u8);
+        if (status.LastEntry is { } last)
+        {
+            json.Raw(",\"lastTerm\":"u8);
+            json.Number(last.Term);
+            json.Raw(",\"lastIndex\":"u8);
+            json.Number(last.Index);
+        }
+
         if (status.Settings is { } settings)
         {
             Write(ref json, settings);

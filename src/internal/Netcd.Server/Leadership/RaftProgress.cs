@@ -1,4 +1,5 @@
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Raft.Roles;
 
 namespace Netcd.Server.Leadership;
@@ -9,6 +10,8 @@ public sealed class RaftProgress
     private ulong _term;
     private ulong _commitIndex;
     private ulong _appliedIndex;
+    private ulong _lastTerm;
+    private ulong _lastIndex;
     private ulong _leader;
     private int _role;
     private long _leaderChanges;
@@ -33,6 +36,9 @@ public sealed class RaftProgress
     /// </summary>
     internal bool LeadsAlone => _leadsAlone;
 
+    /// <summary>The end of the log. While that changes, the index may be newer than the term.</summary>
+    internal EntryId Last => new(Volatile.Read(ref _lastTerm), Volatile.Read(ref _lastIndex));
+
     internal void CountLeaderChange() => Interlocked.Increment(ref _leaderChanges);
 
     internal void Publish(RaftNode node)
@@ -40,6 +46,8 @@ public sealed class RaftProgress
         Volatile.Write(ref _term, node.Term);
         Volatile.Write(ref _commitIndex, node.CommitIndex);
         Volatile.Write(ref _appliedIndex, node.AppliedIndex);
+        Volatile.Write(ref _lastIndex, node.Last.Index);
+        Volatile.Write(ref _lastTerm, node.Last.Term);
         Volatile.Write(ref _role, (int)node.Role);
         Volatile.Write(ref _leader, node.Leader.Value);
         _leadsAlone = node is { Role: RaftRole.Leader, Configuration: { Voters.Count: 1, Learners.Count: 0 } }

@@ -276,8 +276,8 @@ internal static partial class MemberLog
     public static partial void ForcesWithoutBackup(ILogger logger, string cause);
 
     [LoggerMessage(EventId = 7003, Level = LogLevel.Error,
-        Message = "this member has started empty, but member {Peer} knows that it has run before. It does not vote until the others have "
-            + "elected a leader and it has caught up. If they cannot, \"netcdctl recover\" gives the steps")]
+        Message = "this member has started empty, but member {Peer} knows that it has run before. It does not vote until all other voters "
+            + "respond, or it has caught up. If a voter is lost, \"netcdctl recover\" gives the steps")]
     public static partial void EmptyMemberAbstains(ILogger logger, MemberId peer);
 
     [LoggerMessage(EventId = 7004, Level = LogLevel.Warning,
@@ -288,7 +288,7 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 7007, Level = LogLevel.Warning,
         Message = "cluster ID mismatch: this empty member waits, since {Url} runs another cluster than the flags describe, as after a "
             + "restore. To join that one, restart with --rejoin, or with the directory that this member had. To replace it, stop all its "
-            + "members, and then start or restart one of the new ones")]
+            + "members")]
     public static partial void WaitsBesideOtherCluster(ILogger logger, string url);
 
     [LoggerMessage(EventId = 3050, Level = LogLevel.Information,

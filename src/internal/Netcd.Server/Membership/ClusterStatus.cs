@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Membership;
@@ -43,6 +44,9 @@ public sealed record ClusterStatus
 
     /// <summary>Whether damage keeps the reporting member from sending a snapshot to a peer.</summary>
     public bool IsStateDamaged { get; init; }
+
+    /// <summary>The end of the reporting member's log; null while a repair may have set a part of it aside.</summary>
+    public EntryId? LastEntry { get; init; }
 
     /// <summary>Under a NOSPACE alarm, whether the reporting member has had room for a while; otherwise null.</summary>
     public bool? HasHadRoom { get; init; }

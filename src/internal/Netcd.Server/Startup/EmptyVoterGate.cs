@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
@@ -12,7 +14,15 @@ using Netcd.Transport.Inquiry;
 namespace Netcd.Server.Startup;
 
 /// <summary>Keeps a member that has started empty from voting under an ID that has run before. Thread-safe.</summary>
-/// <remarks>Its vote could elect a member that lacks the writes which it once acknowledged. See decision 82.</remarks>
+/// <remarks>
+/// Raft relies on a voter to remember what it has acknowledged. Suppose that A and B commit a write while C is down. Then A stops, and B
+/// loses its disk. The empty B would elect C, and the write would be lost although A has it.
+/// <para>
+/// So before an empty member listens to a candidate or a leader, it asks whether that member has seen it run. If so, it abstains until it
+/// has caught up. The invariant is that it never elects a log that lacks a write which some voter may still have. It therefore does vote
+/// once every other voter has reported the end of its log, and none is newer than the candidate's (decision 82).
+/// </para>
+/// </remarks>
 internal sealed class EmptyVoterGate(
     MemberOptions options, StartupState start, MemberMarkers markers, ClusterMembership membership, IClusterInquiry inquiry,
     DriverInbox inbox, TimeProvider time, ILogger logger)
@@ -26,6 +36,7 @@ internal sealed class EmptyVoterGate(
     private readonly MemberRecord[] _joined = [.. start.JoinedMembers];
     private volatile bool _isOpen = !markers.Abstains && (start.IsRepair || !IsEmpty(start.State));
     private bool _abstains = markers.Abstains;
+    private (MemberId Candidate, EntryId Last) _newest;
     private ulong _votedTerm = start.State.HardState.Vote == MemberId.None ? 0 : start.State.HardState.Term;
 
     /// <summary>Ends the check, once the member has all that its cluster has committed.</summary>
@@ -73,6 +84,8 @@ internal sealed class EmptyVoterGate(
     {
         switch (message.Type)
         {
+            case MessageType.Vote or MessageType.PreVote when _abstains && _newest == (message.From, message.Previous):
+                return true;
             case MessageType.Vote or MessageType.PreVote or MessageType.VoteResponse or MessageType.PreVoteResponse when _abstains:
                 return options.Guards.Report(Guard.EmptyVoter, refusal: false);
             case MessageType.Vote or MessageType.PreVote:
@@ -117,12 +130,32 @@ internal sealed class EmptyVoterGate(
             }
         }
 
+        if (message.Type is MessageType.Vote or MessageType.PreVote && !IsFromEmptyCandidate(message) && known is not null
+            && (Volatile.Read(ref _abstains) || StartInquiry.HasRun(known, membership.Id)) && await IsNewestAsync(message, known, peers))
+        {
+            using var scope = _gate.EnterScope();
+            _newest = (message.From, message.Previous);
+        }
+
         Judge(message.From, known, isFounding: IsFromEmptyCandidate(message));
 
         async Task<RemoteCluster?> QueryAsync(MemberRecord peer, TimeSpan timeout) => Array.Find(
             await Task.WhenAll(peer.PeerUrls.Select(url => inquiry.GetMembersAsync(url, timeout, CancellationToken.None))),
             cluster => cluster?.Id == membership.ClusterId
                 && (IsFromEmptyCandidate(message) || cluster.Members.Any(member => member.Id == message.From)));
+    }
+
+    /// <summary>Whether every other voter responds, and no member has a newer log than the candidate.</summary>
+    private async Task<bool> IsNewestAsync(Message request, RemoteCluster cluster, List<MemberRecord> peers)
+    {
+        var others = cluster.Members
+            .Select(static row => new MemberRecord { Id = row.Id, PeerUrls = row.PeerUrls, IsLearner = row.IsLearner })
+            .Concat(peers).DistinctBy(static peer => peer.Id).Where(peer => peer.Id != membership.Id && peer.Id != request.From);
+        var verdicts = await Task.WhenAll(others.Select(async peer =>
+            (await PeerStatusReader.FetchAsync(peer, inquiry, Timeout, CancellationToken.None))?.Netcd?.LastEntry is { } last
+                ? request.Previous.IsAtLeastAsUpToDateAs(last)
+                : peer.IsLearner));
+        return Array.TrueForAll(verdicts, static isNotNewer => isNotNewer);
     }
 
     /// <param name="sender">The member whose message waits.</param>

@@ -21,12 +21,15 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
     private static readonly TimeSpan BootstrapTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>A cluster that is silent for so long is gone. A unit restarts a member within a third of that.</summary>
+    private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(15);
+
     public static bool HasRun(RemoteCluster cluster, MemberId id) =>
         cluster.Members.Any(member => member.Id == id && !member.ClientUrls.IsEmpty);
 
     /// <summary>Asks the other initial members.</summary>
     /// <remarks>
-    /// Beside another cluster, it waits until a peer has founded this one. Silence is not enough: the other cluster may only restart.
+    /// Beside another cluster that lists this member, it waits until a peer has bootstrapped the new cluster, or the other one is gone.
     /// </remarks>
     public async Task<InitialPeers> AskInitialMembersAsync(
         ClusterBootstrap bootstrap, TimeProvider time, ILogger logger, CancellationToken cancellationToken)
@@ -38,8 +41,15 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
         }
 
         MemberLog.WaitsBesideOtherCluster(logger, peers.Url);
-        while (peers is { Verdict: PeerVerdict.OtherCluster } or { Verdict: PeerVerdict.None, IsFounded: false })
+        var seenAt = time.GetTimestamp();
+        while (peers.Verdict == PeerVerdict.OtherCluster
+            || (peers is { Verdict: PeerVerdict.None, IsFounded: false } && time.GetElapsedTime(seenAt) < GoneAfter))
         {
+            if (peers.Verdict == PeerVerdict.OtherCluster)
+            {
+                seenAt = time.GetTimestamp();
+            }
+
             await Task.Delay(BootstrapTimeout, time, cancellationToken);
             peers = await AskOnceAsync(bootstrap, cancellationToken);
         }
@@ -105,11 +115,12 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
             isFounded |= cluster.Id == identity.Cluster;
 
             // A cluster without a version has never had a leader: that peer only has wrong flags.
-            if (cluster.Id != identity.Cluster
+            var listed = cluster.Members.FirstOrDefault(member => member.PeerUrls.Intersect(self.PeerUrls).Any());
+            if (cluster.Id != identity.Cluster && listed is not null
                 && Version.TryParse((await inquiry.GetVersionAsync(url, BootstrapTimeout, cancellationToken))?.Cluster, out _))
             {
                 foreign[peer.Id] = url;
-                isListed |= cluster.Members.Any(member => !member.ClientUrls.IsEmpty && member.PeerUrls.Intersect(self.PeerUrls).Any());
+                isListed |= !listed.ClientUrls.IsEmpty;
             }
         }
 

@@ -70,6 +70,9 @@ public sealed record StartFindings
     /// <summary>That of the last start.</summary>
     public Forcing LastForcing { get; init; }
 
+    /// <summary>Whether an earlier start has forced a new cluster with this directory.</summary>
+    public bool HasForced { get; init; }
+
     /// <summary>Whether the directory lists other members.</summary>
     public bool HasPeers { get; init; }
 
@@ -102,6 +105,7 @@ public static class StartTable
         { Peers: PeerVerdict.Refounded } => (StartStep.Refuse, null),
         { Forcing: Forcing.None } => (StartStep.Continue, null),
         { IsCopy: true } => (StartStep.Force, null),
+        { Forcing: Forcing.DespiteQuorum, HasForced: true, HasPeers: true, Peers: not PeerVerdict.Quorum } => (StartStep.Force, null),
         { HasPeers: true } or { MayBeCopy: false } when found.LastForcing >= found.Forcing =>
             (found.MayBeCopy ? StartStep.Refuse : StartStep.Continue, "an earlier start has had it"),
         { Forcing: Forcing.DespiteQuorum } => (StartStep.Force, null),

@@ -244,6 +244,7 @@ internal sealed class StartupStateLoader(
             LastForcing = directory.Markers.WasForcedDespiteQuorum ? Forcing.DespiteQuorum
                 : directory.Startup.WasForced ? Forcing.UnlessQuorum
                 : Forcing.None,
+            HasForced = directory.BackupTimelines.ReadForcedIndex() > 0,
             HasPeers = view.Members.Keys.Any(id => id != identity.Member),
             IsStandby = view.Members.GetValueOrDefault(identity.Member) is { IsLearner: true },
         };

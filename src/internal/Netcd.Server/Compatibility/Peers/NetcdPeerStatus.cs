@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Netcd.Raft.Log;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Options;
 using Netcd.Transport;
@@ -24,6 +25,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
 
     /// <summary>No snapshot that it sends is newer than this; null if it does not say.</summary>
     public ulong? CommitIndex { get; init; }
+
+    /// <summary>The end of its log; null during a repair, and up to netcd 0.5.0.</summary>
+    public EntryId? LastEntry { get; init; }
 
     /// <summary>Null up to netcd 0.3.0.</summary>
     public SharedSettings? Settings { get; init; }
@@ -57,8 +61,10 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     Settings = SharedSettings.Read(root),
                     IsStateDamaged = root.TryGetProperty("stateDamaged", out _),
                     HasHadRoom = root.TryGetProperty("v3Room", out var room) ? room.ValueKind == JsonValueKind.True : null,
-                    CommitIndex = root.TryGetProperty("commitIndex", out var commit)
-                        && ulong.TryParse($"{commit}", CultureInfo.InvariantCulture, out var index) ? index : null,
+                    CommitIndex = NumberOf(root, "commitIndex"),
+                    LastEntry = (NumberOf(root, "lastTerm"), NumberOf(root, "lastIndex")) is ({ } term, { } index)
+                        ? new EntryId(term, index)
+                        : null,
                 }
                 : null;
         }
@@ -67,6 +73,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
             return null;
         }
     }
+
+    private static ulong? NumberOf(JsonElement root, string name) =>
+        root.TryGetProperty(name, out var value) && ulong.TryParse($"{value}", CultureInfo.InvariantCulture, out var read) ? read : null;
 
     private static string? TextOf(JsonElement root, string name) =>
         root.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;

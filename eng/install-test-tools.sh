@@ -21,7 +21,7 @@ command -v dpkg-query >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1 ||
 missing=""
 for package in etcd-server etcd-client etcd-discovery python3-etcd python3-etcd3 patroni postgresql libfaketime prometheus \
     dnsmasq-base zsh fish debootstrap systemd-container chromium-headless-shell fonts-wqy-microhei shellcheck flake8 mypy openssl \
-    e2fsprogs "$@"; do
+    e2fsprogs golang-go golang-google-grpc-dev "$@"; do
     is_installed "$package" || missing="$missing $package"
 done
 for command in curl python3 gcc; do

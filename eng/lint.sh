@@ -1,12 +1,12 @@
 #!/bin/bash
-# Lints JavaScript, shell and Python files, and type-checks those outside tests/.
+# Lints Go, JavaScript, shell and Python files, and type-checks those outside tests/.
 #   eng/lint.sh [FOLDER]      checks this repository, or a folder with the same layout
 # Skips vendor/ folders and the files in eng/lint/exempt.txt. eng/install-test-tools.sh installs the Debian tools.
 set -eu -o pipefail
 config=$(cd "$(dirname "$0")/lint" && pwd)
 cd "${1:-$config/../..}"
 
-for tool in shellcheck flake8 mypy node npm; do
+for tool in shellcheck flake8 mypy node npm go gofmt; do
     command -v "$tool" >/dev/null || { echo "lint: $tool is missing; run eng/install-test-tools.sh as root" >&2; exit 1; }
 done
 if [ "$config/package-lock.json" -nt "$config/node_modules/.package-lock.json" ]; then
@@ -16,7 +16,7 @@ fi
 # Uses no git, because a source archive has no history. Files without an extension may be scripts.
 list_candidates() {
     find . -type d \( -name .git -o -name artifacts -o -name bin -o -name obj -o -name node_modules -o -name vendor \) -prune -o \
-        -type f \( -regex '.*\.\(sh\|bash\|py\|js\|mjs\|cjs\)' -o ! -name '*.*' \) -printf '%P\n' |
+        -type f \( -regex '.*\.\(sh\|bash\|py\|js\|mjs\|cjs\|go\)' -o ! -name '*.*' \) -printf '%P\n' |
         grep -vxFf "$config/exempt.txt" | sort
 }
 
@@ -24,6 +24,7 @@ language_of() {
     case "$1" in
     *.sh | *.bash) echo shell ;;
     *.py) echo python ;;
+    *.go) echo go ;;
     *.js | *.mjs | *.cjs) echo javascript ;;
     *) head -c 100 "$1" | sed -nE '1s/^#!.*[\/ ](ba|da)?sh( .*)?$/shell/p; 1s/^#!.*python.*/python/p' ;;
     esac
@@ -40,6 +41,15 @@ check_javascript_types() {
         END { exit failed }' "$config/exempt.txt" - <<<"$report"
 }
 
+check_go_format() { # folder
+    ! gofmt -l "$1" | grep .
+}
+
+# Uses Debian's libraries, as eng/load-search.sh does.
+vet_go() { # folder
+    (cd "$1" && GO111MODULE=off GOPATH=/usr/share/gocode GOCACHE=$config/../../artifacts/go-cache CGO_ENABLED=0 /usr/bin/go vet)
+}
+
 failed=()
 check() { # name, command
     "${@:2}" || failed+=("$1")
@@ -47,8 +57,10 @@ check() { # name, command
 
 shell=() python=() javascript=() typed_javascript=()
 declare -A typed_python # The files of each folder, a line each.
+declare -A go_folders
 while IFS= read -r file; do
     case "$(language_of "$file")" in
+    go) go_folders[$(dirname "$file")]=1 ;;
     shell) shell+=("$file") ;;
     python)
         python+=("$file")
@@ -70,6 +82,10 @@ done
 [ ${#javascript[@]} = 0 ] ||
     check eslint "$config/node_modules/.bin/eslint" --config "$config/eslint.config.mjs" --max-warnings 0 "${javascript[@]}"
 [ ${#typed_javascript[@]} = 0 ] || check tsc check_javascript_types "${typed_javascript[@]}"
+for folder in "${!go_folders[@]}"; do
+    check gofmt check_go_format "$folder"
+    check vet vet_go "$folder"
+done
 
 if [ ${#failed[@]} != 0 ]; then
     echo "lint: failed: ${failed[*]}"

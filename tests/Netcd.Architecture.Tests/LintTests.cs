@@ -21,6 +21,8 @@ public sealed class LintTests : IDisposable
     [InlineData("eng/new.py", MistypedPython, "mypy")]
     [InlineData("tests/new.js", "const unused = 1;\n", "eslint")]
     [InlineData("src/internal/Netcd.Console/Web/new.js", MistypedJavaScript, "tsc")]
+    [InlineData("eng/new/new.go", "package  unformatted\n", "gofmt")]
+    [InlineData("eng/new/new.go", "package mistyped\n\nvar count int = true\n", "vet")]
     public async Task A_bad_new_file_fails_its_check(string path, string text, string check)
     {
         Write(path, text);

@@ -57,7 +57,7 @@ public sealed class Member : IAsyncDisposable
         V2AuthRecords = new V2AuthRecords(V2Store);
         _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Clock) { Guards = Guards });
         _handover = new(RunHandoverAsync);
-        V3 = new V3Components(parts);
+        V3 = new V3Components(parts, () => Disk.BackendRefusal);
         ServePieces = new PieceSource(parts.Directory.Pieces, ClusterId, id => Cluster.Members.ContainsKey(id), parts.Options.Threads)
             .ServeAsync;
         Statistics = new MemberStatistics(

@@ -1,6 +1,5 @@
 using Netcd.Disk;
 using Netcd.Raft;
-using Netcd.Server.Counters;
 using Netcd.Server.Metrics;
 using Netcd.Server.Options;
 using Netcd.Transport;

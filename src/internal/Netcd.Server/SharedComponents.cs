@@ -8,6 +8,7 @@ using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Driver;
+using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
@@ -15,6 +16,7 @@ using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Quotas;
 using Netcd.Server.Repair;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Startup;
 using Netcd.Server.State;
 using Netcd.Server.Storage;
@@ -98,14 +100,15 @@ internal sealed class SharedComponents
         Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, () => directory.Wal.LastSyncTime, time);
         Proposals = new Proposer(
             Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Disk.Refusal, Mixed,
-            V2Quota, Writes)
+            ReserveV2Async, Writes)
         {
             Guards = options.Guards,
         };
+        QuotaAdmission = new QuotaAdmission(Proposals, options.RequestTimeout, time);
         QuotaCompaction = options.CompactsNearQuota
             ? new QuotaCompaction(State.V3Store, options.RevisionsKeptNearQuota, Proposals, options.Threads, time, logger)
             : null;
-        Prefixes = new PrefixQuotas(State.V3Store, State.V2Store, Proposals, Inbox, Lifetime, options, QuotaCompaction, Clock, logger);
+        Prefixes = new PrefixQuotas(State.V3Store, State.V2Store, QuotaAdmission, Inbox, Lifetime, options, QuotaCompaction, Clock, logger);
         LargestPrefixes = new LargestPrefixes(State.V3Store, State.V2Store, options.Threads);
     }
 
@@ -196,6 +199,8 @@ internal sealed class SharedComponents
 
     public SlowDiskHandover SlowDisk { get; }
 
+    public QuotaAdmission QuotaAdmission { get; }
+
     public V2Quota V2Quota { get; }
 
     public QuotaCompaction? QuotaCompaction { get; }
@@ -209,6 +214,9 @@ internal sealed class SharedComponents
     public WriteScheduler Writes { get; }
 
     public Proposer Proposals { get; }
+
+    private ValueTask<ProposalResult.Failed?> ReserveV2Async(Reservation room, V2Command command, CancellationToken cancellationToken) =>
+        QuotaAdmission.ReserveAsync(V2Quota, room, command, cancellationToken);
 
     private void AdviseIfAlone(Damage damage)
     {

@@ -12,6 +12,7 @@ using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Proposals;
+using Netcd.Server.Quotas;
 using Netcd.Server.Snapshots;
 using Netcd.Server.State;
 using Netcd.Server.Storage;
@@ -20,7 +21,6 @@ using Netcd.Server.V3.Auth;
 using Netcd.Server.V3.Compaction;
 using Netcd.Server.V3.Corruption;
 using Netcd.Server.V3.Leases;
-using Netcd.Server.V3.Quota;
 
 namespace Netcd.Server;
 
@@ -43,7 +43,7 @@ public sealed class V3Components
     private readonly BackgroundPacer _pacer;
     private readonly StrongBox<int> _spools = new();
 
-    internal V3Components(SharedComponents shared)
+    internal V3Components(SharedComponents shared, Func<ProposalResult.Failed?> findBackendRefusal)
     {
         (_node, _state, _inbox, _life) = (shared.Node, shared.State, shared.Inbox, shared.Lifetime);
         var (options, clock) = (shared.Options, shared.Clock);
@@ -70,10 +70,11 @@ public sealed class V3Components
         Users = new V3UserDirectory(Store);
         Passwords = new PasswordAuthenticator(Users, clock) { Guards = options.Guards };
         Quota = new StorageQuota(
-            shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.QuotaCompaction, _time,
-            shared.Logger)
+            shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.QuotaAdmission,
+            shared.Prefixes, shared.QuotaCompaction, _time, shared.Logger)
         {
             DescribePrefixesAsync = shared.LargestPrefixes.DescribeAsync,
+            FindDiskRefusal = findBackendRefusal,
         };
         _pacer = shared.Pacer;
         Shrinking = new ShrinkPolicy(_pacer, needsRoom: () => shared.Disk.IsFull || Quota.NeedsRoom, _time);

@@ -2,6 +2,7 @@ using Netcd.Server.Entries;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Tests.Cluster;
 using Netcd.Server.Tests.Running;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
@@ -54,6 +55,23 @@ public sealed class V2QuotaTests
 
         Assert.Equal(limit, store.MemoryBytes);
         Assert.False(running.Log.Has("v2 writes are refused"));
+    }
+
+    [Fact]
+    public async Task A_follower_that_has_not_applied_a_deletion_yet_does_not_refuse_the_next_write()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(
+            static options => options with { Memory = Small.Memory }, "a", "b", "c");
+        var leader = await cluster.LeaderAsync();
+        var follower = cluster.Members.First(member => member != leader);
+        var mostOfQuota = new string('x', (int)(Small.Memory.V2BytesMax(storeBytes: 0) * 2 / 3));
+        await cluster.PutAsync(follower, "/old", mostOfQuota);
+        cluster.Network.Isolate(follower.Id);
+        await cluster.DoAsync(leader, new V2Command { Method = V2Method.Delete, Path = KeyPath.Parse("/1/old") });
+        cluster.Network.Reconnect(follower.Id);
+
+        Assert.NotNull(RunningCluster.Read(follower, "/old"));
+        Assert.IsType<ProposalResult.V2Applied>(await cluster.DoAsync(follower, RunningMember.Put("/new", mostOfQuota)));
     }
 
     [Theory]

@@ -16,7 +16,7 @@ namespace Netcd.Api.V3.Calls;
 /// <summary>The handlers of the KV service. Thread-safe.</summary>
 /// <remarks>A rejected request throws an <see cref="Grpc.Core.RpcException"/> with etcd's code and message.</remarks>
 internal sealed class KvCalls(
-    Member member, ResponseHeaders headers, RaftRequests raft, CallAuthorizer authorizer, V3Quota quota, V3Options options)
+    Member member, ResponseHeaders headers, RaftRequests raft, CallAuthorizer authorizer, V3Options options)
 {
     public ValueTask<V3Result> RangeAsync(RangeRequest request, V3Call call)
     {
@@ -29,7 +29,7 @@ internal sealed class KvCalls(
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, skipsRecheck: false, call);
         using var room = new Reservation();
-        await quota.ReserveAsync(room, request, call.CancellationToken);
+        RpcErrors.ThrowIfFailed(await member.V3.Quota.ReserveAsync(room, request, call.CancellationToken));
         await PrefetchAsync(request, call);
         return await raft.ProposeKeysAsync(request, completeInline: true, call);
     }
@@ -79,7 +79,7 @@ internal sealed class KvCalls(
 
             await AuthorizeAsync(request, skipsRecheck: isOnlyCheck, call);
             using var room = new Reservation();
-            await quota.ReserveAsync(room, request, call.CancellationToken);
+            RpcErrors.ThrowIfFailed(await member.V3.Quota.ReserveAsync(room, request, call.CancellationToken));
             if (await PrefetchAsync(request, call) == PrefetchResult.TooLarge)
             {
                 throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TxnScansTooMuch());

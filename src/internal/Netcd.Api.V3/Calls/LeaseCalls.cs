@@ -13,7 +13,7 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>Implements the Lease service: grants, renews, revokes and lists leases. Thread-safe.</summary>
-internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftRequests raft, CallAuthorizer authorizer, V3Quota quota)
+internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftRequests raft, CallAuthorizer authorizer)
 {
     public async ValueTask<IMessage> GrantAsync(LeaseGrantRequest request, V3Call call)
     {
@@ -31,7 +31,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
         try
         {
             using var room = new Reservation();
-            await quota.ReserveLeaseAsync(room, call.CancellationToken);
+            RpcErrors.ThrowIfFailed(await member.V3.Quota.ReserveLeaseAsync(room, call.CancellationToken));
             var granted = await raft.ProposeAsync<V3Result.Granted>(EntryKind.LeaseGrant, request, call);
             return new LeaseGrantResponse
             {

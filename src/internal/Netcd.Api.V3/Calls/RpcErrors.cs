@@ -55,6 +55,14 @@ internal static class RpcErrors
         return new RpcException(new Status(code, failed.Cause));
     }
 
+    public static void ThrowIfFailed(ProposalResult.Failed? failed)
+    {
+        if (failed is not null)
+        {
+            throw Of(failed);
+        }
+    }
+
     public static RpcException Of(MembershipResult.Failed failed) => failed.Failure switch
     {
         MembershipFailure.IdExists => New(StatusCode.FailedPrecondition, "member ID already exist"),

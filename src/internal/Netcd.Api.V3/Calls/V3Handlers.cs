@@ -21,11 +21,11 @@ internal sealed class V3Handlers
     {
         var authenticator = Authenticator = new CallAuthenticator(member, options, logFailedLogin);
         var authorizer = new CallAuthorizer(member, authenticator);
-        var (headers, raft, quota) = (new ResponseHeaders(member), new RaftRequests(member, authorizer, options), new V3Quota(member));
-        Keys = new KvCalls(member, headers, raft, authorizer, quota, options);
+        var (headers, raft) = (new ResponseHeaders(member), new RaftRequests(member, authorizer, options));
+        Keys = new KvCalls(member, headers, raft, authorizer, options);
         RangeStreams = new RangeStreamCalls(member.V3.Store, Keys, headers, options);
         Watches = new WatchCalls(member, headers, authorizer, options);
-        Leases = new LeaseCalls(member, headers, raft, authorizer, quota);
+        Leases = new LeaseCalls(member, headers, raft, authorizer);
         Cluster = new ClusterCalls(member, headers, raft);
         Maintenance = new MaintenanceCalls(member, headers, raft);
         Downgrade = new DowngradeCalls(member, headers);

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Netcd.Server.Admission;
 using Netcd.Server.Proposals;
+using Netcd.Server.Quotas;
 
 namespace Netcd.Server.Metrics;
 

@@ -33,7 +33,7 @@ public abstract record ProposalResult
         /// <summary>Whether netcd has refused to propose it, for a cause that etcd does not have and that the client must see.</summary>
         public bool IsRefusal { get; init; }
 
-        /// <summary>Whether the cause is the quota of a prefix, which no retry changes.</summary>
+        /// <summary>Whether the cause is the quota of a prefix or of the v3 store, which no retry changes.</summary>
         public bool IsOverQuota { get; init; }
     }
 

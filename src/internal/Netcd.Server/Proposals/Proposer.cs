@@ -28,7 +28,7 @@ public sealed class Proposer
     private readonly Task _clockSynchronized;
     private readonly Func<ProposalResult.Failed?> _findDiskRefusal;
     private readonly MixedCluster _mixed;
-    private readonly V2Quota _v2Quota;
+    private readonly Func<Reservation, V2Command, CancellationToken, ValueTask<ProposalResult.Failed?>> _reserveV2;
     private readonly WriteScheduler _writes;
 
     /// <param name="inbox">Queues proposals for the driver.</param>
@@ -40,7 +40,7 @@ public sealed class Proposer
     /// <param name="clockSynchronized">Completes when that clock is synchronized with the cluster.</param>
     /// <param name="findDiskRefusal">Returns why the disk takes no writes, or null.</param>
     /// <param name="mixed">Checks that no member would stop at a request.</param>
-    /// <param name="v2Quota">Checks that a v2 write fits into memory.</param>
+    /// <param name="reserveV2">Checks that a v2 write fits into memory.</param>
     /// <param name="writes">Decides when a proposal enters the inbox.</param>
     internal Proposer(
         DriverInbox inbox,
@@ -52,12 +52,12 @@ public sealed class Proposer
         Task clockSynchronized,
         Func<ProposalResult.Failed?> findDiskRefusal,
         MixedCluster mixed,
-        V2Quota v2Quota,
+        Func<Reservation, V2Command, CancellationToken, ValueTask<ProposalResult.Failed?>> reserveV2,
         WriteScheduler writes)
     {
         (_inbox, _pending, _requestIds, _membership) = (inbox, pending, requestIds, membership);
         (_progress, _clock, _clockSynchronized, _findDiskRefusal) = (progress, clock, clockSynchronized, findDiskRefusal);
-        (_mixed, _v2Quota, _writes) = (mixed, v2Quota, writes);
+        (_mixed, _reserveV2, _writes) = (mixed, reserveV2, writes);
     }
 
     internal GuardCounters? Guards { get; init; }
@@ -239,7 +239,7 @@ public sealed class Proposer
         }
 
         using var room = new Reservation();
-        if (await _v2Quota.ReserveAsync(room, command, cancellationToken) is { } refusal)
+        if (await _reserveV2(room, command, cancellationToken) is { } refusal)
         {
             return _pending.Reject(refusal);
         }

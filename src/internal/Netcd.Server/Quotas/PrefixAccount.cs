@@ -28,9 +28,6 @@ internal sealed class PrefixAccount(
     /// <summary>Small updates in flight do not see each other, so together they may take only one part in this many of the quota.</summary>
     private const int SmallUpdatesShare = 16;
 
-    /// <summary>A step of a <see cref="WayOut"/>, as a share of the quota.</summary>
-    private const double StepShare = 0.5;
-
     /// <summary>Kubernetes' interval of compactions.</summary>
     private const int ReleaseIntervalSeconds = 300;
 
@@ -157,8 +154,8 @@ internal sealed class PrefixAccount(
 
         Interlocked.CompareExchange(ref _fullAt, v3.CurrentRevision, NotFull);
         var inherited = Volatile.Read(ref _inheritedBytes);
-        var full = WayOut.StartOfMargin(charge.Steps, quota, inherited == Unknown ? used : inherited, (long)(StepShare * quota));
-        return charge.Steps == 0 || used - full >= charge.Steps * StepShare * full ? QuotaVerdict.OverBytes
+        var allowance = Allowance.InPrefix(charge.Steps, quota, inherited == Unknown ? used : inherited);
+        return !allowance.Covers(used + 1) ? QuotaVerdict.OverBytes // Only its first byte must fit, since a quota may be tiny.
             : reserved == charge.Bytes || reserved <= quota / SmallUpdatesShare ? QuotaVerdict.Fits
             : QuotaVerdict.Wait;
     }

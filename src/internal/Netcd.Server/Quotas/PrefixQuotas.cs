@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
@@ -13,12 +14,11 @@ using Netcd.Store.V2;
 namespace Netcd.Server.Quotas;
 
 /// <summary>Keeps the prefixes of the limits file within their quotas. Without any, a write pays one read. Thread-safe.</summary>
-/// <remarks>The check precedes the proposal. An entry in the log is always applied, as etcd applies it.</remarks>
-public sealed class PrefixQuotas
+public sealed class PrefixQuotas : IQuota<object>
 {
     private readonly MvccStore _v3;
     private readonly V2StoreReader _v2;
-    private readonly Proposer _proposals;
+    private readonly QuotaAdmission _admission;
     private readonly DriverInbox _inbox;
     private readonly MemberLifetime _lifetime;
     private readonly MemberOptions _options;
@@ -30,12 +30,12 @@ public sealed class PrefixQuotas
     private volatile QuotaTable? _table;
 
     internal PrefixQuotas(
-        MvccStore v3, V2StoreReader v2, Proposer proposals, DriverInbox inbox, MemberLifetime lifetime, MemberOptions options,
+        MvccStore v3, V2StoreReader v2, QuotaAdmission admission, DriverInbox inbox, MemberLifetime lifetime, MemberOptions options,
         QuotaCompaction? compaction, TimeProvider time, ILogger logger)
     {
         _compaction = compaction;
         (_v3, _v2) = (v3, v2);
-        (_proposals, _inbox, _lifetime) = (proposals, inbox, lifetime);
+        (_admission, _inbox, _lifetime) = (admission, inbox, lifetime);
         (_options, _time, _logger) = (options, time, logger);
         _counting = new BackgroundJob("count of prefixes", JobFailure.IsLogged, time, logger);
     }
@@ -73,12 +73,12 @@ public sealed class PrefixQuotas
     }
 
     /// <summary>Reserves room for the puts of a v3 request, before any other. Returns why it must not be proposed, or null.</summary>
-    public ValueTask<ProposalResult.Failed?> ReserveV3Async(Reservation room, MvccRequest request, CancellationToken cancellationToken) =>
-        ReserveAsync(room, request, cancellationToken);
+    internal ValueTask<ProposalResult.Failed?> ReserveV3Async(Reservation room, MvccRequest request, CancellationToken cancellationToken) =>
+        _admission.ReserveAsync<object>(this, room, request, cancellationToken);
 
     /// <summary>The same for a v2 write of a client's key.</summary>
     public ValueTask<ProposalResult.Failed?> ReserveV2Async(Reservation room, V2Command command, CancellationToken cancellationToken) =>
-        ReserveAsync(room, command, cancellationToken);
+        _admission.ReserveAsync<object>(this, room, command, cancellationToken);
 
     /// <summary>Returns the usage of the prefixes, in the order of the file.</summary>
     public async Task<IReadOnlyList<MeasuredPrefix>> ReadUsageAsync(CancellationToken cancellationToken)
@@ -128,65 +128,65 @@ public sealed class PrefixQuotas
         ? new(account.Rule.Name, keys, bytes, historyBytes) { BytesMax = account.Rule.Bytes, KeysMax = account.Rule.Keys }
         : null;
 
-    /// <summary>Takes each key for new at first. That must leave room for one, or updates could starve a real creation.</summary>
-    private ValueTask<ProposalResult.Failed?> ReserveAsync(Reservation room, object write, CancellationToken cancellationToken) =>
-        TryReserve(room, _table?.Charge(write, isExact: false), spareKeys: 1) is null
-            ? default
-            : ReserveExactlyAsync(room, write, cancellationToken);
-
-    private async ValueTask<ProposalResult.Failed?> ReserveExactlyAsync(Reservation room, object write, CancellationToken cancellationToken)
+    bool IQuota<object>.TryReserve(Reservation room, object write, [NotNullWhen(false)] out Budget? queue)
     {
-        var charges = _table?.Charge(write, isExact: true);
-        if (TryReserve(room, charges, spareKeys: 0) is not var (account, verdict))
+        // Takes each key for new at first. That must leave space for one key, or updates could starve a real creation.
+        queue = null;
+        if (TryReserve(room, _table?.Charge(write, isExact: false), spareKeys: 1) is null
+            || TryReserve(room, _table?.Charge(write, isExact: true), spareKeys: 0) is not var (account, verdict))
         {
-            return null;
+            return true;
         }
 
-        if (OnlyLogs)
+        if (!OnlyLogs)
         {
-            if (verdict != QuotaVerdict.Wait)
-            {
-                Exceed(account, verdict, "served only because of 'mode log'");
-            }
-
-            return null;
+            queue = account.Budget;
+            return false;
         }
 
-        // This member may not have applied a deletion or a compaction yet, or not counted what that has freed.
-        var startedAt = _time.GetTimestamp();
-        if (await _proposals.ConfirmLeadershipAsync(cancellationToken) is { } failed)
+        if (verdict != QuotaVerdict.Wait)
         {
-            return failed;
+            Exceed(account, verdict, "served only because of 'mode log'");
         }
 
-        await WaitForCountAsync([.. charges!.Select(static charge => charge.Account)], cancellationToken); // One of them did not fit.
-        (PrefixAccount Account, QuotaVerdict Verdict)? obstacle = null;
-        if (_compaction is { } compaction && verdict != QuotaVerdict.OverKeys)
+        return true;
+    }
+
+    async Task IQuota<object>.PrepareAsync(object write, CancellationToken cancellationToken)
+    {
+        var charges = _table?.Charge(write, isExact: true) ?? [];
+        await WaitForCountAsync([.. charges.Select(static charge => charge.Account)], cancellationToken);
+        if (_compaction is { } compaction && !charges.Any(HasTooManyKeys))
         {
-            foreach (var charge in charges!.Where(NeedsCompaction)) // As above.
+            foreach (var charge in charges.Where(NeedsCompaction))
             {
                 var job = charge.Account.Compacting;
                 var run = job.CanStart() ? job.JoinAsync(() => MakeRoomAsync(compaction, charge)) : job.Completion;
                 await run.WaitAsync(cancellationToken);
             }
         }
-
-        if (!await account.Budget.WaitAsync(TryDecide, _options.RequestTimeout - _time.GetElapsedTime(startedAt), cancellationToken))
-        {
-            return ProposalResult.TooManyRequests;
-        }
-
-        var limit = obstacle is { } full ? Exceed(full.Account, full.Verdict, "refused") : null;
-        return limit is null
-            ? null
-            : new($"etcdserver: quota exceeded: {limit}; delete keys and compact, or raise the limit") { IsOverQuota = true };
-
-        bool TryDecide()
-        {
-            obstacle = TryReserve(room, _table?.Charge(write, isExact: true), spareKeys: 0);
-            return obstacle?.Verdict != QuotaVerdict.Wait;
-        }
     }
+
+    bool IQuota<object>.TryDecide(Reservation room, object write, out ProposalResult.Failed? refusal)
+    {
+        refusal = null;
+        if (TryReserve(room, _table?.Charge(write, isExact: true), spareKeys: 0) is not var (account, verdict))
+        {
+            return true;
+        }
+
+        if (verdict != QuotaVerdict.Wait)
+        {
+            var limit = Exceed(account, verdict, "refused");
+            refusal = new($"etcdserver: quota exceeded: {limit}; delete keys and compact, or raise the limit") { IsOverQuota = true };
+        }
+
+        return refusal is not null;
+    }
+
+    /// <summary>No compaction helps such a write.</summary>
+    private static bool HasTooManyKeys(PrefixCharge charge) =>
+        charge.Keys > 0 && charge.Account.ReadUsage()?.Keys + charge.Keys > charge.Account.Rule.Keys;
 
     /// <summary>Whether a write does not fit, but would without the history of its prefix.</summary>
     private static bool NeedsCompaction(PrefixCharge charge) => charge.Account.ReadUsage() is { } used

@@ -79,9 +79,9 @@ internal sealed class QuotaTable
     private PrefixCharge ChargeExactly(PutRequest put, TxnRequest? parent, PrefixAccount account)
     {
         var old = _v3.MeasureUpdates(put.Key.Span, account.FullAt, updatesMax: 0);
-        var way = WayOut.Find(put, parent, _v3, account.FullAt);
+        var kind = OverQuotaWrite.Find(put, parent, _v3, account.FullAt);
         var bytes = put.IgnoreValue ? old?.ValueBytes ?? 0 : put.Value.Length;
-        return new(account, RecordBytes + put.Key.Length + bytes, Keys: old is null && way is null ? 1 : 0, way?.Steps ?? 0);
+        return new(account, RecordBytes + put.Key.Length + bytes, Keys: old is null && kind is null ? 1 : 0, kind?.Steps ?? 0);
     }
 
     /// <summary>v2 keeps no history, so a write adds only what its value grows.</summary>

@@ -7,10 +7,10 @@ using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Counters;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
+using Netcd.Server.Quotas;
 using Netcd.Server.State;
 using Netcd.Server.V3.Corruption;
 using Netcd.Server.V3.Leases;
-using Netcd.Server.V3.Quota;
 
 namespace Netcd.Server.V3;
 

@@ -3,21 +3,28 @@ using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Proposals;
-using Netcd.Server.Quotas;
 using Netcd.Wire;
 
-namespace Netcd.Server.V3.Quota;
+namespace Netcd.Server.Quotas;
 
-/// <summary>Lets the writes of <see cref="WayOut"/> pass a NOSPACE alarm that ends by itself (decision 78). Thread-safe.</summary>
-/// <remarks>No member applies a put under the alarm. So the write goes between a deactivation and a new activation.</remarks>
+/// <summary>Lets an <see cref="OverQuotaWrite"/> pass a NOSPACE alarm that ends by itself (decision 78). Thread-safe.</summary>
+/// <remarks>
+/// <para>
+/// Kubernetes must put a key before it compacts, so a full store would stay full. But no member applies a put under the alarm, and that
+/// cannot change: an etcd may apply the same log. So this class proposes the write between a deactivation and a new activation.
+/// </para>
+/// <para>
+/// The invariant: a write's <see cref="Allowance"/> is measured from the size at which this member first saw the alarm. Lifting the
+/// alarm for a write does not move that start, or the store could grow without end.
+/// </para>
+/// <para>
+/// For example, the store reaches its quota, and entry 50 raises the alarm. Kubernetes puts <c>compact_rev_key</c>, which
+/// <see cref="Fits"/>. <see cref="PassAsync"/> proposes 51 (deactivate), 52 (the put) and 53 (activate). Kubernetes compacts in 54, and
+/// <see cref="AutoDisarm"/> ends the alarm in 55. Ten ticks later, <see cref="Tick"/> forgets the start.
+/// </para>
+/// </remarks>
 public sealed class AlarmMargin
 {
-    /// <summary>All steps together are a tenth of a limit.</summary>
-    private const int StepsPerLimit = 10 * WayOut.StepsMax;
-
-    /// <summary>Even in a small store, Kubernetes' leaders must last for two of its compaction intervals.</summary>
-    private const long StepBytesMin = 128 * 1024;
-
     /// <summary>An alarm that is absent for so long has ended, and is not just lifted for a write.</summary>
     private const int EndTicks = 10;
 
@@ -60,7 +67,7 @@ public sealed class AlarmMargin
         return await write;
     }
 
-    /// <summary>Whether a write is within its margin, together with all bytes in flight.</summary>
+    /// <summary>Whether a write is within its allowance, together with all bytes in flight.</summary>
     internal bool Fits(MvccRequest request, long reservedBytes)
     {
         if (ObserveAlarms() is not { } full)
@@ -70,18 +77,12 @@ public sealed class AlarmMargin
 
         var steps = CountSteps(request, full, parent: null);
         var size = _store.ReadSize();
-        return steps > 0
-            && IsWithin(size.Bytes, full.QuotaBytes, full.Size.Bytes) && IsWithin(size.MemoryBytes, full.MemoryMax, full.Size.MemoryBytes);
-
-        bool IsWithin(long used, long limit, long found)
-        {
-            var stepBytes = Math.Max(limit / StepsPerLimit, StepBytesMin);
-            return used + reservedBytes - WayOut.StartOfMargin(steps, limit, found, stepBytes) <= steps * stepBytes;
-        }
+        return Allowance.InStore(steps, full.QuotaBytes, full.Size.Bytes).Covers(size.Bytes + reservedBytes)
+            && Allowance.InStore(steps, full.MemoryMax, full.Size.MemoryBytes).Covers(size.MemoryBytes + reservedBytes);
     }
 
     /// <summary>Driver thread.</summary>
-    /// <param name="isWithinLimits">If not, an operator who disarms again and again must not move the margin.</param>
+    /// <param name="isWithinLimits">If not, an operator who disarms again and again must not move the allowance.</param>
     internal void Tick(Func<bool> isWithinLimits)
     {
         if (_store.Alarms.Has(AlarmKind.NoSpace))
@@ -98,7 +99,7 @@ public sealed class AlarmMargin
         }
     }
 
-    /// <summary>Returns where the margin begins. Null under an alarm of an operator or an etcd, which nothing passes.</summary>
+    /// <summary>Returns where the allowance begins. Null under an alarm of an operator or an etcd, which nothing passes.</summary>
     private FullStore? ObserveAlarms()
     {
         if (_store.Alarms.HasLastingNoSpace)
@@ -120,14 +121,15 @@ public sealed class AlarmMargin
     private int CountSteps(MvccRequest request, FullStore full, TxnRequest? parent) => request switch
     {
         // As in etcd, a plain put tells whether the store is full.
-        PutRequest put => WayOut.Find(put, parent, _store, full.Revision) is { } way && (way.IsKnownKey || WayOut.IsGuarded(put, parent))
-            ? way.Steps
+        PutRequest put => OverQuotaWrite.Find(put, parent, _store, full.Revision) is { } kind
+            && (kind.IsKnownKey || OverQuotaWrite.IsGuarded(put, parent))
+            ? kind.Steps
             : 0,
 
         // etcds differ in whether a nested put passes the alarm.
         TxnRequest when parent is not null => 0,
         TxnRequest txn => txn.Operations.Select(operation => CountSteps(operation, full, txn)).DefaultIfEmpty().Min(),
-        _ => WayOut.StepsMax,
+        _ => Allowance.StepsMax,
     };
 
     private Task<ProposalResult> ProposeAsync(ReadOnlyMemory<byte> request) =>

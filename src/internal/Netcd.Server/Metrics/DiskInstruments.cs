@@ -1,7 +1,8 @@
 using System.Diagnostics.Metrics;
 using Netcd.Disk;
+using Netcd.Server.Counters;
 
-namespace Netcd.Server.Counters;
+namespace Netcd.Server.Metrics;
 
 /// <summary>Metrics for the time to write the WAL, <c>db</c> and snapshots, with etcd's names and buckets.</summary>
 public sealed class DiskInstruments

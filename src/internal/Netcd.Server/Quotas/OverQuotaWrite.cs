@@ -5,13 +5,11 @@ using Netcd.Wire;
 namespace Netcd.Server.Quotas;
 
 /// <summary>The one rule for the puts that pass a full store or prefix: those that free room or keep a leader (decision 79).</summary>
-/// <remarks>Each kind has a margin of its own, so that a client that runs away cannot use up that of a more important one.</remarks>
-/// <param name="Steps">Its margin beyond the limit. The store and a prefix each have their size of a step.</param>
+/// <remarks>Each kind has its own allowance, so that a client that runs away cannot use up that of a more important one.</remarks>
+/// <param name="Steps">The size of its <see cref="Allowance"/>.</param>
 /// <param name="IsKnownKey">Whether the name of the key tells its purpose.</param>
-internal sealed record WayOut(int Steps, bool IsKnownKey)
+internal sealed record OverQuotaWrite(int Steps, bool IsKnownKey)
 {
-    public const int StepsMax = 8;
-
     private const int RevisionBytesMax = 64;
     private const int LeaseBytesMax = 4096;
     private const int RenewalBytesMax = 1024;
@@ -21,26 +19,26 @@ internal sealed record WayOut(int Steps, bool IsKnownKey)
     private const int DeletionTimestampField = 9;
 
     /// <summary>Kubernetes puts this key before each compaction.</summary>
-    private static readonly WayOut Compaction = new(StepsMax, IsKnownKey: true);
+    private static readonly OverQuotaWrite Compaction = new(Allowance.StepsMax, IsKnownKey: true);
 
     /// <summary>A Lease of Kubernetes. Its controllers exit if they cannot renew theirs.</summary>
-    private static readonly WayOut Lease = new(Steps: 7, IsKnownKey: true);
+    private static readonly OverQuotaWrite Lease = new(Steps: 7, IsKnownKey: true);
 
     /// <summary>Kubernetes updates an object in order to delete it, and controllers then report its status.</summary>
-    private static readonly WayOut Terminating = new(Steps: 6, IsKnownKey: false);
+    private static readonly OverQuotaWrite Terminating = new(Steps: 6, IsKnownKey: false);
 
     /// <summary>Enough to delete an encrypted object, which cannot be recognized.</summary>
-    private static readonly WayOut Update = new(Steps: 2, IsKnownKey: false);
+    private static readonly OverQuotaWrite Update = new(Steps: 2, IsKnownKey: false);
 
     /// <summary>Any other election that renews a small key by compare-and-swap.</summary>
-    private static readonly WayOut Renewal = new(Steps: 1, IsKnownKey: false);
+    private static readonly OverQuotaWrite Renewal = new(Steps: 1, IsKnownKey: false);
 
     /// <summary>Returns the kind of a put, or null if it must fit.</summary>
     /// <param name="put">The put.</param>
     /// <param name="parent">Its transaction, if any.</param>
     /// <param name="store">Has the versions of its key.</param>
     /// <param name="fullAt">The revision from which the key's uncompacted updates count.</param>
-    public static WayOut? Find(PutRequest put, TxnRequest? parent, MvccReader store, long fullAt)
+    public static OverQuotaWrite? Find(PutRequest put, TxnRequest? parent, MvccReader store, long fullAt)
     {
         if (put is { IgnoreValue: false, Value.Length: <= RevisionBytesMax } && put.Key.Span.SequenceEqual("compact_rev_key"u8))
         {
@@ -59,12 +57,6 @@ internal sealed record WayOut(int Steps, bool IsKnownKey)
             : bytes <= RenewalBytesMax && IsGuarded(put, parent) ? Renewal
             : null;
     }
-
-    /// <summary>Returns where a margin begins if the data already had some size when the member found it over its limit.</summary>
-    /// <remarks>Each restart finds it anew, so at most one whole margin counts. Only a compaction must pass at any size.</remarks>
-    public static long StartOfMargin(int steps, long limit, long foundBytes, long stepBytes) => foundBytes <= limit ? limit
-        : steps == StepsMax ? foundBytes
-        : Math.Min(foundBytes, limit + (StepsMax * stepBytes));
 
     /// <summary>Whether the transaction of a put compares its key.</summary>
     public static bool IsGuarded(PutRequest put, TxnRequest? parent) =>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
@@ -9,24 +10,31 @@ using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
-using Netcd.Server.Quotas;
 using Netcd.Server.Scheduling;
 using Netcd.Store.V2;
 using Netcd.Wire;
 
-namespace Netcd.Server.V3.Quota;
+namespace Netcd.Server.Quotas;
 
 /// <summary>Keeps the v3 store within its quota and within memory, and raises the NOSPACE alarm. Thread-safe.</summary>
-public sealed class StorageQuota
+public sealed class StorageQuota : IQuota<long>
 {
     /// <summary>The share of the quota, or of the store's memory, from which the store is nearly full.</summary>
     private const double NearlyFull = 0.9;
+
+    /// <summary>The overhead that etcd charges for a put, in addition to its key and value.</summary>
+    private const long PutOverheadBytes = 256;
+
+    private static readonly ProposalResult.Failed Full = new("etcdserver: mvcc: database space exceeded") { IsOverQuota = true };
 
     private readonly ClusterMembership _membership;
     private readonly MvccReader _store;
     private readonly V2Store _v2;
     private readonly MvccCounters _counts;
     private readonly Proposer _proposals;
+    private readonly QuotaAdmission _admission;
+    private readonly PrefixQuotas _prefixes;
+    private readonly Budget _budget;
     private readonly MemoryBudget _memory;
     private readonly QuotaCompaction? _compaction;
     private readonly ILogger _logger;
@@ -44,10 +52,12 @@ public sealed class StorageQuota
 
     internal StorageQuota(
         ClusterMembership membership, MemberOptions options, MvccStore store, V2Store v2, MvccCounters counts, Proposer proposals,
-        QuotaCompaction? compaction, TimeProvider time, ILogger logger)
+        QuotaAdmission admission, PrefixQuotas prefixes, QuotaCompaction? compaction, TimeProvider time, ILogger logger)
     {
         (_membership, _store, _v2, _counts, _proposals, _logger) = (membership, store, v2, counts, proposals, logger);
         (Bytes, _memory) = (options.EffectiveQuotaBytes, options.Memory);
+        _admission = admission;
+        _prefixes = prefixes;
         _compaction = compaction;
         _releasing = new BackgroundJob("search for deleted keys", JobFailure.IsLogged, time, logger);
         _isWithinLimits = () => Fits(bytes: 0);
@@ -56,11 +66,8 @@ public sealed class StorageQuota
         _logging = new BackgroundJob("report of NOSPACE", JobFailure.IsLogged, time, logger);
         _isServed = options.ServesV3;
         _disarms = options.DisarmsNoSpace;
-        Budget = new Budget(time, options.Threads.CompletionOptions);
+        _budget = new Budget(time, options.Threads.CompletionOptions);
     }
-
-    /// <summary>The writes in flight, and those that wait for space.</summary>
-    public Budget Budget { get; }
 
     /// <summary>What passes the alarm.</summary>
     public AlarmMargin Margin { get; }
@@ -86,6 +93,9 @@ public sealed class StorageQuota
     /// <summary>Names the largest prefixes. It takes as long as a range of all keys.</summary>
     public required Func<Task<string>> DescribePrefixesAsync { get; init; }
 
+    /// <summary>Returns why <c>db</c> takes no more data, or null.</summary>
+    public required Func<ProposalResult.Failed?> FindDiskRefusal { get; init; }
+
     /// <summary>Whether an alarm may end as far as this member is concerned. Without the API, its quota has no effect.</summary>
     internal bool HasRoom =>
         HasRoomAfter(new SpaceShortage(RefusedBytes, _isServed ? Bytes : -1, IsLearner ? long.MaxValue : MemoryBytesMax));
@@ -102,22 +112,45 @@ public sealed class StorageQuota
     /// <summary>Whether a write fits, apart from others in flight.</summary>
     public bool Fits(long bytes) => _store.ReadSize() is var size && FitsQuota(size, bytes, share: 1) && FitsMemory(size, bytes, share: 1);
 
-    /// <summary>Starts to make room for a write, if this member compacts near the quota.</summary>
-    /// <returns>Whether the write may fit soon. The caller waits and asks again.</returns>
-    public bool TryMakeRoom(long bytes) => !IsOversize(bytes) && TryCompact(bytes, share: 1);
+    /// <summary>Reserves space for the puts of a request. Returns why it must not be proposed, or null.</summary>
+    /// <remarks>The prefixes come first, so that a write beyond the quota of a prefix raises no alarm.</remarks>
+    public async ValueTask<ProposalResult.Failed?> ReserveAsync(
+        Reservation room, MvccRequest request, CancellationToken cancellationToken) =>
+        await _prefixes.ReserveV3Async(room, request, cancellationToken)
+        ?? await ReserveAsync(room, request, CostOf(request), cancellationToken);
+
+    /// <summary>The same for a lease.</summary>
+    public ValueTask<ProposalResult.Failed?> ReserveLeaseAsync(Reservation room, CancellationToken cancellationToken) =>
+        ReserveAsync(room, request: null, MvccSize.LeaseBytes, cancellationToken);
+
+    bool IQuota<long>.TryReserve(Reservation room, long write, out Budget queue)
+    {
+        queue = _budget;
+        return !IsAlarmActive && TryReserve(room, write);
+    }
+
+    /// <summary>Undecided while <c>db</c> lags, a compaction frees space, or the writes in flight hold the rest.</summary>
+    bool IQuota<long>.TryDecide(Reservation room, long write, out ProposalResult.Failed? refusal)
+    {
+        refusal = FindDiskRefusal() ?? (IsAlarmActive ? Full : null);
+        if (refusal is not null || TryReserve(room, write))
+        {
+            return true;
+        }
+
+        var mayFitSoon = Fits(write) || (!IsOversize(write) && TryCompact(write, share: 1));
+        refusal = mayFitSoon ? null : Full;
+        return !mayFitSoon;
+    }
 
     /// <summary>Reserves space if the write fits together with all others in flight, and <c>db</c> keeps up.</summary>
     public bool TryReserve(Reservation room, long bytes)
     {
-        var reserved = room.Hold(Budget, bytes);
+        var reserved = room.Hold(_budget, bytes);
         var size = _store.ReadSize();
         var fits = FitsQuota(size, reserved, share: 1) && FitsMemory(size, reserved, share: 1);
-        return room.KeepIf(Budget, fits && size.UnsavedBytes <= _memory.UnsavedBytesMax);
+        return room.KeepIf(_budget, fits && size.UnsavedBytes <= _memory.UnsavedBytesMax);
     }
-
-    /// <summary>The same under the alarm, for a write that <see cref="Margin"/> lets pass.</summary>
-    public bool TryReserveMargin(Reservation room, MvccRequest request, long bytes) =>
-        room.KeepIf(Budget, Margin.Fits(request, room.Hold(Budget, bytes)) && _store.ReadSize().UnsavedBytes <= _memory.UnsavedBytesMax);
 
     /// <summary>Proposes the alarm. Concurrent callers share one proposal.</summary>
     /// <param name="bytes">The size of the write that does not fit, for the log.</param>
@@ -199,6 +232,45 @@ public sealed class StorageQuota
             TryCompact(bytes: 0, NearlyFull);
         }
     }
+
+    private async ValueTask<ProposalResult.Failed?> ReserveAsync(
+        Reservation room, MvccRequest? request, long bytes, CancellationToken cancellationToken)
+    {
+        var refusal = bytes == 0 ? null : FindDiskRefusal() ?? await _admission.ReserveAsync(this, room, bytes, cancellationToken);
+        if (refusal != Full)
+        {
+            return refusal;
+        }
+
+        await (IsAlarmActive ? Task.CompletedTask : RaiseAlarmAsync(bytes)).WaitAsync(cancellationToken);
+        var isAllowed = request is not null && Margin.Fits(request, room.Hold(_budget, bytes))
+            && _store.ReadSize().UnsavedBytes <= _memory.UnsavedBytesMax;
+        return room.KeepIf(_budget, isAllowed) ? null : Full;
+    }
+
+    /// <summary>A transaction costs as much as its larger branch. Unlike in etcd, nested transactions and kept values count.</summary>
+    private long CostOf(MvccRequest request) => request switch
+    {
+        PutRequest put => PutOverheadBytes + put.Key.Length + (put.IgnoreValue ? ValueLengthOf(put.Key) : put.Value.Length),
+        TxnRequest txn => Math.Max(CostOf(txn.Success), CostOf(txn.Failure)),
+        _ => 0,
+    };
+
+    private long CostOf(ImmutableArray<MvccRequest> branch)
+    {
+        var cost = 0L;
+        foreach (var request in branch)
+        {
+            cost += CostOf(request);
+        }
+
+        return cost;
+    }
+
+    private long ValueLengthOf(ReadOnlyMemory<byte> key) =>
+        _store.Range(new RangeRequest(KeyRange.Of(key))) is V3Result.Found { Keys: [var record] }
+            ? record.StoredBytes - record.Key.Length
+            : 0;
 
     private void SearchDeleted(QuotaCompaction compaction)
     {

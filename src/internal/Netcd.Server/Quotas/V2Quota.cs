@@ -5,16 +5,17 @@ using Netcd.Server.Entries;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
+using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
 
-namespace Netcd.Server.Proposals;
+namespace Netcd.Server.Quotas;
 
 /// <summary>Refuses the v2 writes that would grow the keys beyond their share of memory. Thread-safe.</summary>
-/// <remarks>The check precedes the proposal. An entry in the log is always applied, as etcd applies it.</remarks>
 internal sealed class V2Quota(
     V2Store store, MvccReader v3, MemberOptions options, ClusterMembership membership, TimeProvider time, ILogger logger)
+    : IQuota<V2Command>
 {
     private readonly Budget _budget = new(time, options.Threads.CompletionOptions);
     private int _hasLogged;
@@ -26,31 +27,23 @@ internal sealed class V2Quota(
     /// <summary>Whether deletions are urgent.</summary>
     public bool IsNearlyFull => Bytes > BytesMax / 10 * 9;
 
-    /// <summary>Reserves memory for a command. Returns why it does not fit, or null.</summary>
-    public ValueTask<ProposalResult.Failed?> ReserveAsync(Reservation room, V2Command command, CancellationToken cancellationToken) =>
-        command.Method is not (V2Method.Put or V2Method.Post) || !IsClientData(command)
-        || TryReserve(room, NodeSize.OfNewKey(command.Path, command.Value)) || GrowthOf(command) <= 0
-            ? default
-            : WaitAsync(room, command, cancellationToken);
+    public bool TryReserve(Reservation room, V2Command write, out Budget queue)
+    {
+        queue = _budget;
+        return write.Method is not (V2Method.Put or V2Method.Post) || !IsClientData(write)
+            || TryReserve(room, NodeSize.OfNewKey(write.Path, write.Value)) || GrowthOf(write) <= 0;
+    }
+
+    public bool TryDecide(Reservation room, V2Command write, out ProposalResult.Failed? refusal)
+    {
+        var used = Bytes; // Read first, or a write to the same key could count twice.
+        var bytes = GrowthOf(write);
+        var isReserved = bytes <= 0 || TryReserve(room, bytes);
+        refusal = !isReserved && used + bytes > BytesMax ? Refuse() : null;
+        return isReserved || refusal is not null;
+    }
 
     private bool TryReserve(Reservation room, long bytes) => room.KeepIf(_budget, room.Hold(_budget, bytes) + Bytes <= BytesMax);
-
-    /// <summary>The writes in flight may add nothing, so they only delay this one. Only stored keys refuse it.</summary>
-    private async ValueTask<ProposalResult.Failed?> WaitAsync(Reservation room, V2Command command, CancellationToken cancellationToken)
-    {
-        var isReserved = false;
-        return !await _budget.WaitAsync(TryDecide, options.RequestTimeout, cancellationToken) ? ProposalResult.TooManyRequests
-            : isReserved ? null
-            : Refuse();
-
-        bool TryDecide()
-        {
-            var used = Bytes; // Read first, or a write to the same key could count twice.
-            var bytes = GrowthOf(command);
-            isReserved = bytes <= 0 || TryReserve(room, bytes);
-            return isReserved || used + bytes > BytesMax;
-        }
-    }
 
     private ProposalResult.Failed Refuse()
     {

@@ -10,7 +10,7 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
 using Netcd.Wire;
 
-namespace Netcd.Server.V3.Quota;
+namespace Netcd.Server.Quotas;
 
 /// <summary>Disarms the NOSPACE alarms that netcds have raised, once all members have had room for a while.</summary>
 /// <remarks>Every member does, since the leader may be an etcd. A second deactivation changes nothing.</remarks>

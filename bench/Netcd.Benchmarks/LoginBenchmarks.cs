@@ -1,5 +1,6 @@
 using BenchmarkDotNet.Attributes;
 using Netcd.Server.Admission;
+using Netcd.Server.Scheduling;
 using Netcd.Server.V2.Auth;
 using Netcd.Store.V2;
 
@@ -28,7 +29,7 @@ public class LoginBenchmarks
             Permissions = new V2KeyPermissions { Read = ["/bench/*"], Write = ["/bench/*"] },
         }));
         _records = new V2AuthRecords(store);
-        _passwords = new PasswordAuthenticator(_records, TimeProvider.System);
+        _passwords = new PasswordAuthenticator(_records, DedicatedThreads.Instance, TimeProvider.System);
 
         void Put(KeyPath path, ReadOnlySpan<byte> value) =>
             store.Set(path, directory: false, value.ToArray(), Expiration.None, nowNs: 0);

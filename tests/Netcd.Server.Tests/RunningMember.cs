@@ -97,7 +97,8 @@ internal sealed class RunningMember : IAsyncDisposable
     {
         var network = new MemoryNetwork(clock);
         var member = await Member.StartAsync(
-            options with { Threads = MemberLoop.Threads }, files, clock, log, network.Connect, network, CancellationToken.None);
+            options with { Threads = MemberLoop.Threads, DetectsPauses = false }, // Tests let the clock jump.
+            files, clock, log, network.Connect, network, CancellationToken.None);
         try
         {
             await member.Published;

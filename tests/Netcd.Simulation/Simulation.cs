@@ -205,7 +205,6 @@ internal sealed class Simulation : ISimulatedCluster
             RequestedVersion = Versions?.Requested,
             ElectionTimeout = ElectionTimeout,
             PreVote = _parameters.PreVote,
-            DetectsPauses = true,
             AvoidsLeadership = _options.MayAvoidLeadership && number == _parameters.AvoidingHost,
             ServesV3 = _parameters.ServesV3,
             Repairs = Damage is not null,

@@ -77,7 +77,6 @@ internal static class MemberOptionsFactory
         CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
         PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
         StartsCollections = true,
-        DetectsPauses = true,
         Archive = BackupFlags.Read(flags),
         WatchHistory = flags.Get(EtcdFlags.WatchHistory),
         WarningApplyDuration = LogFlags.WarningApplyOf(flags),

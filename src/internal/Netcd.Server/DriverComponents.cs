@@ -47,14 +47,11 @@ internal sealed class DriverComponents
         var warmer = new CacheWarmer(directory, shared.Pacer, options.Threads, shared.Time, logger);
         Housekeeping = new Housekeeping(node, state, Snapshots, backend, savedIndex, warmer, log);
         var installer = new SnapshotInstaller(
-            directory, state, membership, _roster, _membershipLog, options.Threads.CompletionOptions, logger);
+            directory, state, membership, _roster, _membershipLog, options.Threads, logger);
         Installer = installer;
 
         var values = new ValueFetcher(node.Id, directory, membership, shared.Inquiry, options);
-        if (options.Threads.MayBlock)
-        {
-            directory.CopyReader = new PeerValues(values, options.RequestTimeout).Read;
-        }
+        directory.CopyReader = new PeerValues(values, options.Threads, options.RequestTimeout).Read;
 
         var repairer = new Repairer(
             node, directory, shared.Wal, state.V3Store, shared.Damage, shared.Repair, values,

@@ -48,6 +48,7 @@ public sealed class Member : IAsyncDisposable
     private readonly Func<string> _describeShortage;
     private readonly Lazy<Task> _handover;
     private readonly ArchiveComponents? _archive;
+    private ITimer? _ticks;
 
     private Member(SharedComponents parts, StartupState start, Func<string> describeShortage, ArchiveStore? archive, IFileSystem files)
     {
@@ -55,7 +56,7 @@ public sealed class Member : IAsyncDisposable
         parts.State.V2Store.SetHistorySize(parts.Options.WatchHistory);
         parts.State.V2Store.LimitHistory(Memory.V2HistoryBytesMax);
         V2AuthRecords = new V2AuthRecords(V2Store);
-        _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Clock) { Guards = Guards });
+        _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Threads, Clock) { Guards = Guards });
         _handover = new(RunHandoverAsync);
         V3 = new V3Components(parts, () => Disk.BackendRefusal);
         ServePieces = new PieceSource(parts.Directory.Pieces, ClusterId, id => Cluster.Members.ContainsKey(id), parts.Options.Threads)
@@ -106,6 +107,9 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Who sends requests, and within which limits.</summary>
     public ClientTable Clients => _parts.Clients;
+
+    /// <summary>Schedules the work of this member and of its handlers.</summary>
+    public IMemberThreads Threads => _parts.Options.Threads;
 
     /// <summary>The quotas of prefixes.</summary>
     public PrefixQuotas Prefixes => _parts.Prefixes;
@@ -497,9 +501,9 @@ public sealed class Member : IAsyncDisposable
             RequestTimeout, _parts.Clock);
         var monitor = new ClusterVersionMonitor(
             _parts.Membership, _parts.VersionChoice, proposer, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,
-            _parts.Options.Threads.CompletionOptions, _parts.Logger);
+            _parts.Options.Threads, _parts.Logger);
         _parts.Membership.Changed += monitor.OnClusterChanged;
-        _parts.Ticker.Start(_parts.Options.HeartbeatInterval);
+        _ticks = Threads.StartTicks(_loop, _parts.Options.HeartbeatInterval, _parts.Time);
         _parts.Options.Threads.Start(_loop);
         var publisher = new AttributePublisher(
             _parts.Membership, _parts.VersionChoice, proposer, _installer, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock,
@@ -605,7 +609,7 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Runs before Completion is set, because its continuations may dispose of everything.</summary>
     private void Release()
     {
-        _parts.Ticker.Dispose();
+        _ticks?.Dispose();
         _parts.Scrubber.Stop();
         _parts.Pending.Stop();
         _parts.Lifetime.BeginStop();

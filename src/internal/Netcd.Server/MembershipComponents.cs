@@ -13,7 +13,7 @@ internal sealed class MembershipComponents
         Status = new ClusterStatusReader(
             shared.Id, shared.StartTime, shared.Node, shared.Progress, membership, shared.Peers,
             shared.Directory.KeepsV3Data ? v3.Store : null, v3.MvccCounters, shared.Mixed.Releases, shared.Mixed.V2Gate, shared.Inbox,
-            shared.PeerStatuses, options.Threads.CompletionOptions, shared.Time, shared.Lifetime.Completion);
+            shared.PeerStatuses, options.Threads, shared.Time, shared.Lifetime.Completion);
         var etcds = new EtcdLearnerCheck(options.LearnersMax, membership, inquiry, shared.Mixed.Prober.IsEtcd);
         Changes = new MembershipChanges(
             shared.Id, shared.Version, membership, shared.Peers, new PeerUrlCheck(membership.ClusterId, inquiry),

@@ -55,15 +55,14 @@ internal sealed class SharedComponents
         StartTime = time.GetUtcNow();
         LeaderClock = new LeaderTenureTracker(time);
         Inbox = new DriverInbox { Guards = options.Guards };
-        Ticker = new Ticker(Inbox, time);
         Delays = new DelayCounters { ApplyTimeMax = options.WarningApplyDuration };
-        Lifetime = new MemberLifetime(Inbox, options.Threads.CompletionOptions);
+        Lifetime = new MemberLifetime(Inbox, options.Threads);
 
         State = start.Applied;
         State.Cluster.LearnersMax = options.LearnersMax;
         Damage = new DamageReports(State.V3Store, logger);
         directory.OnDamage = Damage.Report;
-        Repair = new RepairStatus(start.IsRepair, directory.Repairs.ListAttempts(), time, options.Threads.CompletionOptions);
+        Repair = new RepairStatus(start.IsRepair, directory.Repairs.ListAttempts(), time, options.Threads);
         Membership = new ClusterMembership(start.Identity, State.Cluster);
         Membership.AddJoined(start.JoinedMembers);
         Pacer = new BackgroundPacer(options.HeartbeatInterval, time) { Guards = options.Guards };
@@ -80,14 +79,14 @@ internal sealed class SharedComponents
         Node = new RaftNode(options.ForRaft(directory.Dialect, Id), start.State);
 
         var cause = new TimeoutCause(Id, Membership, Peers, Progress, LeaderClock, options.ElectionTimeout, time);
-        Pending = new PendingProposals(time, options.RequestTimeout, cause.Find, options.Threads.CompletionOptions);
+        Pending = new PendingProposals(time, options.RequestTimeout, cause.Find, options.Threads);
         RequestIds = new RequestIdSequence(Id, StartTime);
         var waits = new WaitClock(time);
         SlowRequests = new SlowRequestLog(waits, options, logger);
         WriteSteps = new WriteTracer(Pending, waits, SlowRequests);
-        Wal = new WalQueue(directory.Wal, options.Threads.CompletionOptions, Inbox.Wake) { Pacer = Pacer };
+        Wal = new WalQueue(directory.Wal, options.Threads, Inbox.Wake) { Pacer = Pacer };
         Disk = new DiskWatchdog(Node, Wal, State.V2Store, options, logger);
-        ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
+        ClockSync = new LeaderClockSync(Node, Clock, options.Threads);
         Mixed = new MixedCluster(
             Membership, State, VersionChoice, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
@@ -96,7 +95,7 @@ internal sealed class SharedComponents
         PeerStatuses = new PeerStatusReader(Membership, Settings, inquiry, time, Lifetime.Stopping);
         Mixed.Prober.Probed += program => Settings.Record(program.Id, program.Status?.Settings);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options, Membership, time, logger);
-        Clients = new ClientTable(options.ElectionTicks, time, logger) { Guards = options.Guards };
+        Clients = new ClientTable(options.ElectionTicks, options.Threads, time, logger) { Guards = options.Guards };
         Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, () => directory.Wal.LastSyncTime, time);
         Proposals = new Proposer(
             Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Disk.Refusal, Mixed,
@@ -138,8 +137,6 @@ internal sealed class SharedComponents
     public SteadyClock Clock { get; }
 
     public DateTimeOffset StartTime { get; }
-
-    public Ticker Ticker { get; }
 
     public MemberLifetime Lifetime { get; }
 

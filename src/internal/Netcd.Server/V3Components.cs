@@ -13,6 +13,7 @@ using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Proposals;
 using Netcd.Server.Quotas;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Snapshots;
 using Netcd.Server.State;
 using Netcd.Server.Storage;
@@ -38,7 +39,7 @@ public sealed class V3Components
     private readonly AppliedState _state;
     private readonly DriverInbox _inbox;
     private readonly MemberLifetime _life;
-    private readonly TaskCreationOptions _taskOptions;
+    private readonly IMemberThreads _threads;
     private readonly EtcdReleaseHistory _etcdReleases;
     private readonly BackgroundPacer _pacer;
     private readonly StrongBox<int> _spools = new();
@@ -53,7 +54,8 @@ public sealed class V3Components
         Store = shared.State.V3Store;
         shared.State.V3Store.PersistsLeaseCheckpoints = () => options.PersistsLeaseCheckpoints
             || shared.Membership.Current.Features.PersistsLeaseCheckpoints;
-        Hashes = new KeyHashes(shared.State.V3Store, shared.Membership, () => MayCompareCompactions(shared), MvccCounters, clock);
+        Hashes = new KeyHashes(
+            shared.State.V3Store, shared.Membership, () => MayCompareCompactions(shared), MvccCounters, options.Threads, clock);
         var peers = new PeerHashes(shared.Membership, shared.Inquiry);
         Corruption = new CorruptionMonitor(
             options.CorruptionChecks,
@@ -68,7 +70,7 @@ public sealed class V3Components
             ? new ArchivedKeys(options, archive, shared.Directory.BackupTimelines, Store, shared.Time)
             : null;
         Users = new V3UserDirectory(Store);
-        Passwords = new PasswordAuthenticator(Users, clock) { Guards = options.Guards };
+        Passwords = new PasswordAuthenticator(Users, options.Threads, clock) { Guards = options.Guards };
         Quota = new StorageQuota(
             shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.QuotaAdmission,
             shared.Prefixes, shared.QuotaCompaction, _time, shared.Logger)
@@ -78,11 +80,11 @@ public sealed class V3Components
         };
         _pacer = shared.Pacer;
         Shrinking = new ShrinkPolicy(_pacer, needsRoom: () => shared.Disk.IsFull || Quota.NeedsRoom, _time);
-        _taskOptions = options.Threads.CompletionOptions;
+        _threads = options.Threads;
         LeaseClocks = new LeaseClocks(Store, clock, options.ElectionTimeout, options.TickGapMax);
         LeaseTimes = new LeaseTtlService(
-            Store, LeaseClocks, new LeaseForwarder(shared.Progress, shared.Membership, shared.Inquiry), shared.Leaders, shared.Proposals,
-            clock, options);
+            Store, LeaseClocks, new LeaseForwarder(shared.Progress, shared.Membership, shared.Inquiry, _threads), shared.Leaders,
+            shared.Proposals, clock, options);
         Applier = new V3Applier(
             shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.Mixed.Rules, _time, options.ElectionTimeout, shared.Logger);
         _etcdReleases = shared.Mixed.Releases;
@@ -178,7 +180,7 @@ public sealed class V3Components
     }
 
     /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
-    public RevisionSignal CreateWatchSignal() => new(_taskOptions, isShort: true);
+    public RevisionSignal CreateWatchSignal() => new(_threads, isShort: true);
 
     /// <summary>Returns the size of <c>db</c> and of its used pages, both with the writes that it is about to get.</summary>
     public (long Bytes, long UsedBytes) ReadFileSize()

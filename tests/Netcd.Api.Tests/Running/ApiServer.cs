@@ -100,6 +100,7 @@ internal sealed class ApiServer : IAsyncDisposable
                 Dialect = Dialect.Etcd34,
                 Meter = meters.Meter,
                 Threads = MemberLoop.Threads,
+                DetectsPauses = false, // Tests let the clock jump.
             },
             new PhysicalFileSystem(),
             clock,

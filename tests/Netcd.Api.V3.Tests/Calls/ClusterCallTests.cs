@@ -93,7 +93,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
     [Fact]
     public async Task A_lagging_member_learns_that_authentication_is_enabled_before_it_admits_a_change()
     {
-        var auth = new V2AuthAdmin(_leader.Proposals, _leader.V2AuthRecords, NullLogger.Instance);
+        var auth = new V2AuthAdmin(_leader.Proposals, _leader.V2AuthRecords, _leader.Threads, NullLogger.Instance);
         await auth.CreateUserAsync(new UserAccount { Name = "root" }, "p"u8.ToArray());
         var lagging = _followers[0];
         _cluster.Network.Isolate(lagging.Id);

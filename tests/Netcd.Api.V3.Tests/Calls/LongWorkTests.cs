@@ -18,6 +18,8 @@ public sealed class LongWorkTests : IAsyncLifetime
     private static readonly ByteString First = ByteString.CopyFromUtf8("k");
     private static readonly ByteString End = ByteString.CopyFromUtf8("l");
 
+    private static readonly int ThreadsPerClass = LongWork.ThreadsPerClassMax(Environment.ProcessorCount);
+
     private readonly TaskCompletionSource _release = new();
     private RunningMember _running = null!; // Started before each test.
     private InProcessV3Api _calls = null!;
@@ -93,7 +95,7 @@ public sealed class LongWorkTests : IAsyncLifetime
         await PutAsync(ManyKeys, bytes: 64);
         await BlockThreadsAsync(100, 1000);
         var sorted = new RangeRequest(All) { SortTarget = RangeRequest.Types.SortTarget.Mod };
-        Task[] lists = [.. Enumerable.Range(0, LongWork.ThreadsPerClassMax).Select(_ => _calls.RangeAsync(sorted, CancellationToken.None))];
+        Task[] lists = [.. Enumerable.Range(0, ThreadsPerClass).Select(_ => _calls.RangeAsync(sorted, CancellationToken.None))];
 
         var plain = await _calls.RangeAsync(All, CancellationToken.None).WaitAsync(TimeSpan.FromMinutes(1));
 
@@ -104,10 +106,10 @@ public sealed class LongWorkTests : IAsyncLifetime
     /// <summary>Blocks all threads of the cost classes for these durations.</summary>
     private async Task BlockThreadsAsync(params int[] durationsMs)
     {
-        foreach (var ms in durationsMs.SelectMany(static ms => Enumerable.Repeat(ms, LongWork.ThreadsPerClassMax)))
+        foreach (var ms in durationsMs.SelectMany(static ms => Enumerable.Repeat(ms, ThreadsPerClass)))
         {
             var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            new LongWork(ms * 1_000_000L).OnCompleted(() =>
+            DedicatedThreads.Instance.SwitchFor(new LongWork(ms * 1_000_000L), CancellationToken.None).OnCompleted(() =>
             {
                 held.SetResult();
                 _release.Task.Wait();

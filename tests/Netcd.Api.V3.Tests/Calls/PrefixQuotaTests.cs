@@ -289,7 +289,13 @@ public sealed class PrefixQuotaTests : IAsyncLifetime, IDisposable
     {
         public Task Gate { get; set; } = Task.CompletedTask;
 
-        public TaskCreationOptions CompletionOptions => MemberLoop.OfTest.CompletionOptions;
+        public TaskCreationOptions WaiterOptions => MemberLoop.Threads.WaiterOptions;
+
+        public WorkerPool[] Pools => MemberLoop.Threads.Pools;
+
+        public bool MayWaitForPeer => MemberLoop.Threads.MayWaitForPeer;
+
+        public void Post(Action<object?> work, object? state) => MemberLoop.Threads.Post(work, state);
 
         public void Start(IDriverLoop driver) => MemberLoop.OfTest.Start(driver);
 

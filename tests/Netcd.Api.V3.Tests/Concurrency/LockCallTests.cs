@@ -36,7 +36,7 @@ public sealed class LockCallTests : ContenderTestBase
     [Fact]
     public async Task A_release_wakes_one_waiter_and_a_deletion_only_its_own()
     {
-        var queues = new ContenderQueues(Leader.V3.Store, new ResponseHeaders(Leader), new V3Options());
+        var queues = new ContenderQueues(Leader.V3.Store, new ResponseHeaders(Leader), new V3Options(), Leader.Threads);
         var waiters = new List<QueueWaiter>();
         for (var i = 0; i < 10; i++)
         {

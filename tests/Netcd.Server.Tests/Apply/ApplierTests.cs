@@ -11,6 +11,7 @@ using Netcd.Server.Driver;
 using Netcd.Server.Entries;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 using Netcd.Server.V2;
 using Netcd.Store.V2;
@@ -26,7 +27,7 @@ public sealed class ApplierTests : IDisposable
 
     private readonly V2Store _store = new();
     private readonly PendingProposals _pending = new(
-        new TestClock(DateTimeOffset.UnixEpoch), TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut);
+        new TestClock(DateTimeOffset.UnixEpoch), TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut, DedicatedThreads.Instance);
 
     public static TheoryData<string, V2Command, string> Puts => new()
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.Server.Admission;
+using Netcd.Server.Scheduling;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Time;
 
@@ -11,7 +12,7 @@ public sealed class LimitsFileTests : IDisposable
     private readonly RecordingLog _log = new();
     private readonly ClientTable _clients;
 
-    public LimitsFileTests() => _clients = new ClientTable(periodTicks: 10, _clock, _log);
+    public LimitsFileTests() => _clients = new ClientTable(periodTicks: 10, DedicatedThreads.Instance, _clock, _log);
 
     [Theory]
     [InlineData("/team/:", true)]

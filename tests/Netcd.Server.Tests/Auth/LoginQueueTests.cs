@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Netcd.Server.Admission;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Tests.Auth;
 
@@ -12,7 +13,7 @@ public sealed class LoginQueueTests : IDisposable
     private readonly ConcurrentQueue<string> _verified = new();
     private readonly LoginQueue _queue;
 
-    public LoginQueueTests() => _queue = new LoginQueue(threadsMax: 1, Verify);
+    public LoginQueueTests() => _queue = new LoginQueue(DedicatedThreads.Instance, threadsMax: 1, Verify);
 
     public void Dispose()
     {

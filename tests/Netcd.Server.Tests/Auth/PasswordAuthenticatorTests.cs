@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Netcd.Server.Admission;
+using Netcd.Server.Scheduling;
 using Netcd.Server.V2.Auth;
 using Netcd.Store.V2;
 using Netcd.TestKit.Time;
@@ -23,7 +24,7 @@ public sealed class PasswordAuthenticatorTests
     public PasswordAuthenticatorTests()
     {
         _records = new V2AuthRecords(_store);
-        _check = new PasswordAuthenticator(_records, _clock, threadsMax: 1, CountingVerify);
+        _check = new PasswordAuthenticator(_records, DedicatedThreads.Instance, _clock, threadsMax: 1, CountingVerify);
         Put("u", "right:pw");
     }
 
@@ -266,7 +267,8 @@ public sealed class PasswordAuthenticatorTests
     {
         var entered = new SemaphoreSlim(initialCount: 0);
         var gate = new SemaphoreSlim(initialCount: 0);
-        var check = new PasswordAuthenticator(new V2AuthRecords(_store), _clock, threadsMax: 1, (password, hash) =>
+        var records = new V2AuthRecords(_store);
+        var check = new PasswordAuthenticator(records, DedicatedThreads.Instance, _clock, threadsMax: 1, (password, hash) =>
         {
             entered.Release();
             gate.Wait();

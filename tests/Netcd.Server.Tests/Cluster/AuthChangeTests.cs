@@ -63,7 +63,7 @@ public sealed class AuthChangeTests
         AssertDone(await cluster.TickUntilDoneAsync(changes.CreateRoleAsync(new V2Role { Name = "later" })));
     }
 
-    private static V2AuthAdmin Changes(Member member) => new(member.Proposals, member.V2AuthRecords, NullLogger.Instance);
+    private static V2AuthAdmin Changes(Member member) => new(member.Proposals, member.V2AuthRecords, member.Threads, NullLogger.Instance);
 
     private static void AssertDone<T>(V2AuthResult<T> result) => Assert.IsType<V2AuthResult<T>.Done>(result);
 }

@@ -118,7 +118,8 @@ public sealed class CorruptionCheckTests
         await cluster.StopAsync("b");
         await cluster.RestartAsync("b");
         await cluster.StopAsync("c");
-        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => cluster.RestartAsync("c"));
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(
+            () => cluster.StartAsync("c", static options => options with { Repairs = false }));
 
         Assert.True(log.Has("This member starts, since the majority agrees"), log.All);
         Assert.StartsWith($"{damaged} found data inconsistency with peers at revision 4: ", refusal.Message, StringComparison.Ordinal);

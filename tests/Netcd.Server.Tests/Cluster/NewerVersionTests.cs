@@ -274,7 +274,7 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
     private async Task BootstrapAsync(string version, byte[]? status = null)
     {
         _cluster = await RunningCluster.BootstrapAsync(
-            options => options.ServesV3 ? options : options with { ServesV3 = true, RequestedVersion = Version.Parse(version) },
+            options => _cluster is not null ? options : options with { RequestedVersion = Version.Parse(version) },
             "a", "b", "c");
         (_cluster.Loggers, _cluster.Network.Status, _cluster.Network.IsEtcd) = (_log, status ?? NetcdStatus, _etcds.ContainsKey);
         await _cluster.TickAsync(TicksUntilProbed);

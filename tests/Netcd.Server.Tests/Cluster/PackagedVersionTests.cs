@@ -125,7 +125,7 @@ public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
     private async Task BootstrapAsync(int? minor, string[] names)
     {
         _cluster = await RunningCluster.BootstrapAsync(
-            options => options.ServesV3 ? options : options with { ServesV3 = true, StandsFor = ReleaseOf(minor) }, names);
+            options => _cluster is not null ? options : options with { StandsFor = ReleaseOf(minor) }, names);
         (_cluster.Loggers, _cluster.Network.IsEtcd) = (_log, _etcds.Contains);
         _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false}"""u8.ToArray();
         await WaitForAsync(minor ?? 4);

@@ -145,7 +145,7 @@ public sealed class RepairTests
             Flip(cluster.DiskOf(names[number < names.Length ? number : 0]), Backend, ValueOf(key));
         }
 
-        BlockingThread.Run(() => AssertValues(cluster["a"]));
+        WorkerPool.RunAsWorker(() => AssertValues(cluster["a"]));
         Array.ForEach(names, name => cluster[name].Scrubber.Request());
         await cluster.TickUntilAsync(
             () => cluster.Members.All(static member => !member.Scrubber.Status.IsRunning && !member.IsDamaged), "the repairs");

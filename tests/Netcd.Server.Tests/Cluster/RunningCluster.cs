@@ -100,6 +100,7 @@ internal sealed class RunningCluster : IAsyncDisposable
             AdvertisePeerUrls = [UrlOf(name)],
             Seed = node.Seed,
             Threads = _loop,
+            DetectsPauses = false, // Tests let the clock jump.
             ServePieces = respond =>
             {
                 _pieces[UrlOf(name)] = respond;
@@ -235,7 +236,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         }
 
         var response = respond(request);
-        if (BlockingThread.IsCurrent)
+        if (WorkerPool.IsOnWorker)
         {
             TestLoop.Block(response); // The caller would block the whole loop.
         }

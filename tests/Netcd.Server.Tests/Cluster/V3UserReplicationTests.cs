@@ -103,7 +103,7 @@ public sealed class V3UserReplicationTests
         await running.Member.Proposals.ProposeRequestAsync(EntryKind.RoleAdd, Named("r"), int.MaxValue, default);
 
         var refusal = await Assert.ThrowsAsync<MemberStartException>(() => RunningMember.StartAsync(
-            disk.Crash(CrashKind.LoseUnsynced, seed: 1), running.Options with { AllowV3Keys = true }));
+            disk.Crash(CrashKind.LoseUnsynced, seed: 1), running.Options with { ServesV3 = false, AllowV3Keys = true }));
 
         Assert.EndsWith("start this member without --allow-v3-keys (--data-dir /data)", refusal.Message, StringComparison.Ordinal);
     }

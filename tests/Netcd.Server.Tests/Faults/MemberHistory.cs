@@ -24,6 +24,7 @@ internal sealed class MemberHistory(Dialect dialect, bool servesV3) : IAsyncDisp
     public MemberOptions Options { get; } = new()
     {
         Name = "default",
+        Repairs = false,
         DataDirectory = "/data",
         Dialect = dialect,
         SnapshotCount = 7,

@@ -1,4 +1,5 @@
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.TestKit.Time;
 
 namespace Netcd.Server.Tests.Proposals;
@@ -9,7 +10,7 @@ public sealed class PendingProposalsTests : IDisposable
     private readonly PendingProposals _pending;
 
     public PendingProposalsTests() => _pending = new PendingProposals(
-        _clock, TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut);
+        _clock, TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut, DedicatedThreads.Instance);
 
     [Fact]
     public async Task A_wait_completes_with_the_result()

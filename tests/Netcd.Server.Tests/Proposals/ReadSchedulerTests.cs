@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.Server.Admission;
+using Netcd.Server.Tests.Scheduling;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Time;
 
@@ -12,11 +13,11 @@ public sealed class ReadSchedulerTests : IDisposable
     private const int Round = (int)(ReadScheduler.RoundCost / Requester.RequestCost);
 
     private readonly RecordingLog _log = new();
-    private readonly ManualPool _pool = new();
+    private readonly ManualThreads _pool = new();
     private readonly ClientTable _clients;
     private readonly List<string> _served = [];
 
-    public ReadSchedulerTests() => _clients = new ClientTable(PeriodTicks, new TestClock(DateTimeOffset.UnixEpoch), _log);
+    public ReadSchedulerTests() => _clients = new ClientTable(PeriodTicks, _pool, new TestClock(DateTimeOffset.UnixEpoch), _log);
 
     public void Dispose() => _log.Dispose();
 
@@ -43,6 +44,25 @@ public sealed class ReadSchedulerTests : IDisposable
 
         _pool.RunAll();
         Assert.Equal(2002, _served.Count);
+    }
+
+    [Fact]
+    public void A_large_chunk_waits_for_no_more_than_its_own_cost_in_small_reads()
+    {
+        const int ChunkBytes = 256 * 1024;
+        _clients.ReportContention();
+        Read("heavy", count: 2 * Unqueued);
+        Assert.True(Identify("lists", port: 1).WaitForChunkTurnAsync(ChunkBytes).IsCompleted);
+        var chunk = Identify("lists", port: 1).WaitForChunkTurnAsync(ChunkBytes);
+        Assert.False(chunk.IsCompleted);
+
+        for (var round = 0; round <= ChunkBytes / ReadScheduler.RoundCost; round++)
+        {
+            Read("heavy", count: Round);
+            _pool.RunNext();
+        }
+
+        Assert.True(chunk.IsCompleted);
     }
 
     [Fact]
@@ -77,7 +97,7 @@ public sealed class ReadSchedulerTests : IDisposable
     {
         _clients.ReportContention();
         var chunks = new List<Task>();
-        _pool.Run(() => chunks.AddRange(Enumerable.Range(0, 16).Select(_ => Identify("lists", port: 1).WaitForChunkTurnAsync(256 * 1024))));
+        chunks.AddRange(Enumerable.Range(0, 16).Select(_ => Identify("lists", port: 1).WaitForChunkTurnAsync(256 * 1024)));
         Assert.Equal(1, chunks.Count(static chunk => chunk.IsCompleted));
 
         _pool.RunNext();
@@ -136,48 +156,12 @@ public sealed class ReadSchedulerTests : IDisposable
 
     private void Read(string user, int count, int port = 1, string? reader = null)
     {
-        _pool.Run(() => Enumerable.Range(0, count).ToList().ForEach(number => _ = ReadAsync()));
+        _pool.Enter(() => Enumerable.Range(0, count).ToList().ForEach(number => _ = ReadAsync()));
 
         async Task ReadAsync()
         {
             await Identify(user, port).WaitForReadTurnAsync();
             _served.Add(reader ?? user);
-        }
-    }
-
-    /// <summary>Stands in for the thread pool, and runs its queue only when it is told to.</summary>
-    private sealed class ManualPool : SynchronizationContext
-    {
-        private readonly Queue<Action> _work = new();
-
-        public override void Post(SendOrPostCallback d, object? state) => _work.Enqueue(() => d(state));
-
-        public bool RunNext()
-        {
-            var hasWork = _work.TryDequeue(out var work);
-            Run(() => work?.Invoke());
-            return hasWork;
-        }
-
-        public void RunAll()
-        {
-            while (RunNext())
-            {
-            }
-        }
-
-        public void Run(Action work)
-        {
-            var previous = Current;
-            SetSynchronizationContext(this);
-            try
-            {
-                work();
-            }
-            finally
-            {
-                SetSynchronizationContext(previous);
-            }
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using Netcd.Mvcc;
 using Netcd.Server.Admission;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Time;
 
@@ -22,8 +23,8 @@ public sealed class WriteSchedulerTests : IDisposable
 
     public WriteSchedulerTests()
     {
-        _pending = new PendingProposals(_clock, TimeSpan.FromSeconds(7), static _ => ProposalResult.TimedOut);
-        _clients = new ClientTable(PeriodTicks, _clock, _log);
+        _pending = new PendingProposals(_clock, TimeSpan.FromSeconds(7), static _ => ProposalResult.TimedOut, DedicatedThreads.Instance);
+        _clients = new ClientTable(PeriodTicks, DedicatedThreads.Instance, _clock, _log);
         _writes = new WriteScheduler(_inbox, _pending, _clients, PeriodTicks, readSyncTime: static () => TimeSpan.Zero, _clock);
     }
 

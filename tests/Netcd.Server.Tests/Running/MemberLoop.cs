@@ -12,9 +12,9 @@ internal sealed class MemberLoop : TestLoop, IMemberThreads
     /// <summary>That loop, or real threads for a test that has none.</summary>
     public static IMemberThreads Threads => OfThread as IMemberThreads ?? DedicatedThreads.Instance;
 
-    public TaskCreationOptions CompletionOptions => TaskCreationOptions.None;
+    public TaskCreationOptions WaiterOptions => TaskCreationOptions.None;
 
-    public bool MayBlock => true;
+    public WorkerPool[] Pools => field ??= LongWork.CreatePools(this, processors: 2);
 
     /// <summary>Set it before a WAL begins a segment while its sync is blocked. Its lock would stop the whole loop.</summary>
     public bool WritesWaitForSyncs { get; set; }
@@ -42,6 +42,8 @@ internal sealed class MemberLoop : TestLoop, IMemberThreads
             }
         }
     }
+
+    void IMemberThreads.Post(Action<object?> work, object? state) => Post(new SendOrPostCallback(work), state);
 
     public Task Run(Action work)
     {

@@ -52,7 +52,7 @@ public sealed class DriverThreadsTests
         public WritingDriver(Wal wal, int window)
         {
             _window = window;
-            Queue = new WalQueue(wal, TaskCreationOptions.RunContinuationsAsynchronously, () => _wake());
+            Queue = new WalQueue(wal, DedicatedThreads.Instance, () => _wake());
         }
 
         public WalQueue Queue { get; }
@@ -76,6 +76,10 @@ public sealed class DriverThreadsTests
         public void RunIfShort()
         {
         }
+
+        public ITimer TickByTimer(TimeSpan interval, TimeProvider time) => throw new NotSupportedException();
+
+        public void TickByPolling(TimeSpan interval) => throw new NotSupportedException();
 
         public int PollTick() => int.MaxValue;
 

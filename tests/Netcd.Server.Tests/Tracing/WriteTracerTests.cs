@@ -2,6 +2,7 @@ using Netcd.Raft.Log;
 using Netcd.Server.Entries;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Time;
@@ -28,7 +29,7 @@ public sealed class WriteTracerTests : IDisposable
     {
         var clock = new WaitClock(_time);
         var options = new MemberOptions { Name = "default", DataDirectory = "/data", WarningUnaryDuration = TimeSpan.FromHours(1) };
-        _pending = new PendingProposals(_time, TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut);
+        _pending = new PendingProposals(_time, TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut, DedicatedThreads.Instance);
         _slow = new SlowRequestLog(clock, options, _log);
         _tracer = new WriteTracer(_pending, clock, _slow);
     }

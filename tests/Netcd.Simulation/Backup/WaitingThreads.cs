@@ -7,7 +7,13 @@ internal sealed class WaitingThreads(IMemberThreads process, TimeProvider time) 
 {
     private TimeSpan _waited;
 
-    public TaskCreationOptions CompletionOptions => process.CompletionOptions;
+    public TaskCreationOptions WaiterOptions => process.WaiterOptions;
+
+    public WorkerPool[] Pools => process.Pools;
+
+    public bool MayWaitForPeer => process.MayWaitForPeer;
+
+    public void Post(Action<object?> work, object? state) => process.Post(work, state);
 
     public void Start(IDriverLoop driver) => process.Start(driver);
 

@@ -60,9 +60,16 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
 
     public IDriverLoop? Driver => _driver;
 
-    public TaskCreationOptions CompletionOptions => TaskCreationOptions.None;
+    public TaskCreationOptions WaiterOptions => TaskCreationOptions.None;
+
+    public WorkerPool[] Pools => field ??= LongWork.CreatePools(this, processors: 2);
+
+    /// <summary>The peers run on this thread too.</summary>
+    public bool MayWaitForPeer => false;
 
     public void Start(IDriverLoop driver) => _driver = driver;
+
+    void IMemberThreads.Post(Action<object?> work, object? state) => Post(new SendOrPostCallback(work), state);
 
     public Task Run(Action work)
     {

@@ -137,7 +137,7 @@ internal sealed class AuthCalls(
             throw RpcErrors.PasswordTooLong();
         }
 
-        await LongWork.ForPasswordHash.Unless(call.CancellationToken);
+        await member.Threads.SwitchFor(LongWork.ForPasswordHash, call.CancellationToken);
         var cost = member.SaferSettings.RaiseBcryptCost(options.BcryptCost);
         return Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.Create(password.Span, cost)));
     }

@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Mvcc.Auth;
 using Netcd.Server.Admission;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Wire;
 using Member = Netcd.Server.Member;
 
@@ -36,6 +37,7 @@ public static class RootUserSetup
                 return true;
             }
 
+            await member.Threads.SwitchFor(LongWork.ForPasswordHash, cancellationToken);
             var change = auth.Users.GetValueOrDefault(V3User.Root) switch
             {
                 null => WithPassword(EntryKind.UserAdd),

@@ -51,7 +51,7 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
         {
             var image = await member.V3.FreezeBackendAsync();
             await authorizer.RecheckAsync(call); // The image may be newer than the users that admitted the call.
-            await KvWorkEstimate.ForFullScan(member.V3.Store).Unless(call.CancellationToken);
+            await member.Threads.SwitchFor(KvWorkEstimate.ForFullScan(member.V3.Store), call.CancellationToken);
             return (image, values, image.Measure());
         }
         catch

@@ -20,6 +20,7 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
         var (method, startedAt) = (call.Method, member.Clock.GetTimestamp());
         using var span = CallSpan.Begin(call);
         using var reservation = call.Memory = memory.Reserve();
+        call.Threads = member.Threads;
         method.Metrics.CountStarted();
         try
         {

@@ -61,7 +61,7 @@ internal sealed class KvCalls(
 
     private async ValueTask<V3Result> TxnAsync(TxnRequest request, bool completeInline, V3Call call)
     {
-        await KvWorkEstimate.ToCheck(request).Unless(call.CancellationToken);
+        await member.Threads.SwitchFor(KvWorkEstimate.ToCheck(request), call.CancellationToken);
         KvRequestValidator.Check(request, options.TxnOpsMax);
         V3Result result;
         if (request.IsReadOnly)
@@ -106,7 +106,7 @@ internal sealed class KvCalls(
     private async ValueTask CheckRevisionsAsync(TxnRequest request, V3Call call)
     {
         await raft.WaitForReadIndexAsync(call);
-        await KvWorkEstimate.ForRead(member.V3.Store, request).Unless(call.CancellationToken);
+        await member.Threads.SwitchFor(KvWorkEstimate.ForRead(member.V3.Store, request), call.CancellationToken);
         if (member.V3.Store.FindError(request) is { } error)
         {
             throw RpcErrors.Of(error);
@@ -125,7 +125,7 @@ internal sealed class KvCalls(
         var auth = store.Auth;
         await AuthorizeAsync(request, skipsRecheck: true, call);
         await PrefetchAsync(request, call);
-        await call.Requester.Schedule(KvWorkEstimate.ForRead(store, request)).Unless(call.CancellationToken);
+        await member.Threads.SwitchFor(call.Requester.Schedule(KvWorkEstimate.ForRead(store, request)), call.CancellationToken);
         call.CancellationToken.ThrowIfCancellationRequested();
         call.Enter(RequestPhase.Apply);
         var startedAt = member.Clock.GetTimestamp();
@@ -155,7 +155,7 @@ internal sealed class KvCalls(
     private async ValueTask<PrefetchResult> ReadFromDiskAsync(MvccRequest request, V3Call call)
     {
         call.Enter(RequestPhase.Disk);
-        await LongWork.ForDisk.Unless(call.CancellationToken);
+        await member.Threads.SwitchFor(LongWork.ForDisk, call.CancellationToken);
         var result = member.V3.Store.Prefetch(request, mayBlock: true);
         call.Enter(RequestPhase.Queue);
         return result;

@@ -81,7 +81,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
     public async ValueTask<IMessage> TimeToLiveAsync(LeaseTimeToLiveRequest request, V3Call call)
     {
         var time = await member.V3.LeaseTimes.ReadAsync(request.ID, request.Keys, call.CancellationToken) ?? throw RpcErrors.NoLeader();
-        await LongWork.ForResponse(time.Keys.Count, bytes: 0).Unless(call.CancellationToken);
+        await member.Threads.SwitchFor(LongWork.ForResponse(time.Keys.Count, bytes: 0), call.CancellationToken);
 
         // Check the keys that the leader sent: this member may not have them all yet.
         await authorizer.RequireAsync(
@@ -100,7 +100,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
     public async ValueTask<IMessage> ListAsync(LeaseLeasesRequest request, V3Call call)
     {
         await raft.WaitForReadIndexAsync(call);
-        await LongWork.ForResponse(member.V3.Store.Leases.Count, bytes: 0).Unless(call.CancellationToken);
+        await member.Threads.SwitchFor(LongWork.ForResponse(member.V3.Store.Leases.Count, bytes: 0), call.CancellationToken);
         await authorizer.RequireAsync(call, CheckAllLeases, skipsRecheck: true);
         var response = new LeaseLeasesResponse { Header = headers.AtCurrentRevision() };
         var leases = member.V3.LeaseClocks.IsRunning

@@ -51,7 +51,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
 
     public async ValueTask<IMessage> HashKeysAsync(HashKVRequest request, V3Call call)
     {
-        await KvWorkEstimate.ForFullScan(member.V3.Store).Unless(call.CancellationToken);
+        await member.Threads.SwitchFor(KvWorkEstimate.ForFullScan(member.V3.Store), call.CancellationToken);
         var startedAt = member.Clock.GetTimestamp();
         if (member.V3.Store.Hash(request.Revision, out var error) is not { } hash)
         {
@@ -75,7 +75,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         var startedAt = member.Clock.GetTimestamp();
         using var values = member.V3.Store.PinValues();
         var image = await member.V3.FreezeBackendAsync();
-        await KvWorkEstimate.ForFullScan(member.V3.Store).Unless(call.CancellationToken);
+        await member.Threads.SwitchFor(KvWorkEstimate.ForFullScan(member.V3.Store), call.CancellationToken);
         var hash = image.Hash();
         member.V3.MvccCounters.Times.RecordHash(member.Clock.GetElapsedTime(startedAt));
         return new HashResponse { Header = headers.AtCurrentRevision(), Hash = hash };

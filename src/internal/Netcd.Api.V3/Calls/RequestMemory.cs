@@ -16,7 +16,7 @@ internal sealed class RequestMemory(long shareBytes, Func<long> freeBytes)
     /// <summary>Smaller requests are not counted, so they are never rejected and never contend.</summary>
     private const long SmallBytesMax = 64 * 1024;
 
-    private readonly Budget _budget = new(TimeProvider.System, TaskCreationOptions.None);
+    private readonly Budget _budget = new(TimeProvider.System, DedicatedThreads.Instance);
     private readonly Lock _gate = new(); // A request that does not fit must not be counted against another meanwhile.
 
     public GuardCounters? Guards { get; init; }

@@ -6,6 +6,7 @@ using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc.Auth;
 using Netcd.Server.Admission;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 using Netcd.Wire;
 
@@ -22,6 +23,9 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
 
     /// <summary>Accounts for the decoded request. The dispatcher sets it.</summary>
     public RequestMemory.Share? Memory { get; set; }
+
+    /// <summary>The member's scheduler. The dispatcher sets it.</summary>
+    public IMemberThreads Threads { get; set; } = DedicatedThreads.Instance;
 
     /// <summary>The caller's address, certificate, credentials and deadline.</summary>
     public CallMetadata Origin => origin;
@@ -118,6 +122,7 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
         ResponseKeys += response.KeyCount;
         method.Metrics.CountSent();
         Requester.CountResponse(response.Length);
+        response.Threads = Threads;
         response.Requester = Requester;
         response.CancellationToken = CancellationToken;
         return transport.SendAsync(response, CancellationToken);

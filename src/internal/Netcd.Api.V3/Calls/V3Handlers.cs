@@ -31,7 +31,7 @@ internal sealed class V3Handlers
         Downgrade = new DowngradeCalls(member, headers);
         Backups = new BackupCalls(member, authorizer);
         Users = new AuthCalls(member, headers, raft, authenticator, authorizer, options);
-        var queues = new ContenderQueues(member.V3.Store, headers, options);
+        var queues = new ContenderQueues(member.V3.Store, headers, options, member.Threads);
         var contenders = new ContenderKeys(member, Keys, Leases, authorizer, queues);
         Locks = new LockCalls(headers, contenders);
         Elections = new ElectionCalls(headers, raft, Keys, contenders, queues, options);

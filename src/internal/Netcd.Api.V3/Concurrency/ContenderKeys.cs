@@ -24,12 +24,12 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
     private static readonly TimeSpan EtcdRevokesWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>Reads a key with its value, on a thread that may wait if that takes the disk or a peer.</summary>
-    public static async ValueTask<KeyValue> ReadAsync(KeyRecord record)
+    public static async ValueTask<KeyValue> ReadAsync(KeyRecord record, IMemberThreads threads)
     {
         var stored = new byte[record.StoredBytes];
         if (!record.TryCopyTo(stored, mayBlock: false))
         {
-            await LongWork.ForDisk;
+            await threads.SwitchFor(LongWork.ForDisk, CancellationToken.None);
             record.TryCopyTo(stored, mayBlock: true);
         }
 
@@ -72,7 +72,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         var create = IfCreatedAt(new Contender(key, CreateRevision: 0), Put(key, value ?? ByteString.Empty, lease));
         create.Failure.Add(Get(key));
         var created = await RunToCompletionAsync(create, call);
-        var existing = created.Succeeded ? null : await ReadAsync(((V3Result.Found)created.Results[0]).Keys[0]);
+        var existing = created.Succeeded ? null : await ReadAsync(((V3Result.Found)created.Results[0]).Keys[0], member.Threads);
         var waiter = new QueueWaiter(new Contender(key, existing?.CreateRevision ?? created.Revision));
         if (value is not null && existing is not null && existing.Value != value)
         {
@@ -174,7 +174,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
             Revision = revision,
             CreateRevisionMax = contender.CreateRevision - 1,
         };
-        await KvWorkEstimate.ForRead(member.V3.Store, older);
+        await member.Threads.SwitchFor(KvWorkEstimate.ForRead(member.V3.Store, older), CancellationToken.None);
         return member.V3.Store.Range(older) is V3Result.Found { Keys.Count: 0 };
     }
 

@@ -7,13 +7,14 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Watching;
+using Netcd.Server.Scheduling;
 using Netcd.Server.V3;
 
 namespace Netcd.Api.V3.Concurrency;
 
 /// <summary>Keeps the keys under one name in the order of their creation, and wakes the calls that a change concerns.</summary>
 /// <remarks>Thread-safe: one task owns the state, and the other methods only post to it.</remarks>
-internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHeaders headers)
+internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHeaders headers, IMemberThreads threads)
 {
     /// <summary>A larger revision may concern thousands of names, and each reads its own keys faster than all the changes.</summary>
     private const int AppliedChangesMax = 1000;
@@ -99,7 +100,8 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
         _revision = Math.Max(_revision, batch.Next - 1);
         if (_needsLoad || batch.FirstMissed is not null)
         {
-            await KvWorkEstimate.ForRead(store, new RangeRequest(keys) { Target = SortTarget.CreateRevision });
+            var byAge = new RangeRequest(keys) { Target = SortTarget.CreateRevision };
+            await threads.SwitchFor(KvWorkEstimate.ForRead(store, byAge), CancellationToken.None);
             Load();
             await AnnounceAsync(_observers);
         }
@@ -218,7 +220,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
         Messages.KeyValue value;
         try
         {
-            value = await ContenderKeys.ReadAsync(leader);
+            value = await ContenderKeys.ReadAsync(leader, threads);
         }
         catch (Server.State.ValueUnavailableException)
         {

@@ -1,11 +1,12 @@
 using Google.Protobuf;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Api.V3.Concurrency;
 
 /// <summary>Keeps one <see cref="ContenderQueue"/> for each name that has subscribers at this member. Thread-safe.</summary>
-internal sealed class ContenderQueues(MvccReader store, ResponseHeaders headers, V3Options options)
+internal sealed class ContenderQueues(MvccReader store, ResponseHeaders headers, V3Options options, IMemberThreads threads)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<ByteString, (ContenderQueue Queue, int Subscribers)> _byName = [];
@@ -19,7 +20,7 @@ internal sealed class ContenderQueues(MvccReader store, ResponseHeaders headers,
         {
             (queue, others) = _byName.TryGetValue(name, out var found)
                 ? found
-                : (new ContenderQueue(store, Contender.RangeOf(name), headers), 0);
+                : (new ContenderQueue(store, Contender.RangeOf(name), headers, threads), 0);
             _byName[name] = (queue, others + 1);
         }
 

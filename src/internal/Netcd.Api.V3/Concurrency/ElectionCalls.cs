@@ -42,7 +42,7 @@ internal sealed class ElectionCalls(
             Limit = 1,
         };
         return await keys.RangeAsync(first, call) is V3Result.Found { Keys: [var leader] } found
-            ? new LeaderResponse { Header = headers.At(found.Revision), Kv = await ContenderKeys.ReadAsync(leader) }
+            ? new LeaderResponse { Header = headers.At(found.Revision), Kv = await ContenderKeys.ReadAsync(leader, call.Threads) }
             : throw RpcErrors.NoElectionLeader();
     }
 

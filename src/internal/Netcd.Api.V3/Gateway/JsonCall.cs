@@ -3,6 +3,7 @@ using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Http;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Api.V3.Gateway;
 
@@ -61,7 +62,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         {
             exchange.Write("\n"u8);
             await exchange.FlushAsync();
-            await SocketThread.LeaveAsync();
+            await IMemberThreads.LeaveSocketThreadAsync();
         }
     }
 

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Http;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Api.V3.Gateway;
 
@@ -127,7 +128,7 @@ internal sealed class JsonGateway : IHttpHandler
         }
 
         using var slot = new CallSlot(_slots);
-        await SocketThread.LeaveAsync();
+        await IMemberThreads.LeaveSocketThreadAsync();
         using var memory = _dispatcher.Memory.Reserve();
         GatewayRequests requests;
         try

@@ -6,6 +6,7 @@ using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Http;
 using Netcd.Raft;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Api.V3.Gateway;
 
@@ -95,7 +96,7 @@ internal sealed class WebSocketCall(
             method, response, output, () => _isInResponse = true, () => SendFrameAsync(endOfMessage: false));
         await SendFrameAsync(endOfMessage: true);
         _isInResponse = false;
-        await SocketThread.LeaveAsync();
+        await IMemberThreads.LeaveSocketThreadAsync();
 
         async ValueTask SendFrameAsync(bool endOfMessage)
         {
@@ -163,7 +164,7 @@ internal sealed class WebSocketCall(
             isComplete = data.EndOfMessage;
         }
 
-        await SocketThread.LeaveAsync();
+        await IMemberThreads.LeaveSocketThreadAsync();
         _requests = new GatewayRequests(method, json.WrittenSpan, bytesMax.Protobuf, memory, features);
     }
 

@@ -24,6 +24,9 @@ internal abstract class V3Response
     /// <summary>In whose turn the chunks after the first are encoded.</summary>
     public Requester Requester { get; set; }
 
+    /// <summary>Has the threads that read values from the disk.</summary>
+    public IMemberThreads Threads { get; set; } = DedicatedThreads.Instance;
+
     /// <summary>Ends the wait for a thread that reads values from the disk.</summary>
     public CancellationToken CancellationToken { get; set; }
 
@@ -55,7 +58,7 @@ internal abstract class V3Response
     private async ValueTask<int> WriteFromDiskAsync(Memory<byte> buffer, int start)
     {
         Requester.Request?.Enter(RequestPhase.Disk);
-        await LongWork.ForDisk.Unless(CancellationToken);
+        await Threads.SwitchFor(LongWork.ForDisk, CancellationToken);
         TryWriteItems(buffer.Span[start..], mayBlock: true, out var length);
         Requester.Request?.Enter(RequestPhase.Response);
         return start + length;

@@ -13,7 +13,7 @@ public sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
     private static readonly TimeSpan StallTimeMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WaitTimeMax = TimeSpan.FromMinutes(1);
 
-    private readonly Budget _budget = new(time, TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Budget _budget = new(time, DedicatedThreads.Instance);
     private long _admittedAt = long.MinValue; // Only the first waiter uses it.
 
     /// <summary>Waits for memory as long as the queue advances. Returns null if it has not for some seconds.</summary>

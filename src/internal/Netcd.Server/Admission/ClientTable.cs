@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Netcd.Server.Logging;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Admission;
 
@@ -24,14 +25,15 @@ public sealed class ClientTable
     private int _ticksSinceSweep;
 
     /// <param name="periodTicks">The ticks of an election timeout.</param>
+    /// <param name="threads">Runs the queued reads.</param>
     /// <param name="time">The clock of the rate limits.</param>
     /// <param name="logger">Logs who is held back or beyond a limit.</param>
-    internal ClientTable(int periodTicks, TimeProvider time, ILogger logger)
+    internal ClientTable(int periodTicks, IMemberThreads threads, TimeProvider time, ILogger logger)
     {
         (_periodTicks, _logger) = (periodTicks, logger);
         Limits = new ClientLimits(time, logger);
         Contention = new Contention(periodTicks);
-        _reads = new ReadScheduler(Contention);
+        _reads = new ReadScheduler(Contention, threads);
         _others = new TrackedClient("other clients", _reads);
     }
 

@@ -11,7 +11,7 @@ internal delegate bool PasswordVerifier(ReadOnlySpan<byte> password, string hash
 /// legitimate users. Users who log in from a known origin get a priority lane. Each lane serves origins round-robin, so that none can
 /// monopolize it. Thread-safe.
 /// </summary>
-internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
+internal sealed class LoginQueue(IMemberThreads threads, int threadsMax, PasswordVerifier verify)
 {
     /// <summary>
     /// How many attempts from the known lane may run before one from the other lane. Otherwise a user who guesses passwords from a
@@ -24,7 +24,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
     private readonly Dictionary<string, LoginAttempt> _attempts = new(StringComparer.Ordinal);
     private readonly LoginLane _known = new();
     private readonly LoginLane _others = new();
-    private readonly WorkerPool _workers = new("netcd passwords", threadsMax);
+    private readonly WorkerPool _workers = new(threads, threadsMax);
     private int _knownInARow; // Counts only while the other lane is not empty.
 
     /// <summary>Queues a verification. Returns null at once if the queue is full.</summary>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.Server.Logging;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Admission;
 
@@ -30,14 +31,15 @@ public sealed class PasswordAuthenticator
     /// <summary>A dummy hash, so that an unknown name takes as long to check as a real one.</summary>
     private readonly string _dummyHash = PasswordHash.CreateDummy();
 
-    public PasswordAuthenticator(IUserDirectory records, TimeProvider time)
-        : this(records, time, threadsMax: Math.Max(Environment.ProcessorCount / 2, 1), PasswordHash.Verify)
+    public PasswordAuthenticator(IUserDirectory records, IMemberThreads threads, TimeProvider time)
+        : this(records, threads, time, threadsMax: Math.Max(Environment.ProcessorCount / 2, 1), PasswordHash.Verify)
     {
     }
 
-    internal PasswordAuthenticator(IUserDirectory records, TimeProvider time, int threadsMax, PasswordVerifier verify)
+    internal PasswordAuthenticator(
+        IUserDirectory records, IMemberThreads threads, TimeProvider time, int threadsMax, PasswordVerifier verify)
     {
-        _queue = new LoginQueue(threadsMax, verify);
+        _queue = new LoginQueue(threads, threadsMax, verify);
         _known = new KnownLogins(time);
         _digests = new PasswordDigestCache(records, time);
         _records = records;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Netcd.Server.Scheduling;
 using Org.BouncyCastle.Crypto.Generators;
 
 namespace Netcd.Server.Admission;
@@ -23,8 +24,11 @@ public static class PasswordHash
     private static ReadOnlySpan<byte> Alphabet => "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"u8;
 
     /// <summary>Hashes a password with a new random salt.</summary>
-    public static string Create(ReadOnlySpan<byte> password, int cost = DefaultCost) =>
-        Create(password, RandomNumberGenerator.GetBytes(SaltBytes), cost);
+    public static string Create(ReadOnlySpan<byte> password, int cost = DefaultCost)
+    {
+        Invariant.Holds(IMemberThreads.MayBlock);
+        return Create(password, RandomNumberGenerator.GetBytes(SaltBytes), cost);
+    }
 
     /// <summary>Hashes a password with a salt that follows from <paramref name="seed"/>, so that all members get the same hash.</summary>
     internal static string CreateDeterministic(ReadOnlySpan<byte> password, string seed) =>
@@ -37,6 +41,7 @@ public static class PasswordHash
     /// <summary>Whether <paramref name="hash"/> matches the password. False if it is not a bcrypt hash.</summary>
     public static bool Verify(ReadOnlySpan<byte> password, string hash)
     {
+        Invariant.Holds(IMemberThreads.MayBlock);
         if (!TryParse(hash, out var cost, out var salt, out var expected))
         {
             return false;

@@ -28,10 +28,12 @@ internal sealed class ReadScheduler
     private long _queuedCost;
     private int _round;
 
-    public ReadScheduler(Contention contention)
+    public ReadScheduler(Contention contention, IMemberThreads threads)
     {
         _contention = contention;
-        _workers = new PoolWorkers(RunRound, HasReads, Schedule);
+
+        // A round waits behind the calls that have begun, so that it shows how far behind the member is.
+        _workers = new PoolWorkers(RunRound, HasReads, threads.PostLast);
     }
 
     /// <summary>Completes when a read, or a further chunk of its response, may run. Mostly that is at once, and without a lock.</summary>
@@ -77,19 +79,6 @@ internal sealed class ReadScheduler
         lock (_gate)
         {
             return _queued.Count > 0 ? _queued.FindLongest() : null;
-        }
-    }
-
-    /// <summary>A round waits behind the calls that have begun, so that it shows how far behind the member is.</summary>
-    private static void Schedule(IThreadPoolWorkItem round)
-    {
-        if (SynchronizationContext.Current is { } simulator)
-        {
-            simulator.Post(_ => round.Execute(), state: null);
-        }
-        else
-        {
-            RunQueue.Share(static round => PoolWorkers.ScheduleLast((IThreadPoolWorkItem)round!), round);
         }
     }
 

@@ -61,6 +61,10 @@ internal sealed class DriverLoop(
 
     public void OnWork(Action wake) => inbox.OnWork = wake;
 
+    public ITimer TickByTimer(TimeSpan interval, TimeProvider time) => time.CreateTimer(_ => inbox.Tick(), state: null, interval, interval);
+
+    public void TickByPolling(TimeSpan interval) => inbox.TickEvery(interval);
+
     public int PollTick() => inbox.PollTick();
 
     public void Run()

@@ -3,6 +3,7 @@ using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Entries;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 
 namespace Netcd.Server.Driver;
@@ -18,7 +19,7 @@ namespace Netcd.Server.Driver;
 /// epoch (8 bytes). etcd's contexts are shorter; its leaders send their time only in the sync entries that expire keys. In a vote
 /// response, the round is replaced by how long the voter has been synchronized, in ms.
 /// </remarks>
-internal sealed class LeaderClockSync(RaftNode node, SteadyClock clock, TaskCreationOptions completionOptions)
+internal sealed class LeaderClockSync(RaftNode node, SteadyClock clock, IMemberThreads threads)
 {
     private const int TimeOffset = sizeof(ulong);
     private const int Length = TimeOffset + sizeof(long);
@@ -28,7 +29,7 @@ internal sealed class LeaderClockSync(RaftNode node, SteadyClock clock, TaskCrea
 
     private const long StepBackNsMax = 100_000_000;
 
-    private readonly TaskCompletionSource _synchronized = new(completionOptions);
+    private readonly TaskCompletionSource _synchronized = threads.CreateWaiter();
     private long _synchronizedSince;
     private long _followedTicks;
     private ulong? _etcdTerm;

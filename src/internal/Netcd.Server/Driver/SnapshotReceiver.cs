@@ -75,7 +75,7 @@ internal sealed class SnapshotReceiver(
             var metadata = message.Snapshot ?? throw new IOException("the message has no snapshot");
             MemberLog.ReceivesSnapshot(logger, metadata.Id.Index, message.From);
             var backendBytes = backend is null ? 0 : await CopyAsync(readBackend, backend.Data);
-            await new LongWork(estimateNs: backendBytes);
+            await threads.SwitchFor(new LongWork(estimateNs: backendBytes), CancellationToken.None);
             return new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata, bytes, backendBytes));
         }
         catch (Exception failure)
@@ -175,7 +175,7 @@ internal sealed class SnapshotReceiver(
 
     private async Task PassToDriverAsync(ReceivedSnapshot received)
     {
-        var done = new TaskCompletionSource(threads.CompletionOptions);
+        var done = threads.CreateWaiter();
         inbox.Post(() =>
         {
             var v2Index = received.State.V2Store.CurrentIndex;

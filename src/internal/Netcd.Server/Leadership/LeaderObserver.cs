@@ -11,7 +11,7 @@ internal sealed class LeaderObserver(
     MemberId self, RaftProgress progress, LeaderTenureTracker clock, IMemberThreads threads, ILogger logger)
 {
     private MemberId _leader;
-    private TaskCompletionSource<MemberId> _nextChange = new(threads.CompletionOptions);
+    private TaskCompletionSource<MemberId> _nextChange = threads.CreateWaiter<MemberId>();
 
     /// <summary>Completes at the next leader change, with the new leader or <see cref="MemberId.None"/>. Any thread.</summary>
     public Task<MemberId> NextChange => Volatile.Read(ref _nextChange).Task;
@@ -68,7 +68,7 @@ internal sealed class LeaderObserver(
         }
 
         clock.Observe(_leader);
-        Interlocked.Exchange(ref _nextChange, new TaskCompletionSource<MemberId>(threads.CompletionOptions)).SetResult(_leader);
+        Interlocked.Exchange(ref _nextChange, threads.CreateWaiter<MemberId>()).SetResult(_leader);
     }
 
     private static string Describe(CampaignReason reason) => reason switch

@@ -9,6 +9,7 @@ using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Leadership;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Transport;
 using Netcd.Wire;
 
@@ -28,7 +29,7 @@ internal sealed class ClusterStatusReader(
     V2Gate v2,
     DriverInbox inbox,
     PeerStatusReader statuses,
-    TaskCreationOptions completionOptions,
+    IMemberThreads threads,
     TimeProvider time,
     Task completion)
 {
@@ -104,7 +105,7 @@ internal sealed class ClusterStatusReader(
     /// <summary>Callers share a read that has not begun, so they cannot fill the inbox of a stalled driver.</summary>
     private Task<ClusterStatus> QueueRead()
     {
-        var read = new TaskCompletionSource<ClusterStatus>(completionOptions);
+        var read = threads.CreateWaiter<ClusterStatus>();
         if (Interlocked.CompareExchange(ref _queued, read, comparand: null) is { } queued)
         {
             return queued.Task;

@@ -6,6 +6,7 @@ using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
@@ -21,13 +22,13 @@ internal sealed class ClusterVersionMonitor(
     MemberLifetime life,
     IClusterInquiry inquiry,
     TimeProvider time,
-    TaskCreationOptions completionOptions,
+    IMemberThreads threads,
     ILogger logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
 
-    private volatile TaskCompletionSource _downgradeStep = new(completionOptions);
+    private volatile TaskCompletionSource _downgradeStep = threads.CreateWaiter();
 
     /// <summary>Takes the next step of a downgrade without waiting for the next poll. Driver thread, after each change.</summary>
     public void OnClusterChanged()
@@ -43,7 +44,7 @@ internal sealed class ClusterVersionMonitor(
         while (!life.Completion.IsCompleted)
         {
             var change = leaders.NextChange;
-            _downgradeStep = new(completionOptions);
+            _downgradeStep = threads.CreateWaiter();
             if (leaders.Progress.Role == RaftRole.Leader && membership.Current is { Members.Count: > 1 } or { Downgrade: not null })
             {
                 await CheckAsync();

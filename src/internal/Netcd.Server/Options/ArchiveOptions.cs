@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.Disk.Objects;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Options;
 
@@ -18,6 +19,9 @@ public sealed record ArchiveOptions(string Url)
 
     /// <summary>The memory for objects that a replay reads ahead; 0 to read one after another, on the caller's thread.</summary>
     internal long ReadAheadBytes { get; init; }
+
+    /// <summary>Runs the downloads of those objects.</summary>
+    internal IMemberThreads Threads { get; init; } = DedicatedThreads.Instance;
 
     /// <summary>Draws the number of a timeline, a writer or a clock. It is never 0.</summary>
     internal Func<uint> NewId { get; init; } =

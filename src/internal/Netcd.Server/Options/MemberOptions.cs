@@ -121,7 +121,7 @@ public sealed record MemberOptions
     public bool AllowV3Keys { get; init; }
 
     /// <summary>Whether clients can use the v3 API (<c>--enable-v3</c>). Its data is kept either way; the 2.3 dialect has none.</summary>
-    public bool ServesV3 { get; init; }
+    public bool ServesV3 { get; init; } = true;
 
     /// <summary>The rule for automatic compaction of v3 revisions. Default: none.</summary>
     public CompactionRule CompactionRule { get; init; } = CompactionRule.KeepAll;
@@ -139,7 +139,7 @@ public sealed record MemberOptions
     public CorruptionCheckOptions CorruptionChecks { get; init; } = new();
 
     /// <summary>Whether the member repairs its damaged files (<c>--auto-repair</c>). A repair that has begun is always finished.</summary>
-    public bool Repairs { get; init; }
+    public bool Repairs { get; init; } = true;
 
     /// <summary>Serves the peer port until the result is disposed, while the start of a damaged member waits for its peers.</summary>
     public Func<PieceResponder, Task<IAsyncDisposable>>? ServePieces { get; init; }
@@ -177,8 +177,8 @@ public sealed record MemberOptions
     /// <summary>Whether the member starts garbage collections of its own. Only for a member that owns its process.</summary>
     public bool StartsCollections { get; init; }
 
-    /// <summary>Whether time in which the member did not run ends no lease. Off for a test's clock, which jumps on purpose.</summary>
-    public bool DetectsPauses { get; init; }
+    /// <summary>Whether time in which the member did not run ends no lease. Off for a host's own clock, which may jump.</summary>
+    public bool DetectsPauses { get; init; } = true;
 
     /// <summary>The number of events in the v2 watch history. Values below etcd's 1000 are raised to that.</summary>
     public int WatchHistory { get; init; } = 1000;

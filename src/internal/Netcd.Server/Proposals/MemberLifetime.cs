@@ -1,4 +1,5 @@
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Proposals;
 
@@ -6,19 +7,19 @@ namespace Netcd.Server.Proposals;
 internal sealed class MemberLifetime : IDisposable
 {
     private readonly DriverInbox _inbox;
-    private readonly TaskCreationOptions _completionOptions;
+    private readonly IMemberThreads _threads;
     private readonly TaskCompletionSource<MemberStopReason> _completion;
     private readonly TaskCompletionSource _heldUp;
     private readonly CancellationTokenSource _stopping = new();
 
     /// <param name="inbox">The driver's work queue.</param>
-    /// <param name="completionOptions">The options for tasks that the driver completes.</param>
-    public MemberLifetime(DriverInbox inbox, TaskCreationOptions completionOptions)
+    /// <param name="threads">The member's scheduler.</param>
+    public MemberLifetime(DriverInbox inbox, IMemberThreads threads)
     {
         _inbox = inbox;
-        _completionOptions = completionOptions;
-        _completion = new TaskCompletionSource<MemberStopReason>(completionOptions);
-        _heldUp = new TaskCompletionSource(completionOptions);
+        _threads = threads;
+        _completion = threads.CreateWaiter<MemberStopReason>();
+        _heldUp = threads.CreateWaiter();
         Stopping = _stopping.Token;
     }
 
@@ -39,7 +40,7 @@ internal sealed class MemberLifetime : IDisposable
     /// <summary>Completes when the driver has reached everything now in its inbox, or has stopped.</summary>
     public Task DrainInboxAsync()
     {
-        var reached = new TaskCompletionSource(_completionOptions);
+        var reached = _threads.CreateWaiter();
         _inbox.Post(reached.SetResult);
         return Task.WhenAny(reached.Task, Completion);
     }

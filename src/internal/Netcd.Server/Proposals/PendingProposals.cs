@@ -17,7 +17,7 @@ internal sealed class PendingProposals : IDisposable
     private readonly TimeProvider _time;
     private readonly TimeSpan _timeout;
     private readonly Func<long, ProposalResult.Failed> _causeOfTimeout;
-    private readonly TaskCreationOptions _completionOptions;
+    private readonly IMemberThreads _threads;
     private readonly ITimer _sweeper;
     private readonly ConcurrentDictionary<ulong, Waiter> _waiters = new();
     private readonly ConcurrentQueue<(ulong RequestId, long StartedAt, TimeSpan Extension)> _oldestFirst = new();
@@ -31,14 +31,14 @@ internal sealed class PendingProposals : IDisposable
     /// <param name="time">The clock.</param>
     /// <param name="timeout">The request timeout.</param>
     /// <param name="causeOfTimeout">Returns the likely cause of a timeout, given when the request was made.</param>
-    /// <param name="completionOptions">The options for the waiters' tasks. The driver must not run their continuations.</param>
+    /// <param name="threads">The member's scheduler.</param>
     public PendingProposals(
         TimeProvider time,
         TimeSpan timeout,
         Func<long, ProposalResult.Failed> causeOfTimeout,
-        TaskCreationOptions completionOptions = TaskCreationOptions.RunContinuationsAsynchronously)
+        IMemberThreads threads)
     {
-        _completionOptions = completionOptions;
+        _threads = threads;
         _causeOfTimeout = causeOfTimeout;
         _time = time;
         _timeout = timeout;
@@ -73,7 +73,7 @@ internal sealed class PendingProposals : IDisposable
     public Task<ProposalResult> Add(ulong requestId, bool completeInline = false, TimedRequest? request = null)
     {
         Interlocked.Increment(ref _count);
-        var waiter = new Waiter(request, _completionOptions, completeInline);
+        var waiter = new Waiter(request, _threads, completeInline);
         _waiters[requestId] = waiter;
         _oldestFirst.Enqueue((requestId, _time.GetTimestamp(), Extension));
         StartSweeping();
@@ -179,8 +179,8 @@ internal sealed class PendingProposals : IDisposable
     private bool IsStillWaiting(ulong requestId, long startedAt, TimeSpan earlierExtension) =>
         _waiters.ContainsKey(requestId) && _time.GetElapsedTime(startedAt) < _timeout + Extension - earlierExtension;
 
-    private sealed class Waiter(TimedRequest? request, TaskCreationOptions options, bool isShort)
-        : InlineCompletion<ProposalResult>(options, isShort, Activity.Current)
+    private sealed class Waiter(TimedRequest? request, IMemberThreads threads, bool isShort)
+        : InlineCompletion<ProposalResult>(threads, isShort, Activity.Current)
     {
         /// <summary>Null once the wait has ended, so that an abandoned waiter does not keep its call in memory.</summary>
         public TimedRequest? Request { get; private set; } = request;

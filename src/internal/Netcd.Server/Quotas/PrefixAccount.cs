@@ -20,7 +20,7 @@ internal enum QuotaVerdict
 
 /// <summary>One prefix of the limits file: its usage in both stores, and this member's writes in flight. Thread-safe.</summary>
 internal sealed class PrefixAccount(
-    PrefixRule rule, MvccStore v3, V2StoreReader v2, TimeProvider time, TaskCreationOptions completionOptions)
+    PrefixRule rule, MvccStore v3, V2StoreReader v2, TimeProvider time, IMemberThreads threads)
 {
     private const long NotFull = long.MaxValue;
     private const long Unknown = -1;
@@ -31,7 +31,7 @@ internal sealed class PrefixAccount(
     /// <summary>Kubernetes' interval of compactions.</summary>
     private const int ReleaseIntervalSeconds = 300;
 
-    private readonly Budget _keys = new(time, completionOptions);
+    private readonly Budget _keys = new(time, threads);
     private volatile PrefixRule _rule = rule;
     private long _fullAt = NotFull;
     private long _inheritedBytes = Unknown; // What the prefix had when it got a quota that it already exceeded; else 0.
@@ -49,7 +49,7 @@ internal sealed class PrefixAccount(
         : null;
 
     /// <summary>The bytes in flight, and all writes that wait.</summary>
-    public Budget Budget { get; } = new(time, completionOptions);
+    public Budget Budget { get; } = new(time, threads);
 
     /// <summary>Makes room under <c>--compact-near-quota</c>.</summary>
     public required BackgroundJob Compacting { get; init; }

@@ -57,7 +57,7 @@ public sealed class PrefixQuotas : IQuota<object>
         [
             .. file.Prefixes.Select(rule => before.TryGetValue(rule.Prefix, out var kept)
                 ? kept.Update(rule, hasOtherMode: file.OnlyLogs != _table?.OnlyLogs)
-                : new PrefixAccount(rule, _v3, _v2, _time, _options.Threads.CompletionOptions)
+                : new PrefixAccount(rule, _v3, _v2, _time, _options.Threads)
                 {
                     Compacting = new BackgroundJob("compaction for a prefix", JobFailure.IsLogged, _time, _logger),
                 }),

@@ -66,7 +66,7 @@ public sealed class StorageQuota : IQuota<long>
         _logging = new BackgroundJob("report of NOSPACE", JobFailure.IsLogged, time, logger);
         _isServed = options.ServesV3;
         _disarms = options.DisarmsNoSpace;
-        _budget = new Budget(time, options.Threads.CompletionOptions);
+        _budget = new Budget(time, options.Threads);
     }
 
     /// <summary>What passes the alarm.</summary>

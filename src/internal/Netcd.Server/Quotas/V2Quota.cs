@@ -17,7 +17,7 @@ internal sealed class V2Quota(
     V2Store store, MvccReader v3, MemberOptions options, ClusterMembership membership, TimeProvider time, ILogger logger)
     : IQuota<V2Command>
 {
-    private readonly Budget _budget = new(time, options.Threads.CompletionOptions);
+    private readonly Budget _budget = new(time, options.Threads);
     private int _hasLogged;
 
     public long Bytes => store.MemoryBytes;

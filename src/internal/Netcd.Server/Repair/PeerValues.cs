@@ -6,8 +6,9 @@ namespace Netcd.Server.Repair;
 
 /// <summary>Serves reads of damaged values with the peers' copies, however far the repair of the file is. Thread-safe.</summary>
 /// <param name="fetcher">Asks the peers.</param>
+/// <param name="threads">Knows whether a reader may wait for them.</param>
 /// <param name="waitMax">How long a read waits for the requests of other reads.</param>
-internal sealed class PeerValues(ValueFetcher fetcher, TimeSpan waitMax)
+internal sealed class PeerValues(ValueFetcher fetcher, IMemberThreads threads, TimeSpan waitMax)
 {
     /// <summary>Beyond this, the copies are dropped and fetched again.</summary>
     private const long BytesMax = 8 << 20;
@@ -25,7 +26,7 @@ internal sealed class PeerValues(ValueFetcher fetcher, TimeSpan waitMax)
             return null;
         }
 
-        var copy = Find(wanted) ?? (mayBlock && BlockingThread.IsCurrent ? Fetch(wanted) : null);
+        var copy = Find(wanted) ?? (mayBlock && threads.MayWaitForPeer ? Fetch(wanted) : null);
         if (copy?.Length != value.Length)
         {
             return mayBlock ? null : ValueRead.WouldBlock;

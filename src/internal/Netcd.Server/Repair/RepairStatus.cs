@@ -1,4 +1,5 @@
 using Netcd.Disk.Repair;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Repair;
 
@@ -12,11 +13,11 @@ public sealed class RepairStatus
     private volatile bool _isPaused;
     private int _count;
 
-    internal RepairStatus(bool startsDamaged, IReadOnlyList<long> attempts, TimeProvider time, TaskCreationOptions completionOptions)
+    internal RepairStatus(bool startsDamaged, IReadOnlyList<long> attempts, TimeProvider time, IMemberThreads threads)
     {
         _attempts = attempts;
         _time = time;
-        _started = new TaskCompletionSource(completionOptions);
+        _started = threads.CreateWaiter();
         _isRepairing = startsDamaged;
         if (!startsDamaged)
         {

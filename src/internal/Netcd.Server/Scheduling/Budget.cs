@@ -2,7 +2,7 @@ namespace Netcd.Server.Scheduling;
 
 /// <summary>Counts what requests have reserved, and queues those that wait for room. Its owner has the limit. Thread-safe.</summary>
 /// <remarks>Unlike a <see cref="SemaphoreSlim"/>, it needs no thread pool, so the simulator can run it.</remarks>
-public sealed class Budget(TimeProvider time, TaskCreationOptions completionOptions)
+public sealed class Budget(TimeProvider time, IMemberThreads threads)
 {
     /// <summary>Room also comes without a release: from a compaction, a commit or the garbage collector.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
@@ -16,7 +16,7 @@ public sealed class Budget(TimeProvider time, TaskCreationOptions completionOpti
     public async Task<bool> WaitAsync(Func<bool> tryDecide, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var startedAt = time.GetTimestamp();
-        var place = new LinkedListNode<TaskCompletionSource>(new(completionOptions));
+        var place = new LinkedListNode<TaskCompletionSource>(threads.CreateWaiter());
         try
         {
             await EnterAsync(place).WaitAsync(cancellationToken);

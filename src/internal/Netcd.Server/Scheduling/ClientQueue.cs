@@ -25,6 +25,23 @@ internal sealed class ClientQueue<TItem>
         _turns.Enqueue(client, client, cost);
     }
 
+    /// <summary>Removes items. A client gives up its last turns for them.</summary>
+    public void RemoveAll(Predicate<TItem> isRemoved)
+    {
+        var turnsLeft = new Dictionary<object, int>();
+        foreach (var (client, items) in _itemsByClient)
+        {
+            items.RemoveAll(isRemoved);
+            turnsLeft.Add(client, items.Count);
+            if (items.Count == 0)
+            {
+                _itemsByClient.Remove(client);
+            }
+        }
+
+        _turns.RemoveAll(client => --turnsLeft[client] < 0);
+    }
+
     /// <summary>Returns the next item. The queue must not be empty.</summary>
     public TItem Peek() => _itemsByClient[_turns.Peek()].Peek();
 

@@ -4,9 +4,21 @@ namespace Netcd.Server.Scheduling;
 
 /// <summary>Runs the driver, the WAL's write and its sync on three threads, so that none of the jobs waits for another.</summary>
 /// <remarks>
-/// No job has a thread of its own. A thread that finishes one takes the next that is due, and wakes another thread only if it is about to
-/// block while more is due. So a lone request goes from the driver to the disk and back without a context switch (decision 1).
-/// A thread with an open <see cref="RunQueue"/> runs a short iteration itself, instead of waking one of the three (decision 83).
+/// <para>
+/// A write passes all three jobs. With a thread for each job, a lone write would wake a sleeping thread at each step. With one thread for
+/// all, heartbeats would wait for the disk. So no job has a thread of its own (decision 1): a thread that finishes one job takes the next
+/// that is due, and wakes another thread only if it is about to block while more is due.
+/// </para>
+/// <para>
+/// The invariant: a job runs on one thread at a time. While a job is due and does not run, some thread is about to look for it: the one
+/// that runs the driver, or the one in <c>_waking</c>. The search goes in a circle, so a job waits for at most one run of each other job.
+/// </para>
+/// <para>
+/// For example, a put arrives while all three threads sleep. The socket thread proposes it in a short iteration of its own (decision 83),
+/// and wakes thread A. A writes the WAL, and then syncs it. A tick falls into that sync, so thread B runs the driver and sleeps again.
+/// After the sync, A runs the driver, which applies the put. A then gives up the driver, and sends the response from its
+/// <see cref="RunQueue"/>.
+/// </para>
 /// </remarks>
 internal sealed class DriverThreads
 {

@@ -21,6 +21,12 @@ internal interface IDriverLoop : IJob
     /// <summary>Runs an iteration if that cannot block or take long, so any thread may stand in for the job's. It never throws.</summary>
     void RunIfShort();
 
+    /// <summary>Starts a timer that queues the ticks.</summary>
+    ITimer TickByTimer(TimeSpan interval, TimeProvider time);
+
+    /// <summary>Lets <see cref="PollTick"/> queue the ticks instead.</summary>
+    void TickByPolling(TimeSpan interval);
+
     /// <summary>Queues a tick of the system clock if one is due. Returns the milliseconds until the next.</summary>
     int PollTick();
 }

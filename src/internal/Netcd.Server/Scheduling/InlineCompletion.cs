@@ -3,22 +3,22 @@ using Netcd.Platform;
 namespace Netcd.Server.Scheduling;
 
 /// <summary>A task whose short continuation runs from the <see cref="RunQueue"/> of the thread that completes it.</summary>
-/// <param name="options">Those of <see cref="IMemberThreads"/>. A simulator has none, and defers continuations by itself.</param>
+/// <param name="threads">The member's scheduler.</param>
 /// <param name="isShort">False leaves the continuation to the thread pool.</param>
 /// <param name="state">The task's state.</param>
-internal class InlineCompletion<T>(TaskCreationOptions options, bool isShort = true, object? state = null)
-    : TaskCompletionSource<T>(state, isShort ? TaskCreationOptions.None : options)
+internal class InlineCompletion<T>(IMemberThreads threads, bool isShort = true, object? state = null)
+    : TaskCompletionSource<T>(state, isShort ? TaskCreationOptions.None : threads.WaiterOptions)
 {
-    private readonly bool _isPosted = isShort && options != TaskCreationOptions.None;
+    private readonly IMemberThreads? _postsTo = isShort ? threads : null;
     private T? _result;
 
     /// <summary>Sets the result, and runs no continuation within this call. Call it once.</summary>
     public void Complete(T result)
     {
         _result = result;
-        if (_isPosted)
+        if (_postsTo is not null)
         {
-            RunQueue.Post(static source => ((InlineCompletion<T>)source!).Publish(), this);
+            _postsTo.Post(static source => ((InlineCompletion<T>)source!).Publish(), this);
         }
         else
         {

@@ -4,11 +4,11 @@ using Netcd.Platform;
 namespace Netcd.Server.Scheduling;
 
 /// <summary>
-/// Awaiting it moves a CPU-heavy call to a dedicated thread until its next await, so its response is also built and encoded there. The
-/// pool and socket threads are few, and they carry the heartbeats between members.
+/// Describes work for <see cref="IMemberThreads.SwitchFor"/>. A CPU-heavy call moves to a dedicated thread until its next await, so its
+/// response is also built and encoded there. The pool and socket threads are few, and they carry the heartbeats between members.
 /// </summary>
 /// <remarks>Work queues only behind work of the same cost class, so a page of a list does not wait for whole lists.</remarks>
-public readonly record struct LongWork : INotifyCompletion
+public readonly record struct LongWork
 {
     private const long NsPerMs = 1_000_000;
     private const int Inline = 0;
@@ -16,16 +16,6 @@ public readonly record struct LongWork : INotifyCompletion
 
     /// <summary>Threads that wait for the disk need no processor, and a disk serves many reads at once.</summary>
     private const int DiskThreadsMax = 32;
-
-    /// <summary>
-    /// The thread limit per cost class. More would not finish sooner, and would hold more responses in memory. With only one, a hash
-    /// would block all large ranges.
-    /// </summary>
-    public static readonly int ThreadsPerClassMax = Math.Max(2, Environment.ProcessorCount);
-
-    /// <summary>One for each cost class but <see cref="Inline"/>.</summary>
-    private static readonly WorkerPool[] Pools = Array.ConvertAll(
-        [ThreadsPerClassMax, ThreadsPerClassMax, ThreadsPerClassMax, DiskThreadsMax], static max => new WorkerPool("netcd long call", max));
 
     /// <param name="estimateNs">The estimated duration. The order of magnitude is enough.</param>
     public LongWork(long estimateNs) => (EstimateNs, CostClass) = (estimateNs, estimateNs switch
@@ -42,8 +32,6 @@ public readonly record struct LongWork : INotifyCompletion
     /// <summary>For bcrypt.</summary>
     public static LongWork ForPasswordHash => new(estimateNs: 100 * NsPerMs);
 
-    private static int ThreadCostClass => Array.IndexOf(Pools, WorkerPool.Current) + 1;
-
     private int CostClass { get; init; }
 
     private long EstimateNs { get; }
@@ -51,14 +39,6 @@ public readonly record struct LongWork : INotifyCompletion
     private object? Client { get; init; }
 
     private int Connection { get; init; }
-
-    private CancellationToken Cancellation { get; init; }
-
-    /// <summary>Work that needs no thread of its own may still be too long for a socket thread.</summary>
-    private RunQueue.Awaiter Leaving => RunQueue.LeaveAsync(when: EstimateNs > NsPerMs / 5);
-
-    public bool IsCompleted =>
-        CostClass == Inline ? Leaving.IsCompleted : ThreadCostClass == Disk ? CostClass == Disk : CostClass <= ThreadCostClass;
 
     /// <summary>
     /// Estimates the work to build and encode a message with this many keys, events or leases, and this many bytes in total.
@@ -68,23 +48,56 @@ public readonly record struct LongWork : INotifyCompletion
     /// <summary>Names whose work it is. Clients, and the connections of each, share the threads equally.</summary>
     public LongWork For(object? client, int connection) => this with { Client = client, Connection = connection };
 
-    /// <summary>Makes the await throw if the caller leaves before the work has a thread. Short work never waits, and ignores it.</summary>
-    public LongWork Unless(CancellationToken cancellationToken) =>
-        CostClass == Inline ? this : this with { Cancellation = cancellationToken };
+    /// <summary>
+    /// The thread limit per cost class. More would not finish sooner, and would hold more responses in memory. With only one, a hash
+    /// would block all large ranges.
+    /// </summary>
+    internal static int ThreadsPerClassMax(int processors) => Math.Max(2, processors);
 
-    public LongWork GetAwaiter() => this;
-
-    public void OnCompleted(Action continuation)
+    /// <summary>Creates a pool for each cost class but <see cref="Inline"/>.</summary>
+    internal static WorkerPool[] CreatePools(IMemberThreads threads, int processors)
     {
-        if (CostClass == Inline)
-        {
-            Leaving.OnCompleted(continuation);
-        }
-        else
-        {
-            Pools[CostClass - 1].Start(continuation, Client, Connection, EstimateNs, Cancellation);
-        }
+        var threadsMax = ThreadsPerClassMax(processors);
+        return [new(threads, threadsMax), new(threads, threadsMax), new(threads, threadsMax), new(threads, DiskThreadsMax)];
     }
 
-    public void GetResult() => Cancellation.ThrowIfCancellationRequested();
+    /// <summary>Completes at once if this thread already suits the work.</summary>
+    public readonly record struct Awaiter : INotifyCompletion
+    {
+        private readonly LongWork _work;
+        private readonly WorkerPool[] _pools;
+        private readonly CancellationToken _cancellation;
+
+        internal Awaiter(LongWork work, WorkerPool[] pools, CancellationToken cancellationToken)
+        {
+            _work = work;
+            _pools = pools;
+            _cancellation = work.CostClass == Inline ? CancellationToken.None : cancellationToken; // Short work never waits.
+        }
+
+        public bool IsCompleted => _work.CostClass == Inline
+            ? Leaving.IsCompleted
+            : IMemberThreads.MayBlock && (ThreadCostClass == Disk ? _work.CostClass == Disk : _work.CostClass <= ThreadCostClass);
+
+        private int ThreadCostClass => Array.IndexOf(_pools, WorkerPool.Current) + 1;
+
+        /// <summary>Work that needs no thread of its own may still be too long for a socket thread.</summary>
+        private RunQueue.Awaiter Leaving => RunQueue.LeaveAsync(when: _work.EstimateNs > NsPerMs / 5);
+
+        public Awaiter GetAwaiter() => this;
+
+        public void OnCompleted(Action continuation)
+        {
+            if (_work.CostClass == Inline)
+            {
+                Leaving.OnCompleted(continuation);
+            }
+            else
+            {
+                _pools[_work.CostClass - 1].Start(continuation, _work.Client, _work.Connection, _work.EstimateNs, _cancellation);
+            }
+        }
+
+        public void GetResult() => _cancellation.ThrowIfCancellationRequested();
+    }
 }

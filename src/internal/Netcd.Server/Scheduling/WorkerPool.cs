@@ -1,10 +1,10 @@
 namespace Netcd.Server.Scheduling;
 
-/// <summary>Dedicated threads behind a queue that is fair among clients. A thread ends when no work waits. Thread-safe.</summary>
-internal sealed class WorkerPool(string threadName, int threadsMax)
+/// <summary>Dedicated threads behind a queue that is fair among clients. Thread-safe.</summary>
+internal sealed class WorkerPool(IMemberThreads threads, int threadsMax)
 {
     private readonly Lock _gate = new();
-    private ClientQueue<Waiter> _waiting = new();
+    private readonly ClientQueue<Waiter> _waiting = new();
     private int _canceledCount; // They are still in the queue.
     private int _threads;
 
@@ -12,21 +12,33 @@ internal sealed class WorkerPool(string threadName, int threadsMax)
     [field: ThreadStatic]
     public static WorkerPool? Current { get; private set; }
 
-    /// <summary>Runs work, which must not throw. If it is canceled while it waits, it runs on the thread pool, to end at once.</summary>
+    /// <summary>Whether this thread belongs to a pool, or is within <see cref="RunAsWorker"/>. No other work waits for it.</summary>
+    [field: ThreadStatic]
+    public static bool IsOnWorker { get => field || Current is not null; private set; }
+
+    /// <summary>Runs work on this thread, which its caller has started for that work alone.</summary>
+    public static void RunAsWorker(Action work)
+    {
+        IsOnWorker = true;
+        try
+        {
+            work();
+        }
+        finally
+        {
+            IsOnWorker = false;
+        }
+    }
+
+    /// <summary>Runs work, which must not throw. If it is canceled while it waits, it runs as short work, to end at once.</summary>
     public void Start(Action work, object? client, int connection, long cost, CancellationToken cancellationToken)
     {
-        if (SynchronizationContext.Current is IMemberThreads simulator)
-        {
-            _ = simulator.Run(() => Run(work, takeNext: static () => null));
-            return;
-        }
-
         lock (_gate)
         {
             if (_threads == threadsMax)
             {
-                var waiter = new Waiter(client ?? this, connection, Math.Clamp(cost, 1, int.MaxValue)) { Work = work };
-                Enqueue(waiter);
+                var waiter = new Waiter { Work = work };
+                _waiting.Enqueue(client ?? this, connection, waiter, Math.Clamp(cost, 1, int.MaxValue));
                 waiter.Registration = cancellationToken.UnsafeRegister(_ => Cancel(waiter), state: null);
                 return;
             }
@@ -34,55 +46,33 @@ internal sealed class WorkerPool(string threadName, int threadsMax)
             _threads++;
         }
 
-        try
-        {
-            new Thread(() => Run(work, TakeNext)) { IsBackground = true, Name = threadName }.UnsafeStart();
-        }
-        catch (OutOfMemoryException)
-        {
-            _ = Task.Run(() => Run(work, TakeNext), CancellationToken.None); // The process cannot start more threads.
-        }
+        var first = new Waiter { Work = work };
+        threads.StartWorker(() => Run(first));
     }
-
-    private void Enqueue(Waiter waiter) => _waiting.Enqueue(waiter.Client, waiter.Connection, waiter, waiter.Cost);
 
     /// <summary>Ends the call at once. Behind a disk that hangs, each retry would otherwise keep its request.</summary>
     private void Cancel(Waiter waiter)
     {
         lock (_gate)
         {
-            if (waiter.Work is not { } work)
+            if (waiter.Take() is not { } work)
             {
                 return;
             }
 
-            waiter.Work = null;
-            ThreadPool.UnsafeQueueUserWorkItem(static resume => resume(), work, preferLocal: false);
+            threads.Post(static resume => ((Action)resume!)(), work);
             if (++_canceledCount > _waiting.Count / 2)
             {
-                RemoveCanceled();
+                _waiting.RemoveAll(static queued => queued.Work is null);
+                _canceledCount = 0;
             }
         }
     }
 
-    private void RemoveCanceled()
-    {
-        var all = _waiting;
-        _waiting = new();
-        _canceledCount = 0;
-        while (all.TryDequeue(out var waiter))
-        {
-            if (waiter.Work is not null)
-            {
-                Enqueue(waiter);
-            }
-        }
-    }
-
-    private void Run(Action first, Func<Action?> takeNext)
+    private void Run(Waiter first)
     {
         Current = this;
-        for (var next = first; next is not null; next = takeNext())
+        for (var next = first.Take(); next is not null; next = TakeNext())
         {
             next();
         }
@@ -96,9 +86,8 @@ internal sealed class WorkerPool(string threadName, int threadsMax)
         {
             for (; _waiting.TryDequeue(out var next); _canceledCount--)
             {
-                if (next.Work is { } work)
+                if (next.Take() is { } work)
                 {
-                    next.Work = null;
                     next.Registration.Unregister();
                     return work;
                 }
@@ -109,11 +98,19 @@ internal sealed class WorkerPool(string threadName, int threadsMax)
         }
     }
 
-    private sealed record Waiter(object Client, int Connection, long Cost)
+    private sealed class Waiter
     {
         /// <summary>Null once it is taken or canceled.</summary>
         public Action? Work { get; set; }
 
         public CancellationTokenRegistration Registration { get; set; }
+
+        /// <summary>Forgets the work, so that a thread that lives on does not keep a finished call in memory.</summary>
+        public Action? Take()
+        {
+            var work = Work;
+            Work = null;
+            return work;
+        }
     }
 }

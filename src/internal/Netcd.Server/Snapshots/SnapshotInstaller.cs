@@ -3,6 +3,7 @@ using Netcd.Disk;
 using Netcd.Raft.Log;
 using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
+using Netcd.Server.Scheduling;
 using Netcd.Server.State;
 
 namespace Netcd.Server.Snapshots;
@@ -14,12 +15,12 @@ internal sealed class SnapshotInstaller(
     ClusterMembership membership,
     PeerRoster roster,
     MembershipLogger membershipLog,
-    TaskCreationOptions completionOptions,
+    IMemberThreads threads,
     ILogger logger)
 {
     private ReceivedSnapshot? _offered;
     private bool _isAccepted;
-    private TaskCompletionSource _restored = new(completionOptions);
+    private TaskCompletionSource _restored = threads.CreateWaiter();
 
     /// <summary>Whether Raft has accepted a snapshot that is not restored yet.</summary>
     public bool IsPending => _isAccepted;
@@ -56,7 +57,7 @@ internal sealed class SnapshotInstaller(
         MemberLog.RestoredSnapshot(logger, restored.File.Metadata!.Id.Index); // Not null, as in Accept.
         membershipLog.LogCurrent(membership.Current);
         Clear();
-        Interlocked.Exchange(ref _restored, new TaskCompletionSource(completionOptions)).SetResult();
+        Interlocked.Exchange(ref _restored, threads.CreateWaiter()).SetResult();
     }
 
     /// <summary>Discards a snapshot that Raft rejected as stale.</summary>

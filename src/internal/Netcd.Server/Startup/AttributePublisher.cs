@@ -27,7 +27,7 @@ internal sealed class AttributePublisher(
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    private readonly TaskCompletionSource _startedWithoutQuorum = new(options.Threads.CompletionOptions);
+    private readonly TaskCompletionSource _startedWithoutQuorum = options.Threads.CreateWaiter();
 
     /// <summary>See <see cref="Member.StartedWithoutQuorum"/>.</summary>
     public Task StartedWithoutQuorum => _startedWithoutQuorum.Task;

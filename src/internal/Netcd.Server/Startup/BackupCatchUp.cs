@@ -6,7 +6,6 @@ using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
-using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Startup;
 
@@ -41,9 +40,7 @@ internal sealed record BackupCatchUp(BackupLead Lead, IReadOnlyList<Entry> Entri
             }
 
             newer = span;
-            var reading = options.Threads is DedicatedThreads
-                ? archive.ForReading(Timeout, static (_, pause) => Thread.Sleep(pause))
-                : archive; // A simulator has no threads that could read ahead.
+            var reading = archive.ForReading(Timeout, static (_, pause) => Thread.Sleep(pause)) with { Threads = options.Threads };
             var entries = await UseAsync(reading, store => ReadEntries(store, span, log, options.Memory.ReplayBytesMax));
             return new BackupCatchUp(BackupLead.Newer, entries, Problem: null);
         }

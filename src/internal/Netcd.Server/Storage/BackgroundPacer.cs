@@ -103,7 +103,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     {
         var leftBytes = 0L;
         var stepTick = 0L;
-        return [.. buckets.Select(bucket => bucket with { Read = visit => BlockingThread.Run(() => bucket.Read(Paced(visit))) })];
+        return [.. buckets.Select(bucket => bucket with { Read = visit => WorkerPool.RunAsWorker(() => bucket.Read(Paced(visit))) })];
 
         PairVisitor Paced(PairVisitor visit) => (key, value) =>
         {
@@ -182,6 +182,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
 
     private long WaitForStep(ref long stepTick)
     {
+        Invariant.Holds(IMemberThreads.MayBlock);
         lock (_gate)
         {
             if (stepTick == _tick && _stepBytes < StepBytesMax)

@@ -16,7 +16,7 @@ internal sealed class WalQueue
     private static readonly Task<bool> NeverDurable = Task.FromResult(false);
 
     private readonly Lock _gate = new();
-    private readonly TaskCreationOptions _completionOptions;
+    private readonly IMemberThreads _threads;
     private readonly Action _wake;
     private readonly List<WalStep> _queued = [];
     private readonly List<WalStep> _unsynced = [];
@@ -39,11 +39,11 @@ internal sealed class WalQueue
     private ExceptionDispatchInfo? _failure;
 
     /// <param name="wal">The WAL. Nothing else may use it from now on.</param>
-    /// <param name="completionOptions">The options for the tasks that it returns.</param>
+    /// <param name="threads">The member's scheduler.</param>
     /// <param name="wake">Called when a job may have become due from outside the driver.</param>
-    public WalQueue(Wal wal, TaskCreationOptions completionOptions, Action wake)
+    public WalQueue(Wal wal, IMemberThreads threads, Action wake)
     {
-        _completionOptions = completionOptions;
+        _threads = threads;
         _wake = wake;
         _writeJob = new WalWriteJob(this, wal);
         _syncJob = new WalSyncJob(this, wal);
@@ -92,7 +92,7 @@ internal sealed class WalQueue
     /// <summary>Runs a durable operation on the WAL after all that is queued. Returns false if the member stops first.</summary>
     public Task<bool> RunAsync(Action operation)
     {
-        var durable = new TaskCompletionSource<bool>(_completionOptions);
+        var durable = _threads.CreateWaiter<bool>();
         if (!TryAdd(new WalStep(operation, write: null) { IsUrgent = true, Durable = durable }))
         {
             return NeverDurable;
@@ -107,7 +107,7 @@ internal sealed class WalQueue
     {
         using var scope = _gate.EnterScope();
         return _isClosed ? NeverDurable
-            : _unsynced is [.., var last] ? (last.Durable ??= new(_completionOptions)).Task
+            : _unsynced is [.., var last] ? (last.Durable ??= _threads.CreateWaiter<bool>()).Task
             : AlreadyDurable;
     }
 
@@ -209,6 +209,7 @@ internal sealed class WalQueue
     /// <summary>Hands the sync job all that is written. Returns the WAL's number for the last of it.</summary>
     public long BeginSync()
     {
+        Invariant.Holds(IMemberThreads.MayBlock);
         using var scope = _gate.EnterScope();
         _syncingCount = _unsynced.Count;
         return _unsynced[^1].WalWrite;

@@ -15,7 +15,7 @@ namespace Netcd.Api.V2.Auth;
 internal sealed class V2AuthEndpoint(Member member, V2Authorizer access, V3AuthGuard guard, ClusterIdHeader clusterId, ILogger logger)
 {
     private readonly V2AuthRecords _records = member.V2AuthRecords;
-    private readonly V2AuthAdmin _changes = new(member.Proposals, member.V2AuthRecords, logger);
+    private readonly V2AuthAdmin _changes = new(member.Proposals, member.V2AuthRecords, member.Threads, logger);
 
     public static ReadOnlySpan<byte> EnablePath => "/v2/auth/enable"u8;
 

@@ -24,7 +24,8 @@ internal sealed class V2KeysEndpoint(
     private const long LengthTimesDepthMax = 8 * 1024 * 1024;
 
     private readonly V2ResponseWriter _responseWriter = new(member);
-    private readonly V2WatchHandler _watch = new(member.V2Store, new V2ResponseWriter(member), new WatchHints(member.Clock), member.Guards);
+    private readonly V2WatchHandler _watch =
+        new(member.V2Store, new V2ResponseWriter(member), new WatchHints(member.Clock), member.Guards, member.Threads);
 
     /// <summary>The path prefix of this endpoint. The rest of the path is the key.</summary>
     public static ReadOnlySpan<byte> Prefix => "/v2/keys"u8;

@@ -8,7 +8,8 @@ using Netcd.Store.V2.Watching;
 namespace Netcd.Api.V2.Keys;
 
 /// <summary>Serves <c>?wait=true</c>: sends events to a client as they occur, until it disconnects.</summary>
-internal sealed class V2WatchHandler(V2StoreReader store, V2ResponseWriter responseWriter, WatchHints hints, GuardCounters guards)
+internal sealed class V2WatchHandler(
+    V2StoreReader store, V2ResponseWriter responseWriter, WatchHints hints, GuardCounters guards, IMemberThreads threads)
 {
     private const long ScannedEventNs = 50;
 
@@ -19,12 +20,14 @@ internal sealed class V2WatchHandler(V2StoreReader store, V2ResponseWriter respo
     public ValueTask WatchAsync(HttpExchange exchange, KeyPath path, V2Request request)
     {
         var scan = new LongWork(store.CountEventsSince(request.WaitIndex) * ScannedEventNs);
-        return scan.IsCompleted ? StartAsync(exchange, path, request) : StartOnOwnThreadAsync(scan, exchange, path, request);
+        return threads.SwitchFor(scan, CancellationToken.None).IsCompleted
+            ? StartAsync(exchange, path, request)
+            : StartOnOwnThreadAsync(scan, exchange, path, request);
     }
 
     private async ValueTask StartOnOwnThreadAsync(LongWork scan, HttpExchange exchange, KeyPath path, V2Request request)
     {
-        await scan.Unless(exchange.Aborted);
+        await threads.SwitchFor(scan, exchange.Aborted);
         await StartAsync(exchange, path, request);
     }
 

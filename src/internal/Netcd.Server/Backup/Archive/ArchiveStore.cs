@@ -1,6 +1,7 @@
 using Netcd.Disk.Objects;
 using Netcd.Raft;
 using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archive;
 
@@ -28,6 +29,9 @@ public sealed class ArchiveStore : IDisposable
 
     /// <inheritdoc cref="ArchiveOptions.ReadAheadBytes"/>
     internal long ReadAheadBytes { get; private init; }
+
+    /// <inheritdoc cref="ArchiveOptions.Threads"/>
+    internal IMemberThreads Threads { get; private init; } = DedicatedThreads.Instance;
 
     /// <summary>The reader's time. No write can be later.</summary>
     internal long NowMs => _clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -76,7 +80,7 @@ public sealed class ArchiveStore : IDisposable
     internal static ArchiveStore Open(ArchiveOptions options, TimeProvider clock)
     {
         var seal = ReadSeal(options);
-        return new ArchiveStore(OpenObjects(options), seal, clock) { ReadAheadBytes = options.ReadAheadBytes };
+        return new ArchiveStore(OpenObjects(options), seal, clock) { ReadAheadBytes = options.ReadAheadBytes, Threads = options.Threads };
     }
 
     /// <summary>Opens a member's store, without the old keys. It then continues no chain of theirs, so each chain has one key.</summary>

@@ -1,4 +1,5 @@
 using Netcd.Disk.Objects;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archive;
 
@@ -12,7 +13,8 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
 
     private readonly Queue<ListedObject> _waiting = new(objects);
     private readonly Queue<Download> _window = new();
-    private readonly DownloadThreads _threads = new(ObjectsMax);
+    private readonly WorkerPool _workers = new(archive.Threads, ObjectsMax);
+    private volatile bool _isDisposed;
     private long _storedRoom = archive.ReadAheadBytes / 2;
     private long _contentRoom = archive.ReadAheadBytes / 2;
 
@@ -31,7 +33,7 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
     }
 
     /// <summary>Abandons the downloads.</summary>
-    public void Dispose() => _threads.Dispose();
+    public void Dispose() => _isDisposed = true;
 
     /// <summary>Besides the reader's object, one more is under way however large it is.</summary>
     private void Fill()
@@ -44,7 +46,7 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
             _window.Enqueue(download);
             if (_window.Count > 1)
             {
-                _threads.Start(() => Prefetch(download));
+                _workers.Start(() => Prefetch(download), client: null, connection: 0, cost: 1, CancellationToken.None);
             }
         }
     }
@@ -52,10 +54,16 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
     /// <summary>A small object may have a large content. If there is no room for that, the reader unpacks it.</summary>
     private void Prefetch(Download download)
     {
-        var bytes = ObjectSeal.ReadContentBytes(download.Stored.Value);
-        if (download.TryReserve(ref _contentRoom, bytes))
+        try
         {
-            _ = download.Content.Value;
+            if (!_isDisposed && download.TryReserve(ref _contentRoom, ObjectSeal.ReadContentBytes(download.Stored.Value)))
+            {
+                _ = download.Content.Value;
+            }
+        }
+        catch (Exception)
+        {
+            // The top of a thread. The reader gets the failure too, and an object that nobody needs may fail.
         }
     }
 

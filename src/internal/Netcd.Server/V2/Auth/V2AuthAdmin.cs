@@ -13,7 +13,7 @@ namespace Netcd.Server.V2.Auth;
 /// serialized. A change that conflicts with another member's is retried on the new state, so no update is lost. The caller owns the
 /// passwords and may zero them once the change completes.
 /// </summary>
-public sealed class V2AuthAdmin(Proposer proposals, V2AuthRecords records, ILogger logger)
+public sealed class V2AuthAdmin(Proposer proposals, V2AuthRecords records, IMemberThreads threads, ILogger logger)
 {
     /// <summary>A change fails unbegun if so many have failed while it waited. A single failure may be just a leader change.</summary>
     private const int FailuresAheadMax = 2;
@@ -234,9 +234,9 @@ public sealed class V2AuthAdmin(Proposer proposals, V2AuthRecords records, ILogg
 
     private UserAccount? FindUser(string name) => records.FindUser(Encoding.UTF8.GetBytes(name))?.User;
 
-    private static async Task<string> HashAsync(ReadOnlyMemory<byte> password)
+    private async Task<string> HashAsync(ReadOnlyMemory<byte> password)
     {
-        await LongWork.ForPasswordHash;
+        await threads.SwitchFor(LongWork.ForPasswordHash, CancellationToken.None);
         return PasswordHash.Create(password.Span);
     }
 

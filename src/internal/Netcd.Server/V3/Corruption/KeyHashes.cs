@@ -15,11 +15,14 @@ public sealed class KeyHashes
     private readonly ClusterMembership _membership;
     private readonly Func<bool> _mayBeCompared;
     private readonly MvccCounters _counts;
+    private readonly IMemberThreads _threads;
     private readonly TimeProvider _time;
     private volatile bool _wasAsked;
 
-    internal KeyHashes(MvccStore store, ClusterMembership membership, Func<bool> mayBeCompared, MvccCounters counts, TimeProvider time) =>
-        (_store, _membership, _mayBeCompared, _counts, _time) = (store, membership, mayBeCompared, counts, time);
+    internal KeyHashes(
+        MvccStore store, ClusterMembership membership, Func<bool> mayBeCompared, MvccCounters counts, IMemberThreads threads,
+        TimeProvider time) =>
+        (_store, _membership, _mayBeCompared, _counts, _threads, _time) = (store, membership, mayBeCompared, counts, threads, time);
 
     /// <summary>Whether compactions are hashed. Off while the log is replayed at startup. Driver thread only.</summary>
     internal bool RecordsCompactions { get; set; }
@@ -48,7 +51,7 @@ public sealed class KeyHashes
     /// <summary>Hashes the store up to a revision, or returns why that is impossible. Thread-safe.</summary>
     internal async ValueTask<(MvccHash? Hash, V3Error Error)> ComputeAsync(long revision, CancellationToken cancellationToken)
     {
-        await FullScan.Unless(cancellationToken);
+        await _threads.SwitchFor(FullScan, cancellationToken);
         var startedAt = _time.GetTimestamp();
         try
         {
@@ -70,7 +73,7 @@ public sealed class KeyHashes
     {
         if (!compaction.IsComputed)
         {
-            await FullScan;
+            await _threads.SwitchFor(FullScan, CancellationToken.None);
         }
 
         try

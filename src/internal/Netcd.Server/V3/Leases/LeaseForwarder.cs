@@ -6,7 +6,7 @@ using Netcd.Transport.Inquiry;
 namespace Netcd.Server.V3.Leases;
 
 /// <summary>Sends lease requests to the leader's peer port. Each returns null if no other member responds as leader. Thread-safe.</summary>
-internal sealed class LeaseForwarder(RaftProgress progress, ClusterMembership membership, IClusterInquiry inquiry)
+internal sealed class LeaseForwarder(RaftProgress progress, ClusterMembership membership, IClusterInquiry inquiry, IMemberThreads threads)
 {
     private const string RenewalPath = "/leases";
     private const string TtlPath = "/leases/internal";
@@ -45,7 +45,7 @@ internal sealed class LeaseForwarder(RaftProgress progress, ClusterMembership me
             return null;
         }
 
-        await LongWork.ForResponse(items: 0, response.Length);
+        await threads.SwitchFor(LongWork.ForResponse(items: 0, response.Length), CancellationToken.None);
         return response is [] ? LeaseTtl.NotFound : LeaseMessages.ReadTtlResponse(response);
     }
 

@@ -13,14 +13,14 @@ namespace Netcd.Server.V3.Leases;
 /// <param name="send">Returns a result for each request, or null if no leader responded.</param>
 /// <param name="timeout">How long a request is retried.</param>
 /// <param name="time">The clock.</param>
-/// <param name="completionOptions">The options for the callers' tasks.</param>
+/// <param name="threads">The member's scheduler.</param>
 internal sealed class LeaseRequestQueue<TRequest>(
     LeaderObserver leaders,
     Func<(int WorkersMax, int BatchMax)> readLimits,
     Func<TRequest[], CancellationToken, Task<LeaseTtl[]?>> send,
     TimeSpan timeout,
     TimeProvider time,
-    TaskCreationOptions completionOptions)
+    IMemberThreads threads)
     where TRequest : notnull
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
@@ -39,7 +39,7 @@ internal sealed class LeaseRequestQueue<TRequest>(
     /// <param name="cancellationToken">Ends the wait, and the retries.</param>
     public Task<LeaseTtl?> SendAsync(TRequest request, long startedAt, CancellationToken cancellationToken)
     {
-        var caller = new Caller(new InlineCompletion<LeaseTtl?>(completionOptions, CompletesInline), startedAt, cancellationToken);
+        var caller = new Caller(new InlineCompletion<LeaseTtl?>(threads, CompletesInline), startedAt, cancellationToken);
         lock (_gate)
         {
             Enqueue(request, [caller]);

@@ -27,6 +27,7 @@ public sealed class LeaseTtlService
     private readonly MvccReader _revisions;
     private readonly LeaseClocks _clocks;
     private readonly Proposer _proposals;
+    private readonly IMemberThreads _threads;
     private readonly TimeProvider _time;
     private readonly LeaseRequestQueue<long> _renewals;
     private readonly LeaseRequestQueue<(long Lease, bool WithKeys)> _reads;
@@ -44,14 +45,15 @@ public sealed class LeaseTtlService
     {
         _guards = options.Guards;
         (_revisions, _clocks, _proposals, _time) = (revisions, clocks, proposals, time);
+        _threads = options.Threads;
         _renewals = new(
             leaders, () => forwarder.SendsBatches ? (BatchesMax, LeaseMessages.BatchLeasesMax) : (SingleRequestsMax, 1), SendRenewalsAsync,
-            options.RequestTimeout, time, options.Threads.CompletionOptions)
+            options.RequestTimeout, time, options.Threads)
         {
             CompletesInline = true,
         };
         _reads = new(
-            leaders, static () => (SingleRequestsMax, 1), SendReadAsync, options.RequestTimeout, time, options.Threads.CompletionOptions);
+            leaders, static () => (SingleRequestsMax, 1), SendReadAsync, options.RequestTimeout, time, options.Threads);
 
         // This member may have become the leader while the requests waited.
         async Task<LeaseTtl[]?> SendRenewalsAsync(long[] leases, CancellationToken token)
@@ -180,7 +182,7 @@ public sealed class LeaseTtlService
             return null;
         }
 
-        await LongWork.ForResponse(withKeys ? _revisions.Leases.CountKeysOf(lease) : 0, bytes: 0).Unless(cancellationToken);
+        await _threads.SwitchFor(LongWork.ForResponse(withKeys ? _revisions.Leases.CountKeysOf(lease) : 0, bytes: 0), cancellationToken);
         return Find();
 
         // Read the keys first: if the lease still exists afterwards, they were its keys.

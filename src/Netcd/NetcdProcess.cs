@@ -130,7 +130,7 @@ internal sealed class NetcdProcess : IDisposable
     {
         try
         {
-            SocketThreads.Enable();
+            SocketThreads.Enable(_loggers.CreateLogger("embed"));
             _telemetry = TelemetryExport.Start(_settings, _loggers.CreateLogger("embed"));
             var clientTls = OpenTls(_settings.ClientTls, _settings.UrlsWithClientTls);
             var peerTls = OpenTls(_settings.PeerTls, _settings.ListenPeerUrls);

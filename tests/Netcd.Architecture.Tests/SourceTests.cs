@@ -80,6 +80,19 @@ public sealed partial class SourceTests
             select type);
     }
 
+    [Fact]
+    public void The_page_of_dependencies_lists_each_use_of_a_private_API()
+    {
+        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "dependencies.md"));
+
+        Assert.Empty(
+            from file in Files
+            where file.StartsWith(Path.Combine(Repository.Root, "src"), StringComparison.Ordinal)
+            where File.ReadAllText(file).Contains("[UnsafeAccessor(", StringComparison.Ordinal)
+            where !page.Contains($"| `{Path.GetFileNameWithoutExtension(file)}` |", StringComparison.Ordinal)
+            select file);
+    }
+
     /// <summary>Tests and benchmarks run only on Linux, and may call it directly.</summary>
     [Fact]
     public void Only_the_platform_layer_makes_system_calls()

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Gateway;
 using Netcd.Api.V3.Rpc;
@@ -21,8 +22,10 @@ public sealed class V3Api : IAsyncDisposable
     /// <param name="options">The limits of the API.</param>
     /// <param name="writeAudit">Writes a line to the audit log; null if auditing is off.</param>
     /// <param name="logFailedLogin">Logs a failed login: remote address, user name and reason.</param>
+    /// <param name="logger">Logs for the operator.</param>
     public V3Api(
-        Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
+        Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin,
+        ILogger logger)
     {
         ArgumentNullException.ThrowIfNull(member);
         ArgumentNullException.ThrowIfNull(options);
@@ -37,6 +40,7 @@ public sealed class V3Api : IAsyncDisposable
             PingTimeout = options.PingTimeout,
             BytesReceived = member.V3.CallCounters.AddReceivedBytes,
             BytesSent = member.V3.CallCounters.AddSentBytes,
+            Logger = logger,
         };
         _http2 = new Http2Server(http2, context => grpc.Value.HandleAsync(context));
         Gateway = new LazyGatewayHandler(new(() => new JsonGateway(member, calls.Value, options)));

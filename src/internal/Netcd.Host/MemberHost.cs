@@ -35,7 +35,7 @@ public sealed class MemberHost : IAsyncDisposable
         _v3Api = member.V3.IsServed && options.V3 is { } v3
             ? new V3Api(
                 member, v3 with { ClientCertAuth = options.Api.ClientCertAuth }, options.Api.WriteAudit,
-                new FailedLoginLogger(member.Clock, apiLogger).LogFailure)
+                new FailedLoginLogger(member.Clock, apiLogger).LogFailure, apiLogger)
             : null;
         var api = _v3Api is null
             ? options.Api

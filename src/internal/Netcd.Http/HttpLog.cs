@@ -23,4 +23,8 @@ internal static partial class HttpLog
     [LoggerMessage(EventId = 4504, Level = LogLevel.Warning,
         Message = "All {Max} connections of {EndPoint} are in use, further ones wait: {Advice}.")]
     public static partial void NoPlaceFree(ILogger logger, int max, EndPoint endPoint, string advice);
+
+    [LoggerMessage(EventId = 4520, Level = LogLevel.Warning,
+        Message = "The internals of {Component} in .NET {Runtime} are not those that netcd knows, so each request costs more CPU.")]
+    public static partial void UnknownInternals(ILogger logger, string component, Version runtime);
 }

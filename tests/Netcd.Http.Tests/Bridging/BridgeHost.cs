@@ -16,9 +16,9 @@ internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
     private readonly Http2Server _http2;
     private readonly HttpListeners _listeners = new(new ConnectionLimit(100, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
 
-    private BridgeHost(RequestDelegate grpc)
+    private BridgeHost(Http2Options options, RequestDelegate grpc)
     {
-        _http2 = new(new Http2Options(), grpc);
+        _http2 = new(options, grpc);
         var http1 = new HttpConnectionHandler(this, TimeProvider.System, NullLogger<HttpConnectionHandler>.Instance);
         Http1Url = Add(http1);
         Http2Url = Add(new FakeTlsHandler(new BridgingHttp2Handler(_http2, http1, TimeProvider.System)));
@@ -37,9 +37,11 @@ internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
     /// <summary>Completes when a request that waits for its client to disconnect has finished.</summary>
     public TaskCompletionSource WaitEnded { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public static async Task<BridgeHost> StartAsync(RequestDelegate? grpc = null)
+    public static Task<BridgeHost> StartAsync(RequestDelegate? grpc = null) => StartAsync(new Http2Options(), grpc);
+
+    public static async Task<BridgeHost> StartAsync(Http2Options options, RequestDelegate? grpc = null)
     {
-        var host = new BridgeHost(grpc ?? (static context => context.Response.WriteAsync("gRPC")));
+        var host = new BridgeHost(options, grpc ?? (static context => context.Response.WriteAsync("gRPC")));
         await host._listeners.StartAsync(CancellationToken.None);
         return host;
     }

@@ -4,14 +4,17 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Netcd.Http.Bridging;
+using Netcd.Http.Http2;
 using Netcd.Http.Requests;
 
 namespace Netcd.Http.Tests.Bridging;
 
 /// <summary>HTTP/2 requests other than gRPC.</summary>
-public sealed class Http1BridgeTests
+public class Http1BridgeTests
 {
     private static readonly string[] IgnoredHeaders = ["Connection", "Transfer-Encoding", "Date"];
+
+    protected virtual Http2Options Options => new();
 
     [Theory]
     [InlineData("GET", "/small", "")]
@@ -34,7 +37,7 @@ public sealed class Http1BridgeTests
     [InlineData("PUT", "/form?ttl=5", "value=1")]
     public async Task HTTP_2_responses_match_those_of_HTTP_1(string method, string target, string body)
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
 
         Assert.Equal(await ExchangeAsync(host.Http1Url, HttpVersion.Version11, chunked: false),
             await ExchangeAsync(host.Http2Url, HttpVersion.Version20, chunked: false));
@@ -68,7 +71,7 @@ public sealed class Http1BridgeTests
     [Fact]
     public async Task Bridged_requests_carry_the_client_certificate()
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var http = ClientOf(host.Http2Url);
         using var response = await http.SendAsync(RequestOf(HttpMethod.Get, "/tls", HttpVersion.Version20));
 
@@ -78,7 +81,7 @@ public sealed class Http1BridgeTests
     [Fact]
     public async Task Without_TLS_all_requests_go_to_gRPC_and_with_TLS_the_content_type_decides()
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var plain = ClientOf(host.PlainHttp2Url);
         using var secure = ClientOf(host.Http2Url);
         using var call = RequestOf(HttpMethod.Post, "/small", HttpVersion.Version20);
@@ -95,7 +98,7 @@ public sealed class Http1BridgeTests
     [Fact]
     public async Task A_response_is_streamed_and_is_aborted_when_the_client_disconnects()
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var http = ClientOf(host.Http2Url);
 
         // The headers arrive while the handler waits for the client to disconnect.
@@ -110,7 +113,7 @@ public sealed class Http1BridgeTests
     [Fact]
     public async Task A_failing_handler_aborts_the_response()
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var http = ClientOf(host.Http2Url);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => http.SendAsync(RequestOf(HttpMethod.Get, "/panic", HttpVersion.Version20)));

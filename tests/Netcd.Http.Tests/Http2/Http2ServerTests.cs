@@ -1,13 +1,16 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
+using Microsoft.Extensions.Logging;
 using Netcd.Http.Http2;
 using Netcd.Http.Tests.Bridging;
 
 namespace Netcd.Http.Tests.Http2;
 
-public sealed class Http2ServerTests
+public class Http2ServerTests
 {
+    protected virtual Http2Options Options => new();
+
     [Theory]
     [InlineData("127.0.0.1:2379")]
     [InlineData("http://127.0.0.1:2379")]
@@ -20,7 +23,7 @@ public sealed class Http2ServerTests
     [InlineData("")]
     public async Task No_request_is_refused_for_its_authority(string authority)
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
 
         Assert.Equal("gRPC", await client.RequestAsync(RawHttp2Client.Get(authority, "/a")));
@@ -36,7 +39,7 @@ public sealed class Http2ServerTests
     [InlineData(true)]
     public async Task Stray_frames_of_a_canceled_call_leave_the_connection_open(bool hasSentHeaders)
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
         if (hasSentHeaders)
         {
@@ -55,7 +58,7 @@ public sealed class Http2ServerTests
     public async Task A_client_may_send_megabytes_before_the_first_acknowledgement()
     {
         const int InitialWindowSetting = 4;
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
 
         var (settings, update) = (await client.ReadAsync(), await client.ReadAsync());
@@ -68,13 +71,15 @@ public sealed class Http2ServerTests
 
     /// <summary>Kestrel's switch is not public. If an update removes it, only this test and the benchmarks notice.</summary>
     [Fact]
-    public async Task Calls_begin_on_the_thread_that_read_them()
+    public async Task Calls_begin_on_the_thread_that_read_them_or_the_log_says_why_not()
     {
-        await using var host = await BridgeHost.StartAsync();
+        var log = new EventNames();
+        await using var host = await BridgeHost.StartAsync(Options with { Logger = log });
         using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
 
         Assert.Equal("gRPC", await client.RequestAsync(RawHttp2Client.Get("a", "/a")));
-        Assert.True(host.IsInline);
+        Assert.Equal(Options.Runtime == Environment.Version, host.IsInline);
+        Assert.Equal(host.IsInline ? [] : ["UnknownInternals"], log);
     }
 
     /// <summary>Without <see cref="WriteLoopContext"/>, Kestrel's inline mode spins here for ever.</summary>
@@ -82,7 +87,8 @@ public sealed class Http2ServerTests
     public async Task Responses_that_wait_for_the_window_of_the_connection_all_arrive()
     {
         const int Streams = 8, ResponseBytes = 50_000, UpdateBytes = 1024;
-        await using var host = await BridgeHost.StartAsync(static call => call.Response.Body.WriteAsync(new byte[ResponseBytes]).AsTask());
+        await using var host = await BridgeHost.StartAsync(
+            Options, static call => call.Response.Body.WriteAsync(new byte[ResponseBytes]).AsTask());
         using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
         for (var stream = 1; stream < 2 * Streams; stream += 2)
         {
@@ -109,7 +115,7 @@ public sealed class Http2ServerTests
         const string Alphabet = "[]::..019afz%/,@";
         var seed = 1;
         var random = new Random(seed);
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         for (var connection = 0; connection < 10; connection++)
         {
             using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
@@ -125,7 +131,7 @@ public sealed class Http2ServerTests
     [Fact]
     public async Task A_bridged_path_keeps_every_byte()
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var client = await RawHttp2Client.ConnectAsync(host.Http2Url);
         using var http1 = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = host.Http1Url };
 
@@ -141,7 +147,7 @@ public sealed class Http2ServerTests
     [InlineData(2, 3)]
     public async Task Too_many_pings_get_a_GOAWAY_with_the_last_stream(int requests, byte lastStream)
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
         while (await client.ReadAsync() is not (RawHttp2Client.Settings, 1, _))
         {
@@ -166,7 +172,7 @@ public sealed class Http2ServerTests
     [Fact]
     public async Task A_TLS_client_may_ping_at_will()
     {
-        await using var host = await BridgeHost.StartAsync();
+        await using var host = await BridgeHost.StartAsync(Options);
         using var client = await RawHttp2Client.ConnectAsync(host.Http2Url);
 
         for (var i = 0; i < 20; i++)
@@ -204,5 +210,17 @@ public sealed class Http2ServerTests
                 }
             }
         }
+    }
+
+    private sealed class EventNames : List<string?>, ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Add(eventId.Name);
     }
 }

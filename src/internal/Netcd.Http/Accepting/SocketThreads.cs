@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 
 namespace Netcd.Http.Accepting;
 
@@ -13,10 +14,10 @@ public static class SocketThreads
     private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
     private const string ThreadCount = "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT";
 
-    private static volatile bool _isEnabled;
+    private static ILogger? _logger; // Null while sockets complete on the thread pool.
 
     /// <summary>Lets <see cref="CompleteInline"/> take effect, unless the runtime's variable says no. Call it before any socket.</summary>
-    public static void Enable()
+    public static void Enable(ILogger logger)
     {
         if (OperatingSystem.IsWindows() || Environment.GetEnvironmentVariable(InlineCompletions) is not (null or "1"))
         {
@@ -25,15 +26,15 @@ public static class SocketThreads
 
         Environment.SetEnvironmentVariable(InlineCompletions, value: null); // The runtime would apply it to every socket.
         Environment.SetEnvironmentVariable(ThreadCount, Environment.GetEnvironmentVariable(ThreadCount) ?? $"{Environment.ProcessorCount}");
-        _isEnabled = true;
+        Volatile.Write(ref _logger, logger);
     }
 
     /// <summary>Resumes whatever awaits this socket on a socket thread. That code must be ours, and must not block or run long.</summary>
     public static void CompleteInline(Socket socket)
     {
-        if (_isEnabled && !TryCompleteInline(socket))
+        if (_logger is not null && !TryCompleteInline(socket) && Interlocked.Exchange(ref _logger, value: null) is { } logger)
         {
-            _isEnabled = false;
+            HttpLog.UnknownInternals(logger, "sockets", Environment.Version);
         }
     }
 

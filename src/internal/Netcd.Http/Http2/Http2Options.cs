@@ -1,3 +1,6 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
 namespace Netcd.Http.Http2;
 
 /// <summary>The limits and counters of an <see cref="Http2Server"/>. The defaults are etcd's. Immutable.</summary>
@@ -28,6 +31,12 @@ public sealed record Http2Options
 
     /// <summary>How long the server waits for the ack of its ping; at least 1 s.</summary>
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>Reports that calls fall back to the thread pool.</summary>
+    public ILogger Logger { get; init; } = NullLogger.Instance;
+
+    /// <summary>The release of .NET, which decides whether <see cref="InlineKestrel"/> may use Kestrel's internals.</summary>
+    internal Version Runtime { get; init; } = Environment.Version;
 
     /// <summary>Counts received bytes.</summary>
     public Action<long> BytesReceived { get; init; } = static _ => { };

@@ -96,7 +96,7 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         SetLimits(options.Limits);
         options.Listen(_listener.EndPoint, static listen => listen.Protocols = HttpProtocols.Http2);
         var kestrel = new KestrelServer(Options.Create(options), _listener, NullLoggerFactory.Instance);
-        IsInline = InlineKestrel.TrySetInline(kestrel, isInline: true);
+        SetInline(InlineKestrel.Knows(_options.Runtime) && InlineKestrel.TrySetInline(kestrel, isInline: true));
         await kestrel.StartAsync(new Http2Application(handler, Adopt), CancellationToken.None);
         return kestrel;
 
@@ -104,8 +104,17 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         {
             if (IsInline && !InlineKestrel.TryAdopt(stream, _blocks))
             {
-                IsInline = !InlineKestrel.TrySetInline(kestrel, isInline: false);
+                SetInline(!InlineKestrel.TrySetInline(kestrel, isInline: false));
             }
+        }
+    }
+
+    private void SetInline(bool isInline)
+    {
+        IsInline = isInline;
+        if (!isInline)
+        {
+            HttpLog.UnknownInternals(_options.Logger, "Kestrel", _options.Runtime);
         }
     }
 

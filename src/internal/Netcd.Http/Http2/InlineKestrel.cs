@@ -10,7 +10,8 @@ namespace Netcd.Http.Http2;
 /// <summary>Makes Kestrel's HTTP/2 use the <see cref="RunQueue"/> in place of the thread pool (decision 83).</summary>
 /// <remarks>
 /// None of this is public API. On another runtime Kestrel keeps the pool, and calls only cost more. Its inline mode alone would run
-/// handlers and its write loop within its locks: see also <see cref="WriteLoopContext"/>.
+/// handlers and its write loop within its locks: see also <see cref="WriteLoopContext"/>. docs/dependencies.md says what to check at an
+/// upgrade.
 /// </remarks>
 internal static class InlineKestrel
 {
@@ -30,8 +31,10 @@ internal static class InlineKestrel
 
     private static readonly PipeScheduler Queued = new RunQueueScheduler();
 
+    public static bool Knows(Version runtime) => runtime.Major == KnownRelease;
+
     /// <summary>Sets whether the server parses, and starts streams, on the thread that has the bytes.</summary>
-    public static bool TrySetInline(KestrelServer server, bool isInline) => Environment.Version.Major == KnownRelease && Try(() =>
+    public static bool TrySetInline(KestrelServer server, bool isInline) => Try(() =>
     {
         // No accessor returns a field of an internal type. This is the server's only field, and the call checks its type.
         var inner = Unsafe.As<StrongBox<object>>(server).Value;

@@ -14,7 +14,12 @@ internal sealed class GracePeriodChecks(TimeSpan electionTimeout)
     private readonly Dictionary<ulong, TimeSpan> _terms = []; // Start times, by term.
     private readonly Dictionary<EntryId, TimeSpan> _proposed = [];
 
-    public void OnTerm(ulong term, TimeSpan now) => _terms[term] = now;
+    /// <summary>A term may begin twice: a sole voter leads before it has synced its term, and a power cut can lose all of that.</summary>
+    public void OnTerm(ulong term, TimeSpan now)
+    {
+        _terms[term] = now;
+        _proposed.Keys.Where(entry => entry.Term == term).ToList().ForEach(entry => _proposed.Remove(entry));
+    }
 
     /// <summary>Records that a leader has appended an entry in its own term.</summary>
     public void OnProposed(EntryId entry, TimeSpan now) => _proposed.TryAdd(entry, now);

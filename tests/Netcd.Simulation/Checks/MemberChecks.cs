@@ -41,6 +41,11 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
             _consensus.ForgetCampaigns(node.Id);
         }
 
+        if (node.Role == RaftRole.Leader)
+        {
+            grace.OnTerm(node.Term, simulation.Timeline.Now);
+        }
+
         seen.Restart(node.Compacted.Index);
         seen.CommitAtStart = node.CommitIndex;
         AfterIteration(host, host.Member!);

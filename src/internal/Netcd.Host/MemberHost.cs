@@ -112,7 +112,6 @@ public sealed class MemberHost : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(server);
         ArgumentNullException.ThrowIfNull(onReady);
         server.ReserveBytes = () => Member.V3.Quota.ReserveBytes;
-        server.OnBacklog = Member.V3.LeaseTimes.ReportBacklog;
         await using var metricsListeners = await server.ServeMetricsAsync(_clientApi.Metrics);
         await using var peerListeners = await server.ServePeersAsync(_peerApi);
         var end = Task.WhenAny(Member.Completion, Task.Delay(Timeout.Infinite, stop));

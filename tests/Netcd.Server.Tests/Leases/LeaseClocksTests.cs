@@ -118,35 +118,6 @@ public sealed class LeaseClocksTests
         Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
     }
 
-    [Theory]
-    [InlineData(0, 10)]
-    [InlineData(40, 52)] // The last report holds for 3 s.
-    [InlineData(1000, 130)]
-    public void A_backlog_of_handshakes_delays_the_end_of_a_lease_by_two_minutes_at_most(int backlogSeconds, int lifeSeconds)
-    {
-        _clocks.Start();
-        Grant(id: 7, ttlSeconds: 10);
-        Grant(id: 8, ttlSeconds: 10);
-
-        for (var second = 0; second < lifeSeconds; second++)
-        {
-            Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
-            if (second < backlogSeconds)
-            {
-                _clocks.OnBacklog();
-            }
-
-            Assert.Equal(10, _clocks.Renew(8));
-            Assert.Equal(10, _clocks.SecondsLeft(8));
-            _clock.Advance(TimeSpan.FromSeconds(1));
-        }
-
-        Assert.Equal([7], _clocks.TakeExpired(ManyLeases, Retry));
-        _clocks.OnBacklog();
-        _clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(0, _clocks.Renew(7));
-    }
-
     [Fact]
     public void A_pause_of_the_process_does_not_count()
     {

@@ -111,18 +111,20 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_backlog_at_a_follower_stops_lease_time_at_the_leader()
+    public async Task The_report_of_a_handshake_backlog_from_netcd_050_is_served_and_stops_no_lease_time()
     {
-        Serve(takesBatches: true);
-        _resumed.SetResult();
-        _follower.V3.LeaseTimes.ReportBacklog();
-        _follower.V3.LeaseTimes.ReportBacklog();
-        var left = _leader.V3.LeaseClocks.MillisecondsLeft(1);
+        var report = new ArrayBufferWriter<byte>();
+        report.Write(LeaseMessages.WriteRenewRequest(new RenewRequest([0])).Span);
+        new ProtoWriter(report).Bool(field: 104, value: true);
 
+        var results = await _cluster.TickUntilDoneAsync(
+            _leader.V3.LeaseTimes.RenewLocalAsync(LeaseMessages.ReadRenewRequest(report.WrittenSpan), CancellationToken.None).AsTask());
+        var left = _leader.V3.LeaseClocks.MillisecondsLeft(1);
         await _cluster.TickAsync(count: 10);
 
-        Assert.Equal(left, _leader.V3.LeaseClocks.MillisecondsLeft(1));
-        Assert.Equal((1, 1), (_requests.Count, _follower.Guards.CountOf(Guard.LeaseBacklog)));
+        Assert.Same(LeaseTtl.NotFound, Assert.Single(results ?? []));
+        Assert.True(_leader.V3.LeaseClocks.MillisecondsLeft(1) < left);
+        Assert.Equal(0, _leader.Guards.CountOf(Guard.LeaseBacklog));
     }
 
     [Theory]

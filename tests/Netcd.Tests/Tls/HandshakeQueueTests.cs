@@ -65,58 +65,6 @@ public sealed class HandshakeQueueTests : IAsyncLifetime, IDisposable
         await BeginAsync(older);
     }
 
-    [Theory]
-    [InlineData(499, 0, false)]
-    [InlineData(500, 0, true)]
-    [InlineData(500, 1, false)]
-    public async Task A_finished_handshake_reports_that_others_have_long_waited(int waitedMs, int strangers, bool isReported)
-    {
-        for (var i = 0; i < strangers; i++)
-        {
-            var refused = TlsHost.SendAsync(Host.SecurePort, [22, 3, 1, 0, 4, 1, 0, 0, 0]); // An empty ClientHello.
-            await StepAsync();
-            await refused;
-        }
-
-        await ConnectAsync(isGrpc: true);
-        _clock.Advance(TimeSpan.FromMilliseconds(waitedMs));
-        var client = await ConnectAsync(isGrpc: true);
-        await BeginAsync(client);
-        Assert.False(Host.HasReportedBacklog);
-
-        await StepAsync();
-
-        await client.Tls.WriteAsync("GET / HTTP/1.0\r\n\r\n"u8.ToArray());
-        await client.Tls.CopyToAsync(Stream.Null);
-        Assert.Equal(isReported, Host.HasReportedBacklog);
-    }
-
-    [Theory]
-    [InlineData(64, 500, true)]
-    [InlineData(63, 500, false)]
-    [InlineData(64, 499, false)] // Silent strangers delay nobody.
-    public async Task A_slow_handshake_among_many_open_ones_is_a_backlog_too(int others, int tookMs, bool isReported)
-    {
-        using var hello = new MemoryStream();
-        await using var unanswered = new SslStream(hello);
-        await Assert.ThrowsAsync<IOException>(() => unanswered.AuthenticateAsClientAsync("localhost"));
-        for (var i = 0; i < others; i++)
-        {
-            _clients.Add(new Client(new TcpClient("127.0.0.1", Host.SecurePort), unanswered, Task.CompletedTask));
-            _clients[^1].Socket.Client.Send(hello.ToArray());
-            await StepAsync();
-        }
-
-        var client = await ConnectAsync(isGrpc: true);
-        await BeginAsync(client);
-        _clock.Advance(TimeSpan.FromMilliseconds(tookMs));
-        await StepAsync();
-
-        await client.Tls.WriteAsync("GET / HTTP/1.0\r\n\r\n"u8.ToArray());
-        await client.Tls.CopyToAsync(Stream.Null);
-        Assert.Equal(isReported, Host.HasReportedBacklog);
-    }
-
     [Fact]
     public async Task A_probe_waits_for_no_crowd_of_grpc_clients()
     {

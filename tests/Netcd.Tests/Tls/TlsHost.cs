@@ -31,7 +31,7 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
     private TlsHost(TlsFileReloader files, TimeProvider time, HandshakeQueue queue)
     {
         var plain = new HttpConnectionHandler(this, time, NullLogger<HttpConnectionHandler>.Instance, this);
-        var termination = new TlsTermination(this, queue, this, time) { OnBacklog = () => HasReportedBacklog = true };
+        var termination = new TlsTermination(this, queue, this, time);
         var secure = new PortPipeline(plain, time) { Tls = termination, PlainUntil = new(canceled: true) };
         _tls = new TlsServer(files, time);
         Socket[] sockets = [Listen(), Listen()];
@@ -41,8 +41,6 @@ internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, I
     }
 
     public int PlainPort { get; }
-
-    public bool HasReportedBacklog { get; private set; }
 
     public int SecurePort { get; }
 

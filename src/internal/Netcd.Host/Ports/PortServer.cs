@@ -32,9 +32,6 @@ public sealed class PortServer(
     /// <summary>Returns the memory that connections must leave to the member's store.</summary>
     internal Func<long> ReserveBytes { get; set; } = static () => 0;
 
-    /// <summary>Called while clients wait for their handshakes.</summary>
-    internal Action? OnBacklog { get; set; }
-
     internal ConnectionMemory Memory
     {
         get => field ??= new(MemoryGauge.OfThisProcess(ReserveBytes), rejections, guards, TimeProvider.System);
@@ -99,10 +96,7 @@ public sealed class PortServer(
         {
             Abort = Abort,
             Memory = port.Kind is PortKind.Peer or PortKind.Metrics ? null : Memory,
-            Tls = tls is null ? null : new TlsTermination(new TlsServer(tls, time), handshakes, log, time)
-            {
-                OnBacklog = port.Kind is PortKind.Client or PortKind.ClientHttp ? OnBacklog : null,
-            },
+            Tls = tls is null ? null : new TlsTermination(new TlsServer(tls, time), handshakes, log, time),
             PlainUntil = tls is null || port.ServesHttp ? CancellationToken.None
                 : port.Kind == PortKind.Peer && AcceptsPlainPeersUntil.CanBeCanceled ? AcceptsPlainPeersUntil
                 : new CancellationToken(canceled: true),

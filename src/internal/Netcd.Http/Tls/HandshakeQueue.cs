@@ -23,8 +23,6 @@ internal enum HandshakeStep
 /// </remarks>
 public sealed class HandshakeQueue
 {
-    internal static readonly TimeSpan LongWait = TimeSpan.FromMilliseconds(500);
-
     private readonly Lock _lock = new();
     private readonly LinkedList<Action> _begun = [];
     private readonly LinkedList<Action> _grpc = [];
@@ -32,7 +30,6 @@ public sealed class HandshakeQueue
     private readonly int _stepsMax;
     private readonly PoolWorkers _workers;
     private bool _prefersGrpc;
-    private long _emptyAt;
 
     /// <param name="stepsMax">How many steps run at once.</param>
     /// <param name="schedule">Runs one step later, behind the other work of the process.</param>
@@ -63,22 +60,10 @@ public sealed class HandshakeQueue
     /// <summary>Whether a new step would wait for a good part of a second.</summary>
     public bool IsBacklogged => Count > 64 * _stepsMax;
 
-    /// <summary>Whether steps have waited without a break for half a second, however many they are.</summary>
-    internal bool HasLasted(TimeProvider time) => Count > 0 && time.GetElapsedTime(Volatile.Read(ref _emptyAt)) >= LongWait;
-
     /// <summary>The code after the await is the step.</summary>
     /// <param name="step">Decides its place.</param>
-    /// <param name="now">The present timestamp.</param>
     /// <param name="closed">Moves it to the front, so that a connection whose client has left ends soon.</param>
-    internal Waiter WaitAsync(HandshakeStep step, long now, CancellationToken closed)
-    {
-        if (Count == 0)
-        {
-            Volatile.Write(ref _emptyAt, now);
-        }
-
-        return new(this, step, closed);
-    }
+    internal Waiter WaitAsync(HandshakeStep step, CancellationToken closed) => new(this, step, closed);
 
     private void Enqueue(LinkedListNode<Action> node, HandshakeStep step, CancellationToken closed)
     {

@@ -27,7 +27,7 @@ internal sealed class HandshakeTimeout(HandshakeQueue queue, TimeProvider time) 
     {
         _timeout.CancelAfter(Timeout.InfiniteTimeSpan);
         _left -= time.GetElapsedTime(_resumedAt);
-        return queue.WaitAsync(step, time.GetTimestamp(), closed);
+        return queue.WaitAsync(step, closed);
     }
 
     public void Resume()

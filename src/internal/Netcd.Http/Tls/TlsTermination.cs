@@ -10,21 +10,10 @@ namespace Netcd.Http.Tls;
 /// <summary>Terminates TLS on the connections of a port. Thread-safe.</summary>
 public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRejectedConnectionListener rejections, TimeProvider time)
 {
-    private const int LeadMax = 32;
-
-    /// <summary>So many open handshakes are a crowd. Its own machines may be the bottleneck, so that our queue stays short.</summary>
-    private const int CrowdMin = 64;
-
     private static readonly StreamPipeReaderOptions ReaderOptions = new(leaveOpen: true, useZeroByteReads: true);
-
-    private int _acceptedLead; // Of recent handshakes, the accepted less the failed. Lost updates do no harm.
-    private int _openCount;
 
     /// <summary>How long a port without plain HTTP waits for the first bytes.</summary>
     public static TimeSpan HelloTimeout => HandshakeTimeout.TimeMax;
-
-    /// <summary>Called when a client is accepted while others have long waited. Not while most are refused.</summary>
-    public Action? OnBacklog { get; init; }
 
     /// <summary>Performs the handshake, and passes the decrypted connection to <paramref name="next"/>.</summary>
     public async Task ServeAsync(ConnectionContext connection, Preface preface, bool offersHttp2, ConnectionDelegate next)
@@ -74,8 +63,6 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
         ServerHandshake? handshake = null;
         ITlsSession? tls = null;
         string reason;
-        var arrivedAt = time.GetTimestamp();
-        Interlocked.Increment(ref _openCount);
         try
         {
             if (queue.IsBacklogged)
@@ -98,13 +85,6 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
             if (await server.CheckAsync(handshake.Validation().Certificate, connection.RemoteEndPoint, linked.Token) is not { } error)
             {
                 connection.Features.Set(new TlsPeer(handshake.Validation().CommonNames));
-                _acceptedLead = Math.Min(_acceptedLead + 1, LeadMax);
-                var wasSlowInCrowd = _openCount > CrowdMin && time.GetElapsedTime(arrivedAt) >= HandshakeQueue.LongWait;
-                if (_acceptedLead > 0 && (wasSlowInCrowd || queue.HasLasted(time)))
-                {
-                    OnBacklog?.Invoke();
-                }
-
                 return tls;
             }
 
@@ -128,10 +108,8 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
         finally
         {
             stream.Handshake = null;
-            Interlocked.Decrement(ref _openCount);
         }
 
-        _acceptedLead = Math.Max(_acceptedLead - 1, -LeadMax);
         var certificate = handshake?.Validation().Certificate;
         rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, reason)
         {

@@ -16,6 +16,8 @@ public enum Guard
     DiskBacklog,
     BackgroundPacer,
     LeaseQuorum,
+
+    /// <summary>Never acts. Its series stay for the dashboards of 0.5.0.</summary>
     LeaseBacklog,
     MembershipCheck,
     MixedCluster,

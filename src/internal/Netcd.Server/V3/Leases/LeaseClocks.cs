@@ -4,36 +4,25 @@ using Netcd.Mvcc.Leases;
 namespace Netcd.Server.V3.Leases;
 
 /// <summary>Tracks the remaining TTLs of v3 leases. Only the leader has them. Thread-safe.</summary>
-/// <remarks>
-/// Deadlines are in lease time, which stops while the leader does not run or cannot confirm renewals. For each lease it also stops
-/// while clients wait for their handshakes, up to <see cref="BacklogMax"/> between two renewals.
-/// </remarks>
+/// <remarks>Deadlines are in lease time, which stops while the leader does not run or cannot confirm renewals.</remarks>
 public sealed class LeaseClocks
 {
     private const long NsPerSecond = 1_000_000_000;
     private const long PauseNs = NsPerSecond / 10; // What a pause counts as. Leases must also end on a member that pauses all the time.
     private const int RevokedQueuedMax = 1000; // Allowed in addition to one per live lease.
 
-    /// <summary>Whoever can keep a member's handshakes queued delays the end of a dead client's lease by no more than this.</summary>
-    internal static readonly TimeSpan BacklogMax = TimeSpan.FromMinutes(2);
-
-    /// <summary>How long one report of a backlog holds.</summary>
-    internal static readonly TimeSpan BacklogReportTime = TimeSpan.FromSeconds(3);
-
     private readonly MvccReader _revisions;
     private readonly TimeProvider _clock;
     private readonly long _graceNs;
     private readonly TimeSpan _gapMax;
     private readonly Lock _gate = new();
-    private readonly Dictionary<long, Expiry> _expiries = [];
+    private readonly Dictionary<long, long> _expiries = [];
     private readonly PriorityQueue<long, long> _checkQueue = new(); // When to check each lease. It may have been renewed by then.
     private readonly Dictionary<long, int> _renewalsInFlight = [];
     private readonly HashSet<long> _checkpointsInFlight = []; // Or applied by other members, and not stored here.
     private long _renewed;
     private long _expired;
     private long _leaseTimeNs;
-    private long _backlogNs; // The part of lease time in which handshakes were queued.
-    private long _backlogEndsAtNs;
     private long _advancedAtNs; // In clock time, like the next field.
     private long _stopsAtNs = long.MaxValue; // When lease time pauses, unless a renewal is confirmed first.
     private bool _isRunning;
@@ -189,15 +178,6 @@ public sealed class LeaseClocks
         }
     }
 
-    /// <summary>Records that clients wait for their handshakes at some member, and so cannot renew. Any thread.</summary>
-    internal void OnBacklog()
-    {
-        lock (_gate)
-        {
-            _backlogEndsAtNs = NowNs() + (BacklogReportTime.Ticks * TimeSpan.NanosecondsPerTick);
-        }
-    }
-
     /// <summary>Starts the clock of a newly granted lease.</summary>
     internal void Add(Lease lease)
     {
@@ -329,28 +309,21 @@ public sealed class LeaseClocks
         {
             var elapsedNs = Math.Min(clockNs, _stopsAtNs) - _advancedAtNs;
             var isPause = (clockNs - _advancedAtNs) / TimeSpan.NanosecondsPerTick > _gapMax.Ticks;
-            var countedNs = isPause ? Math.Min(elapsedNs, PauseNs) : elapsedNs;
-            _backlogNs += Math.Min(Math.Max(_backlogEndsAtNs - _leaseTimeNs, 0), countedNs);
-            _leaseTimeNs += countedNs;
+            _leaseTimeNs += isPause ? Math.Min(elapsedNs, PauseNs) : elapsedNs;
         }
 
         _advancedAtNs = clockNs;
         return _leaseTimeNs;
     }
 
-    /// <summary>Advances lease time, and returns when a lease ends unless a backlog goes on.</summary>
+    /// <summary>Advances lease time, and returns when a lease ends.</summary>
     private bool TryGetEnd(long id, out long endNs)
     {
         NowNs();
-        var exists = _expiries.TryGetValue(id, out var expiry);
-        endNs = EndOf(expiry);
-        return exists;
+        return _expiries.TryGetValue(id, out endNs);
     }
 
-    private IEnumerable<(long Id, long EndNs)> ListEnds() => _expiries.Select(lease => (lease.Key, EndOf(lease.Value)));
-
-    private long EndOf(Expiry expiry) => long.CreateSaturating(
-        (Int128)expiry.EndNs + Math.Min(_backlogNs - expiry.BacklogNs, BacklogMax.Ticks * TimeSpan.NanosecondsPerTick));
+    private IEnumerable<(long Id, long EndNs)> ListEnds() => _expiries.Select(static lease => (lease.Key, lease.Value));
 
     private void RestartStallTimer()
     {
@@ -368,7 +341,7 @@ public sealed class LeaseClocks
             return 0;
         }
 
-        _expiries[id] = new(ExpiryOf(NowNs(), lease.TtlSeconds), _backlogNs);
+        _expiries[id] = ExpiryOf(NowNs(), lease.TtlSeconds);
         return lease.TtlSeconds;
     }
 
@@ -382,14 +355,11 @@ public sealed class LeaseClocks
     private void StartClock(long id, long seconds, long graceNs)
     {
         var endNs = ExpiryOf(NowNs() + graceNs, seconds);
-        _expiries[id] = new(endNs, _backlogNs);
+        _expiries[id] = endNs;
         _checkQueue.Enqueue(id, endNs);
     }
 
     /// <summary>Saturates, since the longest TTL of 9,000,000,000 s can exceed the range of the clock.</summary>
     private static long ExpiryOf(long fromNs, long seconds) =>
         long.CreateSaturating(fromNs + ((Int128)seconds * NsPerSecond));
-
-    /// <summary>The end of a lease, and the time of all backlogs, as of its last renewal.</summary>
-    private readonly record struct Expiry(long EndNs, long BacklogNs);
 }

@@ -13,8 +13,7 @@ public static class LeaseMessages
     private const int MillisecondsLeftField = 100; // This and the following are netcd's additions, which etcd skips.
     private const int BatchField = 101;
     private const int SenderField = 102;
-    private const int TermField = 103;
-    private const int BacklogField = 104;
+    private const int TermField = 103; // 104 is reserved: netcd 0.5.0 sends it.
 
     /// <summary>Encodes a LeaseKeepAliveRequest. An etcd, or a netcd before 0.4.0, renews only the first lease.</summary>
     public static ReadOnlyMemory<byte> WriteRenewRequest(RenewRequest request)
@@ -24,14 +23,13 @@ public static class LeaseMessages
         WriteBatch(writer, firstField: 1, request.Leases);
         writer.Varint(SenderField, request.Sender.Id.Value);
         writer.Varint(TermField, request.Sender.Term);
-        writer.Bool(BacklogField, request.HasBacklog);
         return output.WrittenMemory;
     }
 
     /// <exception cref="WireFormatException">The message is malformed.</exception>
     public static RenewRequest ReadRenewRequest(ReadOnlySpan<byte> message)
     {
-        var (sender, term, hasBacklog) = (MemberId.None, 0UL, false);
+        var (sender, term) = (MemberId.None, 0UL);
         var fields = new ProtoReader(message);
         while (fields.Next())
         {
@@ -43,16 +41,13 @@ public static class LeaseMessages
                 case TermField:
                     term = fields.Varint();
                     break;
-                case BacklogField:
-                    hasBacklog = fields.Bool();
-                    break;
                 default:
                     fields.Skip();
                     break;
             }
         }
 
-        return new RenewRequest(ReadBatch(message, firstField: 1)) { Sender = (sender, term), HasBacklog = hasBacklog };
+        return new RenewRequest(ReadBatch(message, firstField: 1)) { Sender = (sender, term) };
     }
 
     /// <summary>Encodes a LeaseKeepAliveResponse, with a result for each lease of the request.</summary>

@@ -19,11 +19,6 @@ public sealed class LeaseTtlService
     private const int BatchesMax = 4;
     private const int SingleRequestsMax = 64;
 
-    /// <summary>No lease has this ID. Its renewal carries the report of a backlog.</summary>
-    private const long NoLease = 0;
-
-    private static readonly TimeSpan BacklogInterval = TimeSpan.FromMilliseconds(500);
-
     private readonly MvccReader _revisions;
     private readonly LeaseClocks _clocks;
     private readonly Proposer _proposals;
@@ -32,7 +27,6 @@ public sealed class LeaseTtlService
     private readonly LeaseRequestQueue<long> _renewals;
     private readonly LeaseRequestQueue<(long Lease, bool WithKeys)> _reads;
     private readonly GuardCounters _guards;
-    private long _backlogReportedAt = long.MinValue;
 
     internal LeaseTtlService(
         MvccReader revisions,
@@ -58,7 +52,7 @@ public sealed class LeaseTtlService
         // This member may have become the leader while the requests waited.
         async Task<LeaseTtl[]?> SendRenewalsAsync(long[] leases, CancellationToken token)
         {
-            var request = new RenewRequest(leases) { HasBacklog = WasBacklogReportedWithin(2 * BacklogInterval) };
+            var request = new RenewRequest(leases);
             return await RenewLocalAsync(request, token) ?? await forwarder.RenewAsync(request, token);
         }
 
@@ -78,17 +72,6 @@ public sealed class LeaseTtlService
         return (await RenewLocalAsync(new RenewRequest([lease]), cancellationToken))?[0]
             ?? await _renewals.SendAsync(lease, startedAt, cancellationToken)
             ?? _guards.Report<LeaseTtl?>(Guard.LeaseQuorum, refusal: null);
-    }
-
-    /// <summary>Reports to the leader that clients wait here for their handshakes, so that their leases do not expire meanwhile.</summary>
-    public void ReportBacklog()
-    {
-        if (_revisions.Leases.Count > 0 && !WasBacklogReportedWithin(BacklogInterval))
-        {
-            Volatile.Write(ref _backlogReportedAt, _time.GetTimestamp());
-            _guards.Report(Guard.LeaseBacklog);
-            _ = _renewals.SendAsync(NoLease, _time.GetTimestamp(), CancellationToken.None); // The next report replaces a lost one.
-        }
     }
 
     /// <summary>Renews the leases of a keep-alive stream, several at a time, and yields the results in order.</summary>
@@ -112,17 +95,9 @@ public sealed class LeaseTtlService
         return renewal.IsCompleted ? renewal : new(renewal.AsTask().WaitAsync(cancellationToken));
     }
 
-    private bool WasBacklogReportedWithin(TimeSpan period) =>
-        Volatile.Read(ref _backlogReportedAt) is not long.MinValue and var at && _time.GetElapsedTime(at) < period;
-
     /// <summary>Outlives a client that gives up, so that the whole stall is measured. The read index has its own timeout.</summary>
     private async ValueTask<LeaseTtl[]?> ConfirmRenewalsAsync(RenewRequest request)
     {
-        if (request.HasBacklog)
-        {
-            _clocks.OnBacklog();
-        }
-
         var leases = request.Leases;
         var pinned = Array.FindAll(leases, _clocks.TryBeginRenewal);
         try

@@ -8,7 +8,4 @@ public sealed record RenewRequest(long[] Leases)
 {
     /// <summary>The follower, and its term after these renewals had arrived. An etcd and an older netcd send neither.</summary>
     public (MemberId Id, ulong Term) Sender { get; init; }
-
-    /// <summary>Whether clients wait there for their handshakes.</summary>
-    public bool HasBacklog { get; init; }
 }

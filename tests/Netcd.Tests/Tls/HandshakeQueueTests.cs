@@ -58,11 +58,11 @@ public sealed class HandshakeQueueTests : IAsyncLifetime, IDisposable
         var (older, newer) = (await ConnectAsync(isGrpc: true), await ConnectAsync(isGrpc: true));
         Assert.Single(_scheduled);
 
-        await BeginAsync(newer);
+        await BeginAsync(older);
         await StepAsync();
 
         Assert.Equal((1, 1), (Host.Handshakes, _queue.Count));
-        await BeginAsync(older);
+        await BeginAsync(newer);
     }
 
     [Fact]
@@ -81,8 +81,9 @@ public sealed class HandshakeQueueTests : IAsyncLifetime, IDisposable
     public async Task Http_clients_do_not_starve_grpc_clients()
     {
         var grpc = await ConnectAsync(isGrpc: true);
+        var http = await ConnectAsync(isGrpc: false);
         await ConnectAsync(isGrpc: false);
-        await BeginAsync(await ConnectAsync(isGrpc: false));
+        await BeginAsync(http);
         await StepAsync();
 
         await BeginAsync(grpc);

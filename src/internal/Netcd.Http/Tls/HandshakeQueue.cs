@@ -18,18 +18,26 @@ internal enum HandshakeStep
 
 /// <summary>Runs the computing steps of TLS handshakes on the thread pool, a few at a time (decision 20). Thread-safe.</summary>
 /// <remarks>
-/// A step lasts until the handshake waits for its client again, so a silent client holds nothing. Handshakes that have begun come first.
-/// Of the others the newest comes first, since its client will wait longest, and gRPC alternates with HTTP.
+/// A step lasts until the handshake waits for its client again, so a silent client holds nothing. Handshakes that have begun come first,
+/// but only a few steps in a row. New ones go in order, and gRPC alternates with HTTP.
+/// <para>
+/// If more clients arrive than the CPUs can serve, the oldest is always about to give up, and strict order would finish no handshake. A
+/// client that leaves the queue proves that. From then until its line is empty, every second turn goes to the newest.
+/// </para>
 /// </remarks>
 public sealed class HandshakeQueue
 {
+    /// <summary>A client that sends its bytes one by one has many steps.</summary>
+    internal const int BegunInARowMax = 8;
+
     private readonly Lock _lock = new();
     private readonly LinkedList<Action> _begun = [];
-    private readonly LinkedList<Action> _grpc = [];
-    private readonly LinkedList<Action> _http = [];
+    private readonly Line _grpc = new();
+    private readonly Line _http = new();
     private readonly int _stepsMax;
     private readonly PoolWorkers _workers;
     private bool _prefersGrpc;
+    private int _begunInARow;
 
     /// <param name="stepsMax">How many steps run at once.</param>
     /// <param name="schedule">Runs one step later, behind the other work of the process.</param>
@@ -39,9 +47,9 @@ public sealed class HandshakeQueue
         _workers = new PoolWorkers(() => Dequeue()?.Invoke(), () => Count > 0, schedule);
     }
 
-    /// <summary>Creates a queue that takes half of the processors.</summary>
+    /// <summary>Creates a queue that may use all processors. Each step waits behind the other work of the pool.</summary>
     public HandshakeQueue()
-        : this((Environment.ProcessorCount + 1) / 2, PoolWorkers.ScheduleLast)
+        : this(Environment.ProcessorCount, PoolWorkers.ScheduleLast)
     {
     }
 
@@ -52,25 +60,25 @@ public sealed class HandshakeQueue
         {
             lock (_lock)
             {
-                return _begun.Count + _grpc.Count + _http.Count;
+                return _begun.Count + _grpc.Steps.Count + _http.Steps.Count;
             }
         }
     }
 
     /// <summary>Whether a new step would wait for a good part of a second.</summary>
-    public bool IsBacklogged => Count > 64 * _stepsMax;
+    public bool IsBacklogged => Count > 32 * _stepsMax;
 
     /// <summary>The code after the await is the step.</summary>
     /// <param name="step">Decides its place.</param>
-    /// <param name="closed">Moves it to the front, so that a connection whose client has left ends soon.</param>
+    /// <param name="closed">Moves it ahead of new handshakes, so that a connection whose client has left ends soon.</param>
     internal Waiter WaitAsync(HandshakeStep step, CancellationToken closed) => new(this, step, closed);
 
     private void Enqueue(LinkedListNode<Action> node, HandshakeStep step, CancellationToken closed)
     {
         lock (_lock)
         {
-            (step == HandshakeStep.Next || closed.IsCancellationRequested ? _begun : step == HandshakeStep.FirstOfGrpc ? _grpc : _http)
-                .AddLast(node);
+            var line = step == HandshakeStep.FirstOfGrpc ? _grpc : _http;
+            (step == HandshakeStep.Next || closed.IsCancellationRequested ? _begun : line.Steps).AddLast(node);
         }
 
         _workers.Wake(_stepsMax);
@@ -80,10 +88,9 @@ public sealed class HandshakeQueue
     {
         lock (_lock)
         {
-            if (node.List is { } list)
+            if (_grpc.TryAbandon(node) || _http.TryAbandon(node))
             {
-                list.Remove(node);
-                _begun.AddFirst(node);
+                _begun.AddLast(node);
             }
         }
     }
@@ -92,14 +99,45 @@ public sealed class HandshakeQueue
     {
         lock (_lock)
         {
-            var node = _begun.First;
-            if (node is null)
+            var line = _http.Steps.Count == 0 || (_prefersGrpc && _grpc.Steps.Count > 0) ? _grpc : _http;
+            if (_begun.First is { } begun && (line.Steps.Count == 0 || _begunInARow++ < BegunInARowMax))
             {
-                node = _prefersGrpc ? _grpc.Last ?? _http.Last : _http.Last ?? _grpc.Last;
-                _prefersGrpc = node?.List != _grpc;
+                _begun.RemoveFirst();
+                return begun.Value;
             }
 
+            _begunInARow = 0;
+            _prefersGrpc = line != _grpc;
+            return line.Dequeue();
+        }
+    }
+
+    /// <summary>The first steps of one kind of client.</summary>
+    private sealed class Line
+    {
+        private bool _isOverloaded;
+        private bool _tookNewest;
+
+        public LinkedList<Action> Steps { get; } = [];
+
+        public bool TryAbandon(LinkedListNode<Action> node)
+        {
+            if (node.List != Steps)
+            {
+                return false;
+            }
+
+            Steps.Remove(node);
+            _isOverloaded = Steps.Count > 0;
+            return true;
+        }
+
+        public Action? Dequeue()
+        {
+            _tookNewest = _isOverloaded && !_tookNewest;
+            var node = _tookNewest ? Steps.Last : Steps.First;
             node?.List?.Remove(node);
+            _isOverloaded &= Steps.Count > 0;
             return node?.Value;
         }
     }

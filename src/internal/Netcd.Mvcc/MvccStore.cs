@@ -118,12 +118,12 @@ public sealed class MvccStore : MvccReader
         return () => (data.Log.Values.Recent.SavedRevision, data.SavedBytes) = (revision, bytes);
     }
 
-    /// <summary>Frees the memory of saved values that the cache has no room for, or that are mostly compacted.</summary>
+    /// <summary>Frees the memory of saved values that the cache has no room for, or that are mostly overwritten or deleted.</summary>
     /// <remarks>If the store is larger than the cache, most reads miss it anyway, and a quarter of it serves the watches.</remarks>
     public void TrimValues()
     {
         var (ring, storeBytes) = (Data.Log.Values.Recent, Data.Log.UncompactedBytes);
-        ring.Trim(storeBytes > ring.CacheBytes ? ring.CacheBytes / 4 : (4 * storeBytes) + (4 << 20));
+        ring.Trim(Math.Min(storeBytes > ring.CacheBytes ? ring.CacheBytes / 4 : long.MaxValue, (4 * Data.Log.CurrentBytes) + (4 << 20)));
     }
 
     /// <summary>Captures what the last compaction has left, so that the rest can be removed from the file.</summary>

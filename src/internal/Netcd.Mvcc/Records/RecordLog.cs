@@ -48,6 +48,9 @@ internal sealed class RecordLog
         private set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>The part of <see cref="UncompactedBytes"/> that is the current version of a key. Driver thread only.</summary>
+    public long CurrentBytes => UncompactedBytes - (_stale.Bytes - _compacted.Stale.Bytes);
+
     /// <summary>The <see cref="KeyRecord.MemoryBytes"/> of the tombstones in the block list.</summary>
     public long TombstoneBytes
     {

@@ -21,6 +21,7 @@ using Netcd.Server;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
+using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Repair;
 using Netcd.Server.V2.Auth;
@@ -323,6 +324,7 @@ internal sealed class NetcdProcess : IDisposable
         new(ports, PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax), _rejections, _guards, _loggers)
         {
             AcceptsPlainPeersUntil = _statefulSet?.AcceptsPlainPeersUntil ?? CancellationToken.None,
+            Heap = HeapMonitor.OfThisProcess(ownsProcess: true),
         };
 
     private async Task<int> ServeAsync(MemberHost started, ListenPorts ports)
@@ -387,7 +389,8 @@ internal sealed class NetcdProcess : IDisposable
             settings, new RejoinTls(clientTls, peerTls, TimeProvider.System),
             new PeerTls(peerTls, TimeProvider.System, settings.PeerDomain(hostsAreKnown: true)), _meters, _loggers);
         var limits = PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax).ForProxy();
-        var host = new ProxyHost(new PortServer(ports, limits, _rejections, _guards, _loggers), _signal);
+        var heap = HeapMonitor.OfThisProcess(ownsProcess: true);
+        var host = new ProxyHost(new PortServer(ports, limits, _rejections, _guards, _loggers) { Heap = heap }, _signal);
         using var clients = ConsoleHandlers.Create(
             settings, ForAllowedHosts(proxy.Clients), member: null, meters: null, _time, () => proxy.MemberUrls);
         await host.ServeAsync(proxy.Refresher, clients.Handlers, proxy.Metrics, WriteReady);

@@ -65,13 +65,14 @@ public sealed class RunQueueTests
         var shared = new SharedRunQueue(pool.Enqueue);
         for (var i = 0; i < Inputs; i++)
         {
-            shared.Add(new RunItem(ran.Add, i), isInput: true);
+            shared.Add(new RunItem(ran.Add, i), RunLane.Input);
         }
 
-        shared.Add(new RunItem(ran.Add, -1), isInput: false);
+        shared.Add(new RunItem(ran.Add, -1), RunLane.Begun);
         Assert.True(shared.IsBacklogged);
         Assert.InRange(pool.Count, 1, Environment.ProcessorCount + 1);
 
+        pool.Dequeue().Execute();
         pool.Dequeue().Execute();
         Assert.Equal(SharedRunQueue.RoundItems + 1, ran.Count);
         while (pool.TryDequeue(out var round))
@@ -81,6 +82,47 @@ public sealed class RunQueueTests
 
         Assert.Equal(Enumerable.Range(start: -1, Inputs + 1), ran.Cast<int>());
         Assert.False(shared.IsBacklogged);
+    });
+
+    [Theory]
+    [InlineData(nameof(RunLane.Begun))]
+    [InlineData(nameof(RunLane.Input))]
+    [InlineData(nameof(RunLane.Bulk))]
+    public Task No_lane_waits_for_more_than_one_cycle_of_slices_however_long_the_others_are(string name) => SliceClock.RunAsync(clock =>
+    {
+        var lane = Enum.Parse<RunLane>(name);
+        var pool = new Queue<IThreadPoolWorkItem>();
+        var shared = new SharedRunQueue(pool.Enqueue);
+        foreach (var other in Enum.GetValues<RunLane>().Except([lane]).SelectMany(static other => Enumerable.Repeat(other, 10_000)))
+        {
+            shared.Add(new RunItem(_ => clock.Advance(slices: 0.6), State: null), other);
+        }
+
+        for (var i = 0; i < 20; i++)
+        {
+            var (addedAt, hasRun) = (clock.GetTimestamp(), false);
+            shared.Add(new RunItem(_ => hasRun = true, State: null), lane);
+            while (!hasRun)
+            {
+                pool.Dequeue().Execute();
+            }
+
+            Assert.InRange(clock.GetTimestamp() - addedAt, 0, SharedRunQueue.CycleRounds * RunQueue.SliceTicks);
+        }
+    });
+
+    [Fact]
+    public Task Pinned_work_stays_on_a_thread_whose_slice_is_over() => SliceClock.RunAsync(static clock =>
+    {
+        List<object?> ran = [];
+        using (RunQueue.Enter())
+        {
+            RunQueue.TryPostLast(() => ran.Add("send"));
+            RunQueue.PostPinned(ran.Add, "frame");
+            clock.Advance(slices: 2);
+        }
+
+        Assert.Equal(["frame", "send"], ran);
     });
 
     [Fact]

@@ -148,6 +148,27 @@ public class ListingTests
         Assert.True(chunks > whole.Length / (chunkBytes + 200));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(50)]
+    [InlineData(4096)]
+    public void A_long_value_is_written_in_parts_that_split_no_character(int chunkBytes)
+    {
+        _store.Set("/k", string.Concat(Enumerable.Repeat("ab\"\u00e4<\u2028\U0001F600\n", 5000)));
+        var found = Assert.IsType<V2GetResult.Found>(_store.Store.Get(StoreDriver.Key("/k")));
+        var output = new ArrayBufferWriter<byte>();
+        var listing = new ListingJson(found.Node, recursive: false, StoreDriver.StartNs, offsetNs: 0);
+
+        for (var isComplete = false; !isComplete;)
+        {
+            var before = output.WrittenCount;
+            isComplete = listing.Write(output, chunkBytes);
+            Assert.InRange(output.WrittenCount - before, 1, chunkBytes + 1200);
+        }
+
+        Assert.Equal(Show(found), Encoding.UTF8.GetString(output.WrittenSpan));
+    }
+
     private static string Show(V2GetResult.Found found)
     {
         var output = new ArrayBufferWriter<byte>();

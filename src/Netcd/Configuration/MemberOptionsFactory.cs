@@ -76,7 +76,6 @@ internal static class MemberOptionsFactory
         ScrubInterval = ConsistencyFlags.ReadScrubInterval(flags),
         CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
         PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
-        StartsCollections = true,
         Archive = BackupFlags.Read(flags),
         WatchHistory = flags.Get(EtcdFlags.WatchHistory),
         WarningApplyDuration = LogFlags.WarningApplyOf(flags),

@@ -66,8 +66,8 @@ internal static class GatewayCommand
             await using var listeners = new HttpListeners(limits.Clients, loggers);
             var time = TimeProvider.System;
             var memory = new ConnectionMemory(
-                MemoryGauge.OfThisProcess(reserveBytes: static () => 0), new RejectedConnectionLog(time, logger),
-                new GuardCounters(time, logger), time);
+                HeapMonitor.OfThisProcess(ownsProcess: true), new RejectedConnectionLog(time, logger),
+                new GuardCounters(time, logger), time, logger);
             listeners.Add(Listen(listenEndPoint), new PortPipeline(new GatewayConnection(balancer), time) { Memory = memory });
             await listeners.StartAsync(CancellationToken.None);
             var endPointList = string.Join(' ', endPoints.Select(place => $"{place.Host}:{place.Port}"));

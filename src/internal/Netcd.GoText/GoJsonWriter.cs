@@ -93,10 +93,19 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
     public bool TruncatedText(scoped ReadOnlySpan<byte> text, long bytesMax)
     {
         Raw("\""u8);
+        var consumed = PartOfText(text, bytesMax);
+        Raw("\""u8);
+        return consumed < text.Length;
+    }
+
+    /// <summary>The same without the quotes. Returns the number of input bytes consumed.</summary>
+    public int PartOfText(scoped ReadOnlySpan<byte> text, long bytesMax)
+    {
+        var length = text.Length;
         var left = bytesMax;
         while (!text.IsEmpty && left > 0)
         {
-            var plain = text.IndexOfAnyExcept(SafeBytes);
+            var plain = text[..(int)Math.Min(text.Length, left)].IndexOfAnyExcept(SafeBytes);
             if (plain != 0)
             {
                 plain = (int)Math.Min(plain < 0 ? text.Length : plain, left);
@@ -116,8 +125,15 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
             left -= BytesWritten - before;
         }
 
-        Raw("\""u8);
-        return !text.IsEmpty;
+        return length - text.Length;
+    }
+
+    /// <summary>Writes base64 without quotes.</summary>
+    public void RawBase64(scoped ReadOnlySpan<byte> bytes)
+    {
+        Reserve(Base64.GetMaxEncodedToUtf8Length(bytes.Length));
+        Base64.EncodeToUtf8(bytes, _buffer[_used..], out _, out var written);
+        _used += written;
     }
 
     public void Number(long value)

@@ -76,6 +76,7 @@ public sealed class MemberHost : IAsyncDisposable
             {
                 Meter = meters.Meter,
                 Guards = server.Guards,
+                Heap = server.Heap,
                 ServePieces = pieces => server.ServePeersMeanwhileAsync(new PiecesEndpoint(pieces)),
             };
             member = await Member.StartAsync(
@@ -111,7 +112,8 @@ public sealed class MemberHost : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(server);
         ArgumentNullException.ThrowIfNull(onReady);
-        server.ReserveBytes = () => Member.V3.Quota.ReserveBytes;
+        server.Memory.ReserveBytes = () => Member.V3.Quota.ReserveBytes;
+        server.Memory.OnShortage = Member.V3.Quota.CompactForClients;
         await using var metricsListeners = await server.ServeMetricsAsync(_clientApi.Metrics);
         await using var peerListeners = await server.ServePeersAsync(_peerApi);
         var end = Task.WhenAny(Member.Completion, Task.Delay(Timeout.Infinite, stop));

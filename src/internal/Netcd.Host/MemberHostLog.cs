@@ -16,6 +16,13 @@ internal static partial class MemberHostLog
     public static partial void ConnectionRejected(
         ILogger logger, string from, string reason, string serverName, string advice, SuppressedLines held);
 
+    [LoggerMessage(EventId = 5390, Level = LogLevel.Warning,
+        Message = "refusing more streams and watches of the client at \"{From}\" (certificate \"{CommonName}\"): those of this "
+            + "connection take about {HeldKiB} KiB, and {FreeKiB} KiB are left for all clients. Check whether the client leaks them; "
+            + "if it does not, give this process more memory (docs/sizing.md){Held}")]
+    public static partial void ConnectionTooLarge(
+        ILogger logger, string from, string commonName, long heldKiB, long freeKiB, SuppressedLines held);
+
     [LoggerMessage(EventId = 5026, Level = LogLevel.Warning,
         Message = "serving client requests without a leader: plain reads from what this member holds, /health, "
             + "/netcd/members and statistics; writes and quorum reads fail until there is a leader. Start the other members "

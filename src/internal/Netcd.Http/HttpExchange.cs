@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.IO.Pipelines;
 using System.Net;
+using Netcd.Http.Accepting;
 using Netcd.Http.Connections;
 using Netcd.Http.Requests;
 using Netcd.Http.Responses;
@@ -64,6 +65,9 @@ public sealed class HttpExchange
     /// <summary>Null for a connection without an address.</summary>
     public EndPoint? RemoteEndPoint => _connection.RemoteEndPoint;
 
+    /// <summary>Null on a port that does not account for memory.</summary>
+    public IConnectionMemory? ConnectionMemory => _connection.Memory;
+
     /// <summary>Whether the request came over TLS.</summary>
     public bool IsTls => _connection.Tls is not null;
 
@@ -107,7 +111,7 @@ public sealed class HttpExchange
     /// <summary>The response body. Memory obtained from it is invalid after the next flush.</summary>
     /// <remarks>
     /// A body of up to 2048 bytes that is never flushed is sent with a Content-Length; any other is chunked. Writes are buffered until
-    /// the next flush, so flush a large body about every 64 KB.
+    /// the next flush, so send a large body in <see cref="Slices"/>.
     /// </remarks>
     public IBufferWriter<byte> Body => _response.Body;
 
@@ -168,6 +172,12 @@ public sealed class HttpExchange
 
     /// <summary>Writes to <see cref="Body"/>.</summary>
     public void Write(ReadOnlySpan<byte> bytes) => _response.Body.Write(bytes);
+
+    /// <summary>Returns how much of a large body to write before the next flush.</summary>
+    public int MeasureSlice() => _response.MeasureSlice();
+
+    /// <summary>Makes the next flushes one chunk, which must get exactly so many bytes. Those that are not flushed yet count.</summary>
+    public void BeginChunk(long bytes) => _response.BeginChunk(bytes);
 
     /// <summary>Sends the headers, unless already sent, and then the bytes written since the last flush as one chunk.</summary>
     /// <remarks>Waits for a slow client. Does nothing after the client disconnects: see <see cref="Aborted"/>.</remarks>

@@ -6,8 +6,16 @@ namespace Netcd.Platform;
 
 /// <summary>Runs the short work that a thread causes on that same thread, once it has left its locks (decision 83).</summary>
 /// <remarks>
-/// A thread opens its queue with <see cref="Enter"/>, and works it off at the end of that scope. Work goes to the
-/// <see cref="SharedRunQueue"/> instead if no queue is open, or once the thread has used its time slice. No item may block.
+/// Waking another thread costs more than a small call, but code that completes a task often holds a lock, and must not run the
+/// continuation there. So a thread opens its queue with <see cref="Enter"/>, and works it off at the end of that scope. No item may block.
+/// <para>
+/// For example, a socket thread reads three gets and posts their handlers. At the end of its scope it runs the three handlers, then the
+/// connection's write loop, which they have woken, and last one send for all three responses.
+/// </para>
+/// <para>
+/// A thread keeps the items only for a time slice, so that its other connections never wait long. After that, and if no queue is open,
+/// they go to the <see cref="SharedRunQueue"/>.
+/// </para>
 /// </remarks>
 public sealed class RunQueue
 {
@@ -28,17 +36,22 @@ public sealed class RunQueue
     private static RunQueue? _ofThread;
 
     private readonly Queue<RunItem> _items = [];
+    private readonly Queue<RunItem> _pinned = [];
     private readonly Queue<Action> _last = [];
     private readonly TimeProvider _time;
     private bool _isOpen;
+    private bool _isBulkRound;
+    private long _postedCount;
     private long _busyUntil;
     private long _sliceStartedAt;
     private long _closedAt;
 
     private RunQueue(TimeProvider time) => _time = time;
 
+    public static bool IsOpen => Open is not null;
+
     /// <summary>Whether this thread has posted work that it has yet to run.</summary>
-    public static bool HasWork => Open is { _items.Count: > 0 };
+    public static bool HasWork => Open is { _items.Count: > 0 } or { _pinned.Count: > 0 };
 
     /// <summary>Whether this thread has used its slice. A loop should then <see cref="LeaveAsync"/>.</summary>
     public static bool IsSliceOver => Open is { } queue
@@ -46,6 +59,9 @@ public sealed class RunQueue
 
     /// <inheritdoc cref="SharedRunQueue.IsBacklogged"/>
     public static bool IsBacklogged => Shared.IsBacklogged;
+
+    /// <summary>Whether events and slices must wait in <see cref="BulkTurnAsync"/>, because this thread or the pool is busy.</summary>
+    public static bool IsBulkTurnOver => Open is { } queue && (IsSliceOver || !(queue._isBulkRound || Shared.IsEmpty));
 
     private static RunQueue? Open => _ofThread is { _isOpen: true } queue ? queue : null;
 
@@ -77,14 +93,28 @@ public sealed class RunQueue
         }
 
         queue._items.Enqueue(new RunItem(work, state));
+        queue._postedCount++;
         if (queue._items.Count >= BatchMax)
         {
-            Spill();
+            ShareAll(queue._items);
+        }
+    }
+
+    /// <summary>Posts work that frees buffers. It stays on this thread, or thousands of streams would fill theirs before it runs.</summary>
+    public static void PostPinned(Action<object?> work, object? state)
+    {
+        if (Open is { } queue)
+        {
+            queue._pinned.Enqueue(new RunItem(work, state));
+        }
+        else
+        {
+            Share(work, state);
         }
     }
 
     /// <summary>Runs work on the pool, behind all calls that have begun.</summary>
-    public static void Share(Action<object?> work, object? state) => Shared.Add(new RunItem(work, state), isInput: false);
+    public static void Share(Action<object?> work, object? state) => Shared.Add(new RunItem(work, state), RunLane.Begun);
 
     /// <summary>Runs work on this thread after the posted items, so that they share it. Returns false if no queue is open.</summary>
     public static bool TryPostLast(Action work)
@@ -96,16 +126,21 @@ public sealed class RunQueue
     /// <summary>Hands the posted items to the pool, since this thread will not get to them soon.</summary>
     public static void Spill()
     {
-        while (Open is { } queue && queue._items.TryDequeue(out var item))
+        if (Open is { } queue)
         {
-            Shared.Add(item, isInput: false);
+            ShareAll(queue._items);
+            ShareAll(queue._pinned);
         }
     }
 
     /// <summary>Handles a connection's new input in an open queue that has time left: this thread's, or else one on the pool.</summary>
     /// <param name="mayOpen">Whether this thread may open its queue. If so, it must hold no lock.</param>
     public static Awaiter EnterAsync(bool mayOpen) =>
-        Open is null && mayOpen ? new(EnterAndRun) : Open is null || IsSliceOver || Shared.HasBegunWork ? new(ShareInput) : default;
+        Open is null && mayOpen ? new(EnterAndRun) : Open is null || IsSliceOver || Shared.Has(RunLane.Begun) ? new(ShareInput) : default;
+
+    /// <summary>Continues on the pool behind other streams' events and slices, which take turns with requests.</summary>
+    public static Awaiter BulkTurnAsync(bool when) =>
+        when ? new(static continuation => Shared.Add(new RunItem(Invoke, continuation), RunLane.Bulk)) : default;
 
     /// <summary>Continues as a posted item.</summary>
     public static Awaiter YieldAsync() => new(PostContinuation);
@@ -115,23 +150,48 @@ public sealed class RunQueue
         ? new(static continuation => ThreadPool.UnsafeQueueUserWorkItem(static run => run(), continuation, preferLocal: false))
         : default;
 
-    /// <summary>Runs one round on the pool, with a whole slice.</summary>
+    /// <summary>Runs one round on the pool, with a whole slice. An item that it does not get to keeps its place.</summary>
     internal static void RunRound(SharedRunQueue shared)
     {
         using var scope = Enter();
         var queue = _ofThread!; // Enter has set it.
-        shared.TakeRound(queue._items);
         (queue._sliceStartedAt, queue._busyUntil) = (queue._time.GetTimestamp(), 0);
+        var lane = shared.TakeTurn();
+        queue._isBulkRound = lane == RunLane.Bulk;
+
+        // While calls wait, input may add only a round of them. Pings and window updates add none.
+        var postedMax = lane == RunLane.Input && shared.Has(RunLane.Begun) ? queue._postedCount + SharedRunQueue.RoundItems : long.MaxValue;
+        for (var count = 0; count < SharedRunQueue.RoundItems && shared.TryTake(lane, out var item); count++)
+        {
+            item.Work(item.State);
+            while (queue._isBulkRound && queue._pinned.TryDequeue(out var pinned))
+            {
+                pinned.Work(pinned.State); // While the slice is in the cache.
+            }
+
+            if (IsSliceOver || queue._postedCount >= postedMax)
+            {
+                break;
+            }
+        }
     }
 
     /// <summary>For a test, on a thread of its own.</summary>
     internal static void UseClock(TimeProvider time) => _ofThread = new RunQueue(time);
 
+    private static void ShareAll(Queue<RunItem> items)
+    {
+        while (items.TryDequeue(out var item))
+        {
+            Shared.Add(item, RunLane.Begun);
+        }
+    }
+
     private static void PostContinuation(Action continuation) => Post(Invoke, continuation);
 
     private static void Invoke(object? action) => ((Action)action!)();
 
-    private static void ShareInput(Action continuation) => Shared.Add(new RunItem(Invoke, continuation), isInput: true);
+    private static void ShareInput(Action continuation) => Shared.Add(new RunItem(Invoke, continuation), RunLane.Input);
 
     private static void EnterAndRun(Action continuation)
     {
@@ -150,20 +210,19 @@ public sealed class RunQueue
     {
         try
         {
-            while (_items.Count + _last.Count > 0)
+            while (_items.Count + _pinned.Count + _last.Count > 0)
             {
-                if (_items.Count == 0)
+                if (_items.Count > 0 && IsSliceOver)
                 {
-                    _last.Dequeue()();
+                    ShareAll(_items);
                 }
-                else if (IsSliceOver)
+                else if (_items.TryDequeue(out var item) || _pinned.TryDequeue(out item))
                 {
-                    Spill();
+                    item.Work(item.State);
                 }
                 else
                 {
-                    var (work, state) = _items.Dequeue();
-                    work(state);
+                    _last.Dequeue()();
                 }
             }
         }
@@ -174,6 +233,7 @@ public sealed class RunQueue
             ThreadPool.UnsafeQueueUserWorkItem(ExceptionDispatchInfo.Throw, failure, preferLocal: false);
         }
 
+        _isBulkRound = false;
         (_isOpen, _closedAt) = (false, _time.GetTimestamp());
     }
 

@@ -5,52 +5,75 @@ namespace Netcd.Platform;
 /// <summary>One piece of work for a <see cref="RunQueue"/>.</summary>
 internal readonly record struct RunItem(Action<object?> Work, object? State);
 
+/// <summary>The kinds of work in a <see cref="SharedRunQueue"/>. Each is first come, first served.</summary>
+internal enum RunLane
+{
+    /// <summary>The next stage of a call that has begun.</summary>
+    Begun,
+
+    /// <summary>A connection's unread requests.</summary>
+    Input,
+
+    /// <summary>Watch events, and the slices of large responses.</summary>
+    Bulk,
+}
+
 /// <summary>Takes what busy threads cannot run themselves, and feeds it to the thread pool in rounds. Thread-safe.</summary>
 /// <remarks>
-/// After a pause, thousands of connections have input. It waits here, so the pool's other work, such as a peer's request, waits for one
-/// round only. Calls that have begun come first.
+/// After a pause, thousands of connections have input, and after a put, thousands of streams have an event. They wait here, so the pool's
+/// other work, such as a peer's request, waits for one round only. A round serves one lane, and the lanes take turns. So the first item
+/// of a lane waits for at most <see cref="CycleRounds"/> rounds, however long the other lanes are.
 /// </remarks>
 internal sealed class SharedRunQueue
 {
     /// <summary>A round runs each stage for all its items in a row, which keeps that code in the cache.</summary>
     public const int RoundItems = 24;
 
-    /// <summary>One input has up to 4 KiB of requests, which fill about so many rounds.</summary>
-    private const int RoundsPerInput = 4;
-
     private static readonly int WorkersMax = Math.Max(2, Environment.ProcessorCount);
 
-    private readonly ConcurrentQueue<RunItem> _begun = [];
-    private readonly ConcurrentQueue<RunItem> _inputs = [];
+    /// <summary>One input has up to 4 KiB of requests, which fill about four rounds. More turns for input would pile calls up.</summary>
+    private static readonly RunLane[] Cycle =
+        [RunLane.Begun, RunLane.Begun, RunLane.Bulk, RunLane.Begun, RunLane.Begun, RunLane.Input];
+
+    private readonly ConcurrentQueue<RunItem>[] _lanes = [[], [], []];
     private readonly PoolWorkers _workers;
-    private uint _fullRounds; // Lost updates do no harm.
+    private readonly Lock _lock = new();
+    private int _turn;
 
     public SharedRunQueue(Action<IThreadPoolWorkItem> schedule) =>
-        _workers = new PoolWorkers(() => RunQueue.RunRound(this), () => !_begun.IsEmpty || !_inputs.IsEmpty, schedule);
+        _workers = new PoolWorkers(() => RunQueue.RunRound(this), () => !IsEmpty, schedule);
+
+    public static int CycleRounds => Cycle.Length;
 
     /// <summary>Whether new input would wait for many rounds.</summary>
-    public bool IsBacklogged => !_inputs.IsEmpty && _inputs.Count > 16 * RoundItems * WorkersMax;
+    public bool IsBacklogged => Has(RunLane.Input) && _lanes[(int)RunLane.Input].Count > 16 * RoundItems * WorkersMax;
 
-    public bool HasBegunWork => !_begun.IsEmpty;
+    public bool IsEmpty => !Has(RunLane.Begun) && !Has(RunLane.Input) && !Has(RunLane.Bulk);
 
-    public void Add(RunItem item, bool isInput)
+    public bool Has(RunLane lane) => !_lanes[(int)lane].IsEmpty;
+
+    public void Add(RunItem item, RunLane lane)
     {
-        (isInput ? _inputs : _begun).Enqueue(item);
+        _lanes[(int)lane].Enqueue(item);
         _workers.Wake(WorkersMax);
     }
 
-    /// <summary>Begun work grows with each input, so while much of it waits, only some rounds take one.</summary>
-    public void TakeRound(Queue<RunItem> round)
+    /// <summary>Returns the lane of the next round. An empty lane loses its turn.</summary>
+    public RunLane TakeTurn()
     {
-        Move(_begun, RoundItems);
-        Move(_inputs, _begun.IsEmpty ? RoundItems + 1 - round.Count : ++_fullRounds % RoundsPerInput == 0 ? 1 : 0);
-
-        void Move(ConcurrentQueue<RunItem> from, int countMax)
+        lock (_lock)
         {
-            for (var count = 0; count < countMax && from.TryDequeue(out var item); count++)
+            for (var left = Cycle.Length; ; left--)
             {
-                round.Enqueue(item);
+                var lane = Cycle[_turn];
+                _turn = (_turn + 1) % Cycle.Length;
+                if (left == 1 || Has(lane))
+                {
+                    return lane;
+                }
             }
         }
     }
+
+    public bool TryTake(RunLane lane, out RunItem item) => _lanes[(int)lane].TryDequeue(out item);
 }

@@ -3,7 +3,6 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Proposing;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Driver;
-using Netcd.Server.Memory;
 using Netcd.Server.Proposals;
 using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
@@ -75,7 +74,7 @@ internal sealed class DriverComponents
             node, CreateApplier(v3), state.V3Store, installer, Snapshots, repairer, backend, reads, inFlight, pending, shared.ClockSync,
             shared.Delays, shared.WriteSteps, shared.Clock)
         {
-            Collector = options.StartsCollections ? YoungCollectionTrigger.ForThisProcess() : null,
+            Heap = options.Heap,
             Tail = Tail,
         };
 
@@ -205,18 +204,19 @@ internal sealed class DriverComponents
             () => _shared.Disk.Tick(backend),
             _shared.Pacer.Tick,
             _shared.Scrubber.Tick,
+            TickHeap,
         ];
         if (_shared.Options.AvoidsLeadership)
         {
             jobs.Add(new LeadershipReturn(_shared.Node, _shared.Successors, _shared.Options.ElectionTicks, _shared.Logger).Tick);
         }
 
-        if (_shared.Options.StartsCollections && _shared.Options.ElectionTimeout >= IdleCompactionTrigger.ElectionTimeoutMin)
-        {
-            var compaction = IdleCompactionTrigger.ForThisProcess();
-            jobs.Add(() => compaction.Tick(_shared.Node.LastApplied.Index));
-        }
-
         return jobs;
+    }
+
+    private void TickHeap()
+    {
+        var size = _shared.State.V3Store.ReadSize();
+        _shared.Options.Heap.Tick(size.Bytes + size.MemoryBytes, _shared.Node.LastApplied.Index, _shared.Options.ElectionTimeout);
     }
 }

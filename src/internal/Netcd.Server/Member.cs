@@ -123,6 +123,8 @@ public sealed class Member : IAsyncDisposable
     /// <summary>The shares of this member's memory.</summary>
     public MemoryBudget Memory => _parts.Options.Memory;
 
+    public HeapMonitor Heap => _parts.Options.Heap;
+
     public GuardCounters Guards => _parts.Options.Guards;
 
     /// <summary>Whether the v2 keys have almost used up their share of memory.</summary>

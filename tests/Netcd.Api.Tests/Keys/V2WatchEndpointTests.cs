@@ -106,7 +106,7 @@ public sealed class V2WatchEndpointTests
     }
 
     [Fact]
-    public async Task A_large_event_is_split_into_chunks()
+    public async Task A_large_event_is_one_chunk_as_in_etcd()
     {
         await using var server = await ApiServer.StartAsync();
         var value = new string('v', 200_000);
@@ -122,8 +122,7 @@ public sealed class V2WatchEndpointTests
             chunks.Add(piece);
         }
 
-        Assert.All(chunks, piece => Assert.InRange(piece.Length, 1, 64 * 1024));
-        Assert.Equal(SetA4.Replace("\"value\":\"1\"", $"\"value\":\"{value}\"", StringComparison.Ordinal), string.Concat(chunks));
+        Assert.Equal(SetA4.Replace("\"value\":\"1\"", $"\"value\":\"{value}\"", StringComparison.Ordinal), Assert.Single(chunks));
     }
 
     [Fact]

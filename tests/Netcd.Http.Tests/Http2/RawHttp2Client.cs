@@ -54,6 +54,21 @@ internal sealed class RawHttp2Client : IDisposable
         }
     }
 
+    public Task OpenAsync(int streamId) => SendAsync(Headers, EndHeaders | EndStream, streamId, Get("a", "/a"));
+
+    /// <summary>Skips frames up to one of a type, and returns its payload.</summary>
+    public async Task<byte[]> ReadUntilAsync(byte type)
+    {
+        while (true)
+        {
+            var frame = await ReadAsync();
+            if (frame.Type == type)
+            {
+                return frame.Payload;
+            }
+        }
+    }
+
     /// <summary>Sends a ping. Returns null for its ack, or the payload of a GOAWAY that came first.</summary>
     public async Task<byte[]?> PingAsync()
     {
@@ -84,7 +99,8 @@ internal sealed class RawHttp2Client : IDisposable
 
     public async Task SendAsync(byte type, byte flags, int streamId, byte[] payload)
     {
-        byte[] frame = [0, (byte)(payload.Length >> 8), (byte)payload.Length, type, flags, 0, 0, 0, (byte)streamId, .. payload];
+        byte[] frame =
+            [0, (byte)(payload.Length >> 8), (byte)payload.Length, type, flags, 0, 0, (byte)(streamId >> 8), (byte)streamId, .. payload];
         await _client.GetStream().WriteAsync(frame, _timeout.Token);
     }
 }

@@ -21,10 +21,11 @@ public sealed class WindowProbesTests
     {
         Assert.True(_probes.TryDelay());
         _probes.OnSent(WindowProbes.SentBytesMax - 1);
+        _probes.Tick();
         Assert.False(_socket.Reader.TryRead(out _));
 
         _probes.OnSent(bytes: 1);
-        _probes.SendOwedAck();
+        _probes.Tick();
 
         Assert.True(_socket.Reader.TryRead(out var sent));
         Assert.Equal(WindowProbes.Ack.ToArray(), sent.Buffer.ToArray());
@@ -35,7 +36,7 @@ public sealed class WindowProbesTests
     {
         _probes.OnSent(WindowProbes.SentBytesMax);
         Assert.False(_probes.TryDelay());
-        _time.Advance(slices: 50); // 100 ms.
+        _time.Advance(slices: 2000); // 4 s.
         Assert.False(_probes.TryDelay());
     }
 

@@ -1,4 +1,5 @@
 using Netcd.Server.Admission;
+using Netcd.Server.Memory;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 
@@ -10,19 +11,19 @@ public sealed class BodyMemoryLimiterTests
 
     private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
     private readonly BodyMemoryLimiter _memory;
-    private long _freeBytes = 12 * BodyBytes;
+    private readonly FakeHeap _heap = new() { LimitBytes = 16 * BodyBytes, UsedBytes = 2 * BodyBytes }; // One body fits.
 
-    public BodyMemoryLimiterTests() => _memory = new BodyMemoryLimiter(() => _freeBytes, _clock);
+    public BodyMemoryLimiterTests() => _memory = new BodyMemoryLimiter(new HeapMonitor(_heap, ownsProcess: true, _clock), _clock);
 
     [Fact]
     public async Task A_body_that_just_fits_is_admitted_at_once_also_after_a_refusal()
     {
-        _freeBytes--;
+        _heap.UsedBytes++;
         var refused = ReserveAsync();
         _clock.Jump(TimeSpan.FromSeconds(5));
         Assert.Null(await refused);
 
-        _freeBytes++;
+        _heap.UsedBytes--;
         var admitted = ReserveAsync();
 
         Assert.True(admitted.IsCompleted);

@@ -10,6 +10,7 @@ using Netcd.Http;
 using Netcd.Http.Accepting;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
+using Netcd.Server.Tests.Memory;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
@@ -22,6 +23,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
 {
     private const long Limit = 64 * MemoryBudget.MiB;
     private const long Short = (Limit / 3 * 2) - (Limit / 64);
+    private const long WatchBytes = 600;
     private const long Danger = Limit / 4 * 3;
 
     private readonly CertificateFolder _tls = new();
@@ -31,13 +33,14 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
     private readonly GuardCounters _guards;
     private readonly ConnectionMemory _memory;
-    private MemoryUse _use = new(Limit, UsedBytes: 0, LiveBytes: 0, Collection: 0);
+    private readonly FakeHeap _heap = new() { LimitBytes = Limit };
     private long _liveBytes;
 
     public ConnectionMemoryTests()
     {
         _guards = new GuardCounters(_clock, NullLogger.Instance);
-        _memory = new ConnectionMemory(new MemoryGauge(() => _use, Collect, _clock), this, _guards, _clock) { BytesMin = 0 };
+        _heap.OnFullCollection = () => _heap.LastFull = _heap.LastFull with { LiveBytes = _heap.UsedBytes = _liveBytes };
+        _memory = new(new HeapMonitor(_heap, ownsProcess: true, _clock), this, _guards, _clock, NullLogger.Instance) { BytesMin = 0 };
         Enter("10.0.0.0");
     }
 
@@ -73,14 +76,12 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     [Fact]
     public void A_fragmented_heap_is_compacted_at_a_limited_rate()
     {
-        List<CollectionKind> collections = [];
-        var half = new MemoryUse(Limit, Limit / 2, Limit / 2, Collection: 0) { IsFragmented = true };
-        var gauge = new MemoryGauge(() => half, collections.Add, _clock);
+        _heap.UsedBytes = _liveBytes = Limit / 2;
+        _heap.CommittedBytes = Limit;
 
-        gauge.Measure(wantsRoom: false);
-        gauge.Measure(wantsRoom: false);
+        _clock.Advance(5 * ConnectionMemory.MeasureInterval);
 
-        Assert.Equal([CollectionKind.Compacting], collections);
+        Assert.Equal([CollectionKind.Compacting], _heap.Started);
     }
 
     [Fact]
@@ -105,8 +106,76 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         var tickets = EnterMany(500);
 
         Fill(liveBytes);
+        Assert.DoesNotContain(tickets, IsClosed);
+        _clock.Advance(ConnectionMemory.DangerTimeMax);
 
         Assert.Equal(tickets[^closed..], tickets.Where(IsClosed));
+    }
+
+    [Fact]
+    public void History_is_given_up_before_any_client()
+    {
+        var tickets = EnterMany(500);
+        _memory.OnShortage = () => _liveBytes = Limit / 2;
+
+        Fill(Danger + 1);
+        _clock.Advance(5 * ConnectionMemory.DangerTimeMax);
+
+        Assert.DoesNotContain(tickets, IsClosed);
+    }
+
+    [Fact]
+    public async Task A_leak_fails_only_its_own_connection_and_only_while_it_lasts()
+    {
+        var (leaker, other) = (Enter("10.0.0.1"), Enter("10.0.0.2"));
+
+        Fill(Leak(leaker));
+
+        Assert.InRange(leaker.StreamBytes, Limit / 2, Short);
+        Assert.False(leaker.TryAdd(4 * ConnectionMemory.StepBytes));
+        Assert.True(other.TryAdd(1000 * WatchBytes));
+        var late = Enter("10.0.0.3");
+        Assert.True(await late.AdmitAsync(Preface.Http2));
+        Assert.False(late.IsInOverflow);
+        Assert.DoesNotContain([leaker, other], IsClosed);
+
+        leaker.Remove(leaker.StreamBytes);
+        Assert.InRange(Leak(other), Limit / 2, Short);
+    }
+
+    [Fact]
+    public void Leaks_on_many_connections_close_nobody()
+    {
+        var tickets = EnterMany(20);
+
+        Fill(tickets.Sum(Leak));
+        _clock.Advance(5 * ConnectionMemory.DangerTimeMax);
+
+        Assert.DoesNotContain(tickets, IsClosed);
+    }
+
+    [Fact]
+    public void A_client_of_a_full_member_may_repeat_what_it_did_before()
+    {
+        var client = Enter("10.0.0.1");
+        Assert.True(client.TryAdd(MemoryBudget.MiB));
+        client.Remove(MemoryBudget.MiB);
+
+        Fill(Danger);
+
+        Assert.True(client.TryAdd(MemoryBudget.MiB));
+        Assert.False(client.TryAdd(MemoryBudget.MiB));
+    }
+
+    [Fact]
+    public void Data_that_does_not_fit_closes_the_largest_connection_first()
+    {
+        var tickets = EnterMany(100);
+        Leak(tickets[0]);
+
+        Fill(Limit / 8 * 7);
+
+        Assert.Equal([tickets[0]], tickets.Where(IsClosed));
     }
 
     [Fact]
@@ -209,16 +278,24 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
 
     private ConnectionMemory.Ticket[] EnterMany(int count) => [.. Enumerable.Range(0, count).Select(_ => Enter("10.0.0.1"))];
 
-    /// <summary>Fills the rest of the heap with old garbage, and lets the gauge collect it and read the result.</summary>
+    /// <summary>Fills the rest of the heap with old garbage, and lets the monitor collect it and read the result.</summary>
     private void Fill(long liveBytes)
     {
-        (_use, _liveBytes) = (_use with { UsedBytes = Limit }, liveBytes);
+        (_heap.UsedBytes, _liveBytes) = (Limit, liveBytes);
         Enter("10.0.0.0").Dispose();
         _clock.Advance(2 * ConnectionMemory.MeasureInterval);
     }
 
-    private void Collect(CollectionKind kind) =>
-        _use = kind == CollectionKind.Young ? _use : new MemoryUse(Limit, _liveBytes, _liveBytes, _use.Collection + 1);
+    /// <summary>Adds watches until one is refused. No measurement comes in between.</summary>
+    private static long Leak(ConnectionMemory.Ticket ticket)
+    {
+        while (ticket.TryAdd(WatchBytes))
+        {
+            Assert.InRange(ticket.StreamBytes, 0, Limit);
+        }
+
+        return ticket.StreamBytes;
+    }
 
     /// <summary>The last of these clients evicts the first.</summary>
     private async Task FillGrpcOverflowAsync(string address)

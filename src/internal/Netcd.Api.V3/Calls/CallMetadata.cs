@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Netcd.Http.Accepting;
 
 namespace Netcd.Api.V3.Calls;
 
@@ -19,6 +20,9 @@ internal sealed record CallMetadata
 
     /// <summary>The client's address.</summary>
     public EndPoint? Remote { get; init; }
+
+    /// <summary>Accounts for what the requests of a stream create. Null if nothing does.</summary>
+    public IConnectionMemory? ConnectionMemory { get; init; }
 
     /// <summary>The common names of the verified client certificate and of the CAs in its chain. Some may be empty.</summary>
     public ImmutableArray<string> CommonNames { get; init; } = [];

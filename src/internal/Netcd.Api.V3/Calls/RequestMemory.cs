@@ -1,5 +1,4 @@
 using Netcd.Server.Logging;
-using Netcd.Server.Memory;
 using Netcd.Server.Scheduling;
 
 namespace Netcd.Api.V3.Calls;
@@ -22,8 +21,11 @@ internal sealed class RequestMemory(long shareBytes, Func<long> freeBytes)
     public GuardCounters? Guards { get; init; }
 
     /// <summary>Sets the share to that of the heap, but at least enough for one maximum-size JSON put.</summary>
-    public static RequestMemory For(MemoryBudget memory, V3Options options, GuardCounters guards) =>
-        new(Math.Max(memory.RequestBytesMax, 6L * options.MessageBytesMax), memory.MeasureFreeForRequests) { Guards = guards };
+    public static RequestMemory For(Server.Member member, V3Options options) =>
+        new(Math.Max(member.Memory.RequestBytesMax, 6L * options.MessageBytesMax), member.Heap.MeasureFreeForRequests)
+        {
+            Guards = member.Guards,
+        };
 
     public Share Reserve() => new(this);
 

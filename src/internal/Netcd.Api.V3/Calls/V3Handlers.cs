@@ -37,7 +37,7 @@ internal sealed class V3Handlers
         Elections = new ElectionCalls(headers, raft, Keys, contenders, queues, options);
         Methods = new MethodTable(this, member.V3.Store, headers, member.V3.CallCounters, options);
         Dispatcher = new CallDispatcher(
-            member, authorizer, RequestMemory.For(member.Memory, options, member.Guards),
+            member, authorizer, RequestMemory.For(member, options),
             writeAudit is null ? null : new V3AuditLog(member.SystemClock, writeAudit));
     }
 

@@ -21,6 +21,7 @@ internal static class GatewayMetadata
             RequiresLeader = exchange.Header(LeaderHeader).SequenceEqual("true"u8),
             Deadline = deadline,
             Remote = exchange.RemoteEndPoint,
+            ConnectionMemory = exchange.ConnectionMemory,
             CommonNames = exchange.ClientCommonNames,
             IsRelayed = !exchange.ClientCommonNames.IsEmpty && exchange.IsRelayed,
             IgnoresCertificate = exchange.ClientCommonName is null, // One without a name counts as none here, as in etcd.

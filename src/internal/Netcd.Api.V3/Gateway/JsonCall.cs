@@ -56,7 +56,22 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
 
     public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
-        await JsonResponseWriter.WriteAsync(method, response, exchange.Body, BeginResponse, FlushChunkAsync);
+        using var json = new JsonResponseWriter(method, response);
+        var sliceBytes = json.MeasureSlice(exchange);
+
+        // Some clients read a stream's messages one HTTP chunk at a time, and a chunk begins with its length.
+        var isMeasured = method.HasResponseStream && response.Length > sliceBytes;
+        var lineBytes = isMeasured ? await JsonResponseWriter.MeasureAsync(method, response) + "\n".Length : 0;
+        await json.WriteSliceAsync(exchange.Body, sliceBytes);
+        BeginResponse();
+        exchange.BeginChunk(lineBytes);
+        while (!json.IsComplete)
+        {
+            await FlushSliceAsync();
+            await json.WaitForTurnAsync();
+            await json.WriteSliceAsync(exchange.Body, json.MeasureSlice(exchange));
+        }
+
         _isInResponse = false;
         if (method.HasResponseStream)
         {
@@ -80,7 +95,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         _isInResponse = true;
     }
 
-    private async ValueTask FlushChunkAsync()
+    private async ValueTask FlushSliceAsync()
     {
         await exchange.FlushAsync();
         if (exchange.IsResponseAborted)

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Http;
+using Netcd.Platform;
 using Netcd.Server.Scheduling;
 
 namespace Netcd.Api.V3.Gateway;
@@ -129,6 +130,7 @@ internal sealed class JsonGateway : IHttpHandler
 
         using var slot = new CallSlot(_slots);
         await IMemberThreads.LeaveSocketThreadAsync();
+        await RunQueue.LeaveAsync(when: true); // The last response of the connection may have ended in a round of slices.
         using var memory = _dispatcher.Memory.Reserve();
         GatewayRequests requests;
         try

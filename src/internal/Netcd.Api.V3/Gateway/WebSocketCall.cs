@@ -5,6 +5,7 @@ using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Http;
+using Netcd.Http.Connections;
 using Netcd.Raft;
 using Netcd.Server.Scheduling;
 
@@ -27,6 +28,8 @@ internal sealed class WebSocketCall(
     private Task? _closeMonitor;
     private bool _isInResponse;
 
+    public required HttpExchange Exchange { get; init; }
+
     /// <summary>Upgrades the connection and serves the call. Without a method, the client gets "Not Found".</summary>
     public static async ValueTask RunAsync(
         HttpExchange exchange, V3Method? method, CallDispatcher dispatcher, (int, int) bytesMax, EtcdFeatures features)
@@ -37,7 +40,7 @@ internal sealed class WebSocketCall(
         await using var stream = await exchange.SwitchProtocolAsync();
         using var socket = WebSocket.CreateFromStream(stream, new WebSocketCreationOptions { IsServer = true });
         using var memory = dispatcher.Memory.Reserve();
-        var call = method is null ? null : new WebSocketCall(socket, method, bytesMax, closed, memory, features);
+        var call = method is null ? null : new WebSocketCall(socket, method, bytesMax, closed, memory, features) { Exchange = exchange };
         try
         {
             var lastMessage = new ArrayBufferWriter<byte>();
@@ -91,18 +94,19 @@ internal sealed class WebSocketCall(
 
     public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
-        var output = new ArrayBufferWriter<byte>();
-        await JsonResponseWriter.WriteAsync(
-            method, response, output, () => _isInResponse = true, () => SendFrameAsync(endOfMessage: false));
-        await SendFrameAsync(endOfMessage: true);
+        using var json = new JsonResponseWriter(method, response);
+        var frame = new PooledBuffer();
+        while (!json.IsComplete)
+        {
+            await json.WaitForTurnAsync();
+            await json.WriteSliceAsync(frame, json.MeasureSlice(Exchange));
+            _isInResponse = true;
+            await socket.SendAsync(frame.WrittenMemory, WebSocketMessageType.Text, json.IsComplete, cancellationToken);
+            frame.Clear();
+        }
+
         _isInResponse = false;
         await IMemberThreads.LeaveSocketThreadAsync();
-
-        async ValueTask SendFrameAsync(bool endOfMessage)
-        {
-            await socket.SendAsync(output.WrittenMemory, WebSocketMessageType.Text, endOfMessage, cancellationToken);
-            output.ResetWrittenCount();
-        }
     }
 
     public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;

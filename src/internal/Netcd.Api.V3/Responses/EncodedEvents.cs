@@ -31,18 +31,11 @@ internal sealed class EncodedEvents
         var writer = new FieldWriter(bytes);
         foreach (var change in changes)
         {
-            EventsResponse.TryWriteEvent(ref writer, change, withPrevious, mayBlock: false); // Its values are in memory.
+            EventsResponse.WriteEvent(ref writer, change, withPrevious);
         }
 
         return new EncodedEvents(offsets, bytes);
     }
 
-    public ReadOnlySpan<byte> Slice(int first, int end) => _bytes.AsSpan(_offsets[first].._offsets[end]);
-
-    /// <summary>Returns the end of the events from <paramref name="first"/> on that fit into a size, which are at least one.</summary>
-    public int EndWithin(int first, int bytes)
-    {
-        var found = Array.BinarySearch(_offsets, _offsets[first] + bytes);
-        return Math.Max(found < 0 ? ~found - 1 : found, first + 1);
-    }
+    public ArraySegment<byte> Slice(int first, int end) => new(_bytes, _offsets[first], _offsets[end] - _offsets[first]);
 }

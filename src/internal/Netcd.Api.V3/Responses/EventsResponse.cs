@@ -1,4 +1,5 @@
 using Netcd.Mvcc.History;
+using Netcd.Mvcc.Records;
 
 namespace Netcd.Api.V3.Responses;
 
@@ -6,13 +7,13 @@ namespace Netcd.Api.V3.Responses;
 internal sealed class EventsResponse : V3Response
 {
     private const int EventTypeBytes = 2;
-    private const int EncodedItemBytes = 4096;
 
     private readonly EventSlice _events;
     private readonly EncodedEvents? _encoded;
     private readonly bool _withPrevious;
     private byte[]? _head; // The fields before the events; null once they are written.
     private int _next;
+    private bool _isInEvent; // Whether the key of that event is written.
 
     /// <param name="headers">Builds the header.</param>
     /// <param name="revision">The header's revision.</param>
@@ -29,19 +30,12 @@ internal sealed class EventsResponse : V3Response
         head.Varint(field: 2, (ulong)watchId);
         head.Varint(field: 7, isFragment ? 1u : 0u);
         _head = head.Written.ToArray();
-        Length = _head.Length + (_encoded?.Slice(events.First, events.End).Length ?? 0);
+        Length = _head.Length + (_encoded?.Slice(events.First, events.End).Count ?? 0);
         for (var i = _next; _encoded is null && i < events.End; i++)
         {
             Length += FieldWriter.SizeOf(SizeOf(events.Changes[i], withPrevious));
         }
     }
-
-    /// <summary>Thousands of streams may each hold a chunk of one revision.</summary>
-    protected override int ChunkBytes => 30 * 1024;
-
-    protected override int NextItemBytes => _head?.Length
-        ?? _encoded?.Slice(_next, EndOfItem(_encoded)).Length
-        ?? FieldWriter.SizeOf(SizeOf(_events.Changes[_next], _withPrevious));
 
     /// <summary>The size of an <c>mvccpb.Event</c>.</summary>
     public static int SizeOf(in MvccChange change, bool withPrevious) =>
@@ -49,48 +43,57 @@ internal sealed class EventsResponse : V3Response
         + FieldWriter.SizeOf(KeyValueSizeOf(change))
         + (withPrevious && change.Previous is { } previous ? FieldWriter.SizeOf(previous.StoredBytes) : 0);
 
-    /// <summary>Writes one of the <c>events</c>. Returns false if it would have to wait for the disk.</summary>
-    public static bool TryWriteEvent(ref FieldWriter writer, in MvccChange change, bool withPrevious, bool mayBlock)
+    /// <summary>Writes one of the <c>events</c>, whose values are inline.</summary>
+    public static void WriteEvent(ref FieldWriter writer, in MvccChange change, bool withPrevious)
     {
-        var isDelete = change.Record.IsTombstone;
-        writer.BeginMessage(field: 11, SizeOf(change, withPrevious));
-        writer.Varint(field: 1, isDelete ? 1u : 0u);
-        writer.BeginMessage(field: 2, KeyValueSizeOf(change));
-        if (!change.Record.TryCopyTo(writer.Reserve(change.Record.StoredBytes), mayBlock))
+        WriteBeforeKey(ref writer, change, withPrevious);
+        writer.Raw(change.Record.Inline);
+        if (WriteAfterKey(ref writer, change, withPrevious) is { } previous)
         {
-            return false;
+            writer.Raw(previous.Inline);
         }
-
-        writer.Varint(field: 3, isDelete ? (ulong)change.Record.Revision.Main : 0); // A tombstone stores no mod_revision.
-        return !withPrevious || change.Previous is not { } previous || writer.TryWriteRecord(field: 3, previous, mayBlock);
     }
 
-    protected override bool TryWriteItem(ref FieldWriter writer, bool mayBlock)
+    protected override Content NextPart(ref FieldWriter framing)
     {
         if (_head is not null)
         {
-            writer.Raw(_head);
+            framing.Raw(_head);
             _head = null;
-        }
-        else if (_encoded is not null)
-        {
-            var end = EndOfItem(_encoded);
-            writer.Raw(_encoded.Slice(_next, end));
-            _next = end;
-        }
-        else if (TryWriteEvent(ref writer, _events.Changes[_next], _withPrevious, mayBlock))
-        {
-            _next++;
-        }
-        else
-        {
-            return false;
+            return _encoded is null ? default : Content.Of(_encoded.Slice(_events.First, _events.End));
         }
 
-        return true;
+        var change = _events.Changes[_next];
+        _isInEvent = !_isInEvent;
+        if (_isInEvent)
+        {
+            WriteBeforeKey(ref framing, change, _withPrevious);
+            return Content.Of(change.Record, isListed: false);
+        }
+
+        _next++;
+        return WriteAfterKey(ref framing, change, _withPrevious) is { } previous ? Content.Of(previous, isListed: false) : default;
     }
 
-    private int EndOfItem(EncodedEvents encoded) => Math.Min(encoded.EndWithin(_next, EncodedItemBytes), _events.End);
+    private static void WriteBeforeKey(ref FieldWriter writer, in MvccChange change, bool withPrevious)
+    {
+        writer.BeginMessage(field: 11, SizeOf(change, withPrevious));
+        writer.Varint(field: 1, change.Record.IsTombstone ? 1u : 0u);
+        writer.BeginMessage(field: 2, KeyValueSizeOf(change));
+    }
+
+    /// <summary>Returns the previous key if that follows.</summary>
+    private static KeyRecord? WriteAfterKey(ref FieldWriter writer, in MvccChange change, bool withPrevious)
+    {
+        writer.Varint(field: 3, change.Record.IsTombstone ? (ulong)change.Record.Revision.Main : 0); // A tombstone stores no mod_revision.
+        if (!withPrevious || change.Previous is not { } previous)
+        {
+            return null;
+        }
+
+        writer.BeginMessage(field: 3, previous.StoredBytes);
+        return previous;
+    }
 
     private static int KeyValueSizeOf(in MvccChange change) =>
         change.Record.StoredBytes + (change.Record.IsTombstone ? FieldWriter.SizeOfVarint((ulong)change.Record.Revision.Main) : 0);

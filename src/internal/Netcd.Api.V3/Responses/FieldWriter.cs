@@ -1,4 +1,3 @@
-using Netcd.Mvcc.Records;
 using Netcd.Wire;
 
 namespace Netcd.Api.V3.Responses;
@@ -14,6 +13,8 @@ internal ref struct FieldWriter(Span<byte> buffer)
     public int Length { get; private set; }
 
     public readonly ReadOnlySpan<byte> Written => _buffer[..Length];
+
+    public readonly Span<byte> Rest => _buffer[Length..];
 
     /// <summary>The size of a length-delimited field with <paramref name="length"/> bytes of content.</summary>
     public static int SizeOf(int length) => SizeOfVarint((ulong)length) + length;
@@ -41,21 +42,6 @@ internal ref struct FieldWriter(Span<byte> buffer)
     {
         WriteRawVarint(((ulong)field << 3) | 2);
         WriteRawVarint((ulong)length);
-    }
-
-    /// <summary>Writes a stored <c>KeyValue</c>. Returns false if it would have to wait for the disk.</summary>
-    public bool TryWriteRecord(int field, KeyRecord record, bool mayBlock)
-    {
-        var length = record.StoredBytes;
-        BeginMessage(field, length);
-        return record.TryCopyTo(Reserve(length), mayBlock);
-    }
-
-    /// <summary>Like <see cref="TryWriteRecord"/>, for a key of a long list.</summary>
-    public bool TryWriteListedRecord(int field, KeyRecord record, bool mayBlock)
-    {
-        BeginMessage(field, record.StoredBytes);
-        return record.TryCopyForList(Reserve(record.StoredBytes), mayBlock);
     }
 
     /// <summary>Copies encoded fields.</summary>

@@ -20,6 +20,7 @@ internal sealed class KeyResponse : V3Response
     private int _framingBytes; // The number of unsent bytes, at the end of the array.
     private KeyRun? _run; // The first run that is not sent completely.
     private int _nextKey;
+    private Content _afterValue; // The fields that follow a value which is left out.
 
     /// <param name="headers">Builds the header; null for a response without one.</param>
     /// <param name="result">The result of the request.</param>
@@ -30,10 +31,6 @@ internal sealed class KeyResponse : V3Response
         headers?.Write(ref header, revision);
         Prepend(header.Written);
     }
-
-    protected override int NextItemBytes => _run is { } run && run.FramingBytesAfter == _framingBytes
-        ? SizeOf(run.Keys[_nextKey], run.KeysOnly)
-        : _framingBytes - (_run?.FramingBytesAfter ?? 0);
 
     /// <summary>Whether a result has so many keys that even sizing them is no work for a socket thread.</summary>
     public static bool HasManyKeys(V3Result result) => result switch
@@ -64,37 +61,38 @@ internal sealed class KeyResponse : V3Response
         return count;
     }
 
-    protected override bool TryWriteItem(ref FieldWriter writer, bool mayBlock)
+    protected override Content NextPart(ref FieldWriter framing)
     {
+        if (_afterValue is { Length: > 0 } rest)
+        {
+            _afterValue = default;
+            return rest;
+        }
+
         if (_run is not { } run || run.FramingBytesAfter != _framingBytes)
         {
-            var length = NextItemBytes;
-            writer.Raw(_framing.AsSpan(_framing.Length - _framingBytes, length));
-            _framingBytes -= length;
-            return true;
+            var between = new ArraySegment<byte>(_framing, _framing.Length - _framingBytes, _framingBytes - (_run?.FramingBytesAfter ?? 0));
+            _framingBytes -= between.Count;
+            return Content.Of(between);
         }
 
         var key = run.Keys[_nextKey];
-        if (run.KeysOnly)
-        {
-            var (start, omitted) = FindValueField(key);
-            writer.BeginMessage(run.Field, key.Inline.Length - omitted);
-            writer.Raw(key.Inline[..start]);
-            writer.Raw(key.Inline[(start + omitted)..]);
-        }
-        else if (run.Keys.Count >= ListKeysMin
-            ? !writer.TryWriteListedRecord(run.Field, key, mayBlock)
-            : !writer.TryWriteRecord(run.Field, key, mayBlock))
-        {
-            return false;
-        }
-
-        if (++_nextKey == run.Keys.Count)
+        var count = run.Keys.Count;
+        if (++_nextKey == count)
         {
             (_run, _nextKey) = (run.Next, 0);
         }
 
-        return true;
+        if (!run.KeysOnly)
+        {
+            framing.BeginMessage(run.Field, key.StoredBytes);
+            return Content.Of(key, isListed: count >= ListKeysMin);
+        }
+
+        var (start, omitted) = FindValueField(key);
+        framing.BeginMessage(run.Field, key.Inline.Length - omitted);
+        _afterValue = Content.OfInline(key, start + omitted, key.Inline.Length);
+        return Content.OfInline(key, start: 0, end: start);
     }
 
     private static int SizeOf(KeyRecord key, bool keysOnly) =>

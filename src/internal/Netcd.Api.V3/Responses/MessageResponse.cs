@@ -9,11 +9,14 @@ internal sealed class MessageResponse : V3Response
 
     public MessageResponse(IMessage message) => (_message, Length) = (message, message.CalculateSize());
 
-    protected override int NextItemBytes => (int)Length;
-
-    protected override bool TryWriteItem(ref FieldWriter writer, bool mayBlock)
+    protected override Content NextPart(ref FieldWriter framing)
     {
-        _message.WriteTo(writer.Reserve(NextItemBytes));
-        return true;
+        if (Length > framing.Rest.Length)
+        {
+            return Content.Of(_message.ToByteArray());
+        }
+
+        _message.WriteTo(framing.Reserve((int)Length));
+        return default;
     }
 }

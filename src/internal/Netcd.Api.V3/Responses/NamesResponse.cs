@@ -16,11 +16,9 @@ internal sealed class NamesResponse : V3Response
         Length = _fields.Sum(static bytes => (long)FieldWriter.SizeOf(bytes.Length));
     }
 
-    protected override int NextItemBytes => FieldWriter.SizeOf(_fields[_next].Length);
-
-    protected override bool TryWriteItem(ref FieldWriter writer, bool mayBlock)
+    protected override Content NextPart(ref FieldWriter framing)
     {
-        writer.Bytes(field: _next == 0 ? 1 : 2, _fields[_next++]);
-        return true;
+        framing.BeginMessage(field: _next == 0 ? 1 : 2, _fields[_next].Length);
+        return Content.Of(_fields[_next++]);
     }
 }

@@ -1,14 +1,22 @@
+using System.Buffers;
+using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Values;
 using Netcd.Server.Admission;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 
 namespace Netcd.Api.V3.Responses;
 
-/// <summary>A protobuf response that is encoded once, chunk by chunk, so that a large one is never fully buffered.</summary>
-/// <remarks>A chunk may end inside a nested message, but never inside a scalar or bytes field.</remarks>
+/// <summary>A protobuf response that is encoded slice by slice, so that it holds no copy of its keys and values (decision 85).</summary>
+/// <remarks>It is a sequence of parts: a little framing, then content that others may share. A slice may end within content.</remarks>
 internal abstract class V3Response
 {
+    /// <summary>The most framing before a content. A slice may exceed its size by this.</summary>
+    private const int FramingBytesMax = ResponseHeaders.BytesMax + (4 * FieldWriter.VarintFieldBytesMax);
+
     private long _written;
+    private Content _content; // What is left of the current part.
+    private SharedValue? _shared;
 
     /// <summary>The encoded size of the whole response.</summary>
     public long Length { get; protected set; }
@@ -16,12 +24,11 @@ internal abstract class V3Response
     /// <summary>The keys that it returns or reports as deleted.</summary>
     public long KeyCount { get; protected set; }
 
-    /// <summary>Whether it is encoded on the thread pool.</summary>
-    public bool IsLarge => Length > 32 << 10;
+    public long BytesLeft => Length - _written;
 
     public bool IsComplete => _written == Length;
 
-    /// <summary>In whose turn the chunks after the first are encoded.</summary>
+    /// <summary>In whose turn the slices after the first are encoded.</summary>
     public Requester Requester { get; set; }
 
     /// <summary>Has the threads that read values from the disk.</summary>
@@ -30,54 +37,99 @@ internal abstract class V3Response
     /// <summary>Ends the wait for a thread that reads values from the disk.</summary>
     public CancellationToken CancellationToken { get; set; }
 
-    /// <summary>The buffer size that <see cref="WriteChunkAsync"/> needs.</summary>
-    public int NextChunkBytes => Length - _written <= ChunkBytes ? (int)(Length - _written) : Math.Max(ChunkBytes, NextItemBytes);
-
-    /// <summary>Smaller chunks cost more thread switches.</summary>
-    protected virtual int ChunkBytes => 256 * 1024;
-
-    /// <summary>The size of what <see cref="TryWriteItem"/> writes next.</summary>
-    protected abstract int NextItemBytes { get; }
-
-    /// <summary>Encodes as many items as fit, and returns their size. Moves to a thread of its own if a value is only on disk.</summary>
-    public ValueTask<int> WriteChunkAsync(Memory<byte> buffer) => _written == 0 ? WriteItemsAsync(buffer) : WriteInTurnAsync(buffer);
-
-    /// <summary>Encodes the next part that cannot be split, such as one key.</summary>
-    /// <returns>False if it would have to wait for the disk. The caller then discards what it wrote.</returns>
-    protected abstract bool TryWriteItem(ref FieldWriter writer, bool mayBlock);
-
-    private async ValueTask<int> WriteInTurnAsync(Memory<byte> buffer)
+    /// <summary>Encodes the next bytes. Moves to a thread of its own if a value is only on disk.</summary>
+    /// <remarks>Whoever gives up before the end must call <see cref="Release"/>.</remarks>
+    public ValueTask WriteSliceAsync(IBufferWriter<byte> output, int bytes)
     {
-        await Requester.WaitForChunkTurnAsync(NextChunkBytes);
-        return await WriteItemsAsync(buffer);
+        var end = _written + Math.Min(bytes, BytesLeft);
+        return TryWriteUpTo(end, output, mayBlock: false) ? ValueTask.CompletedTask : WriteFromDiskAsync(end, output);
     }
 
-    private ValueTask<int> WriteItemsAsync(Memory<byte> buffer) =>
-        TryWriteItems(buffer.Span, mayBlock: false, out var length) ? new(length) : WriteFromDiskAsync(buffer, length);
+    /// <summary>Lets go of the value within which the last slice has ended.</summary>
+    public void Release()
+    {
+        _shared?.Release();
+        _shared = null;
+    }
 
-    private async ValueTask<int> WriteFromDiskAsync(Memory<byte> buffer, int start)
+    /// <summary>Returns a response that encodes the same bytes. Call it before the first slice.</summary>
+    public V3Response Clone() => (V3Response)MemberwiseClone();
+
+    /// <summary>Writes the framing of the next part, and returns its content.</summary>
+    protected abstract Content NextPart(ref FieldWriter framing);
+
+    private async ValueTask WriteFromDiskAsync(long end, IBufferWriter<byte> output)
     {
         Requester.Request?.Enter(RequestPhase.Disk);
         await Threads.SwitchFor(LongWork.ForDisk, CancellationToken);
-        TryWriteItems(buffer.Span[start..], mayBlock: true, out var length);
+        TryWriteUpTo(end, output, mayBlock: true);
         Requester.Request?.Enter(RequestPhase.Response);
-        return start + length;
     }
 
-    private bool TryWriteItems(Span<byte> buffer, bool mayBlock, out int length)
+    private bool TryWriteUpTo(long end, IBufferWriter<byte> output, bool mayBlock)
     {
-        var writer = new FieldWriter(buffer);
-        var isDone = true;
-        for (length = 0; _written + length < Length && NextItemBytes <= buffer.Length - length; length = writer.Length)
+        var bytes = (int)(end - _written);
+        var writer = new FieldWriter(output.GetSpan((int)Math.Min(bytes + FramingBytesMax, BytesLeft)));
+        while (writer.Length < bytes)
         {
-            if (!TryWriteItem(ref writer, mayBlock))
+            if (_content.Length == 0)
             {
-                isDone = false;
+                _content = NextPart(ref writer);
+            }
+            else if (!TryCopyContent(ref writer, Math.Min(_content.Length, bytes - writer.Length), mayBlock))
+            {
                 break;
             }
         }
 
-        _written += length;
-        return isDone;
+        output.Advance(writer.Length);
+        _written += writer.Length;
+        return _written >= end;
+    }
+
+    private bool TryCopyContent(ref FieldWriter writer, int count, bool mayBlock)
+    {
+        var target = writer.Rest[..count];
+        var (record, isListed) = (_content.Record, _content.IsListed);
+        if (!_content.IsExternal)
+        {
+            (_content.Bytes is { } bytes ? bytes : record.Inline).Slice(_content.Start, count).CopyTo(target);
+        }
+        else if (count < record.StoredBytes)
+        {
+            _shared ??= SharedValue.TryHold(record, mayBlock, isListed);
+            if (_shared is null)
+            {
+                return false;
+            }
+
+            _shared.Stored.Span.Slice(_content.Start, count).CopyTo(target);
+        }
+        else if (!(isListed ? record.TryCopyForList(target, mayBlock) : record.TryCopyTo(target, mayBlock)))
+        {
+            return false;
+        }
+
+        writer.Reserve(count);
+        _content.Start += count;
+        _content.Length -= count;
+        if (_content.Length == 0)
+        {
+            Release();
+        }
+
+        return true;
+    }
+
+    /// <summary>A range of an array, of a record's inline bytes, or of a record whose value is in the store.</summary>
+    protected record struct Content(byte[]? Bytes, KeyRecord Record, int Start, int Length, bool IsExternal, bool IsListed)
+    {
+        public static Content Of(ArraySegment<byte> bytes) => new() { Bytes = bytes.Array, Start = bytes.Offset, Length = bytes.Count };
+
+        public static Content Of(KeyRecord record, bool isListed) =>
+            new(Bytes: null, record, Start: 0, record.StoredBytes, record.IsExternal, isListed);
+
+        public static Content OfInline(KeyRecord record, int start, int end) =>
+            new() { Record = record, Start = start, Length = end - start };
     }
 }

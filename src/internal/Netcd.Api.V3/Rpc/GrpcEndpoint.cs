@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
+using Netcd.Http.Accepting;
 using Netcd.Http.Requests;
 using Netcd.Http.Tls;
 using Netcd.Platform;
@@ -42,7 +43,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
         }
         else
         {
-            return RunAsync(context, method, OriginOf(context, deadline));
+            return RunAsync(context, method, OriginOf(context, method, deadline));
         }
 
         return Task.CompletedTask;
@@ -82,7 +83,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
         SetStatus(context.Response, status);
     }
 
-    private static CallMetadata OriginOf(HttpContext context, TimeSpan deadline)
+    private static CallMetadata OriginOf(HttpContext context, V3Method method, TimeSpan deadline)
     {
         var (headers, connection) = (context.Request.Headers, context.Connection);
         var commonNames = (context.Features[typeof(TlsPeer)] as TlsPeer)?.CommonNames ?? [];
@@ -91,6 +92,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
             RequiresLeader = headers[CallMetadata.LeaderHeader] is [.., "true"],
             Deadline = deadline,
             Remote = connection.RemoteIpAddress is { } address ? new IPEndPoint(address, connection.RemotePort) : null,
+            ConnectionMemory = method.HasRequestStream ? context.Features[typeof(IConnectionMemory)] as IConnectionMemory : null,
             CommonNames = commonNames,
             IsRelayed = !commonNames.IsEmpty && ProxyHeaders.Names.Any(headers.ContainsKey),
             TraceParent = CallSpan.IsEnabled ? Last(headers.TraceParent) : null,

@@ -1,12 +1,14 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Http.Connections;
+using Netcd.Http.Http2;
 using Netcd.Platform;
 
 namespace Netcd.Api.V3.Rpc;
@@ -16,13 +18,17 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
 {
     private const int PrefixBytes = 5;
 
-    /// <summary>A larger request is decoded on the thread pool.</summary>
+    /// <summary>A larger request is decoded on the thread pool, and a larger response waits its turn among the events.</summary>
     private const int InlineBytesMax = 32 << 10;
 
-    /// <summary>Buffers the responses of a stream. Kestrel's HTTP/2 may spin for as long as it holds unflushed bytes.</summary>
-    private readonly PooledBuffer? _buffer = method.HasResponseStream ? new() : null;
+    /// <summary>The slice that is being filled. Kestrel's HTTP/2 may spin for as long as it holds unflushed bytes.</summary>
+    private readonly PooledBuffer _slice = new();
+    private int? _sliceBytes; // Measured only for more than the smallest slice.
 
     public bool IsReset { get; private set; }
+
+    /// <summary>Only a thread with a run queue sends its slice at once.</summary>
+    private static bool NeedsTurn => !RunQueue.IsOpen || RunQueue.IsBulkTurnOver;
 
     public async ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken)
     {
@@ -86,43 +92,76 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
 
     public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
-        await RunQueue.LeaveAsync(when: response.IsLarge);
         if (!context.Response.HasStarted)
         {
             await context.Response.StartAsync(CancellationToken.None);
         }
 
-        IBufferWriter<byte> output = _buffer is null ? context.Response.BodyWriter : _buffer;
-        for (var prefixBytes = PrefixBytes; ; prefixBytes = 0)
+        if (response.Length > InlineBytesMax && NeedsTurn)
         {
-            var chunk = output.GetMemory(prefixBytes + response.NextChunkBytes);
-            if (prefixBytes > 0)
-            {
-                chunk.Span[0] = 0;
-                BinaryPrimitives.WriteUInt32BigEndian(chunk.Span[1..], (uint)response.Length);
-            }
+            await (_slice.Written.IsEmpty ? ValueTask.CompletedTask : FlushSliceAsync(cancellationToken));
+            await RunQueue.BulkTurnAsync(when: true);
+        }
 
-            output.Advance(prefixBytes + await response.WriteChunkAsync(chunk[prefixBytes..]));
-            if (response.IsComplete)
+        try
+        {
+            WritePrefix(response.Length);
+            await response.WriteSliceAsync(_slice, RoomFor(response));
+            while (!response.IsComplete)
             {
-                return;
+                var sentBytes = _slice.Written.Length;
+                await FlushSliceAsync(cancellationToken);
+                await RunQueue.BulkTurnAsync(when: NeedsTurn);
+                await response.Requester.WaitForChunkTurnAsync(sentBytes);
+                await response.WriteSliceAsync(_slice, RoomFor(response));
             }
+        }
+        finally
+        {
+            response.Release();
+        }
 
-            await FlushAsync(cancellationToken);
+        if (!method.HasResponseStream)
+        {
+            WriteSlice(); // It leaves with the trailers.
         }
     }
 
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        var body = context.Response.BodyWriter;
-        if (_buffer is not null)
-        {
-            body.Write(_buffer.Written);
-            _buffer.Clear();
-        }
+        await FlushSliceAsync(cancellationToken);
+        await RunQueue.LeaveAsync(when: !method.BeginsInline); // The flush has ended on the thread that read the window update.
+    }
 
-        if ((await body.FlushAsync(cancellationToken)).IsCompleted)
+    private void WritePrefix(long length)
+    {
+        var prefix = _slice.GetSpan(PrefixBytes + (int)Math.Min(length, Slices.BytesMin));
+        prefix[0] = 0;
+        BinaryPrimitives.WriteUInt32BigEndian(prefix[1..], (uint)length);
+        _slice.Advance(PrefixBytes);
+    }
+
+    private int RoomFor(V3Response response)
+    {
+        var filledBytes = _slice.Written.Length;
+        var isSmall = filledBytes + response.BytesLeft <= Slices.BytesMin;
+        var sliceBytes = isSmall ? Slices.BytesMin : _sliceBytes ??= Http2Slices.Measure(context);
+        return Math.Max(sliceBytes - filledBytes, 0);
+    }
+
+    private void WriteSlice()
+    {
+        Http2Slices.Write(context, _slice.Written);
+        _slice.Clear();
+        _sliceBytes = null;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask FlushSliceAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        WriteSlice();
+        if ((await context.Response.BodyWriter.FlushAsync(cancellationToken)).IsCompleted)
         {
             throw new OperationCanceledException("The client is gone.");
         }

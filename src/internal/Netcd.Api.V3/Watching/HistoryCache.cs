@@ -5,7 +5,7 @@ using Netcd.Mvcc.Values;
 
 namespace Netcd.Api.V3.Watching;
 
-/// <summary>Keeps the latest long reads of the history for a few seconds, for the watches that resume together. Thread-safe.</summary>
+/// <summary>Keeps the latest large reads of the history for a few seconds, for the watches that resume together. Thread-safe.</summary>
 internal sealed class HistoryCache(MvccReader store, TimeProvider time)
 {
     private const int BatchesMax = 256;

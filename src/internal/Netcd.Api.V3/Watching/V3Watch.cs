@@ -12,12 +12,17 @@ namespace Netcd.Api.V3.Watching;
 /// <param name="request">The client's create request.</param>
 internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request)
 {
+    private const int OverheadBytes = 600;
+
     private readonly bool _filtersPuts = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Noput);
     private readonly bool _filtersDeletions = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Nodelete);
 
     public long Id => id;
 
     public KeyRange Keys => keys;
+
+    /// <summary>Its usual memory, with its entries in the indexes.</summary>
+    public long MemoryBytes => OverheadBytes + keys.Key.Length + keys.End.Length;
 
     /// <summary>The client to which it counts.</summary>
     public Requester Requester { get; init; }

@@ -18,7 +18,7 @@ internal sealed class WatchCalls(Member member, ResponseHeaders headers, CallAut
     /// <summary>Serves a watch stream until the client disconnects. The end of its requests does not cancel its watches.</summary>
     public async Task RunAsync(V3Call call)
     {
-        using var watches = new WatchSet(member.V3, options);
+        using var watches = new WatchSet(member, options, call.Origin.ConnectionMemory);
         member.V3.MvccCounters.AddWatchStreams(1);
         try
         {

@@ -13,6 +13,9 @@ namespace Netcd.Api.V3.Watching;
 [SuppressMessage("Design", "CA1001", Justification = "A SemaphoreSlim needs no disposal unless its wait handle is used.")]
 internal sealed class WatchHistoryReader(MvccReader revisions, V3Options options, TimeProvider time)
 {
+    /// <summary>A short read with so many changes is shared too, since each slow reader would hold its own list.</summary>
+    private const int SharedChangesMin = 64;
+
     private readonly SemaphoreSlim _shortReads = new(initialCount: 1);
     private readonly SemaphoreSlim _longReads = new(initialCount: 1);
     private readonly ConcurrentDictionary<int, Task> _queuedReads = [];
@@ -35,8 +38,15 @@ internal sealed class WatchHistoryReader(MvccReader revisions, V3Options options
             }
 
             var (revisionsMax, recordsMax) = (options.WatchBatchRevisionsMax, options.WatchShortReadRecordsMax);
+            var compacted = revisions.CompactedRevision;
+            using var values = revisions.PinValues();
             if (revisions.TryReadChanges(watch.Keys, watch.NextRevision, revisionsMax, watch.WithPrevious, recordsMax, out var batch))
             {
+                if (batch is { Changes.Count: >= SharedChangesMin })
+                {
+                    _cache.Add(watch, batch, compacted, values);
+                }
+
                 return batch;
             }
         }

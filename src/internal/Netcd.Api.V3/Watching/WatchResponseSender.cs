@@ -1,7 +1,6 @@
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
-using Netcd.Platform;
 using Netcd.Server.Counters;
 
 namespace Netcd.Api.V3.Watching;
@@ -15,12 +14,11 @@ namespace Netcd.Api.V3.Watching;
 internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters counters, WatchSet watches, V3Call call, int bytesMax)
 {
     private const long NoWatchId = -1;
-    private const int BufferedBytesMax = 64 * 1024;
 
     /// <summary>Most gRPC clients refuse a message over 4 MiB. The difference is for the fields besides the events.</summary>
     private const int EventBytesMax = (4 << 20) - 1024;
 
-    private long _bufferedBytes;
+    private bool _hasUnflushed;
     private Task _pendingFlush = Task.CompletedTask;
 
     /// <summary>The number of events sent so far.</summary>
@@ -80,9 +78,9 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     /// </summary>
     public void Flush()
     {
-        if (_bufferedBytes > 0)
+        if (_hasUnflushed)
         {
-            _bufferedBytes = 0;
+            _hasUnflushed = false;
             _pendingFlush = call.FlushAsync();
         }
     }
@@ -137,13 +135,8 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     private async ValueTask SendAsync(V3Response response)
     {
         await WaitAsync(new ValueTask(_pendingFlush));
-        await RunQueue.LeaveAsync(when: response.IsLarge); // That is no wait for the client.
         await WaitAsync(call.SendAsync(response));
-        _bufferedBytes += response.Length;
-        if (_bufferedBytes > BufferedBytesMax)
-        {
-            Flush();
-        }
+        _hasUnflushed = true;
     }
 
     /// <summary>Waits for the client to read, and counts its watches as slow in the meantime.</summary>

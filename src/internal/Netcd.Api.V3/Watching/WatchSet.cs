@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Netcd.Http.Accepting;
 using Netcd.Mvcc.Watching;
 using Netcd.Server;
 using Netcd.Server.Counters;
@@ -11,16 +12,18 @@ internal sealed class WatchSet : IDisposable
 {
     private readonly MvccCounters _counters;
     private readonly RevisionSignal _signal;
+    private readonly IConnectionMemory? _memory;
     private readonly ChangeFeed _feed;
     private readonly Dictionary<long, V3Watch> _byId = [];
     private readonly IntervalTree<V3Watch> _byKeys = new();
     private readonly HashSet<V3Watch> _unsynced = [];
     private long _nextId; // Never decreases, as in etcd.
 
-    public WatchSet(V3Components member, V3Options options)
+    public WatchSet(Member member, V3Options options, IConnectionMemory? memory)
     {
-        (_counters, _signal) = (member.MvccCounters, member.CreateWatchSignal());
-        _feed = new ChangeFeed(member.Store, options.WatchQueueBytesMax, _signal.Notify);
+        _memory = memory;
+        (_counters, _signal) = (member.V3.MvccCounters, member.V3.CreateWatchSignal());
+        _feed = new ChangeFeed(member.V3.Store, options.WatchQueueBytesMax, _signal.Notify) { MayGrow = member.Heap.HasMemoryToSpare };
         Matcher = new WatchMatcher(_byKeys);
     }
 
@@ -52,14 +55,22 @@ internal sealed class WatchSet : IDisposable
 
     public bool Contains(long id) => _byId.ContainsKey(id);
 
-    public void Add(V3Watch watch)
+    /// <summary>Returns false if the connection gets no memory for it.</summary>
+    public bool TryAdd(V3Watch watch)
     {
+        if (_memory?.TryAdd(watch.MemoryBytes) == false)
+        {
+            return false;
+        }
+
         _byId.Add(watch.Id, watch);
         _counters.AddWatches(1);
         if (_byKeys.Add(watch.Keys, watch))
         {
             _feed.Subscribe(watch.Keys);
         }
+
+        return true;
     }
 
     public void MarkUnsynced(V3Watch watch)
@@ -116,6 +127,7 @@ internal sealed class WatchSet : IDisposable
         }
 
         _counters.AddWatches(-1);
+        _memory?.Remove(watch.MemoryBytes);
         watch.Requester.EndWatch();
         MarkSynced(watch); // Stop reading history for it.
         if (_byKeys.Remove(watch.Keys, watch))

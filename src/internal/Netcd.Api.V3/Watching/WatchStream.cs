@@ -1,6 +1,7 @@
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
+using Netcd.Http.Accepting;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Watching;
@@ -62,7 +63,7 @@ internal sealed class WatchStream(
                 }
 
                 cancellationToken.ThrowIfCancellationRequested();
-                await RunQueue.LeaveAsync(when: watches.Unsynced.Count > 0 || RunQueue.IsSliceOver);
+                await WaitForTurnAsync(isLong: watches.Unsynced.Count > 0);
                 await SendPendingAsync(cancellationToken);
                 if (watches.Unsynced.Count == 0)
                 {
@@ -77,6 +78,18 @@ internal sealed class WatchStream(
             await (receiving ?? Task.CompletedTask).ConfigureAwait(
                 ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    /// <summary>Lets requests pass on a busy member, and moves long work to the thread pool. Nothing stays buffered meanwhile.</summary>
+    private RunQueue.Awaiter WaitForTurnAsync(bool isLong)
+    {
+        var turn = isLong ? RunQueue.LeaveAsync(when: true) : RunQueue.BulkTurnAsync(when: RunQueue.IsBulkTurnOver);
+        if (!turn.IsCompleted)
+        {
+            sender.Flush();
+        }
+
+        return turn;
     }
 
     /// <summary>Sends the queued changes, some history and the progress that is due.</summary>
@@ -193,7 +206,13 @@ internal sealed class WatchStream(
         var isFromNow = request.StartRevision == 0
             || (request.StartRevision == NoCompaction && revisions.CompactedRevision == NoCompaction);
         var watch = new V3Watch(id, keys, request) { User = access.User, Requester = requester };
-        watches.Add(watch);
+        if (!watches.TryAdd(watch))
+        {
+            requester.EndWatch();
+            await sender.SendRejectedAsync(IConnectionMemory.Refusal, current);
+            return;
+        }
+
         current = revisions.CurrentRevision; // Read it again: only later revisions are guaranteed to be queued.
         watch.NextRevision = isFromNow ? current + 1 : request.StartRevision;
         if (watch.NextRevision <= current)
@@ -276,7 +295,7 @@ internal sealed class WatchStream(
     {
         foreach (var changes in batch.Revisions)
         {
-            await RunQueue.LeaveAsync(when: changes.Count > InlineChangesMax || RunQueue.IsSliceOver);
+            await WaitForTurnAsync(isLong: changes.Count > InlineChangesMax);
             watches.Matcher.Match(changes, _matches);
             foreach (var (watch, events) in _matches)
             {

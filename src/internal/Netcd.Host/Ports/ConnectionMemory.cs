@@ -1,14 +1,26 @@
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
 using Netcd.Http;
 using Netcd.Http.Accepting;
+using Netcd.Http.Tls;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
+using Netcd.Transport;
 
 namespace Netcd.Host.Ports;
 
-/// <summary>Admits the connections of clients while memory is really free (decision 30). Thread-safe.</summary>
-/// <remarks>When it is short, new ones go to the overflow. When it is about to run out, the newest are closed.</remarks>
-internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionListener rejections, GuardCounters guards, TimeProvider time)
+/// <summary>Admits the connections, streams and watches of clients while memory is really free (decision 30). Thread-safe.</summary>
+/// <remarks>
+/// Clients and replicated data share one heap, and a member cannot refuse what the cluster has committed. So whoever asks for more is
+/// refused well before the heap is full, and a connection is closed only if the heap fills all the same.
+/// <para>
+/// For example, in a heap of 192 MiB with 10 MiB of data, a client leaks watches. At 95 MiB it holds three times what is left for streams,
+/// and its next watch fails. Others still connect, until 128 MiB are alive; further connections go to the overflow. If the data then grows
+/// until 144 MiB stay alive, the largest connection is closed, which is the one that leaks.
+/// </para>
+/// </remarks>
+internal sealed class ConnectionMemory(
+    HeapMonitor heap, IRejectedConnectionListener rejections, GuardCounters guards, TimeProvider time, ILogger logger)
 {
     public const string Reason = "too little memory for another connection";
 
@@ -18,20 +30,44 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
     /// <summary>The same with HTTP/2 or TLS.</summary>
     internal const long LargeBytes = 60 << 10;
 
+    /// <summary>A connection asks for the memory of its streams and watches in such steps. It gets the first with its admission.</summary>
+    internal const long StepBytes = 64 << 10;
+
+    /// <summary>A connection may hold so many times what is left, so that no single one causes a shortage.</summary>
+    internal const int ShareOfFree = 3;
+
     internal static readonly TimeSpan MeasureInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Gives a burst of requests time to end, and a compaction time to free the history.</summary>
+    internal static readonly TimeSpan DangerTimeMax = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
     private readonly LinkedList<Ticket> _admitted = [];
     private readonly ConnectionOverflow _overflow = new(time);
-    private MemoryRoom _room;
+    private readonly LogThrottle _lines = new(time);
+    private MemoryUse _use;
     private long _unmeasuredBytes; // What the connections that were just admitted may still allocate.
     private long _admittedBytes;
+    private long _streamBytes;
+    private long _clientBytesAtMeasurement;
+    private long _clientBytesAtCollection;
+    private long? _inDangerSince;
     private bool _wantsRoom;
+    private bool _hasRefused;
     private TaskCompletionSource? _measured;
     private ITimer? _timer;
 
     /// <summary>Connections may always take about this much of the heap, whatever else fills it. Below it nothing is measured.</summary>
     public long BytesMin { get; init; } = MemoryBudget.OfThisProcess.LimitBytes / 8;
+
+    /// <summary>Returns the memory that clients must leave to the member's store.</summary>
+    public Func<long> ReserveBytes { get; set; } = static () => 0;
+
+    /// <summary>Called when a collection has found memory short, so that the store can give up history.</summary>
+    public Action? OnShortage { get; set; }
+
+    /// <summary>What all clients hold, by the usual sizes.</summary>
+    private long ClientBytes => _admittedBytes + Volatile.Read(ref _streamBytes);
 
     /// <summary>Registers a connection before its first bytes, until the result is disposed.</summary>
     public Ticket Enter(ConnectionContext connection)
@@ -41,7 +77,7 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
         lock (_lock)
         {
             ticket.MoveTo(_admitted);
-            evicted = NeedsRoom() && _room.IsShort ? _overflow.Add(ticket, Preface.None) : null;
+            evicted = NeedsRoom() && _use.IsShort ? _overflow.Add(ticket, Preface.None) : null;
         }
 
         Close(evicted);
@@ -81,14 +117,14 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
                 return null;
             }
 
-            if (ticket.IsInOverflow || _room.IsShort)
+            if (ticket.IsInOverflow || _use.IsShort)
             {
                 guards.Report(Guard.ConnectionMemory);
                 evicted = _overflow.Add(ticket, preface);
                 return null;
             }
 
-            if (_unmeasuredBytes < _room.RoomBytes)
+            if (_unmeasuredBytes < _use.FreeBytes)
             {
                 _unmeasuredBytes += 2 * ticket.Bytes;
                 return null;
@@ -98,17 +134,52 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
         }
     }
 
-    /// <summary>Whether the connections take more than they always may. That starts the measurements.</summary>
+    private bool MayGrow(Ticket ticket, long heldBytes)
+    {
+        long freeBytes;
+        lock (_lock)
+        {
+            if (!NeedsRoom())
+            {
+                return true;
+            }
+
+            // Both figures lag. What clients have added since counts by the usual sizes.
+            var liveBytes = Math.Min(_use.UsedBytes - _clientBytesAtMeasurement, _use.LiveBytes - _clientBytesAtCollection) + ClientBytes;
+            freeBytes = Math.Max(_use.StreamsLevel - liveBytes, 0);
+            if (heldBytes <= ShareOfFree * freeBytes)
+            {
+                return true;
+            }
+
+            _hasRefused = true;
+        }
+
+        guards.Report(Guard.StreamMemory);
+        if (_lines.ShouldLog("streams", linesMax: 1, out var suppressed))
+        {
+            var from = ticket.Connection.RemoteEndPoint?.ToString() ?? "unknown";
+            var name = RejectedConnectionLog.Sanitize(ticket.Connection.Features.Get<TlsPeer>()?.CommonName ?? "");
+            MemberHostLog.ConnectionTooLarge(logger, from, name, heldBytes >> 10, freeBytes >> 10, new SuppressedLines(suppressed));
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether the clients take more than they always may. That starts the measurements.</summary>
     private bool NeedsRoom()
     {
-        if (_admittedBytes <= BytesMin)
+        if (ClientBytes <= BytesMin)
         {
             return false;
         }
 
         if (_timer is null)
         {
-            (_room, _unmeasuredBytes) = (gauge.Begin(), 0);
+            _use = heap.BeginMeasuring(ReserveBytes());
+            _clientBytesAtMeasurement = ClientBytes;
+            _clientBytesAtCollection = _unmeasuredBytes = 0;
+            _inDangerSince = null;
             _timer = time.CreateTimer(_ => Measure(), state: null, MeasureInterval, Timeout.InfiniteTimeSpan);
         }
 
@@ -118,28 +189,35 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
 
     private void Measure()
     {
-        var room = gauge.Measure(Volatile.Read(ref _wantsRoom));
+        var use = heap.Measure(ReserveBytes(), Volatile.Read(ref _wantsRoom), Volatile.Read(ref _hasRefused));
+        var isCollected = use.Collection != _use.Collection;
         List<Ticket> shed = [];
         lock (_lock)
         {
-            _room = room;
+            _use = use;
+            _clientBytesAtMeasurement = ClientBytes;
             _unmeasuredBytes = _unmeasuredBytes / 4 * 3;
-            _wantsRoom = room.IsShort; // A shortage is measured until it ends.
-            var keptBytes = Math.Max(_admittedBytes - room.ExcessBytes, BytesMin);
-            while (_admittedBytes > keptBytes && _admitted.Last is { } newest)
+            _wantsRoom = false;
+            _inDangerSince = use.LiveBytes > use.DangerLevel ? _inDangerSince ?? time.GetTimestamp() : null;
+            if (isCollected)
             {
-                shed.Add(newest.Value);
-                newest.Value.MoveTo(list: null);
+                _clientBytesAtCollection = ClientBytes;
+                _hasRefused = false;
+                if (_inDangerSince is { } since && (use.LiveBytes > use.CriticalLevel || time.GetElapsedTime(since) >= DangerTimeMax))
+                {
+                    shed = RemoveLargest(Math.Min(use.LiveBytes - use.ConnectionsLevel, ClientBytes - BytesMin));
+                    _inDangerSince = null;
+                }
             }
 
-            if (room is { IsShort: false, RoomBytes: > 0 })
+            if (use is { IsShort: false, FreeBytes: > 0 })
             {
                 _overflow.MoveAllTo(_admitted);
             }
 
             _measured?.SetResult();
             _measured = null;
-            if (_admittedBytes + LargeBytes <= BytesMin)
+            if (ClientBytes + LargeBytes <= BytesMin)
             {
                 _timer?.Dispose();
                 _timer = null;
@@ -149,6 +227,24 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
         }
 
         shed.ForEach(Close);
+        if (isCollected && use.IsShort)
+        {
+            OnShortage?.Invoke();
+        }
+    }
+
+    /// <summary>Among connections of about the same size, the newest go first.</summary>
+    private List<Ticket> RemoveLargest(long bytes)
+    {
+        List<Ticket> removed = [];
+        foreach (var ticket in _admitted.Reverse().OrderByDescending(static one => one.StreamBytes / StepBytes).TakeWhile(_ => bytes > 0))
+        {
+            bytes -= ticket.Bytes + ticket.StreamBytes;
+            removed.Add(ticket);
+        }
+
+        removed.ForEach(static ticket => ticket.MoveTo(list: null));
+        return removed;
     }
 
     private void Close(Ticket? ticket)
@@ -162,8 +258,13 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
     }
 
     /// <summary>One connection. It is admitted, in the overflow, or gone.</summary>
-    internal sealed class Ticket(ConnectionMemory owner, ConnectionContext connection) : IDisposable
+    internal sealed class Ticket(ConnectionMemory owner, ConnectionContext connection) : IConnectionMemory, IDisposable
     {
+        private long _streamBytes;
+        private long _grantedBytes = StepBytes; // Never falls: a client that repeats what it did before asks for nothing more.
+
+        public long StreamBytes => Volatile.Read(ref _streamBytes);
+
         public ConnectionContext Connection => connection;
 
         public LinkedListNode<Ticket> Node => field ??= new(this);
@@ -178,6 +279,26 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
 
         /// <summary>Asks for the memory of the next layer. Returns false if the connection must end.</summary>
         public ValueTask<bool> AdmitAsync(Preface preface) => owner.AdmitAsync(this, preface);
+
+        public bool TryAdd(long bytes)
+        {
+            var heldBytes = Add(bytes);
+            if (heldBytes <= Volatile.Read(ref _grantedBytes))
+            {
+                return true;
+            }
+
+            if (!owner.MayGrow(this, heldBytes))
+            {
+                Remove(bytes);
+                return false;
+            }
+
+            Volatile.Write(ref _grantedBytes, heldBytes + StepBytes);
+            return true;
+        }
+
+        public void Remove(long bytes) => Add(-bytes);
 
         public void GrowTo(long bytes)
         {
@@ -200,6 +321,12 @@ internal sealed class ConnectionMemory(MemoryGauge gauge, IRejectedConnectionLis
             {
                 MoveTo(list: null);
             }
+        }
+
+        private long Add(long bytes)
+        {
+            Interlocked.Add(ref owner._streamBytes, bytes);
+            return Interlocked.Add(ref _streamBytes, bytes);
         }
     }
 }

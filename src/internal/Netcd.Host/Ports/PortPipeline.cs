@@ -34,6 +34,7 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
     {
         await using var aborting = Abort.Register(connection.Abort);
         using var ticket = Memory?.Enter(connection);
+        connection.Features.Set<IConnectionMemory>(ticket);
         var preface = Tls is null && Http2 is null ? Preface.Http1
             : await PeekAsync(connection, PlainUntil.IsCancellationRequested ? TlsTermination.HelloTimeout : FirstBytesTimeout);
 
@@ -59,7 +60,8 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
         }
 
         var http2 = preface == Preface.Http2 ? Http2 : null;
-        if (ticket is null || await ticket.AdmitAsync(http2 is null && Overflow is not null ? Preface.Http1 : Preface.Http2))
+        var leavesByItself = http2 is null && Overflow is not null; // In the overflow, it gets one request.
+        if (ticket is null || await ticket.AdmitAsync(leavesByItself ? Preface.Http1 : Preface.Http2))
         {
             await (http2 ?? (ticket is { IsInOverflow: true } ? Overflow : null) ?? http).OnConnectedAsync(connection);
         }

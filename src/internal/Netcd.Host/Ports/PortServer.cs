@@ -17,10 +17,6 @@ public sealed class PortServer(
     ListenPorts ports, PortLimits limits, IRejectedConnectionListener rejections, GuardCounters guards, ILoggerFactory loggers)
     : IConnectionGuards
 {
-    /// <summary>All ports share it, since they share the memory of the process.</summary>
-    private static readonly BodyMemoryLimiter BodyMemory =
-        new(MemoryBudget.OfThisProcess.MeasureFreeForRequests, TimeProvider.System);
-
     /// <summary>Resets all connections when it is canceled, as the exit of the process would.</summary>
     public CancellationToken Abort { get; init; }
 
@@ -29,14 +25,16 @@ public sealed class PortServer(
 
     public GuardCounters Guards => guards;
 
-    /// <summary>Returns the memory that connections must leave to the member's store.</summary>
-    internal Func<long> ReserveBytes { get; set; } = static () => 0;
+    /// <summary>By default it starts no collection, as an embedded member must not.</summary>
+    public HeapMonitor Heap { get; init; } = HeapMonitor.OfThisProcess(ownsProcess: false);
 
     internal ConnectionMemory Memory
     {
-        get => field ??= new(MemoryGauge.OfThisProcess(ReserveBytes), rejections, guards, TimeProvider.System);
+        get => field ??= new(Heap, rejections, guards, TimeProvider.System, loggers.CreateLogger<PortServer>());
         init;
     }
+
+    private BodyMemoryLimiter BodyMemory => LazyInitializer.EnsureInitialized(ref field, () => new(Heap, TimeProvider.System));
 
     public Task<HttpListeners> ServePeersAsync(IHttpHandler api) => ServeAsync(limits.Peers, (PortKind.Peer, api, Http2: null));
 

@@ -46,6 +46,6 @@ public sealed class RejectedConnectionLog(TimeProvider time, ILogger logger) : I
     };
 
     /// <summary>Truncates untrusted text and replaces its control characters.</summary>
-    private static string Sanitize(string text) =>
+    internal static string Sanitize(string text) =>
         new([.. text.Take(100).Select(character => char.IsControl(character) ? '?' : character)]);
 }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Netcd.Http.Accepting;
 using Netcd.Http.Tls;
 
 namespace Netcd.Http.Bridging;
@@ -21,6 +22,7 @@ internal sealed class BridgedConnection : ConnectionContext
         (ConnectionId, Transport, RemoteEndPoint, ConnectionClosed) =
             (client.ConnectionId, transport, client.RemoteEndPoint, request.RequestAborted);
         Features.Set(client.Features.Get<TlsPeer>());
+        Features.Set(client.Features.Get<IConnectionMemory>());
         Features.Set(client.Features.Get<IConnectionLifetimeNotificationFeature>());
     }
 

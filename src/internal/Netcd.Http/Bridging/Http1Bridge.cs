@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Netcd.Http.Connections;
 using Netcd.Http.Requests;
 using Netcd.Http.Responses;
 
@@ -17,6 +18,9 @@ internal sealed class Http1Bridge
     /// <summary>The maximum size of a request head. The HTTP/2 server must allow the same.</summary>
     public const int HeadBytesMax = RequestHead.BytesMax;
 
+    private static readonly PipeOptions ResponseOptions =
+        new(pauseWriterThreshold: Slices.BytesMin, resumeWriterThreshold: Slices.BytesMin / 2);
+
     private readonly ConnectionHandler _http1;
     private readonly ConnectionContext _client;
     private readonly TimeProvider _time;
@@ -24,17 +28,17 @@ internal sealed class Http1Bridge
     public Http1Bridge(ConnectionHandler http1, ConnectionContext client, TimeProvider time) =>
         (_http1, _client, _time) = (http1, client, time);
 
-    /// <summary>Middleware that runs before the gRPC handler. It detects gRPC requests by the same content type as etcd.</summary>
+    /// <summary>Middleware that runs before the gRPC handler.</summary>
     public static RequestDelegate Middleware(RequestDelegate grpc) => context =>
-        context.Request.ContentType?.Contains("application/grpc", StringComparison.Ordinal) != true
-        && context.Features.Get<Http1Bridge>() is { } bridge
-            ? bridge.ServeAsync(context)
-            : grpc(context);
+        !IsGrpc(context.Request) && context.Features.Get<Http1Bridge>() is { } bridge ? bridge.ServeAsync(context) : grpc(context);
+
+    /// <summary>Detects gRPC by the same content type as etcd.</summary>
+    public static bool IsGrpc(HttpRequest request) => request.ContentType?.Contains("application/grpc", StringComparison.Ordinal) == true;
 
     private async Task ServeAsync(HttpContext context)
     {
         var upgrade = context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true } connect ? connect : null;
-        var (request, response) = (new Pipe(), new Pipe());
+        var (request, response) = (new Pipe(), new Pipe(ResponseOptions));
         var bridged = new BridgedResponse(response.Reader, context.Response, _time);
         var problem = BridgedRequest.TryWriteHead(context.Request, upgrade?.Protocol, request.Writer);
         if (problem != HeadError.None)

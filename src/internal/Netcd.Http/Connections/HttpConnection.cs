@@ -78,6 +78,8 @@ internal sealed class HttpConnection
 
     public System.Net.EndPoint? RemoteEndPoint => _connection.RemoteEndPoint;
 
+    public IConnectionMemory? Memory => _connection.Features[typeof(IConnectionMemory)] as IConnectionMemory;
+
     /// <summary>Null for plain HTTP.</summary>
     public TlsPeer? Tls { get; }
 

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Netcd.Http.Accepting;
 using Netcd.Http.Tls;
+using Netcd.Platform;
 
 namespace Netcd.Http.Connections;
 
@@ -54,6 +55,8 @@ internal sealed class SocketOutput : PipeWriter
 
         return output;
     }
+
+    public int MeasureFree() => SocketSendBuffer.MeasureFree(_socket) ?? Slices.AssumedFreeBytes;
 
     public override Memory<byte> GetMemory(int sizeHint = 0) => _buffer.GetMemory(sizeHint);
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Runtime.InteropServices;
 using Netcd.Http.Connections;
 using Netcd.Platform;
 
@@ -25,11 +26,22 @@ internal sealed class BatchingOutput(PipeWriter inner) : PipeWriter
     private bool _isSending; // Whether the send loop is scheduled or runs.
     private bool _isEnding;
     private volatile bool _isClosed;
+    private volatile bool _isStalled; // Whether the send loop waits for the client.
 
     /// <summary>The bytes since the last flush.</summary>
-    public ReadOnlySpan<byte> Unflushed => _unflushed.Written;
+    public Span<byte> Unflushed => MemoryMarshal.AsMemory(_unflushed.WrittenMemory).Span;
 
     private Action Send => field ??= () => _ = SendAsync();
+
+    /// <summary>Returns what the socket takes besides the queued bytes. Any thread.</summary>
+    public int MeasureFree()
+    {
+        var freeBytes = _isStalled ? 0 : Slices.MeasureFree(inner);
+        lock (_lock)
+        {
+            return freeBytes - _queued.Written.Length;
+        }
+    }
 
     public override Memory<byte> GetMemory(int sizeHint = 0) => _unflushed.GetMemory(sizeHint);
 
@@ -49,7 +61,7 @@ internal sealed class BatchingOutput(PipeWriter inner) : PipeWriter
         lock (_lock)
         {
             Enqueue();
-            isFull = _queued.Written.Length >= BatchBytesMax;
+            isFull = _queued.Written.Length >= (_isStalled ? Slices.BytesMin : BatchBytesMax);
             if (_isSending)
             {
                 return isFull
@@ -133,10 +145,15 @@ internal sealed class BatchingOutput(PipeWriter inner) : PipeWriter
         for (var isRepeated = false; TryDequeue(); isRepeated = true)
         {
             // Other threads may keep the queue full, and a socket thread must not serve one connection for long.
-            await RunQueue.LeaveAsync(when: (isRepeated || _sending.Written.Length >= BatchBytesMax) && RunQueue.IsSliceOver);
+            await RunQueue.LeaveAsync(when: isRepeated && RunQueue.IsSliceOver);
             try
             {
-                _isClosed = _isClosed || (await inner.WriteAsync(_sending.WrittenMemory)).IsCompleted;
+                if (!_isClosed)
+                {
+                    var write = inner.WriteAsync(_sending.WrittenMemory);
+                    _isStalled = !write.IsCompleted;
+                    _isClosed = (await write).IsCompleted;
+                }
             }
 #pragma warning disable CA1031 // No caller waits for this loop. After any failure the bytes have a gap, so nothing may follow them.
             catch (Exception)
@@ -145,6 +162,7 @@ internal sealed class BatchingOutput(PipeWriter inner) : PipeWriter
                 _isClosed = true;
             }
 
+            _isStalled = false;
             _sending.Clear();
         }
     }

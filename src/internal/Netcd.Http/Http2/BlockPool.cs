@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Connections.Features;
 
 namespace Netcd.Http.Http2;
@@ -14,8 +13,8 @@ internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFeature
     private const int BlockBytes = 4096;
     private const int MaxFreeBlocks = 4096; // 16 MiB; the garbage collector takes the rest.
 
-    private readonly ConcurrentQueue<Block> _free = new();
-    private int _freeCount;
+    private readonly Lock _lock = new();
+    private readonly Stack<Block> _free = new(); // The block that was used last is still in the cache.
 
     public override int MaxBufferSize => BlockBytes;
 
@@ -24,23 +23,29 @@ internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFeature
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
-        if (!_free.TryDequeue(out var block))
+        lock (_lock)
         {
-            return new Block(this);
+            if (_free.TryPop(out var block))
+            {
+                return block;
+            }
         }
 
-        Interlocked.Decrement(ref _freeCount);
-        return block;
+        return new Block(this);
     }
 
-    protected override void Dispose(bool disposing) => _free.Clear();
+    protected override void Dispose(bool disposing)
+    {
+        using var scope = _lock.EnterScope();
+        _free.Clear();
+    }
 
     private void Return(Block block)
     {
-        if (Volatile.Read(ref _freeCount) < MaxFreeBlocks)
+        using var scope = _lock.EnterScope();
+        if (_free.Count < MaxFreeBlocks)
         {
-            Interlocked.Increment(ref _freeCount);
-            _free.Enqueue(block);
+            _free.Push(block);
         }
     }
 

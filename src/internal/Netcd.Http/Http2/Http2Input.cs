@@ -39,6 +39,11 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
 
     public WindowProbes? Probes { get; init; }
 
+    public ConnectionWindow? Window { get; init; }
+
+    /// <summary>Null without a limit.</summary>
+    public StreamLimit? Streams { get; init; }
+
     /// <summary>The highest stream that the client has opened; 0 if none.</summary>
     public int LastStreamId => Volatile.Read(ref _lastStreamId);
 
@@ -123,6 +128,11 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
         {
             (rest, skipped) = (rest.Slice(_nextFrame - skipped), _nextFrame);
             rest.Slice(0, FrameHeaderBytes).CopyTo(header);
+            if (header is [0, 0, sizeof(int), WindowUpdateFrame, _, 0, 0, 0, 0] && !TryCountWindowUpdate(rest.Slice(FrameHeaderBytes)))
+            {
+                return;
+            }
+
             _nextFrame += FrameHeaderBytes + (BinaryPrimitives.ReadInt32BigEndian(header) >>> 8);
             if (!Accept(type: header[TypeOffset], flags: header[4], BinaryPrimitives.ReadInt32BigEndian(header[5..]) & int.MaxValue)
                 || (rest.FirstSpan.StartsWith(WindowProbes.Probe) && pings is not { IsViolated: true } && Probes?.TryDelay() == true))
@@ -130,6 +140,15 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
                 Disguise(rest);
             }
         }
+    }
+
+    /// <summary>Returns false if the payload is incomplete. The frame is then held back.</summary>
+    private bool TryCountWindowUpdate(in ReadOnlySequence<byte> payload)
+    {
+        var reader = new SequenceReader<byte>(payload);
+        var isComplete = reader.TryReadBigEndian(out int increment);
+        Window?.OnWindowUpdate(increment & int.MaxValue);
+        return isComplete;
     }
 
     /// <summary>Returns false for a frame that grpc-go ignores, and for which Kestrel would close the connection.</summary>
@@ -142,6 +161,7 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
                 return true;
             case HeadersFrame when int.IsOddInteger(streamId) && streamId > _lastStreamId:
                 Volatile.Write(ref _lastStreamId, streamId);
+                Streams?.OnOpened(streamId);
                 return true;
 
             // gRPC's C library resets a canceled call whose headers it has not sent, and may update the window of one that it has reset.
@@ -150,6 +170,7 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
             case ResetFrame:
                 _resetStreams = _resetStreams is [] ? new int[ResetStreamsMax] : _resetStreams;
                 _resetStreams[_resetCount++ % ResetStreamsMax] = streamId;
+                Streams?.OnClosed(streamId);
                 return true;
             default:
                 return true;

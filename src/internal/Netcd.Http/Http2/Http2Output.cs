@@ -4,12 +4,16 @@ using System.IO.Pipelines;
 
 namespace Netcd.Http.Http2;
 
-/// <summary>Counts the bytes that Kestrel writes, and sends <c>too_many_pings</c> once the ping policy is violated.</summary>
+/// <summary>Counts the bytes and frames that Kestrel writes, and sends <c>too_many_pings</c> once the ping policy is violated.</summary>
 /// <remarks>Kestrel cannot send that GOAWAY. It flushes whole frames only, so one more frame fits before any flush.</remarks>
 internal sealed class Http2Output(BatchingOutput inner, Http2Input input, PingPolicy? pings, Action<long> countBytes) : PipeWriter
 {
     private const byte DataFrame = 0;
     private const byte HeadersFrame = 1;
+    private const byte ResetFrame = 3;
+    private const byte SettingsFrame = 4;
+    private const int EndStreamFlag = 0x1;
+    private const int FrameHeaderBytes = 9;
 
     private bool _hasSentGoAway;
 
@@ -36,6 +40,7 @@ internal sealed class Http2Output(BatchingOutput inner, Http2Input input, PingPo
             WriteGoAway();
         }
 
+        Scan(inner.Unflushed);
         var isOfWriteLoop = inner.Unflushed is [_, _, _, DataFrame or HeadersFrame, ..];
         var bytes = inner.Unflushed.Length;
         var flush = inner.FlushAsync(cancellationToken);
@@ -48,6 +53,29 @@ internal sealed class Http2Output(BatchingOutput inner, Http2Input input, PingPo
     public override void Complete(Exception? exception = null) => inner.Complete(exception);
 
     public override ValueTask CompleteAsync(Exception? exception = null) => inner.CompleteAsync(exception);
+
+    private void Scan(Span<byte> frames)
+    {
+        while (frames is [_, _, _, var type, var flags, _, _, _, _, .. var rest])
+        {
+            var length = Math.Min(BinaryPrimitives.ReadInt32BigEndian(frames) >>> 8, rest.Length);
+            if (type == DataFrame)
+            {
+                input.Window?.OnDataFrame(length);
+            }
+            else if (type == SettingsFrame)
+            {
+                input.Streams?.Advertise(rest[..length]);
+            }
+
+            if (type == ResetFrame || (type is DataFrame or HeadersFrame && (flags & EndStreamFlag) != 0))
+            {
+                input.Streams?.OnClosed(BinaryPrimitives.ReadInt32BigEndian(frames[(FrameHeaderBytes - sizeof(int))..]));
+            }
+
+            frames = rest[length..];
+        }
+    }
 
     /// <summary>grpc-go drops the frame unless its last stream is 0 or odd, and retries the streams above it.</summary>
     private void WriteGoAway()

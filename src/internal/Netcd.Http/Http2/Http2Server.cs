@@ -1,8 +1,6 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Abstractions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -12,7 +10,6 @@ using Netcd.Http.Accepting;
 using Netcd.Http.Bridging;
 using Netcd.Http.Connections;
 using Netcd.Http.Tls;
-using Netcd.Platform;
 
 namespace Netcd.Http.Http2;
 
@@ -57,16 +54,20 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         var pings = connection.Features.Get<TlsPeer>() is null ? new PingPolicy(_options.MinClientPingInterval, TimeProvider.System) : null;
         var batches = new BatchingOutput(SocketOutput.WithoutTimeoutFor(connection, TimeProvider.System));
         var probes = new WindowProbes(batches, TimeProvider.System);
-        connection.Features.Get<IConnectionHeartbeatFeature>()?.OnHeartbeat(static owing => ((WindowProbes)owing).SendOwedAck(), probes);
+        connection.Features.Get<IConnectionHeartbeatFeature>()?.OnHeartbeat(static owing => ((WindowProbes)owing).Tick(), probes);
         var input = new Http2Input(connection.Transport.Input, pings, _options.BytesReceived)
         {
             Guards = connection.Features.Get<IConnectionGuards>(),
             Probes = probes,
+            Window = new ConnectionWindow(batches),
+            Streams = _options.MaxStreams < int.MaxValue ? new StreamLimit(_options.MaxStreams) : null,
         };
         var output = new Http2Output(batches, input, pings, _options.BytesSent);
         var handoff = new HandoffConnection(connection, new Http2Transport(input, output));
         handoff.Features.Set<IMemoryPoolFeature>(_blocks);
         handoff.Features.Set(pings);
+        handoff.Features.Set(input.Window);
+        handoff.Features.Set(input.Streams);
         await _listener.ServeAsync(handoff);
         await batches.DrainAsync();
     }
@@ -133,7 +134,7 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         limits.MaxRequestHeaderCount = 10_000;
         limits.Http2.MaxRequestHeaderFieldSize = Http1Bridge.HeadBytesMax;
 
-        limits.Http2.MaxStreamsPerConnection = _options.MaxStreams;
+        limits.Http2.MaxStreamsPerConnection = int.MaxValue; // See StreamLimit.
 
         // Kestrel's windows never grow. A stream that is not read must leave the others more than half of the connection's.
         limits.Http2.InitialConnectionWindowSize = (int)_options.WindowBytes;
@@ -143,36 +144,4 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
     }
 
     private sealed record Http2Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
-
-    /// <summary>The state of a stream. Kestrel pools it with the stream, within one connection.</summary>
-    private sealed record StreamState(DefaultHttpContext Http, PingPolicy? Pings);
-
-    private sealed class Http2Application(RequestDelegate handler, Action<IFeatureCollection> onNewStream) : IHttpApplication<StreamState>
-    {
-        public StreamState CreateContext(IFeatureCollection contextFeatures)
-        {
-            var container = (IHostContextContainer<StreamState>)contextFeatures;
-            if (container.HostContext is not { } stream)
-            {
-                onNewStream(contextFeatures);
-                stream = container.HostContext = new(new DefaultHttpContext(contextFeatures), contextFeatures.Get<PingPolicy>());
-            }
-
-            stream.Http.Initialize(contextFeatures);
-            stream.Pings?.OnStreamOpened();
-            return stream;
-        }
-
-        public async Task ProcessRequestAsync(StreamState context)
-        {
-            await RunQueue.YieldAsync(); // Kestrel first parses the rest of its input, which has the request's body.
-            await handler(context.Http);
-        }
-
-        public void DisposeContext(StreamState context, Exception? exception)
-        {
-            context.Pings?.OnStreamClosed();
-            context.Http.Uninitialize();
-        }
-    }
 }

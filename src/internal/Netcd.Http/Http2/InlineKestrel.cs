@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Netcd.Http.Connections;
 using Netcd.Platform;
 
 namespace Netcd.Http.Http2;
@@ -19,7 +20,7 @@ internal static class InlineKestrel
     private const int KnownRelease = 10;
 
     /// <summary>A flush of less does not wait for the write loop.</summary>
-    private const int ResponseBufferBytes = 16 << 10;
+    private const int ResponseBufferBytes = Slices.BytesMin;
 
     private const string Core = "Microsoft.AspNetCore.Server.Kestrel.Core";
     private const string Server = $"{Core}.KestrelServerImpl, {Core}";
@@ -30,6 +31,8 @@ internal static class InlineKestrel
     private const string Output = $"{Core}.Internal.Http2.Http2OutputProducer, {Core}";
 
     private static readonly PipeScheduler Queued = new RunQueueScheduler();
+
+    private static volatile bool _hasSendWindow;
 
     public static bool Knows(Version runtime) => runtime.Major == KnownRelease;
 
@@ -50,9 +53,15 @@ internal static class InlineKestrel
             request.MinimumSegmentSize, useSynchronizationContext: false);
         ref var response = ref OptionsOf(ResponsePipeOf(OutputOf(stream)));
         response = new(
-            blocks, response.ReaderScheduler, response.WriterScheduler, ResponseBufferBytes, ResponseBufferBytes / 2,
+            blocks, response.ReaderScheduler, Queued, ResponseBufferBytes, ResponseBufferBytes / 2,
             response.MinimumSegmentSize, useSynchronizationContext: false);
+        _ = SendWindowOf(OutputOf(stream));
+        _hasSendWindow = true;
     });
+
+    /// <summary>Returns what a stream's window lets it send; null if no stream could be adopted.</summary>
+    public static long? ReadSendWindow(IFeatureCollection stream) =>
+        _hasSendWindow ? Volatile.Read(ref SendWindowOf(OutputOf(stream))) : null;
 
     private static bool Try(Action access)
     {
@@ -83,6 +92,9 @@ internal static class InlineKestrel
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_pipe")]
     private static extern ref Pipe ResponsePipeOf([UnsafeAccessorType(Output)] object output);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_streamWindow")]
+    private static extern ref long SendWindowOf([UnsafeAccessorType(Output)] object output);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_options")]
     private static extern ref PipeOptions OptionsOf(Pipe pipe);

@@ -10,8 +10,8 @@ internal sealed class WindowProbes(BatchingOutput output, TimeProvider time)
     /// <summary>A quarter of the smallest window. After so many bytes the ack leaves.</summary>
     public const int SentBytesMax = 16 << 10;
 
-    /// <summary>On a quieter connection no further response would share the delay.</summary>
-    private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(100);
+    /// <summary>The time between two acks. On a quieter connection no further response would share the delay.</summary>
+    private static readonly TimeSpan AckInterval = TimeSpan.FromSeconds(4);
 
     private long _sentBytes = SentBytesMax;
     private long _ackedAt;
@@ -21,10 +21,12 @@ internal sealed class WindowProbes(BatchingOutput output, TimeProvider time)
 
     public static ReadOnlySpan<byte> Ack => [0, 0, 8, 6, 1, 0, 0, 0, 0, 2, 4, 16, 16, 9, 14, 7, 7];
 
+    private bool IsAckDue => time.GetElapsedTime(Volatile.Read(ref _ackedAt)) >= AckInterval;
+
     /// <summary>Takes a probe over. Returns false if Kestrel must ack it now.</summary>
     public bool TryDelay()
     {
-        if (Volatile.Read(ref _sentBytes) < SentBytesMax && time.GetElapsedTime(Volatile.Read(ref _ackedAt)) < BusyInterval)
+        if (Volatile.Read(ref _sentBytes) < SentBytesMax && !IsAckDue)
         {
             return !Interlocked.Exchange(ref _isAckOwed, value: true);
         }
@@ -41,8 +43,16 @@ internal sealed class WindowProbes(BatchingOutput output, TimeProvider time)
         }
     }
 
-    /// <summary>Call it also once a second.</summary>
-    public void SendOwedAck()
+    /// <summary>Call it once a second.</summary>
+    public void Tick()
+    {
+        if (Volatile.Read(ref _isAckOwed) && IsAckDue)
+        {
+            SendOwedAck();
+        }
+    }
+
+    private void SendOwedAck()
     {
         if (Interlocked.Exchange(ref _isAckOwed, value: false))
         {

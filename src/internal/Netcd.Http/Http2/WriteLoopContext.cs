@@ -33,7 +33,7 @@ internal sealed class WriteLoopContext : SynchronizationContext
 
     /// <summary>Each turn has an instance of its own, since a channel runs its reader inline where that reader's is current.</summary>
     public override void Post(SendOrPostCallback d, object? state) =>
-        RunQueue.Post(static turn => ((WriteLoopContext)turn!).Run(), new WriteLoopContext { _callback = d, _state = state });
+        RunQueue.PostPinned(static turn => ((WriteLoopContext)turn!).Run(), new WriteLoopContext { _callback = d, _state = state });
 
     private void Run()
     {

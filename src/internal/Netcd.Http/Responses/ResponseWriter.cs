@@ -21,6 +21,8 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
     private readonly PooledBuffer _body = new();
     private HeaderLines? _trailers; // Few responses have any.
     private long _flushedBytes;
+    private long _nextChunkBytes;
+    private long _chunkBytesLeft;
     private bool _isHttp11;
     private bool _isHead;
     private bool _wantsKeepAlive10;
@@ -49,7 +51,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
     {
         StatusCode = 200;
         HasStarted = false;
-        _flushedBytes = 0;
+        _flushedBytes = _nextChunkBytes = _chunkBytesLeft = 0;
         _willClose = isClosing || facts.HasAmbiguousLength;
         _hasOwnLength = _hasConnection = _isSniffedText = false;
         _isHttp11 = minorVersion >= 1;
@@ -78,6 +80,10 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         AddHeader("Trailer"u8, name);
         (_trailers ??= new HeaderLines()).Add(name, value);
     }
+
+    public int MeasureSlice() => Slices.SizeFor(Slices.MeasureFree(output));
+
+    public void BeginChunk(long bytes) => _nextChunkBytes = bytes;
 
     public void AddSniffedText() => _isSniffedText = true;
 
@@ -217,19 +223,21 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
 
     private void WriteBodyPart(ReadOnlySpan<byte> piece)
     {
-        if (_isChunked)
+        const int FramingBytesMax = 20;
+        var part = new SpanWriter(output.GetSpan(FramingBytesMax + piece.Length));
+        if (_isChunked && _chunkBytesLeft <= 0)
         {
-            Span<byte> size = stackalloc byte[10];
-            Utf8Formatter.TryFormat(piece.Length, size, out var digits, new StandardFormat('x'));
-            "\r\n"u8.CopyTo(size[digits..]);
-            output.Write(size[..(digits + 2)]);
+            _chunkBytesLeft = Math.Max(_nextChunkBytes, piece.Length);
+            _nextChunkBytes = 0;
+            Utf8Formatter.TryFormat(_chunkBytesLeft, part.Rest, out var digits, new StandardFormat('x'));
+            part.Skip(digits);
+            part.Write("\r\n"u8);
         }
 
-        output.Write(piece);
-        if (_isChunked)
-        {
-            output.Write("\r\n"u8);
-        }
+        part.Write(piece);
+        _chunkBytesLeft -= piece.Length;
+        part.Write(_isChunked && _chunkBytesLeft == 0 ? "\r\n"u8 : default);
+        output.Advance(part.Written);
     }
 
     private void WriteEnd()

@@ -13,7 +13,7 @@ internal sealed class HistoryScan(MvccState data, MvccView view, KeyRange keys, 
     /// <summary>A range with up to this many keys and changes never needs a scan of the others' changes.</summary>
     private const int RecordsByKeysMax = 10_000;
 
-    /// <summary>No more revisions are added past this size, because the response is built in memory.</summary>
+    /// <summary>No more revisions are added past this size, so that the other watches of the stream get their turn.</summary>
     private const int BytesMax = 8 << 20;
 
     private readonly List<MvccChange> _changes = [];
@@ -113,7 +113,7 @@ internal sealed class HistoryScan(MvccState data, MvccView view, KeyRange keys, 
 
     private MvccChangeBatch BatchUpTo(long next)
     {
-        MvccChange.Detach(_changes);
+        MvccChange.Detach(_changes, withValues: false); // Each reader would have its own copies.
         return new MvccChangeBatch(_changes, next, view.Current);
     }
 }

@@ -49,12 +49,12 @@ public readonly record struct MvccChange
     /// all share the blocks instead.
     /// </summary>
     /// <returns>The memory that the changes take.</returns>
-    internal static long Detach(List<MvccChange> changes)
+    internal static long Detach(List<MvccChange> changes, bool withValues)
     {
         var bytes = changes.Sum(static change => change.MemoryBytes);
         for (var i = 0; bytes <= CopiedBytesMax && i < changes.Count; i++)
         {
-            changes[i] = new MvccChange(changes[i].Record.Copy(), changes[i].Previous?.Copy());
+            changes[i] = new MvccChange(changes[i].Record.Copy(withValues), changes[i].Previous?.Copy(withValues));
         }
 
         return bytes;

@@ -48,7 +48,7 @@ public readonly struct KeyRecord
     internal long Main => _words[_start + 1];
 
     /// <summary>Whether the value is not part of <see cref="Inline"/>.</summary>
-    internal bool IsExternal => (_words[_start + 3] & ExternalFlag) != 0;
+    public bool IsExternal => (_words[_start + 3] & ExternalFlag) != 0;
 
     /// <summary>The address of the key's previous record, which may have been compacted.</summary>
     internal ref long Previous => ref _words[_start];
@@ -144,10 +144,10 @@ public readonly struct KeyRecord
     /// <summary>Sets the jump pointer, before the index makes the record visible.</summary>
     internal void SetJump(long address, int level) => _words[_start + 4] = address | ((long)level << JumpLevelShift);
 
-    /// <summary>Copies the record into its own array, with its value if that is in memory.</summary>
-    internal KeyRecord Copy()
+    /// <summary>Copies the record into its own array, and on request its value if that is in memory.</summary>
+    internal KeyRecord Copy(bool withValue)
     {
-        if (IsExternal && Main > _values.Recent.EvictedRevision)
+        if (withValue && IsExternal && Main > _values.Recent.EvictedRevision)
         {
             var words = GC.AllocateUninitializedArray<long>(WordsFor(StoredBytes, isExternal: false));
             if (_values.Recent.TryCopy(Main, (uint)ValueWord, MemoryMarshal.AsBytes(words.AsSpan(LinkWords))[..StoredBytes]))

@@ -9,6 +9,8 @@ namespace Netcd.Mvcc.Watching;
 /// </summary>
 public sealed class ChangeFeed : IDisposable
 {
+    private const long StepBytes = 256 << 10;
+
     private readonly MvccReader _store;
     private readonly ChangePublisher _feeds;
     private readonly long _bytesMax;
@@ -31,6 +33,9 @@ public sealed class ChangeFeed : IDisposable
             _feeds.All.Add(this);
         }
     }
+
+    /// <summary>Asked each time that the queue has grown by a step. The history has the same changes, and takes no memory.</summary>
+    public Func<bool> MayGrow { get; init; } = static () => true;
 
     /// <summary>Starts queueing the changes to a range.</summary>
     public void Subscribe(KeyRange keys)
@@ -80,7 +85,9 @@ public sealed class ChangeFeed : IDisposable
     internal bool TryEnqueue(QueuedRevision revision)
     {
         var largestBytes = Math.Max(_largestBytes, revision.Bytes);
-        if (_firstMissed is not null || _bytes + revision.Bytes - largestBytes > _bytesMax)
+        var countedBytes = _bytes + revision.Bytes - largestBytes;
+        var isNextStep = countedBytes / StepBytes > (_bytes - _largestBytes) / StepBytes;
+        if (_firstMissed is not null || countedBytes > _bytesMax || (isNextStep && !MayGrow()))
         {
             if (_firstMissed is null)
             {

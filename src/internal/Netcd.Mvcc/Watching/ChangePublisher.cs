@@ -187,7 +187,7 @@ internal sealed class ChangePublisher
             changes.AddRange(_written.Select(record => new MvccChange(record, view.Before(record))));
         }
 
-        var bytes = MvccChange.Detach(changes);
+        var bytes = MvccChange.Detach(changes, withValues: true);
         return new QueuedRevision(changes, bytes, changes.Exists(static change => change.NeedsPin(withPrevious: true)));
     }
 

@@ -1,11 +1,12 @@
+using Netcd.Server.Memory;
 using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Admission;
 
 /// <summary>Admits a large request body when there is memory for it and its copies, and queues the others. Thread-safe.</summary>
-/// <param name="freeBytes">Measures the free heap.</param>
+/// <param name="heap">Measures the free heap.</param>
 /// <param name="time">The clock for the wait.</param>
-public sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
+public sealed class BodyMemoryLimiter(HeapMonitor heap, TimeProvider time)
 {
     /// <summary>How many copies of a value may exist until the response is sent: the body, the command, the log and so on.</summary>
     private const int Copies = 12;
@@ -29,7 +30,7 @@ public sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
         bool TryDecide()
         {
             var total = room.Hold(_budget, bodyBytes * Copies);
-            isReserved = room.KeepIf(_budget, total <= freeBytes());
+            isReserved = room.KeepIf(_budget, total <= heap.MeasureFreeForRequests());
 
             // A body that does not fit alone gets no more time, or each of its kind would block the queue anew.
             var stalledSince = total == bodyBytes * Copies ? startedAt : Math.Max(startedAt, _admittedAt);
@@ -44,7 +45,7 @@ public sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
             else if (!hasCollected)
             {
                 hasCollected = true;
-                GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false); // Memory that looks used may be garbage.
+                heap.OnRequestDoesNotFit();
             }
 
             return isReserved;

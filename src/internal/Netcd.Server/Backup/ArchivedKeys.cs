@@ -74,7 +74,7 @@ public sealed class ArchivedKeys
         }
 
         var roomBytes = Math.Min(
-            (_options.Memory.BodyHeapBytesMax - GC.GetTotalMemory(forceFullCollection: false)) / MemoryPerByte,
+            Math.Min(_options.Memory.LimitBytes, _options.Heap.MeasureFreeForRequests()) / MemoryPerByte,
             DiskReserve.ForScratch.RoomIn(DataCopy.Files, _options.DataDirectory) / 2);
         using var replay = ArchiveReplay.Open(archive, span, pointInTime, _options.DataDirectory, bytes =>
         {

@@ -43,8 +43,7 @@ internal sealed class ApplyLoop(
     /// <summary>Gets every applied entry, if the member has an archive.</summary>
     public AppliedTail? Tail { get; init; }
 
-    /// <summary>Null unless the member owns its process.</summary>
-    public YoungCollectionTrigger? Collector { get; init; }
+    public HeapMonitor? Heap { get; init; }
 
     /// <summary>Whether this member's removal from the cluster was applied.</summary>
     public bool IsRemoved { get; private set; }
@@ -123,7 +122,7 @@ internal sealed class ApplyLoop(
         tracer.Clock.Resume(startedAt);
         if (hasV2)
         {
-            Collector?.OnBatch(waitingCount);
+            Heap?.OnV2Batch(waitingCount);
         }
 
         return count;

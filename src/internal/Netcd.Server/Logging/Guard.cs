@@ -4,6 +4,7 @@ namespace Netcd.Server.Logging;
 public enum Guard
 {
     ConnectionMemory,
+    StreamMemory,
     ConnectionSlots,
     BusyPool,
     StalledClient,

@@ -50,17 +50,11 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>The limit for what one HTTP/2 connection has received and no handler has read yet.</summary>
     public long ReceiveWindowBytes => LimitBytes / 64;
 
-    /// <summary>How far large HTTP/1.1 bodies may fill the heap. The rest is kept for the member's other work.</summary>
-    public long BodyHeapBytesMax => LimitBytes - (LimitBytes / 8);
-
     /// <summary>What the v2 keys may take however much v3 takes.</summary>
     private long V2BytesMin => LimitBytes / 16;
 
     /// <summary>What two bytes of v2 keys need. Installing a snapshot takes two trees; a start, one with its history and the log.</summary>
     private long V2NeedPerTwoBytes => IsAlone ? 3 : 4;
-
-    /// <summary>Returns how far the heap of this process is from <see cref="BodyHeapBytesMax"/>. Garbage counts as used.</summary>
-    public long MeasureFreeForRequests() => BodyHeapBytesMax - GC.GetTotalMemory(forceFullCollection: false);
 
     /// <summary>Returns the limit for v2 keys: what fits into the share that v3 leaves.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of the v3 store.</param>
@@ -71,10 +65,6 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <remarks>An eighth of the heap does not count. So v2 keys that grow to their limit leave v3 some room, and raise no alarm.</remarks>
     public long V3BytesMax(long v2Bytes) =>
         Math.Max(StoreBytesMax - Math.Max((v2Bytes * V2NeedPerTwoBytes / 2) - (2 * V2BytesMin), 0), StoreBytesMin);
-
-    /// <summary>Returns how much of a JSON stream's message may be buffered. The buffer's earlier sizes stay in the pool.</summary>
-    /// <param name="heapBytes">The heap in use.</param>
-    public long StreamMessageBytesMax(long heapBytes) => Math.Clamp((BodyHeapBytesMax - heapBytes) / 32, 0, 16 << 20);
 
     /// <summary>Returns the heap that a member needs.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of its v3 store.</param>

@@ -174,8 +174,8 @@ public sealed record MemberOptions
     /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
     internal MemoryBudget Memory { get; init; } = MemoryBudget.OfThisProcess;
 
-    /// <summary>Whether the member starts garbage collections of its own. Only for a member that owns its process.</summary>
-    public bool StartsCollections { get; init; }
+    /// <summary>Measures and collects the heap. By default it starts no collection, as an embedded member must not.</summary>
+    public HeapMonitor Heap { get; init; } = HeapMonitor.OfThisProcess(ownsProcess: false);
 
     /// <summary>Whether time in which the member did not run ends no lease. Off for a host's own clock, which may jump.</summary>
     public bool DetectsPauses { get; init; } = true;

@@ -143,6 +143,15 @@ public sealed class StorageQuota : IQuota<long>
         return !mayFitSoon;
     }
 
+    /// <summary>Gives up history because the heap is short, if this member compacts near the quota and the index is worth it.</summary>
+    public void CompactForClients()
+    {
+        if (_compaction is { HasRested: true } compaction && !IsAlarmActive)
+        {
+            compaction.TryCompact(isNeeded: () => !compaction.IsSweeping && _store.ReadSize().MemoryBytes > _memory.LimitBytes / 16);
+        }
+    }
+
     /// <summary>Reserves space if the write fits together with all others in flight, and <c>db</c> keeps up.</summary>
     public bool TryReserve(Reservation room, long bytes)
     {

@@ -11,7 +11,7 @@ namespace Netcd.Server.Scheduling;
 public interface IMemberThreads
 {
     /// <summary>False while this thread has short work of others in its hands. Assert it before you block or compute for long.</summary>
-    static bool MayBlock => RunQueue.LeaveAsync(when: true).IsCompleted;
+    static bool MayBlock => !RunQueue.IsOpen;
 
     /// <summary>Whether this thread may block until a peer responds. A thread that would have to read the response may not.</summary>
     internal bool MayWaitForPeer => MayBlock && WorkerPool.IsOnWorker;

@@ -4,7 +4,6 @@ using Netcd.Disk.Backend.InPlace;
 using Netcd.Mvcc.Values;
 using Netcd.Raft.Log;
 using Netcd.Server.Logging;
-using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.State;
 using Netcd.Server.Storage;
@@ -31,7 +30,6 @@ internal sealed class BackendCommitter
     private readonly MemberOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly CollectionTrigger? _collector;
     private BackendStore _file;
     private CompactionRelease _compactions;
     private (ValuePins?[] Readers, long Since)? _replaced;
@@ -53,7 +51,6 @@ internal sealed class BackendCommitter
         _compactions = new CompactionRelease(state.V3Store, _file, options.Guards, time, logger);
         _wal = wal;
         _shrinking = shrinking;
-        _collector = options.StartsCollections ? CollectionTrigger.ForThisProcess() : null;
         state.Attach(_file, options.Memory, logger);
     }
 
@@ -123,7 +120,6 @@ internal sealed class BackendCommitter
         }
 
         _state.V3Store.TrimValues();
-        _collector?.Tick(size.Bytes + size.MemoryBytes);
         CloseReplaced();
         _shrinking.Tick(_file, _state.V3Store.CompactedRevision, HasUpkeep);
         var isWanted = (_dirtySince is { } since && _time.GetElapsedTime(since) >= Delay) || HasUpkeep;

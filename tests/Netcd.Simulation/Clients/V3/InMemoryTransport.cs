@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Threading.Channels;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Responses;
@@ -21,13 +22,21 @@ internal sealed class InMemoryTransport(ChannelReader<byte[]> requests, Func<byt
 
     public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
-        var bytes = new byte[response.Length];
-        for (var at = 0; !response.IsComplete;)
+        var bytes = new ArrayBufferWriter<byte>();
+        try
         {
-            at += await response.WriteChunkAsync(bytes.AsMemory(at, response.NextChunkBytes));
+            // Slices of many sizes, so that some end within each kind of field.
+            while (!response.IsComplete)
+            {
+                await response.WriteSliceAsync(bytes, 1 + (int)(response.Length % 97) + bytes.WrittenCount);
+            }
+        }
+        finally
+        {
+            response.Release();
         }
 
-        await receiveAsync(bytes);
+        await receiveAsync(bytes.WrittenSpan.ToArray());
     }
 
     public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;

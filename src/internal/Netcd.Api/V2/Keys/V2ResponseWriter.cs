@@ -2,6 +2,8 @@ using System.Buffers.Text;
 using System.Text;
 using Netcd.Api.Audit;
 using Netcd.Http;
+using Netcd.Http.Connections;
+using Netcd.Platform;
 using Netcd.Server;
 using Netcd.Server.Admission;
 using Netcd.Server.Time;
@@ -15,9 +17,6 @@ namespace Netcd.Api.V2.Keys;
 internal sealed class V2ResponseWriter(Member member)
 {
     private const int NumberBytesMax = 20;
-
-    /// <summary>The size of the chunks in which a large response is sent.</summary>
-    public const int ChunkBytes = 64 * 1024;
 
     /// <inheritdoc cref="SteadyClock.OffsetNs"/>
     public long ClockOffsetNs => member.Clock.OffsetNs;
@@ -36,11 +35,11 @@ internal sealed class V2ResponseWriter(Member member)
         AddNumber(exchange, "X-Raft-Term"u8, progress.Term);
     }
 
-    /// <summary>Writes the response to a read. Streams a large listing in chunks, with backpressure from the client.</summary>
+    /// <summary>Writes the response to a read. Streams a large listing or value in slices, with backpressure from the client.</summary>
     public ValueTask WriteReadAsync(HttpExchange exchange, V2GetResult.Found found, bool recursive, long nowNs, Requester requester)
     {
         AddSuccessHeaders(exchange, found.Index);
-        if (!found.Node.IsDirectory)
+        if (found.Node is { IsDirectory: false, Value.Length: <= Slices.BytesMin })
         {
             V2ResponseJson.WriteGet(exchange.Body, found.Node, recursive, nowNs, ClockOffsetNs);
             return ValueTask.CompletedTask;
@@ -48,7 +47,9 @@ internal sealed class V2ResponseWriter(Member member)
 
         requester.Request?.Enter(RequestPhase.Response);
         var listing = new ListingJson(found.Node, recursive, nowNs, ClockOffsetNs);
-        return listing.Write(exchange.Body, ChunkBytes) ? ValueTask.CompletedTask : WriteRestAsync(exchange, listing, requester);
+        var isComplete = listing.Write(exchange.Body, Slices.BytesMin)
+            || listing.Write(exchange.Body, exchange.MeasureSlice() - Slices.BytesMin);
+        return isComplete ? ValueTask.CompletedTask : WriteRestAsync(exchange, listing, requester);
     }
 
     /// <summary>Writes the response to a successful write.</summary>
@@ -84,13 +85,15 @@ internal sealed class V2ResponseWriter(Member member)
 
     private static async ValueTask WriteRestAsync(HttpExchange exchange, ListingJson listing, Requester requester)
     {
+        var sentBytes = 0L;
         do
         {
             await exchange.FlushAsync();
-            await Task.Yield(); // This may be the socket thread, which also serves other clients.
-            await requester.WaitForChunkTurnAsync(ChunkBytes);
+            await RunQueue.BulkTurnAsync(when: true); // This may be the socket thread, which also serves other clients.
+            await requester.WaitForChunkTurnAsync((int)(exchange.ResponseBytes - sentBytes));
+            sentBytes = exchange.ResponseBytes;
         }
-        while (!exchange.IsResponseAborted && !listing.Write(exchange.Body, ChunkBytes));
+        while (!exchange.IsResponseAborted && !listing.Write(exchange.Body, exchange.MeasureSlice()));
     }
 
     private static bool HasNewValue(StoreAction action) =>

@@ -1,5 +1,7 @@
 using Netcd.Api.Audit;
 using Netcd.Http;
+using Netcd.Http.Connections;
+using Netcd.Platform;
 using Netcd.Server.Logging;
 using Netcd.Server.Scheduling;
 using Netcd.Store.V2;
@@ -74,9 +76,9 @@ internal sealed class V2WatchHandler(
 
             lastIndex = storeEvent.Index;
             var json = storeEvent.ShareClientJson(responseWriter.ClockOffsetNs);
-            if (json.Length > V2ResponseWriter.ChunkBytes)
+            if (json.Length > Slices.BytesMin)
             {
-                await SendInChunksAsync(exchange, json);
+                await SendInSlicesAsync(exchange, json);
             }
             else
             {
@@ -105,13 +107,17 @@ internal sealed class V2WatchHandler(
         }
     }
 
-    /// <summary>Sends a large event in chunks. All watchers share the event, so a slow client holds a copy of only one chunk.</summary>
-    private static async ValueTask SendInChunksAsync(HttpExchange exchange, ReadOnlyMemory<byte> json)
+    /// <summary>Sends a large event as one chunk. All watchers share the event, so a slow client holds only the rest of a slice.</summary>
+    private static async ValueTask SendInSlicesAsync(HttpExchange exchange, ReadOnlyMemory<byte> json)
     {
-        for (; !json.IsEmpty && !exchange.IsResponseAborted; json = json[Math.Min(json.Length, V2ResponseWriter.ChunkBytes)..])
+        exchange.BeginChunk(json.Length);
+        while (!json.IsEmpty && !exchange.IsResponseAborted)
         {
-            exchange.Write(json.Span[..Math.Min(json.Length, V2ResponseWriter.ChunkBytes)]);
+            var sliceBytes = Math.Min(json.Length, exchange.MeasureSlice());
+            exchange.Write(json.Span[..sliceBytes]);
+            json = json[sliceBytes..];
             await exchange.FlushAsync();
+            await RunQueue.BulkTurnAsync(when: !json.IsEmpty);
         }
     }
 }

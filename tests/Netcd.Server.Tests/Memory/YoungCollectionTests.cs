@@ -2,15 +2,12 @@ using Netcd.Server.Memory;
 
 namespace Netcd.Server.Tests.Memory;
 
-public sealed class YoungCollectionTriggerTests
+public sealed class YoungCollectionTests
 {
-    private readonly YoungCollectionTrigger _trigger;
-    private long _allocatedMiB;
-    private int _collections;
-    private int _triggered;
+    private readonly FakeHeap _heap = new();
+    private readonly HeapMonitor _monitor;
 
-    public YoungCollectionTriggerTests() => _trigger = new YoungCollectionTrigger(
-        () => (_allocatedMiB * MemoryBudget.MiB, _collections), () => (_collections, _triggered) = (_collections + 1, _triggered + 1));
+    public YoungCollectionTests() => _monitor = new HeapMonitor(_heap, ownsProcess: true, TimeProvider.System);
 
     [Theory]
     [InlineData(1, 4)]
@@ -19,10 +16,10 @@ public sealed class YoungCollectionTriggerTests
     public void The_budget_grows_with_the_requests_in_flight(int inFlight, int budgetMiB)
     {
         Allocate(budgetMiB - 1, inFlight);
-        Assert.Equal(0, _triggered);
+        Assert.Empty(_heap.Started);
 
         Allocate(mebibytes: 1, inFlight);
-        Assert.Equal(1, _triggered);
+        Assert.Equal([CollectionKind.Youngest], _heap.Started);
     }
 
     [Fact]
@@ -31,25 +28,25 @@ public sealed class YoungCollectionTriggerTests
         Allocate(mebibytes: 8, inFlight: 2000);
         Allocate(mebibytes: 8, inFlight: 1);
 
-        Assert.Equal(0, _triggered);
+        Assert.Empty(_heap.Started);
     }
 
     [Fact]
     public void A_collection_of_the_runtime_starts_the_count_again()
     {
         Allocate(mebibytes: 3, inFlight: 1);
-        _collections++;
+        _heap.Collections++;
         Allocate(mebibytes: 3, inFlight: 1);
 
-        Assert.Equal(0, _triggered);
+        Assert.Empty(_heap.Started);
     }
 
     private void Allocate(int mebibytes, int inFlight)
     {
         for (var i = 0; i < mebibytes; i++)
         {
-            _allocatedMiB++;
-            _trigger.OnBatch(inFlight);
+            _heap.AllocatedBytes += MemoryBudget.MiB;
+            _monitor.OnV2Batch(inFlight);
         }
     }
 }

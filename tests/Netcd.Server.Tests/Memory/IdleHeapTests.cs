@@ -2,18 +2,22 @@ using Netcd.Server.Memory;
 
 namespace Netcd.Server.Tests.Memory;
 
-public sealed class IdleCompactionTriggerTests
+public sealed class IdleHeapTests
 {
     private const long MiB = MemoryBudget.MiB;
     private const ulong Load = 20_000;
 
-    private readonly IdleCompactionTrigger _trigger;
-    private readonly List<CollectionKind> _started = [];
-    private HeapState _heap;
+    private readonly FakeHeap _heap = new();
+    private readonly HeapMonitor _monitor;
     private ulong _applied = 1_000_000;
-    private (long LiveMiB, long FreeMiB)? _found = (20, 40);
+    private (long LiveMiB, long FreeMiB) _found = (20, 40);
 
-    public IdleCompactionTriggerTests() => _trigger = new IdleCompactionTrigger(() => _heap, Collect);
+    public IdleHeapTests()
+    {
+        _monitor = new HeapMonitor(_heap, ownsProcess: true, TimeProvider.System);
+        _heap.OnFullCollection = () =>
+            _heap.LastFull = _heap.LastFull with { LiveBytes = _found.LiveMiB * MiB, FreeBytes = _found.FreeMiB * MiB };
+    }
 
     [Fact]
     public void A_steady_trickle_of_writes_is_no_load() => Assert.Empty(Pass(entries: Load, ticks: 100_000));
@@ -46,7 +50,8 @@ public sealed class IdleCompactionTriggerTests
     [Fact]
     public void It_waits_for_the_background_collection()
     {
-        (_heap, _found) = (new HeapState { LiveBytes = 20 * MiB, FreeBytes = 40 * MiB }, null);
+        _heap.LastFull = new() { LiveBytes = 20 * MiB, FreeBytes = 40 * MiB };
+        _heap.OnFullCollection = null;
         Pass(Load);
 
         Assert.Equal([CollectionKind.Background], Pass(entries: 0));
@@ -67,7 +72,7 @@ public sealed class IdleCompactionTriggerTests
     {
         Pass(Load);
         Assert.Equal([CollectionKind.Background], Pass(entries: 0, ticks: 50));
-        _heap = _heap with { AllocatedBytes = 100 * MiB };
+        _heap.AllocatedBytes = 100 * MiB;
 
         Assert.Empty(Pass(entries: 0));
     }
@@ -84,30 +89,21 @@ public sealed class IdleCompactionTriggerTests
     [Fact]
     public void A_large_heap_is_not_counted()
     {
-        _heap = _heap with { LiveBytes = 100 * MiB };
+        _heap.LastFull = _heap.LastFull with { LiveBytes = 100 * MiB };
         Pass(Load);
 
         Assert.Empty(Pass(entries: 0));
     }
 
-    private void Collect(CollectionKind kind)
-    {
-        _started.Add(kind);
-        if (_found is var (live, free))
-        {
-            _heap = new HeapState { Collections = _heap.Collections + 1, LiveBytes = live * MiB, FreeBytes = free * MiB };
-        }
-    }
-
     private List<CollectionKind> Pass(ulong entries, ulong ticks = 2000)
     {
-        _started.Clear();
+        _heap.Started.Clear();
         for (var tick = 1UL; tick <= ticks; tick++)
         {
-            _trigger.Tick(_applied + (entries * tick / ticks));
+            _monitor.Tick(storeBytes: 0, _applied + (entries * tick / ticks), TimeSpan.FromSeconds(1));
         }
 
         _applied += entries;
-        return _started;
+        return _heap.Started;
     }
 }

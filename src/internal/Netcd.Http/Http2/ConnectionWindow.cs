@@ -1,0 +1,26 @@
+namespace Netcd.Http.Http2;
+
+/// <summary>Follows what an HTTP/2 connection can send at once, from the frames that pass. Thread-safe.</summary>
+/// <remarks>Kestrel enforces flow control. This only sizes slices, so an error costs memory or sends, and nothing else.</remarks>
+internal sealed class ConnectionWindow(BatchingOutput output)
+{
+    private long _windowBytes = ushort.MaxValue; // RFC 9113 §6.9.2.
+    private long _pendingBytes; // Of slices that Kestrel has yet to frame. Later frames make up for those of a reset stream.
+
+    public long MeasureFree()
+    {
+        var (windowBytes, pendingBytes) = (Volatile.Read(ref _windowBytes), Volatile.Read(ref _pendingBytes));
+        return windowBytes <= pendingBytes ? 0 : Math.Min(windowBytes, output.MeasureFree()) - pendingBytes;
+    }
+
+    public void OnWindowUpdate(int bytes) => Interlocked.Add(ref _windowBytes, bytes);
+
+    public void OnSlice(int bytes) => Interlocked.Add(ref _pendingBytes, bytes);
+
+    /// <summary>One caller at a time.</summary>
+    public void OnDataFrame(int bytes)
+    {
+        Interlocked.Add(ref _windowBytes, -bytes);
+        Interlocked.Add(ref _pendingBytes, -Math.Min(bytes, Volatile.Read(ref _pendingBytes)));
+    }
+}

@@ -87,7 +87,8 @@ public sealed class RunQueueTests
     [Theory]
     [InlineData(nameof(RunLane.Begun))]
     [InlineData(nameof(RunLane.Input))]
-    [InlineData(nameof(RunLane.Bulk))]
+    [InlineData(nameof(RunLane.Events))]
+    [InlineData(nameof(RunLane.Responses))]
     public Task No_lane_waits_for_more_than_one_cycle_of_slices_however_long_the_others_are(string name) => SliceClock.RunAsync(clock =>
     {
         var lane = Enum.Parse<RunLane>(name);
@@ -107,7 +108,8 @@ public sealed class RunQueueTests
                 pool.Dequeue().Execute();
             }
 
-            Assert.InRange(clock.GetTimestamp() - addedAt, 0, SharedRunQueue.CycleRounds * RunQueue.SliceTicks);
+            // A round ends with the item that passes its slice.
+            Assert.InRange(clock.GetTimestamp() - addedAt, 0, (SharedRunQueue.CycleRounds - 1) * RunQueue.SliceTicks * 6 / 5);
         }
     });
 

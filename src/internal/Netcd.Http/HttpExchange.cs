@@ -174,7 +174,7 @@ public sealed class HttpExchange
     public void Write(ReadOnlySpan<byte> bytes) => _response.Body.Write(bytes);
 
     /// <summary>Returns how much of a large body to write before the next flush.</summary>
-    public int MeasureSlice() => _response.MeasureSlice();
+    public int MeasureSlice() => _connection.MeasureSlice();
 
     /// <summary>Makes the next flushes one chunk, which must get exactly so many bytes. Those that are not flushed yet count.</summary>
     public void BeginChunk(long bytes) => _response.BeginChunk(bytes);

@@ -138,9 +138,10 @@ public sealed class RunQueue
     public static Awaiter EnterAsync(bool mayOpen) =>
         Open is null && mayOpen ? new(EnterAndRun) : Open is null || IsSliceOver || Shared.Has(RunLane.Begun) ? new(ShareInput) : default;
 
-    /// <summary>Continues on the pool behind other streams' events and slices, which take turns with requests.</summary>
-    public static Awaiter BulkTurnAsync(bool when) =>
-        when ? new(static continuation => Shared.Add(new RunItem(Invoke, continuation), RunLane.Bulk)) : default;
+    /// <summary>Continues on the pool behind other streams' events, or their large responses. Both take turns with requests.</summary>
+    public static Awaiter BulkTurnAsync(bool when, bool isEvent) => !when ? default
+        : isEvent ? new(static continuation => Shared.Add(new RunItem(Invoke, continuation), RunLane.Events))
+        : new(static continuation => Shared.Add(new RunItem(Invoke, continuation), RunLane.Responses));
 
     /// <summary>Continues as a posted item.</summary>
     public static Awaiter YieldAsync() => new(PostContinuation);
@@ -157,7 +158,7 @@ public sealed class RunQueue
         var queue = _ofThread!; // Enter has set it.
         (queue._sliceStartedAt, queue._busyUntil) = (queue._time.GetTimestamp(), 0);
         var lane = shared.TakeTurn();
-        queue._isBulkRound = lane == RunLane.Bulk;
+        queue._isBulkRound = lane is RunLane.Events or RunLane.Responses;
 
         // While calls wait, input may add only a round of them. Pings and window updates add none.
         var postedMax = lane == RunLane.Input && shared.Has(RunLane.Begun) ? queue._postedCount + SharedRunQueue.RoundItems : long.MaxValue;

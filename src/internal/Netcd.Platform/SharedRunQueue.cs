@@ -14,8 +14,11 @@ internal enum RunLane
     /// <summary>A connection's unread requests.</summary>
     Input,
 
-    /// <summary>Watch events, and the slices of large responses.</summary>
-    Bulk,
+    /// <summary>Watch events, with their slices.</summary>
+    Events,
+
+    /// <summary>The slices of other large responses.</summary>
+    Responses,
 }
 
 /// <summary>Takes what busy threads cannot run themselves, and feeds it to the thread pool in rounds. Thread-safe.</summary>
@@ -33,9 +36,9 @@ internal sealed class SharedRunQueue
 
     /// <summary>One input has up to 4 KiB of requests, which fill about four rounds. More turns for input would pile calls up.</summary>
     private static readonly RunLane[] Cycle =
-        [RunLane.Begun, RunLane.Begun, RunLane.Bulk, RunLane.Begun, RunLane.Begun, RunLane.Input];
+        [RunLane.Begun, RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Responses, RunLane.Begun, RunLane.Input];
 
-    private readonly ConcurrentQueue<RunItem>[] _lanes = [[], [], []];
+    private readonly ConcurrentQueue<RunItem>[] _lanes = [[], [], [], []];
     private readonly PoolWorkers _workers;
     private readonly Lock _lock = new();
     private int _turn;
@@ -48,7 +51,7 @@ internal sealed class SharedRunQueue
     /// <summary>Whether new input would wait for many rounds.</summary>
     public bool IsBacklogged => Has(RunLane.Input) && _lanes[(int)RunLane.Input].Count > 16 * RoundItems * WorkersMax;
 
-    public bool IsEmpty => !Has(RunLane.Begun) && !Has(RunLane.Input) && !Has(RunLane.Bulk);
+    public bool IsEmpty => Array.TrueForAll(_lanes, static lane => lane.IsEmpty);
 
     public bool Has(RunLane lane) => !_lanes[(int)lane].IsEmpty;
 

@@ -87,16 +87,24 @@ public sealed class ManyReadersTests : IAsyncLifetime, IDisposable
         }
     }
 
-    [Fact]
-    public async Task All_clients_get_a_large_list()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(Readers)]
+    public async Task All_clients_get_a_large_range(int keyCount)
     {
+        var keys = Enumerable.Range(0, Readers).Select(number => ByteString.CopyFromUtf8($"{number % keyCount}")).ToList();
+        foreach (var key in keys.Take(keyCount))
+        {
+            await new KV.KVClient(_channel).PutAsync(new PutRequest { Key = key, Value = OldValue });
+        }
+
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        var responses = await Task.WhenAll(Enumerable.Range(0, Readers).Select(_ => http.SendAsync(
+        var responses = await Task.WhenAll(keys.Select(key => http.SendAsync(
             new HttpRequestMessage(HttpMethod.Post, $"{_process.Options.ClientUrl}/etcdserverpb.KV/Range")
             {
                 Version = HttpVersion.Version20,
                 VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-                Content = new ByteArrayContent(SideBySide.V3Server.Frame(new RangeRequest { Key = Key }.ToByteArray()))
+                Content = new ByteArrayContent(SideBySide.V3Server.Frame(new RangeRequest { Key = key }.ToByteArray()))
                 {
                     Headers = { ContentType = new("application/grpc") },
                 },

@@ -36,6 +36,19 @@ public sealed class GarbageLimitTests
         Assert.Equal(670 * MiB, monitor.MeasureFreeForRequests());
     }
 
+    [Theory]
+    [InlineData(49, true)]
+    [InlineData(50, false)]
+    public void Only_live_objects_stop_the_backlog_of_a_watch(long liveMiB, bool mayGrow)
+    {
+        var heap = new FakeHeap { LimitBytes = 100 * MiB, UsedBytes = 90 * MiB };
+        heap.OnFullCollection = () => heap.LastFull = new() { LiveBytes = liveMiB * MiB };
+        var monitor = new HeapMonitor(heap, ownsProcess: true, TimeProvider.System);
+
+        Assert.True(monitor.HasMemoryToSpare());
+        Assert.Equal(mayGrow, monitor.HasMemoryToSpare());
+    }
+
     [Fact]
     public void A_small_store_starts_no_collection() => Assert.Equal(0, Pass(storeBytes: 20 * MiB));
 

@@ -44,7 +44,7 @@ internal sealed class JsonResponseWriter(V3Method method, V3Response response) :
     {
         if (_carried is not null)
         {
-            await RunQueue.BulkTurnAsync(when: true);
+            await RunQueue.BulkTurnAsync(when: true, method.StreamsChanges);
             await response.Requester.WaitForChunkTurnAsync(_lastBytes);
         }
     }

@@ -16,7 +16,7 @@ internal abstract class V3Response
 
     private long _written;
     private Content _content; // What is left of the current part.
-    private SharedValue? _shared;
+    private SharedValues.Entry? _shared;
 
     /// <summary>The encoded size of the whole response.</summary>
     public long Length { get; protected set; }
@@ -97,13 +97,11 @@ internal abstract class V3Response
         }
         else if (count < record.StoredBytes)
         {
-            _shared ??= SharedValue.TryHold(record, mayBlock, isListed);
-            if (_shared is null)
+            _shared ??= SharedValues.Hold(record);
+            if (!_shared.TryCopy(_content.Start, target, mayBlock, isListed))
             {
                 return false;
             }
-
-            _shared.Stored.Span.Slice(_content.Start, count).CopyTo(target);
         }
         else if (!(isListed ? record.TryCopyForList(target, mayBlock) : record.TryCopyTo(target, mayBlock)))
         {

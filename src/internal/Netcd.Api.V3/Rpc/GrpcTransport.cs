@@ -18,7 +18,7 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
 {
     private const int PrefixBytes = 5;
 
-    /// <summary>A larger request is decoded on the thread pool, and a larger response waits its turn among the events.</summary>
+    /// <summary>A larger request is decoded on the thread pool, and a larger response waits its turn.</summary>
     private const int InlineBytesMax = 32 << 10;
 
     /// <summary>The slice that is being filled. Kestrel's HTTP/2 may spin for as long as it holds unflushed bytes.</summary>
@@ -100,7 +100,7 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
         if (response.Length > InlineBytesMax && NeedsTurn)
         {
             await (_slice.Written.IsEmpty ? ValueTask.CompletedTask : FlushSliceAsync(cancellationToken));
-            await RunQueue.BulkTurnAsync(when: true);
+            await RunQueue.BulkTurnAsync(when: true, method.StreamsChanges);
         }
 
         try
@@ -111,7 +111,7 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
             {
                 var sentBytes = _slice.Written.Length;
                 await FlushSliceAsync(cancellationToken);
-                await RunQueue.BulkTurnAsync(when: NeedsTurn);
+                await RunQueue.BulkTurnAsync(when: NeedsTurn, method.StreamsChanges);
                 await response.Requester.WaitForChunkTurnAsync(sentBytes);
                 await response.WriteSliceAsync(_slice, RoomFor(response));
             }

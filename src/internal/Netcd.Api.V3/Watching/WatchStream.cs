@@ -83,7 +83,7 @@ internal sealed class WatchStream(
     /// <summary>Lets requests pass on a busy member, and moves long work to the thread pool. Nothing stays buffered meanwhile.</summary>
     private RunQueue.Awaiter WaitForTurnAsync(bool isLong)
     {
-        var turn = isLong ? RunQueue.LeaveAsync(when: true) : RunQueue.BulkTurnAsync(when: RunQueue.IsBulkTurnOver);
+        var turn = isLong ? RunQueue.LeaveAsync(when: true) : RunQueue.BulkTurnAsync(when: RunQueue.IsBulkTurnOver, isEvent: true);
         if (!turn.IsCompleted)
         {
             sender.Flush();

@@ -33,6 +33,9 @@ internal sealed class ConnectionMemory(
     /// <summary>A connection asks for the memory of its streams and watches in such steps. It gets the first with its admission.</summary>
     internal const long StepBytes = 64 << 10;
 
+    /// <summary>What a connection may take again without asking. So a full member serves the usual bursts of its clients.</summary>
+    internal const long UnusedGrantBytesMax = 4 << 20;
+
     /// <summary>A connection may hold so many times what is left, so that no single one causes a shortage.</summary>
     internal const int ShareOfFree = 3;
 
@@ -261,7 +264,7 @@ internal sealed class ConnectionMemory(
     internal sealed class Ticket(ConnectionMemory owner, ConnectionContext connection) : IConnectionMemory, IDisposable
     {
         private long _streamBytes;
-        private long _grantedBytes = StepBytes; // Never falls: a client that repeats what it did before asks for nothing more.
+        private long _grantedBytes = StepBytes;
 
         public long StreamBytes => Volatile.Read(ref _streamBytes);
 
@@ -298,7 +301,14 @@ internal sealed class ConnectionMemory(
             return true;
         }
 
-        public void Remove(long bytes) => Add(-bytes);
+        public void Remove(long bytes)
+        {
+            var keptBytes = Add(-bytes) + UnusedGrantBytesMax;
+            if (Volatile.Read(ref _grantedBytes) > keptBytes)
+            {
+                Volatile.Write(ref _grantedBytes, keptBytes);
+            }
+        }
 
         public void GrowTo(long bytes)
         {

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Netcd.Http.Accepting;
+using Netcd.Http.Http2;
 using Netcd.Http.Tls;
 
 namespace Netcd.Http.Bridging;
@@ -37,6 +38,8 @@ internal sealed class BridgedConnection : ConnectionContext
     public override CancellationToken ConnectionClosed { get; set; }
 
     public override EndPoint? RemoteEndPoint { get; set; }
+
+    public int MeasureSlice() => Http2Slices.Measure(_request);
 
     public override void Abort(ConnectionAbortedException abortReason) => _request.Abort();
 }

@@ -5,6 +5,7 @@ using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Netcd.Http.Connections;
+using Netcd.Http.Http2;
 using Netcd.Http.Responses;
 
 namespace Netcd.Http.Bridging;
@@ -78,8 +79,8 @@ internal sealed class BridgedResponse(PipeReader input, HttpResponse response, T
         while (long.Parse(await ReadLineAsync(), NumberStyles.HexNumber, CultureInfo.InvariantCulture) is > 0 and var bytes)
         {
             await ForwardBytesAsync(bytes);
+            await ReadLineAsync(); // It comes with the last bytes, and would keep their buffer during the flush.
             await FlushAsync();
-            await ReadLineAsync();
         }
 
         while (await ReadLineAsync() is { Length: > 0 } line)
@@ -99,7 +100,7 @@ internal sealed class BridgedResponse(PipeReader input, HttpResponse response, T
             var piece = read.Buffer.Slice(0, Math.Min(Math.Min(left, WriteBytesMax), read.Buffer.Length));
             foreach (var part in piece)
             {
-                response.BodyWriter.Write(part.Span);
+                Http2Slices.Write(response.HttpContext, part.Span);
             }
 
             var isEndOfInput = piece.IsEmpty && read.IsCompleted;

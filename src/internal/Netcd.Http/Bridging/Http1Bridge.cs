@@ -18,8 +18,9 @@ internal sealed class Http1Bridge
     /// <summary>The maximum size of a request head. The HTTP/2 server must allow the same.</summary>
     public const int HeadBytesMax = RequestHead.BytesMax;
 
+    /// <summary>A slice is passed on within its flush, so that it does not wait in this pipe.</summary>
     private static readonly PipeOptions ResponseOptions =
-        new(pauseWriterThreshold: Slices.BytesMin, resumeWriterThreshold: Slices.BytesMin / 2);
+        new(readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: Slices.BytesMin, resumeWriterThreshold: Slices.BytesMin / 2);
 
     private readonly ConnectionHandler _http1;
     private readonly ConnectionContext _client;

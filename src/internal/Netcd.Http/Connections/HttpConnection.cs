@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Netcd.Http.Accepting;
+using Netcd.Http.Bridging;
 using Netcd.Http.Requests;
 using Netcd.Http.Responses;
 using Netcd.Http.Tls;
@@ -77,6 +78,9 @@ internal sealed class HttpConnection
     public Stream OpenStream() => new TransportStream(_input, _output);
 
     public System.Net.EndPoint? RemoteEndPoint => _connection.RemoteEndPoint;
+
+    public int MeasureSlice() =>
+        _connection is BridgedConnection bridged ? bridged.MeasureSlice() : Slices.SizeFor(Slices.MeasureFree(_output));
 
     public IConnectionMemory? Memory => _connection.Features[typeof(IConnectionMemory)] as IConnectionMemory;
 

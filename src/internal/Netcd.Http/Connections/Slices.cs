@@ -21,7 +21,7 @@ public static class Slices
 
     internal static int SizeFor(long freeBytes) => (int)Math.Clamp(freeBytes + BytesMin, BytesMin, BytesMax);
 
-    /// <summary>Returns what an output takes without waiting. A pipe in memory would only hold the bytes.</summary>
+    /// <summary>Returns what an output takes without waiting.</summary>
     internal static int MeasureFree(PipeWriter output) =>
-        (output is TlsOutput tls ? tls.Transport : output) is SocketOutput socket ? socket.MeasureFree() : BytesMin;
+        (output is TlsOutput tls ? tls.Transport : output) is SocketOutput socket ? socket.MeasureFree() : AssumedFreeBytes;
 }

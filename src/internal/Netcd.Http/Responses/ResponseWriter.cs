@@ -81,8 +81,6 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         (_trailers ??= new HeaderLines()).Add(name, value);
     }
 
-    public int MeasureSlice() => Slices.SizeFor(Slices.MeasureFree(output));
-
     public void BeginChunk(long bytes) => _nextChunkBytes = bytes;
 
     public void AddSniffedText() => _isSniffedText = true;

@@ -5,8 +5,7 @@ internal sealed class ValueReader
 {
     public ValueRing Recent { get; } = new();
 
-    /// <summary>The values that responses are in the middle of. It is its own lock.</summary>
-    public Dictionary<Revision, SharedValue> Shared { get; } = [];
+    public SharedValues Shared { get; } = new();
 
     /// <summary>Null as long as nothing is saved.</summary>
     public IValueFile? File

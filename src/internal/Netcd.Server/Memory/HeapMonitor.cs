@@ -94,7 +94,22 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
     public long MeasureFreeForRequests() => (LimitBytes / 8 * 7) - UsedBytes;
 
     /// <summary>Whether memory may be spent on what the member can do without, long before a client is refused. Thread-safe.</summary>
-    public bool HasMemoryToSpare() => UsedBytes < LimitBytes / 2;
+    public bool HasMemoryToSpare()
+    {
+        var (usedBytes, limitBytes) = (heap.UsedBytes, LimitBytes);
+        if (usedBytes < limitBytes / 2)
+        {
+            return true;
+        }
+
+        var liveBytes = heap.LastFull.LiveBytes;
+        if (usedBytes - liveBytes > limitBytes / 8)
+        {
+            Collect(CollectionKind.Background);
+        }
+
+        return liveBytes < limitBytes / 2;
+    }
 
     /// <summary>Finds out in the background whether what looks used is garbage. Thread-safe.</summary>
     public void OnRequestDoesNotFit() => Collect(CollectionKind.Background);

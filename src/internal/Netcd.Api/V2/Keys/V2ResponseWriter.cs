@@ -89,7 +89,7 @@ internal sealed class V2ResponseWriter(Member member)
         do
         {
             await exchange.FlushAsync();
-            await RunQueue.BulkTurnAsync(when: true); // This may be the socket thread, which also serves other clients.
+            await RunQueue.BulkTurnAsync(when: true, isEvent: false); // This may be the socket thread, which also serves other clients.
             await requester.WaitForChunkTurnAsync((int)(exchange.ResponseBytes - sentBytes));
             sentBytes = exchange.ResponseBytes;
         }

@@ -113,11 +113,11 @@ internal sealed class V2WatchHandler(
         exchange.BeginChunk(json.Length);
         while (!json.IsEmpty && !exchange.IsResponseAborted)
         {
+            await RunQueue.BulkTurnAsync(when: true, isEvent: true);
             var sliceBytes = Math.Min(json.Length, exchange.MeasureSlice());
             exchange.Write(json.Span[..sliceBytes]);
             json = json[sliceBytes..];
             await exchange.FlushAsync();
-            await RunQueue.BulkTurnAsync(when: !json.IsEmpty);
         }
     }
 }

@@ -15,6 +15,9 @@ internal sealed class RecoveryReader(
     /// <summary>Whether corrupt snapshots are renamed, so that the next start skips them.</summary>
     public bool RenamesBroken { get; init; } = true;
 
+    /// <summary>Snapshot files after this index are ignored.</summary>
+    public ulong SnapshotIndexMax { get; init; } = ulong.MaxValue;
+
     /// <param name="listBackends">Called only if the log has a snapshot that no file has, or cannot be read from any file on.</param>
     public RecoveryStart Read(Func<IEnumerable<BackendSnapshot>> listBackends)
     {
@@ -40,7 +43,7 @@ internal sealed class RecoveryReader(
     {
         foreach (var name in fileSystem.List(snapshots).Reverse())
         {
-            if (SnapshotName.Parse(name) is not null && OpenSnapshot(name) is { } snapshot &&
+            if (SnapshotName.Parse(name)?.Index <= SnapshotIndexMax && OpenSnapshot(name) is { } snapshot &&
                 TryStartFrom(snapshot) is { } contents)
             {
                 return new RecoveryStart(snapshot.Metadata, snapshot, CheckCommitIndex(contents, snapshot.Metadata.Id.Index));

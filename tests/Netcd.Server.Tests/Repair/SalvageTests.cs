@@ -139,6 +139,34 @@ public sealed class SalvageTests
         await AssertKeysAsync(missing: []);
     }
 
+    [Theory]
+    [InlineData("old")]
+    [InlineData("empty")]
+    [InlineData("missing")]
+    public async Task A_log_that_reaches_back_before_the_snapshot_brings_db_up_to_date(string state)
+    {
+        var options = SingleMember.Options with { SegmentBytes = 1 << 20 };
+        await using (var running = await RunningMember.StartAsync(_files, options))
+        {
+            await PutAsync(running, "k0", "first");
+            await PassAsync(running, seconds: 3);
+        }
+
+        var old = _files.ReadAll(Db);
+        await FillAndStopAsync(options);
+        _files.DeleteFile(Db);
+        if (state != "missing")
+        {
+            _files.WriteAll(Db, state == "old" ? old : []);
+        }
+
+        var (repaired, losses) = Run(_files, static _ => { });
+
+        Assert.Contains(repaired, static path => path.EndsWith(".snap", StringComparison.Ordinal));
+        Assert.Empty(losses);
+        await AssertKeysAsync(missing: []);
+    }
+
     [Fact]
     public async Task Without_its_meta_pages_the_file_is_read_from_its_newest_root()
     {

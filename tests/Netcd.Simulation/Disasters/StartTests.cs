@@ -173,6 +173,28 @@ public sealed class StartTests
     }
 
     [Fact]
+    public void A_backup_counts_up_to_its_first_missing_segment()
+    {
+        var cluster = Boot(Current, Current, Current, Gone);
+        Start(cluster, 0, 1, 2);
+        cluster.AwaitBackup();
+        var bucket = cluster.Bucket!;
+        var before = bucket.List("log/", after: "").ToList();
+        cluster.Write("lost");
+        cluster.AwaitBackup();
+        var lost = bucket.List("log/", after: "").Except(before).ToList();
+        cluster.Write("after the gap");
+        cluster.AwaitBackup();
+        lost.ForEach(bucket.Delete);
+
+        using var store = DisasterCluster.Open(bucket);
+        var backup = SurvivingBackup.Read(store, copies: [], named: null, Path.GetTempPath());
+
+        Assert.Equal(ReadCopy(DisasterCluster.Copy(_past.Current[0])).Contents, backup.Own?.Contents);
+        Assert.NotNull(backup.Own?.EndsBeforeDamageAt);
+    }
+
+    [Fact]
     public void A_member_that_has_never_run_votes()
     {
         var cluster = new DisasterCluster(voters: 3, [new(), new(), new()], bucket: null, hour: 1);
@@ -351,14 +373,15 @@ public sealed class StartTests
 
         Assert.Equal([old], cluster.Leader.ArchiveStatus!.LeftBehind);
         Assert.Equal(RecoveryVerdict.Choose, Plan().Verdict);
+        Assert.Equal(old, Plan().Proposed.Name);
         new LeftTimelines(store).Dismiss(old);
         cluster.Await("the report to end", () => cluster.Leader.ArchiveStatus!.LeftBehind is []);
         Assert.Equal(RecoveryVerdict.Start, Plan().Verdict);
 
         RecoveryPlan Plan()
         {
-            var copies = Array.ConvertAll(cluster.CopyDisks(), static disk => SurvivingCopy.Read(disk, DisasterCluster.Directory)!);
-            return RecoveryPlan.Of(copies, SurvivingBackup.Read(store, copies, named: null, scratch: ""), wanted: null, gone: []);
+            var copies = Array.ConvertAll(cluster.CopyDisks(), ReadCopy);
+            return RecoveryPlan.Of(copies, SurvivingBackup.Read(store, copies, named: null, Path.GetTempPath()), wanted: null, gone: []);
         }
     }
 
@@ -426,6 +449,9 @@ public sealed class StartTests
         using var store = DisasterCluster.Open(cluster.Bucket!);
         Assert.Equal(hadKey, ArchiveSpan.TryRead(store, store.ListBases()).Count > 0);
     }
+
+    private static SurvivingCopy ReadCopy(MemoryFileSystem disk) =>
+        SurvivingCopy.Read(disk, DisasterCluster.Directory)!.CountAsync(disk, Path.GetTempPath()).GetAwaiter().GetResult();
 
     private static void Start(DisasterCluster cluster, params int[] members)
     {

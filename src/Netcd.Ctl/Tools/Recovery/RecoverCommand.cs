@@ -12,18 +12,27 @@ namespace Netcd.Ctl.Tools.Recovery;
 /// <summary>The <c>recover</c> command: compares what is left of a stopped cluster, and prints the way out. It changes nothing.</summary>
 internal static class RecoverCommand
 {
+    private const string WalDirectoryHint = "A member with a --wal-dir needs --data-dir and --wal-dir here.";
+
     public static async Task<int> RunAsync(Invocation call)
     {
         var own = SourceDirectory.Optional(call, "data-dir") is null ? null : SourceDirectory.Of(call);
         if (call.Flags.Switch("report"))
         {
-            var copy = own is not null && call.Arguments.Count == 0 ? Examine(call, own) : throw Error("--report needs only --data-dir");
+            var copy = own is not null && call.Arguments.Count == 0
+                ? await ExamineAsync(call, own)
+                : throw Error("--report needs only --data-dir");
             call.Console.Output.WriteLine(copy?.ToReport() ?? throw Error("leave this member out"));
             return ExitCode.Success;
         }
 
-        List<SurvivingCopy> copies =
-            [.. call.Arguments.Select(path => Load(call, path)).Append(own is null ? null : Examine(call, own)).OfType<SurvivingCopy>()];
+        var given = new List<SurvivingCopy?>();
+        foreach (var path in call.Arguments)
+        {
+            given.Add(await LoadAsync(call, path));
+        }
+
+        List<SurvivingCopy> copies = [.. given.Append(own is null ? null : await ExamineAsync(call, own)).OfType<SurvivingCopy>()];
         RequireOneCluster(copies);
         var backup = SourceDirectory.Optional(call, "backup-url") is null ? SurvivingBackup.None : await ReadBackupAsync(call, copies);
         List<SurvivingCopy> all = [.. copies.Append(backup.Own).OfType<SurvivingCopy>()];
@@ -50,18 +59,23 @@ internal static class RecoverCommand
         return plan.Verdict is RecoveryVerdict.Choose or RecoveryVerdict.Fork ? ExitCode.ClusterNotHealthy : ExitCode.Success;
     }
 
-    private static SurvivingCopy? Load(Invocation call, string path)
+    private static async Task<SurvivingCopy?> LoadAsync(Invocation call, string path)
     {
         if (Directory.Exists(path))
         {
             var options = new DataDirectoryOptions { Path = path, LeavesV3DataUntouched = true };
             SourceDirectory.RequireReadable(new DirectoryReader(SourceDirectory.Files, options));
-            return Examine(call, options);
+            return await ExamineAsync(call, options);
         }
 
         try
         {
             using var report = File.OpenRead(path);
+            if (report.CanSeek && IsDatabase(report))
+            {
+                return ExamineSnapshot(call, path);
+            }
+
             var copy = SurvivingCopy.Parse(report) ?? throw Error($"{path} is no output of \"netcdctl recover --report\"");
             return copy.Member == "" ? copy with { Name = path } : copy; // Each machine may have the same directory.
         }
@@ -71,20 +85,45 @@ internal static class RecoverCommand
         }
     }
 
+    /// <summary>A database begins with the number of its first page, which is 0. No text does.</summary>
+    private static bool IsDatabase(FileStream file)
+    {
+        Span<byte> start = stackalloc byte[sizeof(ulong)];
+        return RandomAccess.Read(file.SafeFileHandle, start, fileOffset: 0) == start.Length && !start.ContainsAnyExcept((byte)0);
+    }
+
+    private static SurvivingCopy? ExamineSnapshot(Invocation call, string path)
+    {
+        try
+        {
+            return SurvivingCopy.ReadSnapshot(SourceDirectory.Files, path, ArchiveSession.ScratchFolder);
+        }
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
+        {
+            call.Console.Errors.WriteLine($"{path} is of no use: {problem.Message}");
+            return null;
+        }
+    }
+
     /// <summary>A directory that is of no use must not hide the others.</summary>
-    private static SurvivingCopy? Examine(Invocation call, DataDirectoryOptions options)
+    private static async Task<SurvivingCopy?> ExamineAsync(Invocation call, DataDirectoryOptions options)
     {
         var reason = "its log does not say whose it is, and it has no intact db with data.";
         try
         {
             if (SurvivingCopy.Read(SourceDirectory.Files, options) is { } copy)
             {
-                return copy;
+                if (!new DirectoryReader(SourceDirectory.Files, options).HasLog && copy.LoneBackend is not null)
+                {
+                    call.Console.Errors.WriteLine($"{options.Path} holds no log, so only its db counts. {WalDirectoryHint}");
+                }
+
+                return await copy.CountAsync(SourceDirectory.Files, ArchiveSession.ScratchFolder);
             }
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            reason = $"{problem.Message} A member with a --wal-dir needs --data-dir and --wal-dir here.";
+            reason = $"{problem.Message} {WalDirectoryHint}";
         }
 
         call.Console.Errors.WriteLine($"{options.Path} is of no use: {reason}");
@@ -93,7 +132,7 @@ internal static class RecoverCommand
 
     private static void RequireOneCluster(List<SurvivingCopy> copies)
     {
-        var named = copies.FindAll(static copy => copy.LoneBackend is null);
+        var named = copies.FindAll(static copy => copy is { LoneBackend: null, IsStandalone: false });
         if (named.DistinctBy(static copy => copy.Cluster).ToList() is [var one, var other, ..])
         {
             throw Error($"{one.Name} is of cluster {one.Cluster}, and {other.Name} of {other.Cluster}. Leave out the wrong one");
@@ -116,7 +155,8 @@ internal static class RecoverCommand
                 var named = SourceDirectory.Optional(call, "history") is null ? null : session.Timelines[0].Key;
                 backup = session.AllTimelines.Count == 0
                     ? SurvivingBackup.None with { Unread = [$"the backup: {session.DescribeAbsence()}"] }
-                    : SurvivingBackup.Read(session.Store, copies, named, ArchiveSession.ScratchFolder);
+                    : SurvivingBackup.Read(
+                        session.Store, copies.FindAll(static copy => !copy.IsStandalone), named, ArchiveSession.ScratchFolder);
             }
             catch (IOException failure) when (copies.Count > 0)
             {
@@ -149,6 +189,9 @@ internal static class RecoverCommand
                    : plan.Backup.Rivals.Contains(timeline.Name) ? "may have other writes"
                    : "superseded or dismissed"
                select $"history {timeline.Timelines[0]} of cluster {timeline.Cluster}: {relation}; ends at {timeline.End}",
+            .. from copy in plan.Choices
+               where copy.IsStandalone || plan.Verdict is RecoveryVerdict.Choose or RecoveryVerdict.Fork
+               select $"{copy.Name} has {copy.Contents?.ToString() ?? "keys that could not be counted"}",
             "",
             advice.Summary + (losses.Count == 0 ? "" : " What may be lost:"),
             .. losses.Select(static loss => $"  - {loss}."),
@@ -160,13 +203,34 @@ internal static class RecoverCommand
         ResultPrinter.Print(call, string.Join('\n', lines), json =>
         {
             json.WriteString("verdict", JsonNamingPolicy.KebabCaseLower.ConvertName($"{plan.Verdict}"));
-            json.WriteString("source", plan.Verdict == RecoveryVerdict.Start ? null : plan.Source.Name);
+            json.WriteString("source", plan.Verdict == RecoveryVerdict.Start ? null : plan.Proposed.Name);
+            WriteContents(json, plan);
             json.WriteTexts("withoutCopy", [.. plan.Missing.Select(static member => member.Name)]);
             json.WriteTexts("histories", [.. timelines.Select(static timeline => timeline.Timelines[0])]);
             json.WriteTexts("unread", plan.Backup.Unread);
             json.WriteTexts("losses", losses);
             json.WriteTexts("steps", steps);
         });
+    }
+
+    private static void WriteContents(Utf8JsonWriter json, RecoveryPlan plan)
+    {
+        json.WriteStartArray("contents");
+        foreach (var copy in plan.Choices)
+        {
+            if (copy.Contents is { } contents)
+            {
+                json.WriteStartObject();
+                json.WriteString("name", copy.Name);
+                json.WriteNumber("v3Keys", contents.V3Keys);
+                json.WriteNumber("v2Keys", contents.V2Keys);
+                json.WriteNumber("users", contents.Users);
+                json.WriteNumber("revision", contents.Revision);
+                json.WriteEndObject();
+            }
+        }
+
+        json.WriteEndArray();
     }
 
     private static void PrintCopies(Invocation call, RecoveryPlan plan)

@@ -22,7 +22,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
             : "A quorum is intact, and no copy has committed further.",
         RecoveryVerdict.TryStart => "No quorum is intact, but the members may be able to repair each other.",
         RecoveryVerdict.Rebuild => $"The chosen copy is {Source.Name}.",
-        RecoveryVerdict.Choose when plan.Backup.Rivals.Count > 0 || plan.Backup.IsOwnUnread =>
+        RecoveryVerdict.Choose when plan.Backup.Rivals.Count > 0 || plan.Backup.IsOwnUnread || plan.NewerStandalone.Any() =>
             $"The backup may have writes that {Source.Name} lacks, so you must choose.",
         RecoveryVerdict.Choose => $"Each copy may lack committed writes that another one has. The copy that loses least is {Source.Name}.",
         RecoveryVerdict.Fork => "The copies have forked: they have committed different writes, and only one side can go on.",
@@ -32,9 +32,9 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
     /// <summary>What follows the steps, or stands in their place; null if nothing does.</summary>
     public string? Notes => plan.Verdict switch
     {
-        RecoveryVerdict.Choose => $"To get the steps, run this command again with {From(Source)}",
-        RecoveryVerdict.Fork => $"{Source.Name} loses the fewest entries, but only you know which writes matter more. To get the steps, "
-            + $"run this command again with {From(Source)} or with the name of a copy of the other side.",
+        RecoveryVerdict.Choose => $"To get the steps, run this command again with {From(plan.Proposed)}",
+        RecoveryVerdict.Fork => $"{plan.Proposed.Name} seems to lose least, but only you know which writes matter more. To get the steps, "
+            + $"run this command again with {From(plan.Proposed)} or with the name of a copy of the other side.",
         RecoveryVerdict.Rebuild => PodNote ?? GoneNote,
         _ when ArePods => "Pods with --statefulset need no --rejoin: an empty one joins by itself.",
         _ => plan.Rejoining.Any() ? $"{GoneNote}\n{FlagNotes}"
@@ -47,7 +47,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
     private bool ArePods => plan.Members.Count > 0 && plan.Members.All(static member => member.PeerUrls.Any(url =>
         url.Contains($"://{member.Name}.", StringComparison.Ordinal) && url.Contains(".svc", StringComparison.Ordinal)));
 
-    private string? PodNote => !ArePods || Source.IsDamaged || plan.Gone.Contains(Source.Name) ? null
+    private string? PodNote => !ArePods || Source.IsDamaged || Source.IsStandalone || plan.Gone.Contains(Source.Name) ? null
         : Source.IsBackup ? "The chart's pods can restore the backup by themselves: see \"Restore\" in docs/helm.md."
         : $"With the chart, and no quorum among its pods, this is enough: set survivor={Source.Name}, which may stay, and delete that pod.";
 
@@ -70,7 +70,10 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
            where rival != Source.Name
            select $"the writes that only history {rival} has. To go on from that history instead, add --from {rival}",
         .. from unread in plan.Backup.Unread select $"what could not be read of {unread}",
-        .. from copy in plan.Copies where IsFromOtherTimeline select $"the writes of {copy.Name} that history {Source.Name} lacks",
+        .. from copy in plan.NewerStandalone select $"the writes that only {copy.Name} has",
+        .. from copy in plan.Copies
+           where IsFromOtherTimeline
+           select $"the writes of {copy.Name} that {(Source.IsBackup ? "history " : "")}{Source.Name} lacks",
         .. from copy in plan.LeftBehind
            select $"all writes of {copy.Name}, or all of the members that have founded the cluster again without it",
         .. ListLossesOfCopies(),
@@ -171,7 +174,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
 
     private string DescribeSource()
     {
-        var isEtcd23 = plan.Copies.Any(static copy => copy.IsEtcd23);
+        var isEtcd23 = plan.Copies.Append(Source).Any(static copy => copy.IsEtcd23);
         var dialect = isEtcd23 ? " --dialect 2.3" : "";
         var bump = isEtcd23 ? dialect : $" --bump-revision {plan.Backup.Bump} --mark-compacted";
         return Source.LoneBackend is { } db ? $"--snapshot {DamageAdvice.Quote(db)}{bump}"

@@ -83,7 +83,7 @@ internal static class RecoveryCommands
         },
         new("recover", "find the newest copy of a stopped cluster, and print the steps that bring it back")
         {
-            Arguments = "[data directory or report]...",
+            Arguments = "[data directory, report, backup directory or snapshot file]...",
             Description = "It changes nothing. On each machine, --report prints what its member has. Bring those reports together.",
             IsEtcdctlCommand = false,
             Flags =

@@ -31,6 +31,33 @@ internal sealed record RecoveryPlan(
 {
     public SurvivingBackup Backup { get; init; } = SurvivingBackup.None;
 
+    /// <summary>The snapshot files and backup directories, newest first. They are not among the <see cref="Copies"/>.</summary>
+    public IReadOnlyList<SurvivingCopy> Standalone { get; init; } = [];
+
+    /// <summary>Those of them that may have writes which the source lacks.</summary>
+    public IEnumerable<SurvivingCopy> NewerStandalone => Standalone.Where(copy => !ReferenceEquals(copy, Source)
+        && (copy.Contents is not { } saved || Source.Contents is not { } own || saved.Revision > own.Revision
+            || (saved.V2Keys > 0 && (own.V2Keys == 0 || (Source.IsStandalone && saved.Revision == own.Revision)))));
+
+    /// <summary>All that the operator may want to choose.</summary>
+    public IEnumerable<SurvivingCopy> Choices =>
+        [.. Copies, .. Standalone, .. Backup.Others.Where(timeline => Backup.Rivals.Contains(timeline.Name))];
+
+    /// <summary>The copy to suggest to an operator who must choose. It is empty only if all are.</summary>
+    public SurvivingCopy Proposed
+    {
+        get
+        {
+            var newest = NewerStandalone.FirstOrDefault(copy => copy.Contents?.Revision > Source.Contents?.Revision) ?? Source;
+            return Verdict is not (RecoveryVerdict.Choose or RecoveryVerdict.Fork) ? Source
+                : SizeOf(newest) > 0 && !LeftBehind.Any() ? newest
+                : Choices.Prepend(newest).OrderByDescending(SizeOf).First();
+
+            // A copy that could not be counted may have something.
+            static long SizeOf(SurvivingCopy copy) => copy.Contents is { } data ? data.V3Keys + data.V2Keys + data.Users : 1;
+        }
+    }
+
     /// <summary>The names of the members that the operator has given up.</summary>
     public IReadOnlyList<string> Gone { get; init; } = [];
 
@@ -74,12 +101,18 @@ internal sealed record RecoveryPlan(
     public static RecoveryPlan Of(
         IReadOnlyList<SurvivingCopy> ofMembers, SurvivingBackup backup, SurvivingCopy? wanted, IReadOnlyList<string> gone)
     {
-        var copies = backup.Own is { } own ? [.. ofMembers, own] : ofMembers;
-        var latest = copies.Count > 0 ? null : backup.Others.MaxBy(static timeline => timeline.End?.TimeMs);
-        var plan = Compare(copies, wanted ?? latest, gone);
+        List<SurvivingCopy> standalone =
+        [
+            .. ofMembers.Where(static copy => copy.IsStandalone)
+                .OrderByDescending(static copy => copy.Contents?.Revision).ThenByDescending(static copy => copy.Contents?.V2Keys),
+        ];
+        List<SurvivingCopy> copies = [.. ofMembers.Where(static copy => !copy.IsStandalone).Append(backup.Own).OfType<SurvivingCopy>()];
+        var latest = copies.Count > 0 ? null : backup.Others.MaxBy(static timeline => timeline.End?.TimeMs) ?? standalone.FirstOrDefault();
+        var plan = Compare(copies, wanted ?? latest, gone) with { Backup = backup, Standalone = standalone };
         var mustAsk = wanted is null && plan.Verdict != RecoveryVerdict.Fork
-            && (copies.Count == 0 || backup.Rivals.Count > 0 || (backup.IsOwnUnread && plan.Verdict == RecoveryVerdict.Rebuild));
-        return plan with { Backup = backup, Verdict = mustAsk ? RecoveryVerdict.Choose : plan.Verdict };
+            && (latest is { IsBackup: true } || backup.Rivals.Count > 0 || plan.NewerStandalone.Any()
+                || (backup.IsOwnUnread && plan.Verdict == RecoveryVerdict.Rebuild));
+        return mustAsk ? plan with { Verdict = RecoveryVerdict.Choose } : plan;
     }
 
     /// <param name="copies">At least one, all of one cluster.</param>

@@ -1,3 +1,4 @@
+using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -24,7 +25,7 @@ internal sealed record SurvivingBackup(
     /// <param name="store">The backup.</param>
     /// <param name="copies">Those of the members.</param>
     /// <param name="named">The timeline that the operator calls theirs, or null.</param>
-    /// <param name="scratch">A folder for a restore, which finds the members if no copy lists them.</param>
+    /// <param name="scratch">A folder for a restore, which finds the members, the keys and any damaged segment.</param>
     public static SurvivingBackup Read(ArchiveStore store, IReadOnlyList<SurvivingCopy> copies, string? named, string scratch)
     {
         var all = store.ListBases().GroupBy(static name => name.Chain.TimelineId).ToList();
@@ -33,13 +34,16 @@ internal sealed record SurvivingBackup(
             : [.. copies.SelectMany(static copy => copy.Timelines).Distinct()];
         var read = new List<SurvivingCopy>();
         var unread = new List<(string History, string Reason)>();
+        var spans = new Dictionary<string, ArchiveSpan>();
+        var needsMembers = copies.All(static copy => copy.Members.Count == 0);
         foreach (var bases in all)
         {
             try
             {
                 var span = ArchiveSpan.Read(store, bases, fault => unread.Add((bases.Key, fault)))[^1];
-                var needsMembers = copies.All(static copy => copy.Members.Count == 0) && (known is [] || known.Contains(bases.Key));
-                read.Add(SurvivingCopy.Of(span) with { Name = bases.Key, Members = needsMembers ? ReadMembers(store, span, scratch) : [] });
+                spans[bases.Key] = span;
+                var listed = SurvivingCopy.Of(span, span.Last, isCut: span.Damage is not null) with { Name = bases.Key };
+                read.Add(known.Contains(bases.Key) || (needsMembers && known is []) ? Replay(bases.Key) : listed);
             }
             catch (ArchiveException fault)
             {
@@ -50,21 +54,46 @@ internal sealed record SurvivingBackup(
         var own = read.Where(timeline => known.Contains(timeline.Name)).MaxBy(static timeline => timeline.Commit);
         var history = own?.Name ?? known.FirstOrDefault();
         var parent = copies.Select(static copy => copy.Parent).FirstOrDefault(static found => found is not null);
+        var rivals = named is not null ? []
+            : copies.Count == 0 && history is null ? [.. all.Select(static bases => bases.Key)]
+            : new LeftTimelines(store).Find(history, parent);
         return new SurvivingBackup(
             own is null ? null : own with { Name = "backup" },
-            read.FindAll(timeline => timeline.Name != own?.Name),
-            named is not null ? []
-                : copies.Count == 0 && history is null ? [.. all.Select(static bases => bases.Key)]
-                : new LeftTimelines(store).Find(history, parent),
+            read.FindAll(timeline => timeline.Name != own?.Name).ConvertAll(ReplayIfRival),
+            rivals,
             [.. unread.Select(static fault => $"history {fault.History}: {fault.Reason.TrimEnd('.')}")])
         {
             IsOwnUnread = own?.EndsBeforeDamageAt is not null || (own is null && unread.Exists(fault => known.Contains(fault.History))),
         };
-    }
 
-    private static IReadOnlyList<CopyMember> ReadMembers(ArchiveStore store, ArchiveSpan span, string scratch)
-    {
-        using var replay = ArchiveReplay.Open(store, span, new PointInTime(), scratch, onRead: static _ => { });
-        return CopyMember.ListOf(replay.Cluster.Members.Values);
+        SurvivingCopy ReplayIfRival(SurvivingCopy timeline)
+        {
+            try
+            {
+                return timeline.Contents is null && rivals.Contains(timeline.Name) ? Replay(timeline.Name) : timeline;
+            }
+            catch (ArchiveException fault)
+            {
+                unread.Add((timeline.Name, fault.Message));
+                return timeline;
+            }
+        }
+
+        SurvivingCopy Replay(string timeline)
+        {
+            var span = spans[timeline];
+            using var replay = ArchiveReplay.OpenUntilDamage(store, span, scratch, out var damage);
+            if (damage is not null)
+            {
+                unread.Add((timeline, damage));
+            }
+
+            return SurvivingCopy.Of(span, damage is null ? span.Last : replay.Point, isCut: (damage ?? span.Damage) is not null) with
+            {
+                Name = timeline,
+                Members = needsMembers ? CopyMember.ListOf(replay.Cluster.Members.Values) : [],
+                Contents = DataSummary.Of(replay.V2Store, replay.V3Store),
+            };
+        }
     }
 }

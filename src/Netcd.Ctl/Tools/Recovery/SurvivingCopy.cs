@@ -36,6 +36,12 @@ internal sealed record SurvivingCopy(
 
     public bool IsEtcd23 { get; init; }
 
+    /// <summary>Whether it is a snapshot file or a directory of <c>netcdctl backup</c>. Only its revision can be compared.</summary>
+    public bool IsStandalone { get; init; }
+
+    /// <summary>Null until it is counted, or if damage prevents that.</summary>
+    public DataSummary? Contents { get; init; }
+
     /// <inheritdoc cref="MemberMarkers.Abstains"/>
     public bool Abstains { get; init; }
 
@@ -97,6 +103,17 @@ internal sealed record SurvivingCopy(
             BackendIndex = preview.BackendIndex,
         };
         var view = preview.Log is null ? null : LogReplay.ReadMembers(preview.Log);
+        if (preview is { IsDamaged: false, Log.LastIndex: > 0 } && view is { Members.Count: 0 })
+        {
+            return copy with
+            {
+                IsStandalone = true,
+                IsDamaged = false,
+                IsEtcd23 = view.Version is ['2', ..],
+                Losses = [$"the writes after {options.Path} was saved"],
+            };
+        }
+
         if (preview.Log is not { } log || view?.Members.GetValueOrDefault(log.Metadata.Member) is not { } self)
         {
             return preview is { BackendLosses: null, BackendIndex: > 0 }
@@ -139,13 +156,28 @@ internal sealed record SurvivingCopy(
         };
     }
 
-    public static SurvivingCopy Of(ArchiveSpan span) => new(
-        "backup", Member: "", $"{span.Chain.Cluster:x}", span.Last.Id.Index, [EntryRun.Of(span.Last.Id)], Members: [],
-        [span.Chain.TimelineId], [$"the backup ends at {span.Last}"])
+    /// <param name="span">The newest chain of a timeline.</param>
+    /// <param name="end">Its last write that can be read.</param>
+    /// <param name="isCut">Whether there are later ones.</param>
+    public static SurvivingCopy Of(ArchiveSpan span, ArchivePoint end, bool isCut) => new(
+        "backup", Member: "", $"{span.Chain.Cluster:x}", end.Id.Index, [EntryRun.Of(end.Id)], Members: [],
+        [span.Chain.TimelineId], [$"the backup ends at {end}"])
     {
-        LastV2Write = span.Last.Id.Index,
-        End = span.Last,
-        EndsBeforeDamageAt = span.Damage is null ? null : span.Last.TimeText,
+        LastV2Write = end.Id.Index,
+        End = end,
+        EndsBeforeDamageAt = isCut ? end.TimeText : null,
+    };
+
+    /// <summary>Reads a file of <c>snapshot save</c>, or a copy of a <c>db</c>.</summary>
+    /// <exception cref="Exception">One that <see cref="DataCopy.IsDataError"/> accepts.</exception>
+    public static SurvivingCopy ReadSnapshot(IFileSystem files, string path, string scratch) => new(
+        path, Member: "", Cluster: "", Commit: 0, [EntryRun.Of(EntryId.Zero)], Members: [], Timelines: [],
+        [$"the writes after {path} was saved, and all v2 keys"])
+    {
+        DataDirectory = Path.GetFullPath(path),
+        LoneBackend = Path.GetFullPath(path),
+        IsStandalone = true,
+        Contents = CountFile(files, path, scratch),
     };
 
     /// <summary>Returns null unless the bytes are a report. PowerShell saves one as UTF-16, and may wrap its line.</summary>
@@ -158,13 +190,29 @@ internal sealed record SurvivingCopy(
             var text = new string(buffer, 0, reader.ReadBlock(buffer)).ReplaceLineEndings("");
             return JsonSerializer.Deserialize(text, CopyJson.Default.SurvivingCopy) is { Runs: [_, ..], IsBackup: false } copy
                 && copy.Members.All(static member => member is not null)
-                && (copy.LoneBackend is not null || copy.Members.Any(member => member.Id == copy.Member))
+                && (copy.IsStandalone || copy.LoneBackend is not null || copy.Members.Any(member => member.Id == copy.Member))
                 ? copy
                 : null;
         }
         catch (JsonException)
         {
             return null;
+        }
+    }
+
+    /// <summary>Adds the <see cref="Contents"/> of a directory on this machine, if they can be read.</summary>
+    public async Task<SurvivingCopy> CountAsync(IFileSystem files, string scratch)
+    {
+        try
+        {
+            var options = new DataDirectoryOptions { Path = DataDirectory ?? "", WalPath = WalDirectory, LeavesV3DataUntouched = true };
+            var contents = LoneBackend is { } db ? CountFile(files, db, scratch) : await V3Data.UseAsync(
+                new DirectoryReader(files, options), withoutV3: false, (log, v3) => DataSummary.Of(log, v3, scratch));
+            return this with { Contents = contents };
+        }
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
+        {
+            return this;
         }
     }
 
@@ -177,6 +225,17 @@ internal sealed record SurvivingCopy(
     public bool? HasSeenRun(SurvivingCopy other) => Members.FirstOrDefault(member => member.Id == other.Member)?.ClientUrls.Any();
 
     public bool HasV3Write(ulong index) => index <= BackendIndex || HasEntry(index);
+
+    private static DataSummary CountFile(IFileSystem files, string path, string scratch)
+    {
+        using var snapshot = SavedSnapshot.Open(path, files);
+        if (snapshot.HasHash)
+        {
+            snapshot.RequireValidHash();
+        }
+
+        return DataSummary.Of(SavedSnapshot.LogFor(members: 1), new V3Data(snapshot.BucketsToRestore(), Entries: []), scratch);
+    }
 }
 
 /// <summary>Consecutive entries of one term.</summary>

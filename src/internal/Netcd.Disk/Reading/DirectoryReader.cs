@@ -51,6 +51,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             .Select(name => Path.Combine(_layout.Snapshots, name)),
     ];
 
+    /// <summary>Whether the WAL directory has any segment.</summary>
+    public bool HasLog => fileSystem.DirectoryExists(_layout.Wal) && SegmentFiles.Length > 0;
+
     internal string[] SegmentFiles =>
     [
         .. fileSystem.List(_layout.Wal).Where(name => SegmentName.Parse(name) is not null)
@@ -191,6 +194,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             return isSet;
         });
 
+    /// <summary>Reads what a stopped member would recover without its snapshot files after an index.</summary>
+    internal StoredMember ReadFromBefore(ulong index) => ReadOnce(backends: [], index);
+
     private void RequireKnownVersion()
     {
         try
@@ -225,7 +231,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         {
             try
             {
-                var stored = ReadOnce(backends);
+                var stored = ReadOnce(backends, snapshotIndexMax: ulong.MaxValue);
                 RequireNoRepair(); // A running member may have begun one.
                 if (stored.Torn?.Offset == tornAt || attempt == AttemptsMax)
                 {
@@ -242,7 +248,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         }
     }
 
-    private StoredMember ReadOnce(List<BackendSnapshot> backends)
+    private StoredMember ReadOnce(List<BackendSnapshot> backends, ulong snapshotIndexMax)
     {
         LockedSegment[] segments =
         [
@@ -258,7 +264,11 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                     "Name the directory that the member has as its --data-dir, and its --wal-dir if it has one.");
             }
 
-            var reader = new RecoveryReader(fileSystem, _layout.Snapshots, segments, NullLogger.Instance) { RenamesBroken = false };
+            var reader = new RecoveryReader(fileSystem, _layout.Snapshots, segments, NullLogger.Instance)
+            {
+                RenamesBroken = false,
+                SnapshotIndexMax = snapshotIndexMax,
+            };
             var start = reader.Read(() => backends);
             var contents = start.Contents;
             var tail = segments[^1].File.Path;

@@ -42,18 +42,21 @@ public static class DirectorySalvage
         RecoveredState? log;
         WalSalvage? wal;
         List<SalvageLoss> losses;
+        IReadOnlyList<string> later;
         var repaired = new List<string>();
         SalvageSnapshot? folded = null;
         using (var file = fileSystem.FileExists(reader.Backend) ? fileSystem.Open(reader.Backend, FileOpenMode.Observe) : null)
         {
-            (log, wal, var backend, var index, losses) = Plan(fileSystem, options, file, clusterOf);
+            var plan = Plan(fileSystem, options, file, clusterOf);
+            (log, wal, var backend, var index, losses) = plan;
+            later = plan.LaterSnapshots;
             if (commitsAll && log is not null && log.State.Commit < log.LastIndex)
             {
                 log = log with { State = log.State with { Commit = log.LastIndex } };
                 wal ??= new WalSalvage(fileSystem, layout);
             }
 
-            if (backend is not null || wal is not null)
+            if (backend is not null || wal is not null || later.Count > 0)
             {
                 approve(log);
             }
@@ -89,13 +92,15 @@ public static class DirectorySalvage
             timelines.StartAfter(log!.LastIndex); // Checked above.
         }
 
-        if (wal is not null)
+        if (wal is not null || later.Count > 0)
         {
             new SavedRuns(fileSystem, layout.Member).Delete();
         }
 
+        var replacesBackend = repaired.Count > 0;
+        SetSnapshotsAside(later);
         wal?.Write(log!, folded); // Before db: after a crash, a new db beside the old log would look intact.
-        if (repaired.Count > 0 && fileSystem.FileExists(reader.Backend))
+        if (replacesBackend && fileSystem.FileExists(reader.Backend))
         {
             fileSystem.Rename(reader.Backend, reader.Backend + SegmentSet.BrokenSuffix);
         }
@@ -107,18 +112,25 @@ public static class DirectorySalvage
             repaired.Add(layout.Wal);
         }
 
-        foreach (var path in reader.SnapshotFiles.Where(path => Damage.UnlessFound(() => reader.ReadSnapshot(path)) is null))
-        {
-            fileSystem.Rename(path, path + SegmentSet.BrokenSuffix);
-            fileSystem.SyncDirectory(layout.Snapshots);
-            repaired.Add(path);
-        }
-
+        SetSnapshotsAside(reader.SnapshotFiles.Where(path => Damage.UnlessFound(() => reader.ReadSnapshot(path)) is null));
         return (repaired, losses);
+
+        void SetSnapshotsAside(IEnumerable<string> paths)
+        {
+            foreach (var path in paths)
+            {
+                fileSystem.Rename(path, path + SegmentSet.BrokenSuffix);
+                fileSystem.SyncDirectory(layout.Snapshots);
+                repaired.Add(path);
+            }
+        }
     }
 
-    /// <summary>Reads what a salvage would keep. Its log is null if none can be made, and so is each part that needs no salvage.</summary>
-    internal static (RecoveredState? Log, WalSalvage? Wal, BackendSalvage? Backend, ulong Index, List<SalvageLoss> Losses) Plan(
+    /// <summary>Returns the last entry that an intact <c>db</c> with v3 data includes; otherwise null.</summary>
+    internal static ulong? FindIndexIfIntact(IFileSystem fileSystem, IFile file) =>
+        TrySummarize(fileSystem, file) is { HasV3Data: true } summary ? summary.Index : null;
+
+    internal static SalvagePlan Plan(
         IFileSystem fileSystem, DataDirectoryOptions options, IFile? file, Func<MemberId, ClusterId> clusterOf)
     {
         var layout = new DirectoryLayout(fileSystem, options);
@@ -128,12 +140,40 @@ public static class DirectorySalvage
         var (backend, index) = ReadBackend(fileSystem, layout, reader, file, log, wal?.Start ?? log?.Snapshot?.Id ?? EntryId.Zero);
         if (index <= log?.LastIndex)
         {
-            return (log, wal, backend, index, [.. backend?.Losses ?? []]);
+            return (backend is { Losses.Count: > 0 } ? PlanReplay(fileSystem, layout, reader, file, log) : null)
+                ?? new(log, wal, backend, index, [.. backend?.Losses ?? []]);
         }
 
         wal ??= new WalSalvage(fileSystem, layout);
         var completed = wal.Complete(index, file is null ? null : BackendSalvage.FindSoleMember(file), clusterOf);
-        return (completed?.Log, wal, backend, index, [.. completed?.Losses ?? [], .. backend?.Losses ?? []]);
+        return new(completed?.Log, wal, backend, index, [.. completed?.Losses ?? [], .. backend?.Losses ?? []]);
+    }
+
+    /// <summary>Returns null unless the WAL reaches back to an old <c>db</c>, or has every write of one that is lost.</summary>
+    private static SalvagePlan? PlanReplay(
+        IFileSystem fileSystem, DirectoryLayout layout, DirectoryReader reader, IFile? file, RecoveredState log)
+    {
+        var summary = file is null or { Length: 0 } ? BackendSummary.Missing : TrySummarize(fileSystem, file);
+        var index = summary is { HasV3Data: true } ? summary.Index ?? 0 : 0;
+        if (Damage.UnlessFound(() => reader.ReadFromBefore(index)) is not { Content: var longer } stored
+            || longer.LastIndex != log.LastIndex || longer.RestoredIndex > index)
+        {
+            return null;
+        }
+
+        // An etcd's db may have keys that are in no log, as after "etcdctl migrate". So what is left of that file is worth more.
+        if (summary is null && (stored.IsFromEtcd || new MemberMarkers(fileSystem, layout.Member).TakenOver.IsSet))
+        {
+            return null;
+        }
+
+        // A leader's snapshot may have replaced entries that were never committed.
+        var later = reader.SnapshotFiles.Where(path => IdOf(path)?.Index > index).ToList();
+        return later.TrueForAll(path => longer.Entries.Any(entry => entry.Id == IdOf(path)))
+            ? new(longer, Wal: null, index == 0 ? BackendSalvage.Empty : null, index, Losses: []) { LaterSnapshots = later }
+            : null;
+
+        static EntryId? IdOf(string path) => SnapshotName.Parse(Path.GetFileName(path));
     }
 
     /// <summary>Returns the content of a new <c>db</c>, or null if the old one will do; and the last entry that it includes.</summary>

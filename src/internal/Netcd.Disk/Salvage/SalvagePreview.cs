@@ -40,10 +40,16 @@ public sealed record SalvagePreview(
             var files = new DirectoryWithoutRepair(fileSystem, options, keepsFetched);
             var path = new DirectoryReader(files, options).Backend;
             using var file = files.FileExists(path) ? files.Open(path, FileOpenMode.Observe) : null;
+            if (file is not null && !new DirectoryReader(files, options).HasLog
+                && DirectorySalvage.FindIndexIfIntact(files, file) is { } index)
+            {
+                return new SalvagePreview(files, Log: null, file.Path, index, Losses: []) { IsDamaged = true };
+            }
+
             var plan = DirectorySalvage.Plan(files, options, file, clusterOf);
             return new SalvagePreview(files, plan.Log, file?.Path ?? path, plan.Index, plan.Losses)
             {
-                IsDamaged = files.HasUnfinishedRepair || plan.Wal is not null || plan.Backend is not null,
+                IsDamaged = files.HasUnfinishedRepair || plan.Wal is not null || plan.Backend is not null || plan.LaterSnapshots.Count > 0,
                 BackendLosses = plan.Backend?.Losses,
                 BackendMembers = file is null ? [] : Damage.UnlessFound(() => ListMembers(new BoltReader(file))) ?? [],
             };

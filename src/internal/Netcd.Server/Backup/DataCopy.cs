@@ -165,7 +165,7 @@ public sealed class DataCopy
         directory.CloseCleanly();
     }
 
-    private static int CountKeys(V2Store store)
+    internal static int CountKeys(V2Store store)
     {
         var (count, pending) = (0, new Stack<StoreNode>(store.Peek(KeySpaces.Client) is { } root ? [root] : []));
         while (pending.TryPop(out var node))

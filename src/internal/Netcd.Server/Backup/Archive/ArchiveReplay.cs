@@ -97,6 +97,32 @@ public sealed class ArchiveReplay : IDisposable
         }
     }
 
+    /// <summary>Rebuilds the last point in time that can be read. The damage is null if that is the end of the span.</summary>
+    /// <exception cref="IOException">No base can be used, or the object store fails.</exception>
+    public static ArchiveReplay OpenUntilDamage(ArchiveStore archive, ArchiveSpan span, string near, out string? damage)
+    {
+        var replay = OpenBase(archive, span, new PointInTime(), near, onRead: static _ => { });
+        damage = null;
+        try
+        {
+            while (replay.MoveNext(new PointInTime()))
+            {
+                // It applies one write.
+            }
+        }
+        catch (ArchiveException fault)
+        {
+            damage = fault.Message;
+        }
+        catch
+        {
+            replay.Dispose();
+            throw;
+        }
+
+        return replay;
+    }
+
     /// <summary>Restores each base of a span and every write after it, and compares them with what the cluster has recorded.</summary>
     /// <returns>The number of writes.</returns>
     /// <exception cref="ArchiveException">An object cannot be used, or a result differs.</exception>

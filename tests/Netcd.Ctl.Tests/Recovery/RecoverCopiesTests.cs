@@ -1,0 +1,55 @@
+using Netcd.TestKit.Fixtures;
+
+namespace Netcd.Ctl.Tests.Recovery;
+
+/// <summary>What <c>recover</c> makes of copies that are no whole member.</summary>
+public sealed class RecoverCopiesTests : IDisposable
+{
+    private readonly EtcdFixture _fixture = EtcdFixture.Unpack("etcd-3.4.23-v3");
+
+    private string Data => _fixture.DataDirectories[0];
+
+    private string Db => Path.Combine(Data, "member", "snap", "db");
+
+    public void Dispose() => _fixture.Dispose();
+
+    [Fact]
+    public async Task A_db_without_a_WAL_is_restored()
+    {
+        Directory.Delete(Path.Combine(Data, "member", "wal"), recursive: true);
+
+        Assert.Contains($"restore --snapshot {Db} ", await RunAsync(exitCode: 0, "recover", Data), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_backup_directory_is_restored_with_its_log_unless_the_member_is_intact()
+    {
+        var backup = Path.Combine(Data, "nightly");
+        await RunAsync(exitCode: 0, "backup", "--data-dir", Data, "--backup-dir", backup);
+
+        Assert.Contains($"restore --data-dir {backup} ", await RunAsync(exitCode: 0, "recover", backup), StringComparison.Ordinal);
+        Assert.DoesNotContain($"--data-dir {backup}", await RunAsync(exitCode: 0, "recover", backup, Data), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_snapshot_file_that_is_ahead_of_the_members_is_proposed()
+    {
+        var older = Path.Combine(Data, "older");
+        await RunAsync(exitCode: 0, "restore", "--data-dir", Data, "--without-v3", "--output-dir", older);
+        var member = Path.Combine(older, "default");
+
+        var question = await RunAsync(exitCode: 5, "recover", member, Db);
+        var steps = await RunAsync(exitCode: 0, "recover", member, Db, "--from", Db);
+
+        Assert.Matches(@"db has v3 keys: [1-9]\d*, v2 keys: 0, v3 users: \d+, last revision: \d+", question);
+        Assert.EndsWith($"--from {Db}\n", question, StringComparison.Ordinal);
+        Assert.Contains($"restore --snapshot {Db} ", steps, StringComparison.Ordinal);
+    }
+
+    private static async Task<string> RunAsync(int exitCode, params string[] arguments)
+    {
+        var result = await Netcdctl.RunAsync("netcdctl", arguments, input: "");
+        Assert.True(result.ExitCode == exitCode, result.ToString());
+        return result.Output;
+    }
+}

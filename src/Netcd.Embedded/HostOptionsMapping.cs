@@ -47,7 +47,6 @@ internal static class HostOptionsMapping
             CompactionRule = new CompactionRule(options.RetentionPeriod, options.RetentionRevisions),
             CompactsNearQuota = options.EnableV3, // No operator watches an embedded member, to compact it.
             Repairs = true,
-            ChecksFounding = true,
             QuotaBytes = options.QuotaBytes,
             WarningApplyDuration = options.WarningApplyDuration,
             WarningUnaryDuration = options.WarningUnaryRequestDuration,

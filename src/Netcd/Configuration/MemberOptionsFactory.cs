@@ -45,7 +45,6 @@ internal static class MemberOptionsFactory
         LearnersMax = flags.Get(EtcdFlags.MaxLearners),
         Repairs = flags.Get(EtcdFlags.AutoRepair),
         RestartsForRepair = true,
-        ChecksFounding = true,
         AvoidsLeadership = flags.Get(EtcdFlags.AvoidLeadership) || StatefulSetFlags.AvoidsLeadership(flags),
         AddsStandbyLearners = flags.Get(EtcdFlags.StandbyLearners),
         PreVote = flags.Get(EtcdFlags.PreVote),

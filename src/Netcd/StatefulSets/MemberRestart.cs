@@ -78,10 +78,15 @@ internal sealed class MemberRestart(
             IsPod = true,
             Forcing = options.Forcing,
             LastForcing = volume.WasForced ? Forcing.UnlessQuorum : Forcing.None,
+            HasPeers = volume.View.Members.Count > 1,
+            Peers = PeerVerdict.Unasked,
         };
-        var withQuorum = found with { Peers = PeerVerdict.Quorum };
-        var matters = StartTable.Choose(found) != StartTable.Choose(withQuorum);
-        var (step, objection) = StartTable.Choose(matters && await HasQuorumAsync(volume, cancellationToken) ? withQuorum : found);
+        if (StartTable.Choose(found).Step == StartStep.AskPeers)
+        {
+            found = found with { Peers = await HasQuorumAsync(volume, cancellationToken) ? PeerVerdict.Quorum : PeerVerdict.None };
+        }
+
+        var (step, objection) = StartTable.Choose(found);
         if (objection is not null && !_hasLoggedObjection)
         {
             _hasLoggedObjection = true;

@@ -58,6 +58,7 @@ public sealed class DataDirectory : IDisposable
         Markers = new MemberMarkers(fileSystem, layout.Member);
         _recovery = new BackendRecovery(_backend, Markers, logger);
         Index = new SavedIndex(fileSystem, layout.Member);
+        Witnesses = new WitnessMarkers(fileSystem, options.Path);
         Runs = new SavedRuns(fileSystem, layout.Member);
         Repairs = new RepairFiles(fileSystem, options);
         Pieces = new IntactPieces(fileSystem, options);
@@ -82,6 +83,8 @@ public sealed class DataDirectory : IDisposable
     public SavedIndex Index { get; }
 
     public SavedRuns Runs { get; }
+
+    public WitnessMarkers Witnesses { get; }
 
     public RepairFiles Repairs { get; }
 

@@ -150,6 +150,7 @@ internal sealed class DirectoryLayout
     private bool IsUnknownName(string name) =>
         name is not (MemberName or CertificatesName or LostAndFoundName or OfflineDataDirectory.TokenName)
         && !name.StartsWith('.')
+        && !WitnessMarkers.IsMarker(name)
         && !name.Contains(OfflineDataDirectory.MovedAsideInfix, StringComparison.Ordinal)
         && !(_options.WalPath is { } wal && IsWithin(wal, Path.Combine(_options.Path, name)));
 

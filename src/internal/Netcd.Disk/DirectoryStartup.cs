@@ -71,6 +71,9 @@ public sealed class DirectoryStartup
     /// <inheritdoc cref="RecoveredState.RestoredIndex"/>
     public ulong RestoredIndex { get; private set; }
 
+    /// <summary>Whether <see cref="Read"/> was called, and <see cref="BeginWriting"/> not yet.</summary>
+    public bool IsOnlyRead => _read is not null;
+
     internal Dialect Dialect { get; private set; }
 
     internal bool KeepsV3Data => Dialect == Dialect.Etcd34 && !_leavesV3DataUntouched;

@@ -8,6 +8,7 @@ namespace Netcd.Disk;
 public sealed class MemberMarkers
 {
     private const string ScrubPrefix = "scrubbed-";
+    private const string HistoryPrefix = "history-";
     private const string ClockPrefix = "clock-offset_";
 
     private readonly IFileSystem _fileSystem;
@@ -61,6 +62,17 @@ public sealed class MemberMarkers
 
     public void SetV3AuthPeer(MemberId peer, bool keepsUsers) => V3AuthPeer(peer).Set(keepsUsers);
 
+    /// <summary>Returns the default if there is none.</summary>
+    public HistoryId ReadHistory() => ListHistories() is [var name] ? HistoryId.Parse(name[HistoryPrefix.Length..]) : default;
+
+    /// <summary>Not thread-safe. A crash may leave none, which conflicts with nothing.</summary>
+    public void SetHistory(HistoryId history)
+    {
+        var name = $"{HistoryPrefix}{history}";
+        ListHistories().FindAll(other => other != name).ForEach(other => Marker(other).Set(value: false));
+        Marker(name).Set(history != default);
+    }
+
     /// <summary>Returns when the last scrub ended; null if none has.</summary>
     public DateTimeOffset? ReadScrubEnd() => ListScrubs()
         .Select(static name => uint.TryParse(name.AsSpan(ScrubPrefix.Length), CultureInfo.InvariantCulture, out var seconds)
@@ -102,6 +114,10 @@ public sealed class MemberMarkers
             _fileSystem.SyncDirectory(_directory);
         }
     }
+
+    private List<string> ListHistories() => _fileSystem.DirectoryExists(_directory)
+        ? [.. _fileSystem.List(_directory).Where(static name => name.StartsWith(HistoryPrefix, StringComparison.Ordinal))]
+        : [];
 
     private string? FindClockOffset() =>
         _fileSystem.List(_directory).FirstOrDefault(static name => name.StartsWith(ClockPrefix, StringComparison.Ordinal));

@@ -35,6 +35,9 @@ public sealed class RaftNode
 
     public MemberId Id => _member.Id;
 
+    /// <summary>Goes into every message. The driver compares it before <see cref="Step"/>.</summary>
+    public HistoryId? History { get => _member.History; set => _member.History = value; }
+
     public RaftRole Role => _member.Role;
 
     /// <summary>The leader of the current term, or <see cref="MemberId.None"/> if none is known.</summary>

@@ -49,7 +49,7 @@ internal sealed class DriverComponents
             directory, state, membership, _roster, _membershipLog, options.Threads, logger);
         Installer = installer;
 
-        var values = new ValueFetcher(node.Id, directory, membership, shared.Inquiry, options);
+        var values = new ValueFetcher(node.Id, directory, membership, shared.History, shared.Inquiry, options);
         directory.CopyReader = new PeerValues(values, options.Threads, options.RequestTimeout).Read;
 
         var repairer = new Repairer(
@@ -80,10 +80,11 @@ internal sealed class DriverComponents
 
         var failures = new LeaderFailureDetector(node, peers, shared.Mixed.Prober, inFlight, logger);
         var ticks = new TickMonitor(options, directory.Dialect, peers, shared.Delays, shared.Time, logger);
+        var history = new HistoryTracker(node, shared.History, directory.Markers, options, shared.Time, logger);
         Driver = new MemberDriver(
             node,
             shared.Inbox,
-            new MessageStepper(node, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping, repairer, transfers),
+            new MessageStepper(node, history, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping, repairer, transfers),
             new RaftLogWriter(node, shared.Wal, installer, shared.Disk, shared.SlowDisk, pending, shared.WriteSteps, logger),
             sender,
             applied,

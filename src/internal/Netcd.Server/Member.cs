@@ -59,8 +59,10 @@ public sealed class Member : IAsyncDisposable
         _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Threads, Clock) { Guards = Guards });
         _handover = new(RunHandoverAsync);
         V3 = new V3Components(parts, () => Disk.BackendRefusal);
-        ServePieces = new PieceSource(parts.Directory.Pieces, ClusterId, id => Cluster.Members.ContainsKey(id), parts.Options.Threads)
-            .ServeAsync;
+        ServePieces = new PieceSource(
+            parts.Directory.Pieces, ClusterId,
+            request => Cluster.Members.ContainsKey(request.Sender.Member) && !request.History.ConflictsWith(History.Own),
+            parts.Options.Threads).ServeAsync;
         Statistics = new MemberStatistics(
             Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
             parts.Clock);
@@ -326,8 +328,8 @@ public sealed class Member : IAsyncDisposable
             var member = new Member(parts, start, DescribeShortage, archive, files);
             if (options.CorruptionChecks.ChecksAtStart && isRestart && directory is { KeepsV3Data: true, Startup.IsFromEtcd: false })
             {
-                await InitialCorruptionCheck.RunAsync(
-                    member.V3.Store, new PeerHashes(parts.Membership, inquiry), options.RequestTimeout, logger, cancellationToken);
+                var hashes = new PeerHashes(parts.Membership, inquiry) { IsForeign = parts.PeerStatuses.IsForeignAsync };
+                await InitialCorruptionCheck.RunAsync(member.V3.Store, hashes, options.RequestTimeout, logger, cancellationToken);
             }
 
             instruments?.Observe(member, parts.Delays);
@@ -376,6 +378,7 @@ public sealed class Member : IAsyncDisposable
         Backup = BackupAnnouncement,
         IsStateDamaged = IsStateDamaged,
         LastEntry = LastEntry,
+        History = History.Own,
         HasHadRoom = V3.AutoDisarm.HasHadRoom,
         Settings = Settings,
     };
@@ -464,6 +467,8 @@ public sealed class Member : IAsyncDisposable
 
     /// <inheritdoc cref="ClusterStatus.Backup"/>
     internal string? BackupAnnouncement => _archive?.Archiver.Announcement;
+
+    internal HistoryGate History => _parts.History;
 
     /// <inheritdoc cref="ClusterStatus.LastEntry"/>
     internal EntryId? LastEntry => Repair.Started.IsCompleted ? Progress.Last : null;

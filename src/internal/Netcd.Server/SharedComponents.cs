@@ -71,12 +71,13 @@ internal sealed class SharedComponents
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Votes = new EmptyVoterGate(options, start, directory.Markers, Membership, inquiry, Inbox, time, logger);
-        Receiver = new PeerReceiver(Id, Membership, Inbox) { Admits = Votes.Admits };
+        History = new HistoryGate(start.History, options.Guards, time, logger);
+        Receiver = new PeerReceiver(Id, Membership, Inbox) { Admits = message => History.Admits(message) && Votes.Admits(message) };
         VersionChoice = new VersionChoice(
             directory.Dialect, options.RequestedVersion, options.StandsFor, Membership, State.V2Store, start.Survey, logger);
         Peers = connect(
             options.ForTransport(instruments, Version, start.Identity) with { ReadServerVersion = () => Version.Server }, Receiver);
-        Node = new RaftNode(options.ForRaft(directory.Dialect, Id), start.State);
+        Node = new RaftNode(options.ForRaft(directory.Dialect, Id), start.State) { History = start.History };
 
         var cause = new TimeoutCause(Id, Membership, Peers, Progress, LeaderClock, options.ElectionTimeout, time);
         Pending = new PendingProposals(time, options.RequestTimeout, cause.Find, options.Threads);
@@ -92,7 +93,7 @@ internal sealed class SharedComponents
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
         SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);
         Settings = new PeerSettings(Membership, shared, logger);
-        PeerStatuses = new PeerStatusReader(Membership, Settings, inquiry, time, Lifetime.Stopping);
+        PeerStatuses = new PeerStatusReader(Membership, Settings, inquiry, time, Lifetime.Stopping) { History = () => History.Own };
         Mixed.Prober.Probed += program => Settings.Record(program.Id, program.Status?.Settings);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options, Membership, time, logger);
         Clients = new ClientTable(options.ElectionTicks, options.Threads, time, logger) { Guards = options.Guards };
@@ -157,6 +158,8 @@ internal sealed class SharedComponents
 
     /// <summary>Receives messages from other members.</summary>
     public PeerReceiver Receiver { get; }
+
+    public HistoryGate History { get; }
 
     public EmptyVoterGate Votes { get; }
 

@@ -56,7 +56,7 @@ public sealed class V3Components
             || shared.Membership.Current.Features.PersistsLeaseCheckpoints;
         Hashes = new KeyHashes(
             shared.State.V3Store, shared.Membership, () => MayCompareCompactions(shared), MvccCounters, options.Threads, clock);
-        var peers = new PeerHashes(shared.Membership, shared.Inquiry);
+        var peers = new PeerHashes(shared.Membership, shared.Inquiry) { IsForeign = shared.PeerStatuses.IsForeignAsync };
         Corruption = new CorruptionMonitor(
             options.CorruptionChecks,
             shared.Settings,

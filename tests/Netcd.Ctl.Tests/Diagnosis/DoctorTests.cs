@@ -366,6 +366,19 @@ public sealed class DoctorTests
         Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitHealthy, "warning", text);
     }
 
+    [Fact]
+    public async Task Members_of_two_histories_are_named()
+    {
+        using var one = new MockMember("a1") { Metrics = "netcd_network_other_history{From=\"b2\",local=\"7-1\",remote=\"9-1\"} 1\n" };
+        using var two = new MockMember("b2");
+        one.Members = [MockMember.Member("a1", "one", one.Url), MockMember.Member("b2", "two", two.Url)];
+
+        var result = await Netcdctl.RunAtAsync(one.Url, "doctor");
+
+        Assert.Equal(ExitUnhealthy, result.ExitCode);
+        Assert.Matches("one.* has history 7-1, and member .*two.* has 9-1", result.Output);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(0)]

@@ -61,7 +61,6 @@ internal sealed class DisasterCluster : ISimulatedCluster
                 ServesV3 = true,
                 Repairs = true,
                 RestartsForRepair = true,
-                ChecksFounding = true,
                 AddsStandbyLearners = true,
                 Memory = new MemoryBudget(1024 * MemoryBudget.MiB),
                 SegmentBytes = 65_536,
@@ -107,6 +106,14 @@ internal sealed class DisasterCluster : ISimulatedCluster
     /// <summary>Whether a member has what <see cref="Write"/> has written with both APIs.</summary>
     public static bool Has(Member? member, string key) => member?.V2Store.Peek(KeyPath.Parse($"/1/{key}")) is not null
         && member.V3.Store.Range(new RangeRequest(new KeyRange(Encoding.UTF8.GetBytes(key), default))) is V3Result.Found { Keys.Count: 1 };
+
+    /// <summary>Returns a member's v3 keys, in the order of their writes.</summary>
+    public static string[] KeysOf(Member member) =>
+    [
+        .. ((V3Result.Found)member.V3.Store.Range(new RangeRequest(new KeyRange(new byte[1], new byte[1])))).Keys
+            .OrderBy(static record => record.ReadFields().ModRevision)
+            .Select(static record => Encoding.UTF8.GetString(record.ReadFields().Key)),
+    ];
 
     public MemoryFileSystem[] CopyDisks() => [.. Hosts.Select(static host => host.CopyFiles())];
 

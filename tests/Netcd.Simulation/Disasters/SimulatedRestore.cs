@@ -7,6 +7,7 @@ using Netcd.Raft;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
+using Netcd.Server.Options;
 using Netcd.Server.Startup;
 using Netcd.Store.V2;
 using Netcd.TestKit.Files;
@@ -16,6 +17,18 @@ namespace Netcd.Simulation.Disasters;
 /// <summary>Makes the calls of <c>repair --salvage</c> and <c>restore</c> on simulated disks.</summary>
 internal static class SimulatedRestore
 {
+    /// <summary>Returns a host's disk after <c>snapshot restore</c> with its usual flags. The snapshot has a disk's <c>db</c>.</summary>
+    public static MemoryFileSystem WithOldToken(MemoryFileSystem saved, MemberOptions options)
+    {
+        var (identity, initial) = ClusterBootstrap.Plan(options);
+        var members = initial.Select(static row => new RestoredMember(row.Name, row.PeerUrls) { Id = row.Id, IsPublished = false });
+        using var snapshot = SavedSnapshot.Open("/data/member/snap/db", DisasterCluster.Copy(saved));
+        var disk = new MemoryFileSystem();
+        new DataCopy(SavedSnapshot.LogFor(initial.Length), [.. members], Dialect.Etcd34, new(snapshot.BucketsToRestore(), []), v2Bump: 0)
+            .Write(disk, new DataDirectoryOptions { Path = options.DataDirectory, SegmentBytes = 65_536 }, identity, static _ => { });
+        return disk;
+    }
+
     /// <summary>Returns each host's new disk, which is empty if the plan leaves it out.</summary>
     public static MemoryFileSystem[] Run(RecoveryPlan plan, MemoryFileSystem[] disks, MemoryBucket? bucket, ulong seed)
     {

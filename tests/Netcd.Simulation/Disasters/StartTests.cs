@@ -93,24 +93,6 @@ public sealed class StartTests
         }
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_member_does_not_mix_its_data_with_a_cluster_that_was_founded_again(bool hasLeader)
-    {
-        var cluster = new DisasterCluster(voters: 3, [new(), new(), _past.Current[2]], bucket: null, ClusterPast.HourAfter);
-        Start(cluster, 0, 1);
-        cluster.Write("other");
-        if (!hasLeader)
-        {
-            cluster = new DisasterCluster(voters: 3, cluster.CopyDisks(), bucket: null, ClusterPast.HourAfter + 1);
-            cluster.Hosts[..2].ForEach(static host => host.Start());
-            cluster.Pass(seconds: 0.8);
-        }
-
-        Assert.Matches("founded cluster .* again", Assert.Throws<SimulationFailedException>(() => Start(cluster, 2)).Message);
-    }
-
     [Fact]
     public void A_member_that_has_stopped_before_it_published_itself_starts_again()
     {
@@ -450,10 +432,10 @@ public sealed class StartTests
         Assert.Equal(hadKey, ArchiveSpan.TryRead(store, store.ListBases()).Count > 0);
     }
 
-    private static SurvivingCopy ReadCopy(MemoryFileSystem disk) =>
+    internal static SurvivingCopy ReadCopy(MemoryFileSystem disk) =>
         SurvivingCopy.Read(disk, DisasterCluster.Directory)!.CountAsync(disk, Path.GetTempPath()).GetAwaiter().GetResult();
 
-    private static void Start(DisasterCluster cluster, params int[] members)
+    internal static void Start(DisasterCluster cluster, params int[] members)
     {
         foreach (var member in members)
         {

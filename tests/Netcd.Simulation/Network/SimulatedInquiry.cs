@@ -38,7 +38,7 @@ internal sealed class SimulatedInquiry(
         timeout,
         member => Encoding.UTF8.GetBytes(
             (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{")
-            + $"\"leader\":\"{member.Progress.Leader}\","
+            + $"\"historyId\":\"{member.History.Own}\","
             + (member.LastEntry is { } last ? $"\"lastTerm\":{last.Term},\"lastIndex\":{last.Index}," : "")
             + (member.IsStateDamaged ? "\"stateDamaged\":true," : "")
             + $"\"commitIndex\":{member.Progress.CommitIndex}," + $$"""

@@ -20,6 +20,7 @@ internal sealed class Host
     private MemoryFileSystem _files;
     private SimulatedDisk? _disk;
     private int _starts;
+    private int _stops;
     private int _repairs; // Of the running member.
 
     public Host(ISimulatedCluster cluster, MemberOptions options, HostClock clock, SimulationRandom random, MemoryFileSystem files)
@@ -72,6 +73,9 @@ internal sealed class Host
     /// <summary>Whether the member is supposed to be running.</summary>
     public bool IsOn { get; private set; }
 
+    /// <summary>Whether a unit starts it again after any refusal or conflict. Otherwise most fail the run.</summary>
+    public bool IsSupervised { get; set; }
+
     public static string UrlOf(string name) => $"http://{name}:2380";
 
     public void SetFull(bool isFull) => _files.IsFull = isFull;
@@ -118,6 +122,14 @@ internal sealed class Host
 
         Member = null;
         return true;
+    }
+
+    /// <summary>Stops the member and its unit, and gives the machine another disk unless that is null.</summary>
+    public void TurnOff(MemoryFileSystem? disk)
+    {
+        _stops++;
+        CutPower(CrashKind.KillProcess);
+        _files = disk ?? _files;
     }
 
     /// <inheritdoc cref="ISimulatedCluster.BackUp"/>
@@ -203,10 +215,18 @@ internal sealed class Host
                 return; // The power failed during the start.
             }
 
-            if ((failure is IOException && _files.IsFull) || failure is MemberStartException { IsRepairRefused: true })
+            if ((failure is IOException && _files.IsFull) || failure is MemberStartException { IsRepairRefused: true }
+                || (IsSupervised && failure is MemberStartException))
             {
                 Terminate(process); // The member reports the error, and a supervisor restarts it.
-                _cluster.Timeline.After(RetryInterval, Start);
+                var stops = _stops;
+                _cluster.Timeline.After(RetryInterval, () =>
+                {
+                    if (stops == _stops)
+                    {
+                        Start();
+                    }
+                });
                 return;
             }
 
@@ -255,7 +275,8 @@ internal sealed class Host
         }
 
         // The disks lose no synced end of a log here, so no leader may miss one.
-        if (member.StoppedForRepair && member.Completion.Exception?.InnerException?.GetBaseException() is not LogConflictException)
+        if (member.StoppedForRepair
+            && (IsSupervised || member.Completion.Exception?.InnerException?.GetBaseException() is not LogConflictException))
         {
             Terminate(Process!);
             _cluster.Timeline.After(TimeSpan.Zero, Start);

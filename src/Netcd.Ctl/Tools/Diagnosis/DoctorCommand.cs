@@ -88,6 +88,7 @@ internal static class DoctorCommand
         var examined = await Task.WhenAll(members.Select(member => CheckMemberAsync(options, member, seeds)));
         findings.AddRange(examined.SelectMany(member => member.Findings));
         MemberProbeResult[] reached = [.. examined.Select(member => member.Response).OfType<MemberProbeResult>()];
+        findings.AddRange(HistoryDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
         findings.AddRange(DuplicateDiagnosis.CheckReports(members, [.. examined.Select(member => member.Response?.Metrics)]));
 
         bool[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seeds[0])).Select(

@@ -23,6 +23,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it has recently handed the leadership over because its disk was slow; netcd only.</summary>
     public bool? HasSlowDisk { get; private init; }
 
+    /// <summary>The peers that it refuses, with its own history and theirs.</summary>
+    public IReadOnlyList<(string Peer, string Own, string Theirs)> OtherHistories { get; private init; } = [];
+
     /// <summary>Whether it has damaged files that it has not repaired yet; netcd only.</summary>
     public bool? IsDamaged { get; private init; }
 
@@ -194,6 +197,9 @@ internal sealed record MemberHealthMetrics
             IsBackupWriter = Flag("netcd_backup_is_writer"),
             HistoriesLeftBehind = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_backup_history_left_behind{history=", _, "} 1"]).Select(static parts => parts[1])],
+            OtherHistories = [.. lines.Select(static line => line.Split('"'))
+                .Where(static parts => parts is ["netcd_network_other_history{From=", _, ",local=", _, ",remote=", _, "} 1"])
+                .Select(static parts => (parts[1], parts[3], parts[5]))],
             DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],
         };

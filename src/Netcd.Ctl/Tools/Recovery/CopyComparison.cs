@@ -9,6 +9,11 @@ internal readonly record struct CopyComparison(ulong Common, bool IsFork, ulong 
 {
     public static CopyComparison Of(SurvivingCopy copy, SurvivingCopy other)
     {
+        if (copy.ConflictsWith(other))
+        {
+            return new CopyComparison(Common: 0, IsFork: true, Missing: other.Commit, IsChecked: true);
+        }
+
         // One leader has made all entries of a term, so two logs that have any of them are equal up to the earlier one.
         var common = (from own in copy.Runs join theirs in other.Runs on own.Term equals theirs.Term select Math.Min(own.Last, theirs.Last))
             .DefaultIfEmpty().Max();

@@ -95,8 +95,10 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
                 from pair in plan.Copies.SelectMany((copy, position) => plan.Copies.Skip(position + 1), static (one, other) => (one, other))
                 let comparison = CopyComparison.Of(pair.one, pair.other)
                 where comparison.IsFork
-                select $"up to {CopyComparison.Of(pair.other, pair.one).Missing} entries of {pair.one.Name}, or up to {comparison.Missing} "
-                    + $"of {pair.other.Name}: they agree up to entry {comparison.Common}",
+                select pair.one.ConflictsWith(pair.other)
+                    ? $"all writes of {pair.one.Name} (history {pair.one.History}), or of {pair.other.Name} (history {pair.other.History})"
+                    : $"up to {CopyComparison.Of(pair.other, pair.one).Missing} entries of {pair.one.Name}, or up to {comparison.Missing} "
+                        + $"of {pair.other.Name}: they agree up to entry {comparison.Common}",
             _ =>
             [
                 .. Source.Losses,

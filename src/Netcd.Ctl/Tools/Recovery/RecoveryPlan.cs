@@ -50,7 +50,7 @@ internal sealed record RecoveryPlan(
         {
             var newest = NewerStandalone.FirstOrDefault(copy => copy.Contents?.Revision > Source.Contents?.Revision) ?? Source;
             return Verdict is not (RecoveryVerdict.Choose or RecoveryVerdict.Fork) ? Source
-                : SizeOf(newest) > 0 && !LeftBehind.Any() ? newest
+                : SizeOf(newest) > 0 && !LeftBehind.Any() && !Copies.Any(newest.ConflictsWith) ? newest
                 : Choices.Prepend(newest).OrderByDescending(SizeOf).First();
 
             // A copy that could not be counted may have something.
@@ -71,7 +71,7 @@ internal sealed record RecoveryPlan(
     public CopyMember? Contact => Members.Except(Missing)
         .FirstOrDefault(member => member is { IsVoter: true, ClientUrls: [_, ..] } && !Gone.Contains(member.Name));
 
-    /// <summary>The copies whose peers have since founded the cluster again. Terms and indexes do not show that.</summary>
+    /// <summary>The copies whose peers have since founded the cluster again, even if they have no history IDs.</summary>
     /// <remarks>In one history, that a member has run is in the logs of a majority, and in each that has committed further.</remarks>
     public IEnumerable<SurvivingCopy> LeftBehind =>
         from copy in Copies

@@ -171,7 +171,7 @@ internal static class RestoreCommand
 
     private static void RequireEmpty(DataDirectoryOptions target)
     {
-        if (!Directory.Exists(target.Path) || SourceDirectory.Files.List(target.Path).Count == 0)
+        if (!Directory.Exists(target.Path) || SourceDirectory.Files.List(target.Path).All(WitnessMarkers.IsMarker))
         {
             return;
         }

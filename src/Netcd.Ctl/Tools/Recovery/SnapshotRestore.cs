@@ -55,7 +55,7 @@ internal static class SnapshotRestore
     private static DataDirectoryOptions TargetOf(SnapshotRestoreOptions options)
     {
         var path = options.DataDir.Length > 0 ? options.DataDir : $"{options.Name}.etcd";
-        if (File.Exists(path) || (Directory.Exists(path) && SourceDirectory.Files.List(path).Count > 0))
+        if (File.Exists(path) || (Directory.Exists(path) && !SourceDirectory.Files.List(path).All(WitnessMarkers.IsMarker)))
         {
             throw V3Exit.Fail($"data-dir {GoQuote.Quote(Encoding.UTF8.GetBytes(path))} not empty or could not be read");
         }

@@ -4,6 +4,7 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Disk.Salvage;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
@@ -38,6 +39,10 @@ internal sealed record SurvivingCopy(
 
     /// <summary>Whether it is a snapshot file or a directory of <c>netcdctl backup</c>. Only its revision can be compared.</summary>
     public bool IsStandalone { get; init; }
+
+    /// <summary>Its <see cref="HistoryId"/>; null if it has none.</summary>
+    [JsonPropertyName("historyId")]
+    public string? History { get; init; }
 
     /// <summary>Null until it is counted, or if damage prevents that.</summary>
     public DataSummary? Contents { get; init; }
@@ -92,6 +97,7 @@ internal sealed record SurvivingCopy(
     {
         var markers = new BackupTimelineMarkers(files, options);
         var preview = SalvagePreview.Read(files, options, static member => IdentityHash.OfCluster([member]));
+        var history = new DirectoryReader(files, options).History;
         var copy = new SurvivingCopy(
             options.Path, Member: "", Cluster: "", preview.BackendIndex, [EntryRun.Of(EntryId.Zero)], Members: [],
             markers.ListOwn(), ["its v2 keys, which only the log had"])
@@ -99,6 +105,7 @@ internal sealed record SurvivingCopy(
             DataDirectory = Path.GetFullPath(options.Path),
             WalDirectory = options.WalPath is { } wal ? Path.GetFullPath(wal) : null,
             IsDamaged = true,
+            History = history.Value != 0 || (history.IsFreshRestore && preview.Log?.Entries is []) ? $"{history}" : null,
             Parent = markers.ReadParent(),
             BackendIndex = preview.BackendIndex,
         };
@@ -223,6 +230,8 @@ internal sealed record SurvivingCopy(
 
     /// <summary>Whether it has seen the member of a copy publish itself; null if it does not list that member.</summary>
     public bool? HasSeenRun(SurvivingCopy other) => Members.FirstOrDefault(member => member.Id == other.Member)?.ClientUrls.Any();
+
+    public bool ConflictsWith(SurvivingCopy other) => HistoryId.Parse(History).ConflictsWith(HistoryId.Parse(other.History));
 
     public bool HasV3Write(ulong index) => index <= BackendIndex || HasEntry(index);
 

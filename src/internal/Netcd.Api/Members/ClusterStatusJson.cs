@@ -85,6 +85,8 @@ internal static class ClusterStatusJson
         }
 
         json.Raw("]"u8);
+        json.Raw(",\"historyId\":"u8);
+        json.Text(status.History.ToString());
         if (status.LastEntry is { } last)
         {
             json.Raw(",\"lastTerm\":"u8);

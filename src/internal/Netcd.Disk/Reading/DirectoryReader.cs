@@ -6,6 +6,7 @@ using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
+using Netcd.Raft;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Reading;
@@ -43,6 +44,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
 
     /// <inheritdoc cref="MemberMarkers.Abstains"/>
     public bool Abstains => Markers.Abstains;
+
+    /// <inheritdoc cref="MemberMarkers.ReadHistory"/>
+    public HistoryId History => Markers.ReadHistory();
 
     /// <summary>The snapshot files, oldest first.</summary>
     public IReadOnlyList<string> SnapshotFiles =>

@@ -40,6 +40,9 @@ public sealed record Message
     /// <summary>Marks a heartbeat response that asks any member for its state, and the snapshot that this member sends.</summary>
     public bool IsForRepair { get; init; }
 
+    /// <summary>The sender's history; null from an etcd, and from netcd up to 0.5.0.</summary>
+    public HistoryId? History { get; init; }
+
     /// <summary>In a heartbeat, a value that the recipient echoes. In a vote request, marks a leadership transfer.</summary>
     public ReadOnlyMemory<byte> Context { get; init; }
 }

@@ -51,7 +51,7 @@ internal sealed class LeaderForwarder(RaftNodeState member)
     {
         if (member.Leader != MemberId.None && member.Leader != member.Id)
         {
-            member.Outbox.Send(message with { To = member.Leader });
+            member.Outbox.Send(message with { To = member.Leader, History = member.History });
         }
     }
 

@@ -53,6 +53,9 @@ internal sealed class RaftNodeState
 
     public bool Abstains => Abstention is { IsOver: false };
 
+    /// <inheritdoc cref="RaftNode.History"/>
+    public HistoryId? History { get; set; }
+
     public MemberId Id => Config.Id;
 
     public RaftRole Role { get; private set; }
@@ -110,5 +113,5 @@ internal sealed class RaftNodeState
     }
 
     /// <summary>Creates a message from this member in its current term.</summary>
-    public Message NewMessage(MessageType type, MemberId to) => new() { Type = type, To = to, From = Id, Term = Term };
+    public Message NewMessage(MessageType type, MemberId to) => new() { Type = type, To = to, From = Id, Term = Term, History = History };
 }

@@ -17,6 +17,7 @@ internal sealed class MessageBuilder
     private ulong _commit;
     private ulong _rejectHint;
     private bool _reject;
+    private HistoryId? _history;
     private byte[] _context = [];
     private SnapshotMetadata? _snapshot;
 
@@ -63,6 +64,12 @@ internal sealed class MessageBuilder
                     break;
                 case MessageFields.Context:
                     _context = reader.Bytes().ToArray();
+                    break;
+                case MessageFields.HistoryBase:
+                    _history = _history.GetValueOrDefault() with { BaseRevision = reader.Varint() };
+                    break;
+                case MessageFields.HistoryValue:
+                    _history = _history.GetValueOrDefault() with { Value = reader.Varint() };
                     break;
                 default:
                     reader.Skip();
@@ -111,6 +118,7 @@ internal sealed class MessageBuilder
             AvoidsLeadership = hint.AvoidsLeadership,
             IsForRepair = hint.IsForRepair,
             Context = _context,
+            History = _history,
         };
     }
 

@@ -5,7 +5,7 @@ using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 
-/// <summary>Encodes and decodes Raft messages byte for byte as etcd does (raftpb.Message).</summary>
+/// <summary>Encodes and decodes Raft messages byte for byte as etcd does (raftpb.Message), followed by the history.</summary>
 /// <remarks>Does not handle snapshot data, which <see cref="SnapshotMessageCodec"/> streams.</remarks>
 public static class MessageCodec
 {
@@ -81,6 +81,12 @@ public static class MessageCodec
         if (!message.Context.IsEmpty)
         {
             writer.Bytes(MessageFields.Context, message.Context.Span);
+        }
+
+        if (message.History is { } history)
+        {
+            writer.Varint(MessageFields.HistoryBase, history.BaseRevision);
+            writer.Varint(MessageFields.HistoryValue, history.Value);
         }
     }
 

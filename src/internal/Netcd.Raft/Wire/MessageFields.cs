@@ -16,6 +16,10 @@ internal static class MessageFields
     public const int RejectHint = 11;
     public const int Context = 12;
 
+    // netcd's own, far from etcd's numbers. An etcd skips them.
+    public const int HistoryBase = 2000;
+    public const int HistoryValue = 2001;
+
     public const int SnapshotData = 1;
     public const int SnapshotMetadata = 2;
 }

@@ -13,6 +13,9 @@ internal sealed class PeerHashes(MemberId self, ClusterId cluster, Func<ClusterV
 
     public MemberId Self => self;
 
+    /// <summary><see cref="FetchAllAsync"/> leaves out the members of another history: their keys are no sign of damage.</summary>
+    public Func<MemberRecord, TimeSpan, Task<bool>> IsForeign { get; init; } = static (_, _) => Task.FromResult(false);
+
     /// <summary>Compares this member's hash with those that start from the same compacted revision. Null if all are equal.</summary>
     public HashDispute? Compare(uint hash, long compacted, Dictionary<MemberId, RemoteHash> others) => HashDispute.Find(
         others.Where(other => other.Value.Compacted == compacted).Select(static other => (other.Key, $"hash {other.Value.Hash}"))
@@ -23,7 +26,8 @@ internal sealed class PeerHashes(MemberId self, ClusterId cluster, Func<ClusterV
     public async Task<Dictionary<MemberId, RemoteHash>> FetchAllAsync(long revision, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var others = currentView().Members.Values.Where(other => other.Id != self).ToArray();
-        var hashes = await Task.WhenAll(others.Select(other => FetchAsync(other, revision, timeout, cancellationToken)));
+        var hashes = await Task.WhenAll(others.Select(async other =>
+            await FetchAsync(other, revision, timeout, cancellationToken) is { } hash && !await IsForeign(other, timeout) ? hash : null));
         return others.Zip(hashes).Where(static pair => pair.Second is not null)
             .ToDictionary(static pair => pair.First.Id, static pair => pair.Second!);
     }

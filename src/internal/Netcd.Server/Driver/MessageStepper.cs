@@ -9,6 +9,7 @@ namespace Netcd.Server.Driver;
 /// <summary>Passes the messages of other members to Raft, unless this member is too far behind to take entries. Driver only.</summary>
 internal sealed class MessageStepper(
     RaftNode node,
+    HistoryTracker history,
     LeaderClockSync clockSync,
     InFlightProposals inFlight,
     WriteScheduler writes,
@@ -21,6 +22,11 @@ internal sealed class MessageStepper(
 
     public void Step(Message message)
     {
+        if (!history.BeforeStep(message))
+        {
+            return;
+        }
+
         inFlight.OnMessageFrom(message.From);
         if (message is { Type: MessageType.HeartbeatResponse, IsForRepair: true })
         {
@@ -44,6 +50,7 @@ internal sealed class MessageStepper(
 
         clockSync.ReadVote(message);
         node.Step(message);
+        history.AfterStep(message);
         clockSync.ReadHeartbeat(message);
     }
 }

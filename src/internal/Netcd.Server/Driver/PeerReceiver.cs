@@ -48,7 +48,7 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
         Func<Memory<byte>, ValueTask<int>> readBackend,
         CancellationToken cancellationToken) =>
         _snapshots is { } snapshots
-            ? snapshots.ReceiveAsync(data, readMessage, readBackend, cancellationToken)
+            ? snapshots.ReceiveAsync(data, () => RequireAdmitted(readMessage()), readBackend, cancellationToken)
             : throw new IOException("the member is just starting");
 
     public void ReportUnreachable(MemberId member) => inbox.Post(() => _driver?.ReportUnreachable(member));
@@ -61,6 +61,9 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     public bool IsRemoved(MemberId member) => membership.Current.Removed.Contains(member);
 
     public void ReportOwnRemoval() => inbox.Post(() => _driver?.StopAsRemoved());
+
+    private Message RequireAdmitted(Message snapshot) =>
+        Admits(snapshot) ? snapshot : throw new IOException("the snapshot is of another history than this member");
 
     private static Message Canonical(Message message) =>
         message.Type is MessageType.Append or MessageType.Propose

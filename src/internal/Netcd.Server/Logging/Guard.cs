@@ -25,4 +25,5 @@ public enum Guard
     AuthBypass,
     EmptyVoter,
     LeftoverForce,
+    OtherHistory,
 }

@@ -280,6 +280,16 @@ internal static partial class MemberLog
             + "respond, or it has caught up. If a voter is lost, \"netcdctl recover\" gives the steps")]
     public static partial void EmptyMemberAbstains(ILogger logger, MemberId peer);
 
+    [LoggerMessage(EventId = 7080, Level = LogLevel.Error,
+        Message = "member {Peer} has another history ({Theirs}) than this member ({Own}): the cluster was bootstrapped or restored again "
+            + "without one of them. They exchange nothing, and both keep their data. If a restore is under way, finish it. Otherwise stop "
+            + "all members, and run \"netcdctl recover\" to choose a side")]
+    public static partial void OtherHistory(ILogger logger, MemberId peer, HistoryId theirs, HistoryId own);
+
+    [LoggerMessage(EventId = 7081, Level = LogLevel.Information,
+        Message = "the ID of the cluster's history was not saved, so this member will learn it again after a restart: {Cause}")]
+    public static partial void HistoryNotSaved(ILogger logger, string cause);
+
     [LoggerMessage(EventId = 7004, Level = LogLevel.Warning,
         Message = "history {History} of the backup may have writes that this cluster lacks. \"netcdctl recover\" brings them back, and "
             + "\"netcdctl archive dismiss\" ends this warning")]

@@ -48,6 +48,9 @@ public sealed record ClusterStatus
     /// <summary>The end of the reporting member's log; null while a repair may have set a part of it aside.</summary>
     public EntryId? LastEntry { get; init; }
 
+    /// <summary>That of the reporting member.</summary>
+    public HistoryId History { get; init; }
+
     /// <summary>Under a NOSPACE alarm, whether the reporting member has had room for a while; otherwise null.</summary>
     public bool? HasHadRoom { get; init; }
 

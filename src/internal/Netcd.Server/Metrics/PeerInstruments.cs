@@ -47,6 +47,11 @@ public sealed class PeerInstruments
                 peer.HasDuplicate ? 1 : 0, new KeyValuePair<string, object?>("From", peer.Member.ToString()))),
             unit: null, "Whether a second process with the peer's ID is being refused.");
         meter.CreateObservableGauge(
+            "netcd_network_other_history",
+            () => member.History.ListRefused().Select(refused => new Measurement<long>(
+                1, new("From", $"{refused.Peer}"), new("local", $"{member.History.Own}"), new("remote", $"{refused.History}"))),
+            unit: null, "1 for each peer that is refused because it has another history.");
+        meter.CreateObservableGauge(
             "netcd_network_setting_differs",
             () => member.DifferentSettings.Select(found => new Measurement<long>(1, To(found.Peer), new("flag", found.Flag))),
             unit: null, "1 for each flag that must agree, and for which the peer has another value.");

@@ -147,9 +147,6 @@ public sealed record MemberOptions
     /// <summary>Whether the host starts the member again if it stops for a repair, and lets a damaged start wait for its peers.</summary>
     public bool RestartsForRepair { get; init; }
 
-    /// <summary>Whether all peers are asked before a first election and at a restart, to find a cluster that is founded twice.</summary>
-    public bool ChecksFounding { get; init; }
-
     /// <summary>Whether the leader logs the remaining TTLs of long leases (<c>LeaseCheckpoint</c>).</summary>
     public bool CheckpointsLeases { get; init; }
 

@@ -19,7 +19,7 @@ namespace Netcd.Server.Repair;
 /// <param name="Last">The last.</param>
 internal sealed record PieceRequest(WalMetadata Sender, bool IsForEntries, RevisionId First, RevisionId Last)
 {
-    private const int Fields = 7;
+    private const int Fields = 9;
 
     // A response repeats the entry, or the others in this order.
     private const int EntryField = 1;
@@ -27,6 +27,9 @@ internal sealed record PieceRequest(WalMetadata Sender, bool IsForEntries, Revis
     private const int SubField = 3;
     private const int PutField = 4;
     private const int TombstoneField = 5;
+
+    /// <summary>The sender's history. netcd up to 0.5.0 sends none.</summary>
+    public HistoryId History { get; init; }
 
     /// <exception cref="WireFormatException">The bytes are no request.</exception>
     public static PieceRequest Decode(ReadOnlySpan<byte> bytes)
@@ -47,7 +50,10 @@ internal sealed record PieceRequest(WalMetadata Sender, bool IsForEntries, Revis
         var signed = MemoryMarshal.Cast<ulong, long>(numbers.AsSpan());
         return new PieceRequest(
             new WalMetadata(new MemberId(numbers[0]), new ClusterId(numbers[1])), numbers[2] != 0,
-            new RevisionId(signed[3], signed[4]), new RevisionId(signed[5], signed[6]));
+            new RevisionId(signed[3], signed[4]), new RevisionId(signed[5], signed[6]))
+        {
+            History = new HistoryId(numbers[7], numbers[8]),
+        };
     }
 
     /// <summary>Returns nothing for null, or for bytes that are no response.</summary>
@@ -92,7 +98,7 @@ internal sealed record PieceRequest(WalMetadata Sender, bool IsForEntries, Revis
         ulong[] numbers =
         [
             Sender.Member.Value, Sender.Cluster.Value, IsForEntries ? 1UL : 0,
-            (ulong)First.Main, (ulong)First.Sub, (ulong)Last.Main, (ulong)Last.Sub,
+            (ulong)First.Main, (ulong)First.Sub, (ulong)Last.Main, (ulong)Last.Sub, History.BaseRevision, History.Value,
         ];
         foreach (var (position, number) in numbers.Index())
         {

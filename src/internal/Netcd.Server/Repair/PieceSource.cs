@@ -7,7 +7,7 @@ namespace Netcd.Server.Repair;
 
 /// <summary>Sends revisions of <c>db</c> and entries of the WAL to a member whose own are damaged. Thread-safe.</summary>
 /// <remarks>It needs only the files, and sends only what is intact. So a member that cannot start helps the others too.</remarks>
-internal sealed class PieceSource(IntactPieces pieces, ClusterId cluster, Func<MemberId, bool> isAdmitted, IMemberThreads threads)
+internal sealed class PieceSource(IntactPieces pieces, ClusterId cluster, Func<PieceRequest, bool> isAdmitted, IMemberThreads threads)
 {
     /// <summary>Further requests are refused while so many are being served. Their senders repeat them.</summary>
     private const int RequestsMax = 8;
@@ -21,7 +21,7 @@ internal sealed class PieceSource(IntactPieces pieces, ClusterId cluster, Func<M
         try
         {
             if (Interlocked.Increment(ref _requests) <= RequestsMax && PieceRequest.Decode(body.Span) is var request
-                && request.Sender.Cluster == cluster && isAdmitted(request.Sender.Member))
+                && request.Sender.Cluster == cluster && isAdmitted(request))
             {
                 await threads.Run(() => response = request.Serve(pieces));
             }

@@ -1,4 +1,5 @@
 using Netcd.Disk.Repair;
+using Netcd.Raft;
 
 namespace Netcd.Server.Repair;
 
@@ -26,6 +27,8 @@ internal sealed record RepairFindings
 {
     /// <summary>Why the log and the state are not both this member's, or null.</summary>
     public string? Mistake { get; init; }
+
+    public HistoryId History { get; init; }
 
     /// <summary>Whether nothing is damaged that a repair could help.</summary>
     public bool IsIntact { get; init; }
@@ -85,7 +88,8 @@ internal static class RepairTable
     private static (RepairStep Step, string? Reason) FindRow(RepairFindings found)
     {
         var running = found.Peers?.Survey.Peers ?? [];
-        var sources = running.Where(peer => found.IsBegun || peer.Status is not { IsStateDamaged: true }).ToList();
+        var foreign = running.Where(peer => peer.Status?.History.ConflictsWith(found.History) == true).ToList();
+        var sources = running.Except(foreign).Where(peer => found.IsBegun || peer.Status is not { IsStateDamaged: true }).ToList();
         var senders = sources.FindAll(peer => found.LogStart is not null && peer.Status is { SendsRepairs: true });
         var waitOrRefuse = found.IsOverdue ? RepairStep.Refuse : RepairStep.Wait;
         var silent = string.Join(", ", found.Silent);
@@ -103,6 +107,8 @@ internal static class RepairTable
                 $"the other members do not list it, so it was removed, or had another name or URL. To add it again, move {Rejoin}"),
             { Peers.Survey.ClusterVersions: [{ Major: 2 }, ..] } => (RepairStep.Refuse, "a cluster of version 2.3 has no means for it"),
             _ when senders.Exists(peer => found.IsBegun || !(peer.Status?.CommitIndex < found.LogStart)) => (RepairStep.FetchState, null),
+            _ when foreign is [var other, ..] => (RepairStep.Wait,
+                $"member {other.Id} has another history ({other.Status?.History}) than this member ({found.History})"),
             _ when senders.Count > 0 => (RepairStep.Wait, "every intact member is too far behind. Start the others, even damaged ones"),
             _ when running.Count > 0 && sources.Count == 0 => (RepairStep.Wait, "every member that responds is damaged too"),
             { Peers.CanBeQuorum: false } => (waitOrRefuse,

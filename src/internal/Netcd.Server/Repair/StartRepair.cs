@@ -92,12 +92,18 @@ internal sealed class StartRepair(
         var logStart = marker ?? tail?.Start;
         var urls = note is { Identity: not null } ? note.PeerUrls : RepairPeers.ListUrls(remains, options);
         var owner = new RepairOwnerCheck(remains, options);
-        await using var survey = new StartSurvey(urls, owner, _pieces, inquiry, options) { Identity = note?.Identity ?? remains.Identity };
+        var history = new DirectoryReader(files, directory).History;
+        await using var survey = new StartSurvey(urls, owner, _pieces, inquiry, options)
+        {
+            Identity = note?.Identity ?? remains.Identity,
+            History = history,
+        };
         var trustsLog = logStart is not null && owner.CheckLoggedName() is null && failure is not MemberStartException { Outvoting: { } };
         var isNewAttempt = damage is not null && _patched.Count == 0;
         var found = new RepairFindings
         {
             Mistake = owner.CheckFiles(survey.Identity),
+            History = history,
             IsIntact = HasPassed(damage),
             IsExhausted = isNewAttempt && _repairs.IsExhausted(time.GetUtcNow()),
             MayPass = damage is { UnreadableBytes: > 0 },

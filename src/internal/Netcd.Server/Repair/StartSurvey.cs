@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Netcd.Disk;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Repair;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Options;
 using Netcd.Transport.Inquiry;
@@ -18,6 +19,8 @@ internal sealed class StartSurvey(
 
     /// <summary>Null until a peer reports it, if the head of the log is damaged.</summary>
     public required WalMetadata? Identity { get; set; }
+
+    public required HistoryId History { get; init; }
 
     public BackendPatch? Backend { get; set; }
 
@@ -38,7 +41,8 @@ internal sealed class StartSurvey(
 
         if (options.ServePieces is { } serve)
         {
-            _serving ??= await serve(new PieceSource(own, self.Cluster, static _ => true, options.Threads).ServeAsync);
+            var source = new PieceSource(own, self.Cluster, request => !request.History.ConflictsWith(History), options.Threads);
+            _serving ??= await serve(source.ServeAsync);
         }
 
         if ((Backend is not null || Log is not null) && await TryCollectAsync(self, cancellationToken))
@@ -93,6 +97,7 @@ internal sealed class StartSurvey(
         return true;
 
         Task<bool> AskAsync(PieceRequest request, Func<List<RevisionCopy>, List<Entry>, bool> tryAdd) =>
-            request.AskAsync(urls, inquiry, options, (copies, entries) => Task.FromResult(tryAdd(copies, entries)), cancellationToken);
+            (request with { History = History }).AskAsync(
+                urls, inquiry, options, (copies, entries) => Task.FromResult(tryAdd(copies, entries)), cancellationToken);
     }
 }

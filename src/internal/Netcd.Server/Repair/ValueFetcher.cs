@@ -10,7 +10,8 @@ namespace Netcd.Server.Repair;
 
 /// <summary>Repairs damaged leaves of <c>db</c> in place while the member serves, with values from its peers or its WAL.</summary>
 internal sealed class ValueFetcher(
-    MemberId self, DataDirectory directory, ClusterMembership membership, IClusterInquiry inquiry, MemberOptions options)
+    MemberId self, DataDirectory directory, ClusterMembership membership, HistoryGate history, IClusterInquiry inquiry,
+    MemberOptions options)
 {
     /// <summary>The old pages of so many leaves are kept as evidence. Each costs a file and two syncs.</summary>
     private const int KeptLeavesMax = 32;
@@ -23,7 +24,10 @@ internal sealed class ValueFetcher(
     public Task<bool> AskPeersAsync(RevisionId first, RevisionId last, Func<List<RevisionCopy>, Task<bool>> isEnough)
     {
         var urls = membership.Current.Members.Remove(self).Values.SelectMany(static peer => peer.PeerUrls);
-        var request = new PieceRequest(new WalMetadata(self, membership.ClusterId), IsForEntries: false, first, last);
+        var request = new PieceRequest(new WalMetadata(self, membership.ClusterId), IsForEntries: false, first, last)
+        {
+            History = history.Own,
+        };
         return request.AskAsync(urls, inquiry, options, (sent, _) => isEnough(sent), CancellationToken.None);
     }
 

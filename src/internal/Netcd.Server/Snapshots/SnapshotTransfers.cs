@@ -101,7 +101,7 @@ internal sealed class SnapshotTransfers(
         var transfer = new Transfer(message.To, index) { Values = state.V3Store.PinValues(), ProgressedAt = time.GetTimestamp() };
         _transfers.Add(transfer);
         MemberLog.SendsSnapshot(logger, index, message.To);
-        peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
+        peers.SendSnapshot(message with { Snapshot = metadata, History = node.History }, new SnapshotContent(
             frozen,
             output => SnapshotBackend.Write(index, cluster, pacer.Pace(frozen.Buckets, () => !directory.HasSpareRoom), output),
             () => OnProgress(transfer)));

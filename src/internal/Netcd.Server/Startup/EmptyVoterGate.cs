@@ -89,7 +89,7 @@ internal sealed class EmptyVoterGate(
             case MessageType.Vote or MessageType.PreVote or MessageType.VoteResponse or MessageType.PreVoteResponse when _abstains:
                 return options.Guards.Report(Guard.EmptyVoter, refusal: false);
             case MessageType.Vote or MessageType.PreVote:
-                var mayVote = _cleared.Contains(message.From) || (IsFromEmptyCandidate(message) && !options.ChecksFounding);
+                var mayVote = _cleared.Contains(message.From);
                 if (mayVote && message.Type == MessageType.Vote)
                 {
                     _votedTerm = message.Term;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Transport.Inquiry;
@@ -32,9 +33,9 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
     /// Beside another cluster that lists this member, it waits until a peer has bootstrapped the new cluster, or the other one is gone.
     /// </remarks>
     public async Task<InitialPeers> AskInitialMembersAsync(
-        ClusterBootstrap bootstrap, TimeProvider time, ILogger logger, CancellationToken cancellationToken)
+        ClusterBootstrap bootstrap, WitnessMarkers witnesses, TimeProvider time, ILogger logger, CancellationToken cancellationToken)
     {
-        var peers = await AskOnceAsync(bootstrap, cancellationToken);
+        var peers = await AskOnceAsync(bootstrap, witnesses, cancellationToken);
         if (peers.Verdict != PeerVerdict.OtherCluster)
         {
             return peers;
@@ -51,7 +52,7 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
             }
 
             await Task.Delay(BootstrapTimeout, time, cancellationToken);
-            peers = await AskOnceAsync(bootstrap, cancellationToken);
+            peers = await AskOnceAsync(bootstrap, witnesses, cancellationToken);
         }
 
         return peers;
@@ -91,12 +92,14 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
         return (found, running);
     }
 
-    private async Task<InitialPeers> AskOnceAsync(ClusterBootstrap bootstrap, CancellationToken cancellationToken)
+    private async Task<InitialPeers> AskOnceAsync(ClusterBootstrap bootstrap, WitnessMarkers witnesses, CancellationToken cancellationToken)
     {
         var (identity, members) = bootstrap;
         var self = members.Single(member => member.Id == identity.Member);
         var running = new Dictionary<MemberId, MemberRecord>();
         var foreign = new SortedDictionary<MemberId, string>();
+        var earlier = members.Where(peer => witnesses.Contains(identity.Cluster, peer.Id)).ToList();
+        string? knownAt = null;
         var (isListed, isFounded) = (false, false);
         foreach (var (peer, url) in members.Where(peer => peer.Id != self.Id)
             .SelectMany(static peer => peer.PeerUrls, static (peer, url) => (peer, url)).OrderBy(pair => pair.url, StringComparer.Ordinal))
@@ -108,7 +111,14 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
 
             if (HasRun(cluster, self.Id))
             {
-                return new InitialPeers(PeerVerdict.Known, url, [], IsFounded: true);
+                witnesses.Add(identity.Cluster, peer.Id);
+                knownAt ??= url;
+                continue;
+            }
+
+            if (earlier.Contains(peer) && (cluster.Id != identity.Cluster || await HasBegunAnewAsync(peer, cluster)))
+            {
+                earlier.Remove(peer);
             }
 
             running[peer.Id] = peer;
@@ -124,9 +134,16 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
             }
         }
 
-        return foreign.Count > 0 && (isListed || members.Length - foreign.Count >= Majority.Of(members.Length))
-            ? new InitialPeers(PeerVerdict.OtherCluster, foreign.Values.First(), [], isFounded)
+        return knownAt is not null ? new InitialPeers(PeerVerdict.Known, knownAt, [], isFounded)
+            : earlier is [var witness, ..] ? new InitialPeers(PeerVerdict.KnownEarlier, witness.PeerUrls[0], [], isFounded)
+            : foreign.Count > 0 && (isListed || members.Length - foreign.Count >= Majority.Of(members.Length))
+                ? new InitialPeers(PeerVerdict.OtherCluster, foreign.Values.First(), [], isFounded)
             : new InitialPeers(PeerVerdict.None, "", running.Values, isFounded);
+
+        // A peer that has removed this member, or that repairs itself, does not know it either.
+        async Task<bool> HasBegunAnewAsync(MemberRecord peer, RemoteCluster cluster) => cluster.Members.Any(member => member.Id == self.Id)
+            && await PeerStatusReader.FetchAsync(peer, inquiry, BootstrapTimeout, cancellationToken)
+                is { Netcd: not { IsStateDamaged: true } };
     }
 
     private async Task<RemoteCluster?> QueryAsync(

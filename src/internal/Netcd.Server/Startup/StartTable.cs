@@ -22,6 +22,12 @@ public enum StartStep
 
     /// <summary>Change nothing. A pod waits, as does an empty member beside another cluster. Any other member exits.</summary>
     Refuse,
+
+    /// <summary>Ask the peers, and choose again.</summary>
+    AskPeers,
+
+    /// <summary>Read the backup, and choose again.</summary>
+    ReadBackup,
 }
 
 /// <summary>What the running peers say of a starting member.</summary>
@@ -36,8 +42,9 @@ public enum PeerVerdict
     Removed,
     OtherCluster,
 
-    /// <summary>They have begun another history under the same IDs.</summary>
-    Refounded,
+    /// <summary>One knew it at an earlier start, and may still have the data.</summary>
+    KnownEarlier,
+    Unasked,
 }
 
 /// <summary>What the backup has beyond a member's log.</summary>
@@ -49,6 +56,7 @@ public enum BackupLead
 
     /// <summary>Newer writes, which cannot be appended to the log.</summary>
     OutOfReach,
+    Unread,
 }
 
 /// <summary>What a starting member knows of its flags, files, peers and backup.</summary>
@@ -98,12 +106,15 @@ public static class StartTable
         { Rejoins: true, HasData: false, Peers: PeerVerdict.OtherCluster } => (StartStep.Refuse, null),
         { Rejoins: true } and ({ HasData: false } or { Peers: PeerVerdict.Removed }) => (StartStep.Rejoin, null),
         { HasData: false, Joins: true } => (StartStep.Join, null),
+        { HasData: false, Peers: PeerVerdict.Unasked } => (StartStep.AskPeers, null),
         { HasData: false, Peers: not PeerVerdict.None } => (StartStep.Refuse, null),
         { HasData: false, Restores: true, Backup: BackupLead.Newer } => (StartStep.Restore, null),
         { HasData: false } and ({ Restores: true } or { IsPod: true, Backup: not BackupLead.None }) => (StartStep.Refuse, null),
         { HasData: false } => (StartStep.Found, null),
-        { Peers: PeerVerdict.Refounded } => (StartStep.Refuse, null),
         { Forcing: Forcing.None } => (StartStep.Continue, null),
+        { Peers: PeerVerdict.Unasked, IsPod: false } when found.LastForcing >= found.Forcing => (StartStep.AskPeers, null),
+        { Peers: PeerVerdict.Unasked, Forcing: Forcing.UnlessQuorum, LastForcing: Forcing.None, HasPeers: true } =>
+            (StartStep.AskPeers, null),
         { IsCopy: true } => (StartStep.Force, null),
         { Forcing: Forcing.DespiteQuorum, HasForced: true, HasPeers: true, Peers: not PeerVerdict.Quorum } => (StartStep.Force, null),
         { HasPeers: true } or { MayBeCopy: false } when found.LastForcing >= found.Forcing =>
@@ -111,6 +122,7 @@ public static class StartTable
         { Forcing: Forcing.DespiteQuorum } => (StartStep.Force, null),
         { Peers: PeerVerdict.Quorum } =>
             (found.IsPod ? StartStep.Continue : StartStep.Refuse, "the running members have a quorum with this one"),
+        { IsStandby: true, Backup: BackupLead.Unread } => (StartStep.ReadBackup, null),
         { IsStandby: true, Backup: BackupLead.Newer } => (StartStep.ForceWithBackup, null),
         { IsStandby: true, Backup: BackupLead.OutOfReach } => (StartStep.Refuse, null),
         _ => (StartStep.Force, null),

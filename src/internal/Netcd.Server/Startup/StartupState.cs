@@ -17,6 +17,8 @@ internal sealed record StartupState
     /// <summary>The state loaded from the snapshot. Later entries are applied on top of it.</summary>
     public required AppliedState Applied { get; init; }
 
+    public HistoryId History { get; init; }
+
     /// <summary>The last entry whose changes an earlier run has already logged; 0 for a new member.</summary>
     public ulong LastLoggedIndex { get; init; }
 

@@ -23,8 +23,12 @@ internal sealed class StartupStateLoader(
 {
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(1);
 
-    public Task<StartupState> LoadAsync(CancellationToken cancellationToken) =>
-        directory.Startup.IsInitialized ? RestartAsync(cancellationToken) : InitializeAsync(cancellationToken);
+    public async Task<StartupState> LoadAsync(CancellationToken cancellationToken)
+    {
+        var start = await (directory.Startup.IsInitialized ? RestartAsync(cancellationToken) : InitializeAsync(cancellationToken));
+        directory.Witnesses.Clear();
+        return start with { History = FindHistory(start) };
+    }
 
     /// <summary>Loads what is left of a member whose damaged files were set aside.</summary>
     public StartupState Load(RepairPlan plan)
@@ -67,13 +71,14 @@ internal sealed class StartupStateLoader(
             JoinedMembers = plan.Members,
             Survey = plan.Survey,
             IsRepair = true,
+            History = directory.Markers.ReadHistory() is { Value: not 0 } history ? history : default,
         };
     }
 
     private async Task<StartupState> InitializeAsync(CancellationToken cancellationToken)
     {
         StartupState start;
-        var found = new StartFindings { HasData = false, Joins = options.JoinsExisting };
+        var found = new StartFindings { HasData = false, Joins = options.JoinsExisting, Peers = PeerVerdict.Unasked };
         if (StartTable.Choose(found).Step == StartStep.Join)
         {
             var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
@@ -91,11 +96,15 @@ internal sealed class StartupStateLoader(
         else
         {
             var bootstrap = ClusterBootstrap.Plan(options);
-            var peers = await new StartInquiry(options, inquiry).AskInitialMembersAsync(bootstrap, time, logger, cancellationToken);
+            var peers = await new StartInquiry(options, inquiry)
+                .AskInitialMembersAsync(bootstrap, directory.Witnesses, time, logger, cancellationToken);
             if (StartTable.Choose(found with { Peers = peers.Verdict }).Step == StartStep.Refuse)
             {
-                throw new MemberStartException(
-                    $"member {bootstrap.Identity.Member} has already been bootstrapped: the member at {peers.Url} knows it, but "
+                throw new MemberStartException(peers.Verdict == PeerVerdict.KnownEarlier
+                    ? $"member {bootstrap.Identity.Member} has already been bootstrapped: {options.DataDirectory} is empty, but the member "
+                    + $"at {peers.Url} knew it at an earlier start, and may still have the data. \"netcdctl recover\" gives the steps. To "
+                    + $"give that data up, start that member empty too, or delete the files {WitnessMarkers.Prefix}* in this directory."
+                    : $"member {bootstrap.Identity.Member} has already been bootstrapped: the member at {peers.Url} knows it, but "
                     + $"{options.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, "
                     + "start it once with --rejoin, which removes the member and adds it again. Without a quorum, "
                     + "\"netcdctl recover\" gives the steps.");
@@ -147,21 +156,7 @@ internal sealed class StartupStateLoader(
         }
 
         directory.Startup.BeginWriting(); // Every check has passed.
-        var nextIndex = state.Snapshot.Index + (ulong)state.Entries.Count + 1;
-        releases.FollowInChanges(nextIndex, releases.Latest);
-        if (releases.Latest is not null && !directory.Startup.IsFromEtcd)
-        {
-            releases.IgnoreEmptyKeys(nextIndex);
-        }
-
-        if (directory.Startup.IsFromEtcd)
-        {
-            // The directory does not name the etcd's release. Only a running one does.
-            var unknown = new Version(3, directory.Startup.IsFromEtcd37 ? 7 : recovered.View.ParsedVersion?.Minor ?? 0);
-            Follow(survey.EtcdRelease ?? unknown, from: applied.ConsistentIndex + 1);
-            MemberLog.TookOver(logger, applied.V3Store.CurrentRevision);
-        }
-
+        TakeOver(state, applied, recovered.View, releases, survey);
         directory.Startup.CompleteSnapshot(SnapshotData.Encode); // After this, the log no longer looks like an etcd's.
         if (applied.HasInactiveUsers)
         {
@@ -202,6 +197,38 @@ internal sealed class StartupStateLoader(
 
         MemberLog.Restarting(logger, identity.Member, identity.Cluster, start.State.HardState.Commit);
         return start;
+    }
+
+    /// <summary>Records whose rules hold for the next entries. They change if an etcd was the last to use the directory.</summary>
+    private void TakeOver(PersistedRaftState state, AppliedState applied, ClusterView view, EtcdReleaseHistory releases, PeerSurvey survey)
+    {
+        var nextIndex = state.Snapshot.Index + (ulong)state.Entries.Count + 1;
+        releases.FollowInChanges(nextIndex, releases.Latest);
+        if (releases.Latest is not null && !directory.Startup.IsFromEtcd)
+        {
+            releases.IgnoreEmptyKeys(nextIndex);
+        }
+
+        if (directory.Startup.IsFromEtcd)
+        {
+            // The directory does not name the etcd's release. Only a running one does.
+            var unknown = new Version(3, directory.Startup.IsFromEtcd37 ? 7 : view.ParsedVersion?.Minor ?? 0);
+            Follow(survey.EtcdRelease ?? unknown, from: applied.ConsistentIndex + 1);
+            directory.Markers.SetHistory(default); // The etcd may have followed any leader.
+            MemberLog.TookOver(logger, applied.V3Store.CurrentRevision);
+        }
+    }
+
+    /// <summary>A log without a leader's entry begins a history, whatever the directory held before.</summary>
+    private HistoryId FindHistory(StartupState start)
+    {
+        var last = start.State.Entries is [.., var entry] ? entry.Id : start.State.Snapshot;
+        var saved = directory.Markers.ReadHistory();
+        var history = last.Term > ClusterBootstrap.BootstrapTerm ? (saved.Value != 0 ? saved : default)
+            : last.Index > 0 && directory.KeepsV3Data ? new HistoryId((ulong)start.Applied.V3Store.CurrentRevision, Value: 0)
+            : default;
+        directory.Markers.SetHistory(history.Value != 0 || history.IsFreshRestore ? history : default);
+        return history;
     }
 
     /// <summary>Finds the members and the version that the log leads to, and refuses a log that this member cannot apply.</summary>
@@ -247,33 +274,28 @@ internal sealed class StartupStateLoader(
             HasForced = directory.BackupTimelines.ReadForcedIndex() > 0,
             HasPeers = view.Members.Keys.Any(id => id != identity.Member),
             IsStandby = view.Members.GetValueOrDefault(identity.Member) is { IsLearner: true },
+            Peers = PeerVerdict.Unasked,
+            Backup = BackupLead.Unread,
         };
-
-        // The peers and the backup are asked only if their response can change the step.
         string[] running = [];
-        if ((found.HasPeers || found.LastForcing >= found.Forcing)
-            && StepOf(found with { IsCopy = true }) != StepOf(found with { Peers = PeerVerdict.Quorum }))
+        var newer = BackupCatchUp.None;
+        if (StartTable.Choose(found).Step == StartStep.AskPeers)
         {
             (found, running) = await new StartInquiry(options, inquiry).AskMembersAsync(found, identity, view, cancellationToken);
         }
 
-        if (options.ChecksFounding && StepOf(found) == StartStep.Continue
-            && await new RefoundingCheck(options, identity, inquiry, time).RunAsync(state, view, cancellationToken))
+        if (StartTable.Choose(found).Step == StartStep.ReadBackup)
         {
-            found = found with { Peers = PeerVerdict.Refounded };
+            newer = await BackupCatchUp.ReadAsync(options, directory.BackupTimelines, state, time, logger);
+            found = found with { Backup = newer.Lead };
         }
 
-        var newer = StepOf(found with { Backup = BackupLead.Newer }) == StepOf(found)
-            ? BackupCatchUp.None
-            : await BackupCatchUp.ReadAsync(options, directory.BackupTimelines, state, time, logger);
-        var (step, reason) = StartTable.Choose(found with { Backup = newer.Lead });
+        var (step, reason) = StartTable.Choose(found);
+        Invariant.Holds(step is not (StartStep.AskPeers or StartStep.ReadBackup));
+        Invariant.Holds(directory.Startup.IsOnlyRead);
         if (step == StartStep.Refuse)
         {
-            throw new MemberStartException(found.Peers == PeerVerdict.Refounded
-                ? $"the other members have founded cluster {identity.Cluster} again, without the data in {options.DataDirectory}, and the "
-                    + "two must not mix; nothing was changed. \"netcdctl recover\" gives the steps that bring this data back. If nobody "
-                    + "needs it, move the directory away and start again."
-                : $"--force-new-cluster is refused: {ExplainRefusal(found, identity.Cluster, running, newer)}");
+            throw new MemberStartException($"--force-new-cluster is refused: {ExplainRefusal(found, identity.Cluster, running, newer)}");
         }
 
         if (reason is not null && !found.HasPeers)
@@ -298,8 +320,6 @@ internal sealed class StartupStateLoader(
         }
 
         return (step != StartStep.Continue, newer);
-
-        static StartStep StepOf(StartFindings findings) => StartTable.Choose(findings).Step;
     }
 
     private static string ExplainRefusal(StartFindings found, ClusterId cluster, string[] running, BackupCatchUp newer) =>

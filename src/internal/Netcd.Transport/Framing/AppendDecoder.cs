@@ -13,6 +13,7 @@ internal sealed class AppendDecoder(MemberId from, MemberId to) : IFrameDecoder
     private const int EntriesMax = 256 * 1024;
 
     private EntryId _last;
+    private HistoryId? _history;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Message?> ReadAsync(FrameReader input)
@@ -57,6 +58,7 @@ internal sealed class AppendDecoder(MemberId from, MemberId to) : IFrameDecoder
             Term = _last.Term,
             Previous = _last,
             Entries = entries,
+            History = _history,
             Commit = await input.ReadUInt64Async(),
         };
         _last = _last with { Index = _last.Index + count };
@@ -68,6 +70,7 @@ internal sealed class AppendDecoder(MemberId from, MemberId to) : IFrameDecoder
         var message = MessageCodec.Decode((await input.ReadBlockAsync()).Span);
         var lastIndex = message.Entries.Count > 0 ? message.Entries[^1].Index : message.Previous.Index;
         _last = new EntryId(message.Term, lastIndex);
+        _history = message.History;
         return message;
     }
 }

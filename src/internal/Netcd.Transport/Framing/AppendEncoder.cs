@@ -14,10 +14,11 @@ internal sealed class AppendEncoder(Dialect dialect) : IFrameEncoder
 {
     private readonly ArrayBufferWriter<byte> _message = new();
     private EntryId _last;
+    private HistoryId? _history;
 
     public void Encode(IBufferWriter<byte> output, Message message)
     {
-        if (message.Previous == _last && message.Previous.Term == message.Term)
+        if (message.Previous == _last && message.Previous.Term == message.Term && message.History == _history)
         {
             EncodeEntries(output, message);
             _last = _last with { Index = _last.Index + (ulong)message.Entries.Count };
@@ -27,6 +28,7 @@ internal sealed class AppendEncoder(Dialect dialect) : IFrameEncoder
             EncodeFullMessage(output, message);
             var lastIndex = message.Entries.Count > 0 ? message.Entries[^1].Index : message.Previous.Index;
             _last = new EntryId(message.Term, lastIndex);
+            _history = message.History;
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Options;
@@ -35,8 +36,8 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>The ID of the member that has responded, as text.</summary>
     public string? ReportedBy { get; init; }
 
-    /// <summary>The ID of its leader, as text; null if it has none.</summary>
-    public string? Leader { get; init; }
+    /// <summary>The default up to netcd 0.5.0.</summary>
+    public HistoryId History { get; init; }
 
     /// <summary>Its tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
     public string? Backup { get; init; }
@@ -56,7 +57,7 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                 {
                     SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
                     ReportedBy = TextOf(root, "answeredBy"),
-                    Leader = TextOf(root, "leader"),
+                    History = HistoryId.Parse(TextOf(root, "historyId")),
                     Backup = TextOf(root, "backup"),
                     Settings = SharedSettings.Read(root),
                     IsStateDamaged = root.TryGetProperty("stateDamaged", out _),

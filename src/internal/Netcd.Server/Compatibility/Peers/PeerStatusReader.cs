@@ -16,6 +16,9 @@ internal sealed class PeerStatusReader(
     private readonly Lock _gate = new();
     private readonly Dictionary<MemberId, (long SentAt, Task<PeerStatus?> Response)> _newest = [];
 
+    /// <summary>This member's history. A peer of another one counts as silent.</summary>
+    public Func<HistoryId> History { get; init; } = static () => default;
+
     /// <summary>Sends a request of its own, as a member that has not started must. Returns null if the peer does not respond.</summary>
     public static async Task<PeerStatus?> FetchAsync(
         MemberRecord peer, IClusterInquiry inquiry, TimeSpan timeout, CancellationToken cancellationToken) =>
@@ -42,11 +45,20 @@ internal sealed class PeerStatusReader(
         return request.Response;
     }
 
+    /// <summary>Whether a peer reports another history than this member's.</summary>
+    public async Task<bool> IsForeignAsync(MemberRecord peer, TimeSpan timeout) =>
+        await FetchAsync(peer, inquiry, timeout, stopping) is { Netcd: { } status } && status.History.ConflictsWith(History());
+
     private async Task<PeerStatus?> FetchAndRecordAsync(MemberRecord peer, TimeSpan timeout)
     {
         var status = await FetchAsync(peer, inquiry, timeout, stopping);
         if (status?.Netcd is { } netcd)
         {
+            if (netcd.History.ConflictsWith(History()))
+            {
+                return null;
+            }
+
             settings.Record(peer.Id, netcd.Settings);
         }
 

@@ -1,0 +1,21 @@
+using Netcd.Client.Members;
+using Netcd.Ctl.Output;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>Names the members that refuse each other because they have different histories.</summary>
+internal static class HistoryDiagnosis
+{
+    /// <param name="members">The members.</param>
+    /// <param name="metrics">Those of each member; null if it did not respond.</param>
+    public static IEnumerable<Finding> Check(IReadOnlyList<ClusterMember> members, IEnumerable<MemberHealthMetrics?> metrics) =>
+        from reporter in members.Zip(metrics)
+        from refused in reporter.Second?.OtherHistories ?? []
+        let peer = members.FirstOrDefault(member => member.Id == refused.Peer)
+        select new Finding(
+            FindingLevel.Fault,
+            SingleLine.Escape(
+                $"Member {MemberDiagnosis.NameOf(reporter.First)} has history {refused.Own}, and member "
+                + $"{(peer is null ? refused.Peer : MemberDiagnosis.NameOf(peer))} has {refused.Theirs}: they exchange nothing"),
+            "See \"Members have different histories\" in operations.md.");
+}

@@ -1,0 +1,80 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Raft;
+using Netcd.Raft.Messages;
+using Netcd.Server.Logging;
+
+namespace Netcd.Server.Cluster;
+
+/// <summary>Keeps the messages of another history from this member. Thread-safe.</summary>
+/// <remarks>
+/// Suppose that A is down while B and C lose their disks and bootstrap the cluster again. Both logs then have an entry 20 of term 2, and
+/// Raft would append the new entry 21 to A's old log. The invariant is that Raft gets no message whose history conflicts with this
+/// member's. A sender without a history proves nothing, and passes (decision 87).
+/// </remarks>
+internal sealed class HistoryGate(HistoryId initial, GuardCounters guards, TimeProvider time, ILogger logger)
+{
+    /// <summary>Further senders are refused too, but not listed.</summary>
+    private const int ListedMax = 64;
+
+    private static readonly TimeSpan ListedFor = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<MemberId, (HistoryId History, long At)> _refused = [];
+    private HistoryId _own = initial;
+
+    public HistoryId Own
+    {
+        get
+        {
+            using var scope = _gate.EnterScope();
+            return _own;
+        }
+
+        set
+        {
+            using var scope = _gate.EnterScope();
+            _own = value;
+        }
+    }
+
+    public bool Admits(Message message)
+    {
+        if (!Own.ConflictsWith(message.History.GetValueOrDefault()))
+        {
+            return true;
+        }
+
+        ReportRefusal(message);
+        return false;
+    }
+
+    public void ReportRefusal(Message message)
+    {
+        guards.Report(Guard.OtherHistory);
+        var history = message.History.GetValueOrDefault();
+        using var scope = _gate.EnterScope();
+        var isListed = _refused.TryGetValue(message.From, out var last);
+        if (isListed || _refused.Count < ListedMax)
+        {
+            _refused[message.From] = (history, time.GetTimestamp());
+            if (!isListed || time.GetElapsedTime(last.At) >= ListedFor)
+            {
+                MemberLog.OtherHistory(logger, message.From, history, _own);
+            }
+        }
+    }
+
+    /// <summary>Ends the report of a peer that is of this history now.</summary>
+    public void ReportAdmission(MemberId peer)
+    {
+        using var scope = _gate.EnterScope();
+        _refused.Remove(peer);
+    }
+
+    /// <summary>Returns the peers whose last message was refused, within the last minute.</summary>
+    public IReadOnlyList<(MemberId Peer, HistoryId History)> ListRefused()
+    {
+        using var scope = _gate.EnterScope();
+        return [.. from peer in _refused where time.GetElapsedTime(peer.Value.At) < ListedFor select (peer.Key, peer.Value.History)];
+    }
+}

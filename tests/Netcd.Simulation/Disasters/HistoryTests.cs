@@ -1,0 +1,154 @@
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Server.Logging;
+using Netcd.Simulation.Running;
+using Netcd.TestKit.Files;
+
+namespace Netcd.Simulation.Disasters;
+
+/// <summary>Three members under units that restart them, and a second bootstrap or a restore with the same flags.</summary>
+public sealed class HistoryTests
+{
+    private static readonly string[] SavedKeys = ["first", "old"];
+
+    private readonly ClusterPast _past = ClusterPast.Of(voters: 3, members: 3, wasRestored: false);
+    private readonly DisasterCluster _cluster;
+
+    public HistoryTests()
+    {
+        _cluster = new DisasterCluster(voters: 3, _past.Current, bucket: null, ClusterPast.HourAfter);
+        Hosts.ForEach(static host => host.IsSupervised = true);
+    }
+
+    private List<Host> Hosts => _cluster.Hosts;
+
+    [Fact]
+    public void A_survivor_stays_apart_from_a_second_bootstrap_and_recover_brings_its_data_back()
+    {
+        Wipe(1, 2);
+        Start(1, 2);
+        _cluster.Write("other");
+        Start(0);
+        Hosts[1].TurnOff(disk: null);
+        Hosts[0].TurnOff(disk: null);
+        Start(0);
+
+        Assert.Null(_cluster.FindLeader());
+        Assert.Equal([.. SavedKeys, .. ClusterPast.NewKeys], KeysOf(0));
+        Assert.Equal(["other"], KeysOf(2));
+        Assert.NotEqual(0, Hosts[0].Member!.Guards.CountOf(Guard.OtherHistory));
+        Assert.Equal(Hosts[0].Id, Assert.Single(Hosts[2].Member!.History.ListRefused()).Peer);
+
+        var disks = _cluster.CopyDisks();
+        SurvivingCopy[] copies = [StartTests.ReadCopy(disks[2]), StartTests.ReadCopy(disks[0])];
+        var plan = RecoveryPlan.Of(copies, wanted: null);
+        Assert.Equal(RecoveryVerdict.Fork, plan.Verdict);
+        var restored = SimulatedRestore.Run(RecoveryPlan.Of(copies, plan.Proposed), disks, bucket: null, seed: 1);
+        Hosts.ForEach(host => host.TurnOff(restored[host.Number]));
+        Start(0, 1, 2);
+        Assert.True(DisasterCluster.Has(_cluster.Leader, "new3"));
+    }
+
+    [Fact]
+    public void A_damaged_survivor_takes_no_repair_from_a_second_bootstrap()
+    {
+        Wipe(1, 2);
+        Start(1, 2);
+        Enumerable.Range(0, 20).ToList().ForEach(number => _cluster.Write($"other{number}"));
+        Hosts[0].TurnOff(_past.DiskOf(0, MemberFate.Damaged));
+        var files = Hosts[0].Files.List("/data/member/wal");
+
+        Start(0);
+        _cluster.Pass(seconds: 30);
+
+        Assert.Null(Hosts[0].Member);
+        Assert.Equal(files, Hosts[0].Files.List("/data/member/wal"));
+    }
+
+    [Fact]
+    public void A_restore_holds_member_by_member_even_for_the_second_time()
+    {
+        Start(0, 1, 2);
+        for (var round = 0; round < 2; round++)
+        {
+            _cluster.Write("mistake");
+            var leader = _cluster.FindLeader();
+            foreach (var host in Hosts.OrderBy(host => host == leader))
+            {
+                Restore(host.Number);
+                _cluster.Pass(seconds: 1); // What the leader had sent to the old process is lost.
+                Start(host.Number);
+            }
+
+            _cluster.Write("later");
+            _cluster.Pass(seconds: 3);
+            Assert.All(Hosts, host => Assert.Equal([.. SavedKeys, "later"], KeysOf(host.Number)));
+        }
+    }
+
+    [Fact]
+    public void An_empty_member_does_not_serve_beside_restored_ones()
+    {
+        Wipe(0);
+        Restore(1);
+        Restore(2);
+
+        Start(0, 1, 2);
+        _cluster.Write("later");
+
+        Assert.Equal([.. SavedKeys, "later"], DisasterCluster.KeysOf(_cluster.Leader));
+        Assert.False(Hosts[0].HasPublished);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Members_without_an_ID_agree_on_one_only_with_the_last_member(int membersWithout)
+    {
+        Hosts[..membersWithout].ForEach(static host => ForgetHistory(host.Files));
+        Start(0, 1);
+        _cluster.Write("served");
+        Assert.Equal(0UL, _cluster.Leader.History.Own.Value);
+
+        Start(2);
+
+        Assert.NotEqual(0UL, Assert.Single(Hosts.Select(static host => host.Member!.History.Own).Distinct()).Value);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Refused_empty_members_bootstrap_only_once_the_data_is_given_up(bool deletesMarkers)
+    {
+        Wipe(1, 2);
+        Start(0, 1, 2);
+        Hosts[0].TurnOff(disk: null);
+        _cluster.Pass(seconds: 30);
+        Assert.All(Hosts, static host => Assert.Null(host.Member));
+
+        int[] emptied = deletesMarkers ? [1, 2] : [0];
+        Wipe(emptied);
+        Start(emptied);
+
+        _cluster.Write("anew");
+    }
+
+    /// <summary>Makes a directory like one of 0.5.0.</summary>
+    internal static void ForgetHistory(MemoryFileSystem disk)
+    {
+        foreach (var name in disk.DirectoryExists("/data/member") ? disk.List("/data/member") : [])
+        {
+            if (name.StartsWith("history-", StringComparison.Ordinal))
+            {
+                disk.DeleteFile($"/data/member/{name}");
+            }
+        }
+    }
+
+    private string[] KeysOf(int member) => DisasterCluster.KeysOf(Hosts[member].Member!);
+
+    private void Start(params int[] members) => StartTests.Start(_cluster, members);
+
+    private void Wipe(params int[] members) => Array.ForEach(members, member => Hosts[member].TurnOff(new MemoryFileSystem()));
+
+    private void Restore(int member) => Hosts[member].TurnOff(SimulatedRestore.WithOldToken(_past.Stale[0], Hosts[member].Options));
+}

@@ -12,6 +12,9 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     private static readonly int[] SeedsWithRareFaults = [69];
 
     [Fact]
+    public void A_claim_that_is_released_twice_is_one_object() => Run(seed: 164951442000002, BackupMistake.None);
+
+    [Fact]
     [Trait("Takes", "Long")]
     public void The_backup_keeps_its_invariants()
     {

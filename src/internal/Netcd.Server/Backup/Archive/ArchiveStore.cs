@@ -19,6 +19,7 @@ public sealed class ArchiveStore : IDisposable
 
     private readonly ObjectSeal _seal;
     private readonly TimeProvider _clock;
+    private Tuple<WriterClaim, ReadOnlyMemory<byte>>? _lastClaim;
 
     private ArchiveStore(IObjectStore objects, ObjectSeal seal, TimeProvider clock) => (Objects, _seal, _clock) = (objects, seal, clock);
 
@@ -112,7 +113,13 @@ public sealed class ArchiveStore : IDisposable
     internal List<LogSegmentName> ListSegments(string folder, string after) =>
         [.. Objects.List(folder, after).Select(LogSegmentName.Parse).OfType<LogSegmentName>()];
 
-    internal void Create(WriterClaim claim) => Objects.TryCreate($"{claim}", Seal($"{claim}", content: []));
+    internal void Create(WriterClaim claim)
+    {
+        // Each encryption gives other bytes, and a retry after a lost response must upload the same object.
+        var upload = _lastClaim is { } last && last.Item1 == claim ? last : Tuple.Create(claim, Seal($"{claim}", content: []));
+        _lastClaim = upload;
+        Objects.TryCreate($"{claim}", upload.Item2);
+    }
 
     /// <summary>Shows that a member may upload, by an empty object that no reader lists, and deletes that again.</summary>
     /// <remarks>Each has a new name, since a bucket with a retention policy refuses a second upload.</remarks>

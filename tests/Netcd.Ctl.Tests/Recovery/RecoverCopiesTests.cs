@@ -46,6 +46,18 @@ public sealed class RecoverCopiesTests : IDisposable
         Assert.Contains($"restore --snapshot {Db} ", steps, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task One_member_of_three_is_not_preferred_to_a_backup_whose_v2_keys_may_be_newer()
+    {
+        using var cluster = EtcdFixture.Unpack("etcd-2.3.8-cluster3");
+        var backup = Path.Combine(Data, "nightly");
+        await RunAsync(exitCode: 0, "backup", "--data-dir", cluster.DataDirectories[1], "--backup-dir", backup);
+
+        var question = await RunAsync(exitCode: 5, "recover", cluster.DataDirectories[0], backup);
+
+        Assert.Contains("you must choose", question, StringComparison.Ordinal);
+    }
+
     private static async Task<string> RunAsync(int exitCode, params string[] arguments)
     {
         var result = await Netcdctl.RunAsync("netcdctl", arguments, input: "");

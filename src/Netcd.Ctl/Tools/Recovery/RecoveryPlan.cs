@@ -37,7 +37,10 @@ internal sealed record RecoveryPlan(
     /// <summary>Those of them that may have writes which the source lacks.</summary>
     public IEnumerable<SurvivingCopy> NewerStandalone => Standalone.Where(copy => !ReferenceEquals(copy, Source)
         && (copy.Contents is not { } saved || Source.Contents is not { } own || saved.Revision > own.Revision
-            || (saved.V2Keys > 0 && (own.V2Keys == 0 || (Source.IsStandalone && saved.Revision == own.Revision)))));
+            || (saved.V2Keys > 0 && (own.V2Keys == 0 || (MaySourceBeStale && saved.Revision == own.Revision)))));
+
+    /// <summary>Without a quorum, equal revisions do not say which copy has the newer v2 keys.</summary>
+    private bool MaySourceBeStale => Source.IsStandalone || Verdict is RecoveryVerdict.Rebuild or RecoveryVerdict.Choose;
 
     /// <summary>All that the operator may want to choose.</summary>
     public IEnumerable<SurvivingCopy> Choices =>

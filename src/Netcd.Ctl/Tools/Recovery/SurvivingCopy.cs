@@ -100,7 +100,7 @@ internal sealed record SurvivingCopy(
         var history = new DirectoryReader(files, options).History;
         var copy = new SurvivingCopy(
             options.Path, Member: "", Cluster: "", preview.BackendIndex, [EntryRun.Of(EntryId.Zero)], Members: [],
-            markers.ListOwn(), ["its v2 keys, which only the log had"])
+            markers.ListOwn(), ["its v2 keys and its newest v3 writes, which only the log had"])
         {
             DataDirectory = Path.GetFullPath(options.Path),
             WalDirectory = options.WalPath is { } wal ? Path.GetFullPath(wal) : null,

@@ -64,7 +64,12 @@ internal sealed class HistoryTracker(
         else if (message is { Type: MessageType.AppendResponse, Reject: false, History: not null } && node.Role == RaftRole.Leader
             && node.Configuration.Contains(message.From) && IsOfThisTerm(message.Previous.Index))
         {
-            _termsWithoutValue[message.From] = node.Term;
+            // A restored member that has only got a snapshot so far would refuse a value without a base revision.
+            if (!theirs.IsFreshRestore || Own.BaseRevision != 0)
+            {
+                _termsWithoutValue[message.From] = node.Term;
+            }
+
             Set(theirs.Value != 0 ? theirs : Own);
             ChooseIfSafe();
         }

@@ -254,6 +254,23 @@ public sealed class StartTests
         Assert.Null(cluster.FindLeader());
     }
 
+    [Theory]
+    [InlineData(true, 3)]
+    [InlineData(false, 1)]
+    public void One_of_three_voters_that_insists_again_first_gives_its_peers_time_to_boot(bool doPeersBoot, int members)
+    {
+        var cluster = Boot(Current, Wiped, Wiped, Gone);
+        Force(cluster, 0, insists: true);
+        cluster.Hosts[1..3].ForEach(host => cluster.Rejoin(host, asStandby: false));
+        cluster.Pass(seconds: 6);
+        cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
+
+        Start(cluster, doPeersBoot ? [0, 1, 2] : [0]);
+        cluster.Pass(seconds: 20);
+
+        Assert.Equal(members, cluster.Hosts[0].ServingMember?.Cluster.Members.Count);
+    }
+
     [Fact]
     public void A_member_that_insists_forces_a_new_cluster_at_each_failover()
     {

@@ -295,6 +295,11 @@ internal static partial class MemberLog
             + "\"netcdctl archive dismiss\" ends this warning")]
     public static partial void ArchiveLeftBehind(ILogger logger, string history);
 
+    [LoggerMessage(EventId = 7082, Level = LogLevel.Warning,
+        Message = "the last start had --force-despite-quorum too. Unless a quorum responds within 15 s, this member forces a new cluster "
+            + "again, without the writes that only its peers have")]
+    public static partial void WaitsBeforeForcingAgain(ILogger logger);
+
     [LoggerMessage(EventId = 7007, Level = LogLevel.Warning,
         Message = "cluster ID mismatch: this empty member waits, since {Url} runs another cluster than the flags describe, as after a "
             + "restore. To join that one, restart with --rejoin, or with the directory that this member had. To replace it, stop all its "

@@ -84,12 +84,25 @@ internal sealed class StartInquiry(MemberOptions options, IClusterInquiry inquir
         var pointsHere = await PointsHereAsync(urls, cancellationToken);
         found = found with
         {
-            Peers = hasQuorum ? PeerVerdict.Quorum : PeerVerdict.None,
+            Peers = hasQuorum ? PeerVerdict.Quorum : self is null && !current.IsEmpty ? PeerVerdict.Removed : PeerVerdict.None,
             MayBeCopy = !pointsHere,
             IsCopy = !(pointsHere || MatchesWildcard(urls))
                 || (self is not null && await QueryAsync(identity.Cluster, urls, cancellationToken) is not null),
         };
         return (found, running);
+    }
+
+    /// <summary>Asks the members until they have a quorum with this one, or are gone.</summary>
+    public async Task<StartFindings> WaitForQuorumAsync(
+        StartFindings found, WalMetadata identity, ClusterView known, TimeProvider time, CancellationToken cancellationToken)
+    {
+        for (var startedAt = time.GetTimestamp(); found.Peers == PeerVerdict.None && time.GetElapsedTime(startedAt) < GoneAfter;)
+        {
+            await Task.Delay(BootstrapTimeout, time, cancellationToken);
+            (found, _) = await AskMembersAsync(found, identity, known, cancellationToken);
+        }
+
+        return found;
     }
 
     private async Task<InitialPeers> AskOnceAsync(ClusterBootstrap bootstrap, WitnessMarkers witnesses, CancellationToken cancellationToken)

@@ -116,7 +116,8 @@ public static class StartTable
         { Peers: PeerVerdict.Unasked, Forcing: Forcing.UnlessQuorum, LastForcing: Forcing.None, HasPeers: true } =>
             (StartStep.AskPeers, null),
         { IsCopy: true } => (StartStep.Force, null),
-        { Forcing: Forcing.DespiteQuorum, HasForced: true, HasPeers: true, Peers: not PeerVerdict.Quorum } => (StartStep.Force, null),
+        { Forcing: Forcing.DespiteQuorum, HasForced: true, HasPeers: true, Peers: not (PeerVerdict.Quorum or PeerVerdict.Removed) } =>
+            (StartStep.Force, null),
         { HasPeers: true } or { MayBeCopy: false } when found.LastForcing >= found.Forcing =>
             (found.MayBeCopy ? StartStep.Refuse : StartStep.Continue, "an earlier start has had it"),
         { Forcing: Forcing.DespiteQuorum } => (StartStep.Force, null),

@@ -284,6 +284,14 @@ internal sealed class StartupStateLoader(
             (found, running) = await new StartInquiry(options, inquiry).AskMembersAsync(found, identity, view, cancellationToken);
         }
 
+        // After a power cut, leftover flags look like the next failover. Only one of two voters surely has all writes.
+        if (found is { LastForcing: Forcing.DespiteQuorum, IsCopy: false } && StartTable.Choose(found).Step == StartStep.Force
+            && view.Members.Values.Count(static member => !member.IsLearner) > 2)
+        {
+            MemberLog.WaitsBeforeForcingAgain(logger);
+            found = await new StartInquiry(options, inquiry).WaitForQuorumAsync(found, identity, view, time, cancellationToken);
+        }
+
         if (StartTable.Choose(found).Step == StartStep.ReadBackup)
         {
             newer = await BackupCatchUp.ReadAsync(options, directory.BackupTimelines, state, time, logger);

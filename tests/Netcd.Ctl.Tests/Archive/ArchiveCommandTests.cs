@@ -332,6 +332,7 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "etcd")]
     public async Task An_undo_brings_a_cluster_up_to_date_that_was_restored_from_a_snapshot_file()
     {
         _backup = ["--backup-url", _directory.Child("backup")];

@@ -31,7 +31,7 @@ internal abstract class V3Response
     /// <summary>In whose turn the slices after the first are encoded.</summary>
     public Requester Requester { get; set; }
 
-    /// <summary>Has the threads that read values from the disk.</summary>
+    /// <summary>The scheduler for reads of values from the disk.</summary>
     public IMemberThreads Threads { get; set; } = DedicatedThreads.Instance;
 
     /// <summary>Ends the wait for a thread that reads values from the disk.</summary>

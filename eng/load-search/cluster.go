@@ -51,9 +51,11 @@ func startCluster(load load, server server, result *result) *cluster {
 			"--cert-file", c.folder+"/member.crt", "--key-file", c.folder+"/member.key")
 	}
 
+	// The clients come first. Otherwise the faster server floods their one process, and gets the blame for the waits in there.
+	arguments := append([]string{"-n", "10", server.program}, flags...)
 	for member := 0; member < load.members; member++ {
 		name, url := fmt.Sprint("m", member), scheme+clientAddress(member)
-		command := exec.Command(server.program, append(flags, "--name", name, "--data-dir", filepath.Join(c.folder, name),
+		command := exec.Command("nice", append(arguments, "--name", name, "--data-dir", filepath.Join(c.folder, name),
 			"--listen-client-urls", url, "--advertise-client-urls", url,
 			"--listen-peer-urls", peerURL(member), "--initial-advertise-peer-urls", peerURL(member))...)
 		if server.memoryBytes > 0 { // The runtime takes it for a container's limit.

@@ -376,6 +376,7 @@ public sealed class Member : IAsyncDisposable
     public async Task<ClusterStatus> ReadStatusAsync() => await _status.ReadAsync() with
     {
         Backup = BackupAnnouncement,
+        BackupIndex = BackupIndex,
         IsStateDamaged = IsStateDamaged,
         LastEntry = LastEntry,
         History = History.Own,
@@ -467,6 +468,9 @@ public sealed class Member : IAsyncDisposable
 
     /// <inheritdoc cref="ClusterStatus.Backup"/>
     internal string? BackupAnnouncement => _archive?.Archiver.Announcement;
+
+    /// <inheritdoc cref="ClusterStatus.BackupIndex"/>
+    internal ulong BackupIndex => _archive?.Archiver.Status.SavedIndex ?? 0;
 
     internal HistoryGate History => _parts.History;
 

@@ -68,6 +68,33 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
+    public async Task Writes_leave_memory_only_once_the_backup_has_them_and_the_next_writer_leaves_no_gap()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a", "b", "c");
+        var writer = await run.Cluster.LeaderAsync();
+        run.IsDown = true;
+        AnnounceProgress();
+        await run.OverflowAsync();
+        await run.UntilAsync("all keep the writes", () => run.Cluster.Members.All(static one => one.ArchiveStatus!.TailBytes > 5 << 20));
+
+        run.IsDown = false;
+        await run.UntilAsync("all free the writes", () =>
+        {
+            AnnounceProgress();
+            return run.Cluster.Members.All(static one => one.ArchiveStatus!.TailBytes <= 4 << 20);
+        });
+
+        await run.Cluster.StopAsync(writer.Name);
+        await PutAndWaitAsync(run, "later");
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), [Assert.Single(run.ReadSpans())]));
+
+        void AnnounceProgress() => run.Cluster.Network.Status = Encoding.UTF8.GetBytes($$"""
+            {"v3Revision":1,"v3AuthEnabled":false,"answeredBy":"{{writer.Id}}","backup":"{{writer.BackupAnnouncement}}",
+             "backupIndex":{{writer.BackupIndex}}}
+            """);
+    }
+
+    [Fact]
     public async Task An_emptied_store_gets_a_new_base()
     {
         await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");

@@ -40,6 +40,7 @@ internal sealed class SimulatedInquiry(
             (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{")
             + $"\"historyId\":\"{member.History.Own}\","
             + (member.LastEntry is { } last ? $"\"lastTerm\":{last.Term},\"lastIndex\":{last.Index}," : "")
+            + $"\"backupIndex\":{member.BackupIndex},"
             + (member.IsStateDamaged ? "\"stateDamaged\":true," : "")
             + $"\"commitIndex\":{member.Progress.CommitIndex}," + $$"""
             "sendsRepairs":true,"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}

@@ -65,6 +65,12 @@ internal static class ClusterStatusJson
             json.Text(backup);
         }
 
+        if (status.BackupIndex > 0)
+        {
+            json.Raw(",\"backupIndex\":"u8);
+            json.Number(status.BackupIndex);
+        }
+
         if (status.IsStateDamaged)
         {
             json.Raw(",\"stateDamaged\":true"u8);

@@ -39,6 +39,9 @@ public sealed record ClusterStatus
     /// <summary>The reporting member's tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
     public string? Backup { get; init; }
 
+    /// <summary>The last entry that the reporting member has uploaded; 0 unless it writes the backup.</summary>
+    public ulong BackupIndex { get; init; }
+
     /// <summary>The reporting member's settings that all members should agree on.</summary>
     public SharedSettings? Settings { get; init; }
 

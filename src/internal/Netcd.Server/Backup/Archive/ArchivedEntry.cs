@@ -9,7 +9,7 @@ namespace Netcd.Server.Backup.Archive;
 /// <param name="DefaultRules">The rules that the member has added to it.</param>
 internal sealed record ArchivedEntry(Entry Entry, ArchivePoint Point, ApplyRules DefaultRules)
 {
-    private const long OverheadBytes = 200;
+    public const long OverheadBytes = 200;
 
     /// <summary>The write is not older: the time of the point, unless the member applied it late. 0 if unknown.</summary>
     public long EarliestMs { get; init; } = Point.TimeMs;

@@ -12,8 +12,9 @@ namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>The newest writes of a member, with their times. Every member keeps them, so that any can go on with the archive.</summary>
 /// <remarks>
-/// The driver adds, and never waits for more than a copy of references. Over the limit, the oldest are dropped. It has no entry from
-/// before the member forced a new cluster: a clone shares those with its original, so they prove nothing about a backup.
+/// The driver adds, and never waits for more than a copy of references. The oldest are dropped once the backup has them, or over the
+/// limit. It has no entry from before the member forced a new cluster: a clone shares those with its original, so they prove nothing
+/// about a backup.
 /// </remarks>
 /// <param name="state">The stores. Only the driver reads them.</param>
 /// <param name="self">This member.</param>
@@ -28,6 +29,7 @@ internal sealed class AppliedTail(
 {
     private const long SegmentBytesMax = 4 * 1024 * 1024;
 
+    private readonly AppliedMarks _marks = new(start.Index, bytesMax / ArchivedEntry.OverheadBytes);
     private readonly Lock _gate = new();
     private readonly List<ArchivedEntry?> _entries = []; // Null before _first.
     private int _first;
@@ -91,25 +93,22 @@ internal sealed class AppliedTail(
         using var scope = _gate.EnterScope();
         Invariant.Holds(entry.Index > (_entries is [.., { } last] ? last.Entry.Index : _start.Index)); // The search needs the order.
         _entries.Add(added);
+        _marks.Add(point.Mark);
         _bytes += added.Bytes;
         if (entry.Type != EntryType.Normal)
         {
             _isMember = state.Cluster.View.Members.ContainsKey(self);
         }
 
-        while (_bytes > bytesMax && _first < _entries.Count - 1)
-        {
-            _bytes -= At(_first).Bytes;
-            _start = At(_first).Entry.Id;
-            _entries[_first++] = null;
-        }
-
+        DropOldest(before: entry.Index, bytesMax);
         Invariant.Holds(_first < _entries.Count - 1 || _bytes == added.Bytes);
-        if (_first > _entries.Count / 2)
-        {
-            _entries.RemoveRange(0, _first);
-            _first = 0;
-        }
+    }
+
+    /// <summary>Frees the writes that the backup has, down to one segment. A new writer goes on from the backup's last, which stays.</summary>
+    public void DropSaved(ulong savedIndex)
+    {
+        using var scope = _gate.EnterScope();
+        DropOldest(before: savedIndex, SegmentBytes);
     }
 
     /// <summary>Starts anew, as after a leader's snapshot. Driver thread only.</summary>
@@ -117,6 +116,7 @@ internal sealed class AppliedTail(
     {
         using var scope = _gate.EnterScope();
         _entries.Clear();
+        _marks.StartAfter(last.Index);
         _first = 0;
         _bytes = 0;
         _start = last;
@@ -161,6 +161,13 @@ internal sealed class AppliedTail(
 
         var at = FindAfter(mark.Index - 1);
         return at < _entries.Count && At(at).Point.Mark == mark;
+    }
+
+    /// <summary>Like <see cref="Contains"/>, but also for a write that was dropped not long ago.</summary>
+    public bool? HasApplied(EntryMark mark)
+    {
+        using var scope = _gate.EnterScope();
+        return Contains(mark) ?? _marks.Contains(mark);
     }
 
     /// <summary>Whether this member had joined by an index. The entries before that may be those of a clone's original.</summary>
@@ -213,6 +220,22 @@ internal sealed class AppliedTail(
     private bool IsV2IndexShared => !state.Cluster.View.Features.HasStorageVersion || V2WayBack.IsClosed(state.V2Store);
 
     private ArchivedEntry At(int position) => _entries[position]!; // Only those before _first are null.
+
+    private void DropOldest(ulong before, long keptBytes)
+    {
+        while (_bytes > keptBytes && _first < _entries.Count - 1 && At(_first).Entry.Index < before)
+        {
+            _bytes -= At(_first).Bytes;
+            _start = At(_first).Entry.Id;
+            _entries[_first++] = null;
+        }
+
+        if (_first > _entries.Count / 2)
+        {
+            _entries.RemoveRange(0, _first);
+            _first = 0;
+        }
+    }
 
     private int FindAfter(ulong index)
     {

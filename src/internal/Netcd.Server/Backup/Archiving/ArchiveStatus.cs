@@ -33,6 +33,12 @@ public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, Dat
     /// <summary>Whether this member has stopped, and waits until its claim lets it upload the last writes.</summary>
     internal bool AwaitsTrial { get; init; }
 
+    /// <summary>The last entry that can be restored; 0 unless this member is the confirmed writer.</summary>
+    internal ulong SavedIndex { get; init; }
+
+    /// <summary>What this member's newest writes take in memory.</summary>
+    internal long TailBytes { get; init; }
+
     /// <summary>The claim with which this member writes; 0 if it has none.</summary>
     internal uint Writer { get; init; }
 }

@@ -331,6 +331,7 @@ internal sealed class Archiver(
         }
 
         judge.EndTrial(session.Writer);
+        tail.DropSaved(_status.SavedIndex);
         session.Checks++;
         if (_status.LeftBehind.Count > 0 || session.Checks == 1)
         {
@@ -388,6 +389,8 @@ internal sealed class Archiver(
             LacksWrites = isResponsible && tail.Last?.Entry.Index > _savedIndex,
             IsUnreachable = State == ArchiverState.Following && watch.IsUnreachable,
             Writer = timeline.IsConfirmed ? _session?.Writer.Claim.Writer ?? 0 : 0,
+            SavedIndex = timeline.IsConfirmed && State == ArchiverState.Appending ? _savedIndex : 0,
+            TailBytes = tail.BytesMax - tail.FreeBytes,
             IsApart = State == ArchiverState.Following && watch.IsApart,
         };
         if (State == ArchiverState.Appending && _session?.Chain.Head.Last is { } last && tail.HasAllAfter(last.Id.Index))

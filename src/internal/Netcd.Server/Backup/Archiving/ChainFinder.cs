@@ -92,7 +92,7 @@ internal sealed class ChainFinder(
             end = end with { Fault = new ArchiveException($"Objects were deleted while {name.ManifestName} was written.") };
         }
 
-        switch (await wal.ContainsAsync(chain.From))
+        switch (tail.HasApplied(chain.From) == false ? false : await wal.ContainsAsync(chain.From))
         {
             case false:
                 await judge.LeaveAsync("it has writes that this cluster has not made.");

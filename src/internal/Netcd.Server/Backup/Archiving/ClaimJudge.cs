@@ -66,7 +66,7 @@ internal sealed class ClaimJudge(
     public async Task<bool> JudgeAsync(List<WriterClaim> claims, bool mayDecide, WriterClaim? incumbent)
     {
         var voidWriters = claims.Where(static claim => claim.IsVoid).Select(static claim => claim.Writer).ToHashSet();
-        if (claims.Exists(claim => claim.IsVoid && (claim.Writer == incumbent?.Writer || tail.Contains(claim.Latest) == true)))
+        if (claims.Exists(claim => claim.IsVoid && (claim.Writer == incumbent?.Writer || tail.HasApplied(claim.Latest) == true)))
         {
             await LeaveIf(mayDecide, "this cluster was started from a copy of its volumes, and the original still writes it.");
             return false;
@@ -98,9 +98,9 @@ internal sealed class ClaimJudge(
         return foreign.Count == 0 || incumbent is not null; // A search may have read the head of the copy.
 
         List<WriterClaim> FindForeign() =>
-            claims.FindAll(claim => !claim.IsReleased && !voidWriters.Contains(claim.Writer) && tail.Contains(claim.Latest) == false);
+            claims.FindAll(claim => !claim.IsReleased && !voidWriters.Contains(claim.Writer) && tail.HasApplied(claim.Latest) == false);
 
-        bool IsCopyOfThisProcess(WriterClaim claim) => claim.From.Index >= OwnIndex && tail.Contains(claim.From) == true;
+        bool IsCopyOfThisProcess(WriterClaim claim) => claim.From.Index >= OwnIndex && tail.HasApplied(claim.From) == true;
 
         Task LeaveIf(bool condition, string reason) => condition ? LeaveAsync(reason) : Task.CompletedTask;
     }

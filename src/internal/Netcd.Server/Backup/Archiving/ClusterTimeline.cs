@@ -61,11 +61,13 @@ internal sealed class ClusterTimeline(
         var peers = cluster.Members.Remove(membership.Id).Values.ToList();
         var calls = peers.ConvertAll(peer => statuses.ReadAsync(peer, ageMax: TimeSpan.Zero, PeerTimeout));
         var responses = new Dictionary<MemberId, (TimelineTag? Tag, uint Writer)?>();
+        var savedIndexes = new Dictionary<MemberId, ulong>();
         foreach (var (peer, call) in peers.Zip(calls))
         {
             if (await call is { } status)
             {
                 responses.Add(peer.Id, TimelineTag.ReadStatus(status.Netcd, peer.Id));
+                savedIndexes.Add(peer.Id, status.Netcd?.BackupIndex ?? 0);
             }
         }
 
@@ -78,9 +80,11 @@ internal sealed class ClusterTimeline(
         }
 
         var tag = Tag;
-        var writer = responses.Values.FirstOrDefault(response => response is { Writer: not 0 } && response.Value.Tag == tag)?.Writer ?? 0;
+        var writing = responses.FirstOrDefault(peer => peer.Value is { Writer: not 0 } response && response.Tag == tag);
+        var writer = writing.Value?.Writer ?? 0;
         IsConfirmed |= writer != 0;
         responses[membership.Id] = (tag, 0);
-        return TimelineSurvey.Of(cluster.Members.Count, responses.Values, tag, writer);
+        var survey = TimelineSurvey.Of(cluster.Members.Count, responses.Values, tag, writer);
+        return survey with { SavedIndex = savedIndexes.GetValueOrDefault(writing.Key) };
     }
 }

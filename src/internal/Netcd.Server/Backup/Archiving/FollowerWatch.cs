@@ -54,7 +54,9 @@ internal sealed class FollowerWatch(
             if (_ask.IsDue)
             {
                 _ask.Set(timeline.Tag is null ? options.UploadInterval / 4 : options.CheckInterval);
-                _writer = (await timeline.AskPeersAsync()).Writer;
+                var survey = await timeline.AskPeersAsync();
+                _writer = survey.Writer;
+                tail.DropSaved(_unseenSince is null ? survey.SavedIndex : 0); // The writer may use another bucket.
             }
 
             if (_look.IsDue)

@@ -9,6 +9,9 @@ namespace Netcd.Server.Backup.Archiving;
 /// <param name="Writer">The claim with which a confirmed peer writes the timeline now; 0 if none does.</param>
 internal sealed record TimelineSurvey(bool HasQuorum, bool IsSpread, uint Writer)
 {
+    /// <summary>The last entry that this peer has uploaded; 0 if it does not say.</summary>
+    public ulong SavedIndex { get; init; }
+
     /// <param name="members">The size of the cluster.</param>
     /// <param name="responses">This member's and those of its peers; null for one that cannot carry a tag.</param>
     /// <param name="tag">This member's tag.</param>

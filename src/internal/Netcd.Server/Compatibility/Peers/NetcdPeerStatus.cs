@@ -42,6 +42,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>Its tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
     public string? Backup { get; init; }
 
+    /// <summary>The last entry that it has uploaded; null unless it writes the backup, and up to netcd 0.5.0.</summary>
+    public ulong? BackupIndex { get; init; }
+
     /// <summary>Returns null if the response is not such a status.</summary>
     public static NetcdPeerStatus? Parse(byte[] json)
     {
@@ -59,6 +62,7 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     ReportedBy = TextOf(root, "answeredBy"),
                     History = HistoryId.Parse(TextOf(root, "historyId")),
                     Backup = TextOf(root, "backup"),
+                    BackupIndex = NumberOf(root, "backupIndex"),
                     Settings = SharedSettings.Read(root),
                     IsStateDamaged = root.TryGetProperty("stateDamaged", out _),
                     HasHadRoom = root.TryGetProperty("v3Room", out var room) ? room.ValueKind == JsonValueKind.True : null,

@@ -4,6 +4,7 @@
 # FOLDER has etcd and etcdctl of the release that "replace" and "kubeadm" begin with; default: Debian's 3.5.
 #   eng/kubernetes.sh burst                   updates of four times the quota, under --compact-near-quota
 #   eng/kubernetes.sh soak [--minutes N]      30 minutes of steady load, in which memory and file size must level off
+#   eng/kubernetes.sh backup                  a deleted namespace comes back, by an undo and by a restore
 #   eng/kubernetes.sh tenants                 two API servers on one cluster, of which one runs away into its quota
 #   eng/kubernetes.sh full                    11 minutes, in which a full store and a full prefix end at default intervals
 #   eng/kubernetes.sh node [SCENARIO...]      a real node in an emulated machine: the Helm chart, limits, the static pod, the systemd unit
@@ -19,6 +20,11 @@ work=$root/artifacts/kubernetes-run
 fail() {
     echo "kubernetes: $1" >&2
     exit 1
+}
+
+install_helm() {
+    [ -x "$programs/bin/helm" ] ||
+        micromamba install --yes --quiet --prefix "$programs" --override-channels --channel conda-forge kubernetes-helm docker-compose
 }
 
 prepare_node() {
@@ -61,14 +67,14 @@ if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$versi
         "kubernetes-server=$version" "kubernetes-client=$version"
 fi
 case "${1:-}" in
-tenants | full)
+tenants | full | backup)
+    [ "$1" != backup ] || install_helm
     KUBERNETES_SCRIPT=$1.py
     shift
     ;;
 node | compose)
     KUBERNETES_SCRIPT=$1.py
-    [ -x "$programs/bin/helm" ] ||
-        micromamba install --yes --quiet --prefix "$programs" --override-channels --channel conda-forge kubernetes-helm docker-compose
+    install_helm
     "$root/eng/install-test-tools.sh" runc skopeo umoci
     NETCD_IMAGE_ARCHIVE=${NETCD_IMAGE_ARCHIVE:-$(echo "$root"/artifacts/packages/netcd-*-image-"$(dpkg --print-architecture)".tar)}
     [ -f "$NETCD_IMAGE_ARCHIVE" ] || fail "there is no image: run eng/package.sh image"

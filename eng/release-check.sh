@@ -48,7 +48,7 @@ run_check() {
     backup)
         [ -x artifacts/seaweedfs/bin/weed ] ||
             micromamba create --yes --quiet --prefix "$PWD/artifacts/seaweedfs" --override-channels --channel conda-forge seaweedfs
-        run_tests backup ForRelease 'FullyQualifiedName~EndToEnd.Tests.Backup.' && KUBERNETES_SCRIPT=backup.py eng/kubernetes.sh
+        run_tests backup ForRelease 'FullyQualifiedName~EndToEnd.Tests.Backup.' && eng/kubernetes.sh backup
         ;;
     alerts) run_tests alerts ForRelease 'FullyQualifiedName~EndToEnd.Tests.Alerts.' ;;
     kubernetes-soak) eng/kubernetes.sh soak ;;

@@ -9,8 +9,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from api import Api, send
-from machine import MEMBER_VARIABLES, Machine, ProofError, require, wait_until
+from machine import EXTRA_FLAGS, MEMBER_VARIABLES, Machine, ProofError, require, wait_until
 from proof import connect, isolate, report
+from undo import UndoProof, encrypt_secrets
 
 NAMESPACE = "/api/v1/namespaces/proof"
 CONFIG_MAP = f"{NAMESPACE}/configmaps/precious"
@@ -20,6 +21,7 @@ def prove(machine: Machine, backup: Path) -> None:
     netcdctl, pki = os.environ["NETCDCTL_PROGRAM"], "/etc/kubernetes/pki/etcd"
     machine.follow("A new cluster with stacked members")
     api = connect(machine)
+    UndoProof(machine, api, backup, job_image=None).run()
     created = api.call("POST", f"{NAMESPACE}/configmaps", {"metadata": {"name": "precious"}, "data": {"a": "1"}})
     moment = f"--backup-url {backup} --at {datetime.now(UTC).isoformat(timespec='milliseconds')}"
     time.sleep(1)
@@ -27,7 +29,7 @@ def prove(machine: Machine, backup: Path) -> None:
     wait_until("the deletion in the backup", lambda: "DELETE" in machine.shell(
         f"{netcdctl} archive changes /registry/namespaces/proof --backup-url {backup}"))
 
-    for prefix in ("/registry/namespaces/proof", "/registry/configmaps/proof/"):
+    for prefix in ("/registry/namespaces/proof --exact", "/registry/configmaps/proof/"):
         machine.shell(
             f"{netcdctl} --endpoints https://{machine.address}:2379 --ca-file {pki}/ca.crt --cert-file {pki}/healthcheck-client.crt "
             f"--key-file {pki}/healthcheck-client.key undo {prefix} {moment}")
@@ -64,7 +66,8 @@ def main() -> int:
     arguments = parser.parse_args()
     isolate(arguments.work)
     backup = arguments.work / "backup"
-    machine = Machine(1, arguments.work, arguments.netcd, member_variables=MEMBER_VARIABLES | {"ETCD_BACKUP_URL": str(backup)})
+    machine = Machine(1, arguments.work, arguments.netcd, member_variables=MEMBER_VARIABLES | {"ETCD_BACKUP_URL": str(backup)},
+                      extra_flags=encrypt_secrets(arguments.work, EXTRA_FLAGS))
     try:
         prove(machine, backup)
         machine.check_pods()

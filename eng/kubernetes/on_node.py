@@ -8,17 +8,19 @@ from adoption import adopt_volumes, copy_volumes, start_from_snapshot_and_turn_t
 from api import Api
 from chart import run_life_cycle
 from dependency import check_as_dependency
+from images import REGISTRY, VERSION
 from limits import fill_small_member
-from machine import EXTRA_FLAGS, REPOSITORY, STATIC_PODS, Machine, ProofError
+from machine import EXTRA_FLAGS, MEMBER_VARIABLES, REPOSITORY, STATIC_PODS, Machine, ProofError
 from namespace import Namespace
 from node import SERVICE_SUBNET, Node
 from proof import isolate, report
 from repair import repair_damaged_pods
 from static_pod import swap_static_pod
+from undo import UndoProof, encrypt_secrets
 from unit import boot_badly
 
 # "unit" stops the kubelet, so it comes last.
-SCENARIOS = ("dependency", "life", "repair", "adopt", "copy", "limits", "static-pod", "unit")
+SCENARIOS = ("dependency", "life", "repair", "adopt", "copy", "limits", "undo", "static-pod", "unit")
 VOLUMES = 40
 CUSTOM_KINDS = {"Certificate": "cert-manager.io", "ServiceMonitor": "monitoring.coreos.com", "PrometheusRule": "monitoring.coreos.com"}
 FLAGS = EXTRA_FLAGS | {
@@ -62,6 +64,8 @@ def run(scenario: str, machine: Machine, api: Api, node: Node) -> None:
         copy_volumes(original, store, enter("copy"))
     elif scenario == "limits":
         fill_small_member(enter("small"))
+    elif scenario == "undo":
+        UndoProof(machine, api, machine.home.parent / "backup", f"{REGISTRY}/netcd:{VERSION}").run()
     elif scenario == "static-pod":
         swap_static_pod(api, node)
     else:
@@ -79,7 +83,8 @@ def main() -> int:
     if unknown := set(arguments.scenarios) - set(SCENARIOS):
         parser.error(f"there is no scenario {min(unknown)}")
     isolate(arguments.work)
-    machine = Machine(1, arguments.work, arguments.netcd, STATIC_PODS, extra_flags=FLAGS)
+    variables = MEMBER_VARIABLES | {"ETCD_BACKUP_URL": str(arguments.work / "backup")}
+    machine = Machine(1, arguments.work, arguments.netcd, STATIC_PODS, variables, encrypt_secrets(arguments.work, FLAGS))
     node = None
     try:
         api = start_control_plane(machine)

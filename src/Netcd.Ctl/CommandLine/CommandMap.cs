@@ -107,6 +107,7 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "archive verify --backup-url s3://bucket/prod",
         "archive dismiss --backup-url s3://bucket/prod --history NAME",
         "undo /app/ --backup-url s3://bucket/prod --at 10m --dry-run",
+        "undo /registry/ --namespace shop --backup-url s3://bucket/prod",
         "restore --backup-url s3://bucket/prod --output-dir new --initial-cluster n1=http://10.0.0.1:2380",
         "verify --data-dir /var/lib/etcd/default",
         "repair --data-dir /var/lib/etcd/default",

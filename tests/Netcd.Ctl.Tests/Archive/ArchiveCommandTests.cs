@@ -446,6 +446,30 @@ public sealed class ArchiveCommandTests : IDisposable
         Assert.True(result.ExitCode == 1 && result.Errors.Contains("has later writes", StringComparison.Ordinal), result.ToString());
     }
 
+    [Fact]
+    public async Task An_exact_undo_leaves_longer_keys_alone_and_all_writers_fit_a_low_limit_on_operations()
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        using var member = await StartAsync(NetcdProgram, new() { DataDir = _directory.Child("data"), Extra = ["--max-txn-ops", "4"] });
+        await WaitForAsync("1 base");
+        await member.V2.Keys.SetAsync("/prod/a", "old");
+        await member.PutAsync("prod", "old");
+        await Task.WhenAll(Enumerable.Range(0, 10).Select(number => member.PutAsync($"prod/{number}", "new")));
+        await member.DeleteAsync("prod");
+        await WaitForAsync("(revision 13,");
+        string[] undo = ["--endpoints", member.Url, "undo", "prod", "--revision", "2"];
+
+        Assert.Contains("add --exact", (await RunAsync([.. undo, "--dry-run"])).Errors, StringComparison.Ordinal);
+        Assert.Contains("is a directory", (await RunAsync([.. undo, "--exact", "--api", "v2"])).Errors, StringComparison.Ordinal);
+        Assert.StartsWith("+ prod\n1 key put back", await SucceedAsync([.. undo, "--exact"]), StringComparison.Ordinal);
+        Assert.Equal(11, (await member.RangeAsync("prod")).Count);
+
+        var copied = await member.RunAsync("copy", "--api", "v3", "--once", "--to", member.Url, "--to-key", "copy", "prod/");
+        Assert.True((await member.RangeAsync("copy/")).Count == 10, copied.ToString());
+        await SucceedAsync(undo);
+        Assert.Equal("=old", await member.ListAsync("prod"));
+    }
+
     [Theory]
     [InlineData("restore --output-dir out --at 2026-03-01T12:00:00", "with a zone")]
     [InlineData("restore --output-dir out --at 2999-03-01T12:00Z", "in the future")]
@@ -453,6 +477,10 @@ public sealed class ArchiveCommandTests : IDisposable
     [InlineData("restore --output-dir out --snapshot file", "cannot be combined")]
     [InlineData("restore --output-dir out", "there is no backup at")]
     [InlineData("undo key", "give the moment")]
+    [InlineData("undo /registry/ --at 1h --namespace=", "takes one name")]
+    [InlineData("undo /registry/ --namespace a,b", "takes one name")]
+    [InlineData("undo /registry/ --namespace a --exact", "cannot be combined")]
+    [InlineData("undo /registry/ --at 1h --allow-conflicts", "needs --namespace")]
     public async Task A_mistake_is_named(string command, string message)
     {
         _backup = ["--backup-url", _directory.Path];
@@ -482,18 +510,5 @@ public sealed class ArchiveCommandTests : IDisposable
             $"the backup has {listed}",
             async () => (last = await RunAsync("archive", "list")).Output.Contains(listed, StringComparison.Ordinal) ? last : null,
             () => $"{last}");
-    }
-
-    private sealed class InterruptedWriter(Action beforeFirstLine) : StringWriter
-    {
-        public override void WriteLine(string? value)
-        {
-            if (GetStringBuilder().Length == 0)
-            {
-                beforeFirstLine();
-            }
-
-            base.WriteLine(value);
-        }
     }
 }

@@ -57,12 +57,16 @@ internal static class ArchiveCommands
     public static Command Undo { get; } = new("undo", "put the keys with a prefix back as a continuous backup has them")
     {
         Arguments = "<prefix>",
-        Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone.",
+        Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone. "
+            + "With --namespace, the prefix is that of the Kubernetes API server, and nothing is deleted or overwritten.",
         IsEtcdctlCommand = false,
         Flags =
         [
             .. ArchiveFlags.Source, .. ArchiveFlags.PointInTime, Api,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
+            new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
+            new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
+            new(FlagKind.Switch, "allow-conflicts", "with --namespace, also put back an object whose address, port or volume is taken"),
             new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup does not come from"),
             new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),
         ],

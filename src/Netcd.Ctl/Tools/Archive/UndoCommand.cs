@@ -3,6 +3,7 @@ using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Server.Backup.Archive;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
@@ -21,13 +22,22 @@ internal static class UndoCommand
             ? ArgumentBytes.Encode(text)
             : throw ArchiveFlags.Error("the prefix is empty. To put back all keys, use restore");
         var (pointInTime, isV2) = (ArchiveFlags.PointInTimeOf(call), ArchiveCommands.IsV2(call));
-        return pointInTime == new PointInTime()
+        var space = NamespaceUndo.NamespaceOf(call);
+        if (space is null ? call.Flags.Switch("allow-conflicts") : isV2 || call.Flags.Switch("exact"))
+        {
+            throw ArchiveFlags.Error(
+                space is null ? "--allow-conflicts needs --namespace" : "--namespace cannot be combined with --exact or --api v2");
+        }
+
+        return pointInTime == new PointInTime() && space is null
             ? throw ArchiveFlags.Error("give the moment with --at, --revision or --v2-index; \"netcdctl archive changes\" helps to find it")
             : ArchiveSession.RunAsync(call, async session =>
             {
                 try
                 {
-                    return await (isV2 ? RunV2Async(call, session, pointInTime, prefix) : RunV3Async(call, session, pointInTime, prefix));
+                    return await (space is { } key ? NamespaceUndo.RunAsync(call, session, pointInTime, prefix, key)
+                        : isV2 ? RunV2Async(call, session, pointInTime, prefix)
+                        : RunV3Async(call, session, pointInTime, prefix));
                 }
                 catch (NetcdV3Exception problem)
                 {
@@ -46,21 +56,28 @@ internal static class UndoCommand
         var report = new UndoReport(call);
         var undo = new V2Undo(cluster.Client, prefix, report);
         var index = await undo.ReadStartAsync();
-        await ChooseTimelineAsync(session, cluster.Client, report);
-        var span = FindSpan(session, pointInTime, end => index > end.V2Index);
+        await UndoChecks.ChooseTimelineAsync(session, cluster.Client, report);
+        var span = UndoChecks.FindSpan(session, pointInTime, end => index > end.V2Index);
         var (point, wanted, root) = ReadV2(session, span, pointInTime, prefix);
         if (!call.Flags.Switch("other-cluster")
             && !await UndoOrigin.IsOwnV2Async(session, span, (root, point.V2Index), cluster.Options, (undo.TopKey, index))
             && !await SharesV3KeysAsync(call, session, span, pointInTime, prefix))
         {
-            RefuseOtherCluster(report, span);
+            UndoChecks.RefuseOtherCluster(report, span);
+        }
+
+        if (call.Flags.Switch("exact") && (wanted is { Value: null } || undo.IsDirectory))
+        {
+            throw ArchiveFlags.Error($"--exact takes one key, and {undo.TopKey} is a directory. To put back all of it, leave out --exact");
         }
 
         var latest = ReadLatestV2(session, prefix, report);
-        await RunIfItFitsAsync(
-            call, cluster.Client, $"{undo.TopKey.TrimEnd('/')}/", report,
-            () => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time));
+        await UndoChecks.RequireRoomAsync(
+            call, cluster.Client, $"{undo.TopKey.TrimEnd('/')}/", report, room => report.RehearseAsync(room, UndoAsync));
+        await UndoAsync();
         return report.Finish(point);
+
+        Task UndoAsync() => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time);
     }
 
     /// <summary>A cluster that was restored from a snapshot file has no v2 keys to compare.</summary>
@@ -105,66 +122,19 @@ internal static class UndoCommand
         var options = V2Session.OptionsOf(call);
         using var client = V3Clients.Open(options);
         var report = new UndoReport(call);
-        var undo = new V3Undo(client, prefix, report, call.Clock);
+        var undo = new V3Undo(client, prefix, call.Flags.Switch("exact"), report, call.Clock);
         var revision = await undo.ReadStartAsync();
         using var guest = V3Clients.OpenV2AsGuest(client);
-        await ChooseTimelineAsync(session, guest, report);
-        var span = FindSpan(session, pointInTime, end => revision > end.Revision);
+        await UndoChecks.ChooseTimelineAsync(session, guest, report);
+        var span = UndoChecks.FindSpan(session, pointInTime, end => revision > end.Revision);
         using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
-        if (!call.Flags.Switch("other-cluster") && !await UndoOrigin.IsOwnV3Async(session, span, replay.V3Store, client, prefix))
-        {
-            RefuseOtherCluster(report, span);
-        }
-
+        await UndoChecks.RequireOwnV3Async(call, session, (span, replay.V3Store), client, prefix, report);
         using var user = new NetcdClient(options);
-        await RunIfItFitsAsync(call, user, Encoding.UTF8.GetString(prefix), report, () => undo.RunAsync(replay.V3Store));
+        await UndoChecks.RequireRoomAsync(
+            call, user, Encoding.UTF8.GetString(prefix), report, room => report.RehearseAsync(room, UndoAsync));
+        await UndoAsync();
         return report.Finish(replay.Point);
+
+        Task UndoAsync() => undo.RunAsync(replay.V3Store);
     }
-
-    private static void RefuseOtherCluster(UndoReport report, ArchiveSpan span) => report.Refuse(
-        ExitCode.BadArguments,
-        $"the backup is history {span.Chain.TimelineId} of cluster {span.Chain.Cluster:x}. The cluster at the endpoints does not write it, "
-            + "and shows no sign of being restored from it. Check --endpoints and --backup-url. If both are meant, add --other-cluster.");
-
-    private static async Task RunIfItFitsAsync(Invocation call, NetcdClient cluster, string prefix, UndoReport report, Func<Task> undo)
-    {
-        if (!call.Flags.Switch("ignore-quota"))
-        {
-            var room = new UndoRoom(ArchiveCommands.IsV2(call));
-            await room.ReadQuotasAsync(cluster, prefix, report);
-            await report.RehearseAsync(room, undo);
-            if (room.Shortage is { } shortage)
-            {
-                report.Refuse(
-                    ExitCode.ServerError,
-                    $"{shortage}. Delete keys and compact, or raise that quota. To write what fits, add --ignore-quota.");
-            }
-        }
-
-        await undo();
-    }
-
-    private static async Task ChooseTimelineAsync(ArchiveSession session, NetcdClient cluster, UndoReport report)
-    {
-        try
-        {
-            session.OwnTimeline = (await cluster.Statistics.GetNetcdInfoAsync())?.BackupHistory;
-            if (session.Timelines.Count > 1 && session.OwnTimeline is { } own)
-            {
-                report.Note($"This cluster writes history {own}. For another, give --history.");
-            }
-        }
-        catch (NetcdException)
-        {
-            // The port serves only gRPC, so the user is asked for --history.
-        }
-    }
-
-    /// <summary>The writes that the backup lacks may be older than the point in time, and would be undone too.</summary>
-    private static ArchiveSpan FindSpan(ArchiveSession session, PointInTime pointInTime, Func<ArchivePoint, bool> hasWritesAfter) =>
-        pointInTime.FindIn(session.ReadHistory()) is var span && pointInTime.Time > span.Last.Time && hasWritesAfter(span.Last)
-            ? throw new ArchiveException(
-                $"The backup ends at {span.Last}, and the cluster has later writes. Repeat the command when the backup has them. "
-                    + $"To undo them all, give --at {span.Last.TimeText}.")
-            : span;
 }

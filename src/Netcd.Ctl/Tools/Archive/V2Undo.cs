@@ -25,12 +25,16 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
 
     public string TopKey => KeyPath.Parse(top).ToString();
 
+    /// <summary>Whether the cluster had a directory there, at <see cref="ReadStartAsync"/>.</summary>
+    public bool IsDirectory { get; private set; }
+
     public static KeyPath PathOf(byte[] key) => KeySpaces.Client.Append(KeyPath.Parse(key).Span);
 
     /// <summary>Reads which keys exist, so that later changes can be told. Returns the cluster's index.</summary>
     public async Task<ulong> ReadStartAsync()
     {
         (var node, _startIndex) = await ReadAsync(TopKey);
+        IsDirectory = node is { IsDirectory: true };
         for (var pending = new Stack<KeyNode>(node is null ? [] : [node]); pending.TryPop(out var next);)
         {
             _startExpirations[next.Key] = next.Expiration;

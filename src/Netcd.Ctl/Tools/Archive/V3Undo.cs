@@ -1,27 +1,26 @@
 using Google.Protobuf;
-using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Batches;
 using Netcd.Mvcc;
+using Netcd.Mvcc.Records;
 using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>Compares the v3 keys of a cluster with those of a point in time, page by page, and writes the difference.</summary>
-internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport report, TimeProvider clock)
+internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, UndoReport report, TimeProvider clock)
 {
-    public const int BatchKeys = 50; // Servers allow 128 operations in a transaction by default, nested ones included.
+    public const int BatchKeys = 50;
 
     private const int PageKeys = 1000;
-    private const int BatchBytes = 256 * 1024;
     private const int AttemptsMax = 5;
 
-    private readonly List<(KeyValue? Present, KeyValue? Wanted)> _batch = [];
-    private readonly V3KeyRange _range = V3KeyRange.Prefix(prefix);
+    private readonly V3KeyRange _range = isExact ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
     private readonly Dictionary<ByteString, long> _startRevisions = [];
-    private long _batchBytes;
 
     /// <summary>Reads the revisions that the keys must still have when they are written. Returns that of the cluster.</summary>
     public async Task<long> ReadStartAsync()
@@ -41,41 +40,51 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
 
     public async Task RunAsync(MvccReader archived)
     {
-        await using var leases = new UndoLeases(client, archived, clock);
-        using var wanted = ReadArchived(archived).GetEnumerator();
-        var hasWanted = wanted.MoveNext();
-        await foreach (var page in client.Keys.RangePagesAsync(new() { Key = _range.Key, RangeEnd = _range.End }))
+        await using var renewer = new LeaseRenewer(client, clock);
+        var leases = new UndoLeases(client, archived, renewer);
+
+        // The condition takes room, so a value that a plain put has stored may not fit.
+        var writer = new BatchWriter<(KeyValue? Present, KeyValue? Wanted)>(
+            static change => (change.Wanted ?? change.Present)?.CalculateSize() ?? 0,
+            batch => WriteWithLiveLeasesAsync(leases, batch),
+            change => report.AddTooLarge(ArgumentBytes.Decode(KeyOf(change.Present, change.Wanted).Span)))
         {
-            foreach (var present in page.Kvs)
+            CountMax = BatchKeys,
+        };
+        var isWarningDue = false;
+        await foreach (var (present, wanted) in PairAsync(archived))
+        {
+            var isArgument = KeyOf(present, wanted) == _range.Key; // It is the first of its prefix.
+            isWarningDue |= isArgument;
+            if (present is not null && wanted is not null && present.Value == wanted.Value
+                && await leases.IsAsWantedAsync(present.Lease, wanted.Lease))
             {
-                for (; hasWanted && wanted.Current.Key.Span.SequenceCompareTo(present.Key.Span) < 0; hasWanted = wanted.MoveNext())
-                {
-                    await AddAsync(leases, present: null, wanted.Current);
-                }
-
-                var isKept = hasWanted && wanted.Current.Key == present.Key;
-                await AddAsync(leases, present, isKept ? wanted.Current : null);
-                hasWanted = isKept ? wanted.MoveNext() : hasWanted;
+                continue;
             }
+
+            if (isWarningDue && !isArgument)
+            {
+                isWarningDue = false;
+                report.Note($"Warning: {SingleLine.Escape(ArgumentBytes.Decode(prefix))} is a key, but undo takes it as a prefix, so "
+                    + "other keys change too. For that key alone, add --exact.");
+            }
+
+            await writer.AddAsync((present, wanted));
         }
 
-        for (; hasWanted; hasWanted = wanted.MoveNext())
-        {
-            await AddAsync(leases, present: null, wanted.Current);
-        }
-
-        await FlushAsync(leases);
-        await leases.FinishAsync();
+        await writer.FlushAsync();
+        await renewer.RenewAllAsync();
     }
 
-    private IEnumerable<KeyValue> ReadArchived(MvccReader archived)
+    /// <summary>Reads a range page by page; at the newest revision if that is 0.</summary>
+    public static IEnumerable<KeyRecord> ReadArchived(MvccReader archived, V3KeyRange range, long revision)
     {
-        for (var from = _range.Key.Memory; ;)
+        for (var from = range.Key.Memory; ;)
         {
-            var page = (V3Result.Found)archived.Range(new(new KeyRange(from, _range.End.Memory)) { Limit = PageKeys });
+            var page = (V3Result.Found)archived.Range(new(new KeyRange(from, range.End.Memory)) { Limit = PageKeys, Revision = revision });
             foreach (var record in page.Keys)
             {
-                yield return KeyValue.Parser.ParseFrom(record.ReadStored());
+                yield return record;
             }
 
             if (!page.HasMore)
@@ -87,53 +96,35 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
         }
     }
 
-    private async Task AddAsync(UndoLeases leases, KeyValue? present, KeyValue? wanted)
+    /// <summary>Yields the keys that either side has, in order.</summary>
+    private async IAsyncEnumerable<(KeyValue? Present, KeyValue? Wanted)> PairAsync(MvccReader archived)
     {
-        if (present is not null && wanted is not null && present.Value == wanted.Value
-            && await leases.IsAsWantedAsync(present.Lease, wanted.Lease))
+        using var wanted = ReadArchived(archived, _range, revision: 0)
+            .Select(static record => KeyValue.Parser.ParseFrom(record.ReadStored())).GetEnumerator();
+        var hasWanted = wanted.MoveNext();
+        await foreach (var page in client.Keys.RangePagesAsync(new() { Key = _range.Key, RangeEnd = _range.End }))
         {
-            return;
-        }
-
-        var bytes = (wanted ?? present)?.CalculateSize() ?? 0;
-        if (_batch.Count == BatchKeys || _batchBytes + bytes > BatchBytes)
-        {
-            await FlushAsync(leases);
-        }
-
-        _batch.Add((present, wanted));
-        _batchBytes += bytes;
-    }
-
-    private async Task FlushAsync(UndoLeases leases)
-    {
-        await WriteWhatFitsAsync(leases, _batch);
-        _batch.Clear();
-        _batchBytes = 0;
-    }
-
-    /// <summary>The condition takes room, so a value that a plain put has stored may not fit.</summary>
-    private async Task WriteWhatFitsAsync(UndoLeases leases, List<(KeyValue? Present, KeyValue? Wanted)> keys)
-    {
-        try
-        {
-            await WriteWithLiveLeasesAsync(leases, keys);
-        }
-        catch (NetcdV3Exception refused) when (IsTooLarge(refused))
-        {
-            if (keys is [var (present, wanted)])
+            foreach (var present in page.Kvs)
             {
-                report.AddTooLarge(ArgumentBytes.Decode(KeyOf(present, wanted).Span));
-                return;
-            }
+                for (; hasWanted && wanted.Current.Key.Span.SequenceCompareTo(present.Key.Span) < 0; hasWanted = wanted.MoveNext())
+                {
+                    yield return (null, wanted.Current);
+                }
 
-            await WriteWhatFitsAsync(leases, keys[..(keys.Count / 2)]);
-            await WriteWhatFitsAsync(leases, keys[(keys.Count / 2)..]);
+                var isKept = hasWanted && wanted.Current.Key == present.Key;
+                yield return (present, isKept ? wanted.Current : null);
+                hasWanted = isKept ? wanted.MoveNext() : hasWanted;
+            }
+        }
+
+        for (; hasWanted; hasWanted = wanted.MoveNext())
+        {
+            yield return (null, wanted.Current);
         }
     }
 
     /// <summary>The lease of a client that is gone may end during the command. The transaction has then changed nothing.</summary>
-    private async Task WriteWithLiveLeasesAsync(UndoLeases leases, List<(KeyValue? Present, KeyValue? Wanted)> keys)
+    private async Task WriteWithLiveLeasesAsync(UndoLeases leases, IReadOnlyList<(KeyValue? Present, KeyValue? Wanted)> keys)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -142,7 +133,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
                 await WriteAsync(leases, keys);
                 return;
             }
-            catch (NetcdV3Exception refused) when (UndoLeases.HasEnded(refused) && attempt < AttemptsMax)
+            catch (NetcdV3Exception refused) when (LeaseRenewer.HasEnded(refused) && attempt < AttemptsMax)
             {
                 foreach (var lease in keys.Select(static key => key.Wanted?.Lease ?? 0).Distinct())
                 {
@@ -153,7 +144,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
     }
 
     /// <summary>Each key has a nested transaction, so that one that has changed does not hold back the others.</summary>
-    private async Task WriteAsync(UndoLeases leases, List<(KeyValue? Present, KeyValue? Wanted)> keys)
+    private async Task WriteAsync(UndoLeases leases, IReadOnlyList<(KeyValue? Present, KeyValue? Wanted)> keys)
     {
         var txn = new TxnRequest();
         foreach (var (present, wanted) in report.IsDryRun ? [] : keys)
@@ -175,9 +166,6 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, UndoReport rep
                 isConflict: results?[position].ResponseTxn.Succeeded == false);
         }
     }
-
-    private static bool IsTooLarge(NetcdV3Exception error) => error.Message == "etcdserver: request is too large"
-        || (error.Status == StatusCode.ResourceExhausted && error.Message.Contains("message larger than max", StringComparison.Ordinal));
 
     private static ByteString KeyOf(KeyValue? present, KeyValue? wanted) => (wanted ?? present)!.Key; // One of them exists.
 }

@@ -1,19 +1,16 @@
 using Google.Protobuf;
-using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Batches;
 
 namespace Netcd.Ctl.Tools.Migration;
 
 /// <summary>The v3 prefix of a migration, with an in-memory copy of its keys. Not thread-safe, and unusable after a failure.</summary>
 internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, MigrationState source, Func<TimeSpan> now)
 {
-    private const int BatchKeys = 100; // Servers allow 128 operations in a transaction by default.
-    private const int BatchChars = 256 * 1024;
-
     private readonly ByteString _stateKey = ByteString.CopyFromUtf8(plan.StateKey);
     private readonly V3KeyRange _range = V3KeyRange.Prefix(plan.Prefix);
     private readonly SharedLeases _leases = new(client, now);
@@ -104,7 +101,18 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
     /// <exception cref="MigrationConflictException">Another client has changed one of the keys, or the state key.</exception>
     public async Task WriteAsync(IEnumerable<MigratedKey> changes, Action<int> written)
     {
-        var (batch, chars) = (new List<MigratedKey>(), 0);
+        var writer = new BatchWriter<MigratedKey>(
+            static change => change.Key.Length + (change.Value?.Length ?? 0),
+            async batch =>
+            {
+                await CommitAsync(batch);
+                written(batch.Count);
+            },
+            change =>
+            {
+                Oversized.Add(change.Key);
+                written(1);
+            });
         foreach (var change in changes)
         {
             if (MayUndoSwitch(change))
@@ -114,26 +122,13 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
                         + SingleLine.Escape(change.Key.ToStringUtf8()));
             }
 
-            var size = change.Key.Length + (change.Value?.Length ?? 0);
-            if (batch.Count == BatchKeys || (batch.Count > 0 && chars + size > BatchChars))
-            {
-                await FlushAsync();
-            }
-
-            batch.Add(change);
-            chars += size;
+            await writer.AddAsync(change);
         }
 
-        if (batch.Count > 0 || !IsResumable)
+        await writer.FlushAsync();
+        if (!IsResumable)
         {
-            await FlushAsync();
-        }
-
-        async Task FlushAsync()
-        {
-            await CommitAsync(batch);
-            written(batch.Count);
-            (batch, chars) = ([], 0);
+            await CommitAsync([]);
         }
     }
 
@@ -199,7 +194,7 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
         return keys;
     }
 
-    private async Task CommitAsync(List<MigratedKey> batch)
+    private async Task CommitAsync(IReadOnlyList<MigratedKey> batch)
     {
         var txn = new TxnRequest { Compare = { IsUnchanged(_stateKey, _state) } };
         var (puts, oldLeases, permanentKeys) = (new List<KeyValue>(), new List<long>(), _permanentKeys);
@@ -223,59 +218,48 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
         var keys = _keys.Count + puts.Count - batch.Count(change => _keys.ContainsKey(change.Key));
         var state = (source with { PermanentKeys = permanentKeys, FinishedKeys = _isFinished ? keys : null }).Encode();
         txn.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = _stateKey, Value = state } });
-        var isSent = await SendAsync(txn);
-        if (isSent)
+        try
         {
-            (_state, _permanentKeys, IsResumable) = (new KeyValue { ModRevision = Revision }, permanentKeys, true);
-            batch.ForEach(change => _keys.Remove(change.Key));
-            Oversized.ExceptWith(batch.Select(change => change.Key));
-            foreach (var put in puts)
-            {
-                (put.ModRevision, _keys[put.Key]) = (Revision, put);
-            }
+            await SendAsync(txn);
         }
-        else
+        catch (NetcdV3Exception refused) when (RequestLimits.AreExceeded(refused))
         {
-            oldLeases = [.. puts.Select(put => put.Lease)];
+            await ReleaseAsync(puts.Select(put => put.Lease));
+            throw;
         }
 
-        foreach (var lease in oldLeases)
+        (_state, _permanentKeys, IsResumable) = (new KeyValue { ModRevision = Revision }, permanentKeys, true);
+        foreach (var change in batch)
+        {
+            _keys.Remove(change.Key);
+            Oversized.Remove(change.Key);
+        }
+
+        foreach (var put in puts)
+        {
+            (put.ModRevision, _keys[put.Key]) = (Revision, put);
+        }
+
+        await ReleaseAsync(oldLeases);
+    }
+
+    private async Task ReleaseAsync(IEnumerable<long> leases)
+    {
+        foreach (var lease in leases)
         {
             await _leases.ReleaseAsync(lease);
         }
-
-        if (!isSent && batch.Count > 1)
-        {
-            await CommitAsync(batch[..(batch.Count / 2)]);
-            await CommitAsync(batch[(batch.Count / 2)..]);
-        }
-        else if (!isSent)
-        {
-            Oversized.UnionWith(batch.Select(change => change.Key));
-        }
     }
 
-    /// <returns>False if the request exceeds a limit of the server.</returns>
-    private async Task<bool> SendAsync(TxnRequest txn)
+    private async Task SendAsync(TxnRequest txn)
     {
-        try
+        var response = await client.Keys.TxnAsync(txn);
+        Revision = response.Succeeded
+            ? response.Header.Revision
+            : throw new MigrationConflictException("another client or migration has changed a key that this one was about to write");
+        if (_isWatched)
         {
-            var response = await client.Keys.TxnAsync(txn);
-            Revision = response.Succeeded
-                ? response.Header.Revision
-                : throw new MigrationConflictException("another client or migration has changed a key that this one was about to write");
-            if (_isWatched)
-            {
-                _ownRevisions.Enqueue(Revision);
-            }
-
-            return true;
-        }
-        catch (NetcdV3Exception refused) when (refused.Status is StatusCode.InvalidArgument or StatusCode.ResourceExhausted
-            && (refused.Message.Contains(" large", StringComparison.Ordinal)
-                || refused.Message.Contains("too many operations", StringComparison.Ordinal)))
-        {
-            return false;
+            _ownRevisions.Enqueue(Revision);
         }
     }
 }

@@ -3,6 +3,7 @@ using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Batches;
 
 namespace Netcd.Ctl.Tools.Subtrees;
 
@@ -16,8 +17,7 @@ internal sealed class V3Mirror : IMirror
     private readonly NetcdV3Client _targetClient;
     private readonly V3Subtree _source;
     private readonly V3Subtree _target;
-    private readonly CancellationTokenSource _ended = new();
-    private readonly Task _renewals;
+    private readonly LeaseRenewer _renewer;
     private long _skippedKeys;
 
     public V3Mirror(Invocation call)
@@ -25,18 +25,16 @@ internal sealed class V3Mirror : IMirror
         (_call, _key, _options) = (call, call.Argument(index: 0, "key required"), V2Session.OptionsOf(call));
         (_targetClient, _sourceClient) = (V3Clients.Open(CopyCommand.TargetOf(call, _options)), V3Clients.Open(_options));
         _source = new V3Subtree(_sourceClient, _key);
+        _renewer = new LeaseRenewer(_targetClient, call.Clock);
         _target = new V3Subtree(_targetClient, call.Flags.IsGiven("to-key") ? call.Flags.Text("to-key") : _key)
         {
-            RenewsLeases = !call.Flags.Switch("once"),
+            Renewer = call.Flags.Switch("once") ? null : _renewer, // A watch shows the expiry of a lease, but not its renewals.
         };
-
-        // Renew from the first write to the comparison: either may take longer than a TTL.
-        _renewals = _target.RenewsLeases ? _target.RenewLeasesAsync(_ended.Token) : Task.CompletedTask;
     }
 
     public string TargetTop => _target.Prefix;
 
-    public Task Expired => _target.LeaseLost;
+    public Task Expired => _renewer.Lost;
 
     public async Task<MirrorDiff> StartAsync()
     {
@@ -83,9 +81,7 @@ internal sealed class V3Mirror : IMirror
 
     public async ValueTask DisposeAsync()
     {
-        await _ended.CancelAsync();
-        await _renewals.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _ended.Dispose();
+        await _renewer.DisposeAsync();
         _sourceClient.Dispose();
         _targetClient.Dispose();
     }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Netcd.Client.V3;
@@ -8,6 +6,7 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Batches;
 
 namespace Netcd.Ctl.Tools.Subtrees;
 
@@ -19,15 +18,7 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
     /// <summary>The longest TTL that a server grants.</summary>
     public const long TtlSecondsMax = 9_000_000_000;
 
-    private const int BatchKeys = 100; // Servers allow 128 operations in a transaction by default.
-    private const int BatchChars = 256 * 1024;
-
-    private static readonly TimeSpan RenewalCheckInterval = TimeSpan.FromMilliseconds(500);
-
     private readonly Dictionary<long, long> _leasesByTtl = [];
-    private readonly ConcurrentDictionary<long, TimeSpan> _renewals = [];
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private volatile TaskCompletionSource _leaseLost = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public string Prefix { get; } = directory.Length == 0 || directory.EndsWith('/') ? directory : $"{directory}/";
 
@@ -37,11 +28,8 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
     /// <summary>The header of the last <see cref="ReadAsync"/>.</summary>
     public ResponseHeader Header { get; private set; } = new();
 
-    /// <summary>Whether <see cref="RenewLeasesAsync"/> runs, so that a lease can serve all keys with its TTL.</summary>
-    public bool RenewsLeases { get; init; }
-
-    /// <summary>Completes when a renewal after the last <see cref="ReadAsync"/> finds its lease gone, and so its keys.</summary>
-    public Task LeaseLost => _leaseLost.Task;
+    /// <summary>Renews the leases of all keys, so that a lease can serve all keys with its TTL. Null if they are to expire.</summary>
+    public LeaseRenewer? Renewer { get; init; }
 
     private V3KeyRange Range => V3KeyRange.Prefix(BytesOf(Prefix));
 
@@ -62,7 +50,7 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
     /// <exception cref="CommandException">A request failed.</exception>
     public async Task<IReadOnlyList<SubtreeEntry>> ReadAsync()
     {
-        _leaseLost = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Renewer?.ForgetLosses();
         var (entries, ttls) = (new List<SubtreeEntry>(), new Dictionary<long, long>());
         try
         {
@@ -75,9 +63,9 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
                 }
             }
 
-            foreach (var lease in RenewsLeases ? ttls.Keys : Enumerable.Empty<long>())
+            foreach (var lease in ttls.Keys)
             {
-                _renewals.TryAdd(lease, TimeSpan.Zero);
+                Renewer?.Add(lease);
             }
 
             return entries;
@@ -106,17 +94,17 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
         }
     }
 
-    /// <summary>Checks that the server accepts the largest transaction, by sending it with a condition that never holds.</summary>
+    /// <summary>Checks that the server accepts the largest change, by sending it with a condition that never holds.</summary>
     /// <exception cref="CommandException">It does not.</exception>
     public async Task CheckSizeAsync(IReadOnlyList<SubtreeChange> changes)
     {
-        if (Batch(changes).ToArray() is not { Length: > 1 } batches)
+        if (changes.Count <= 1)
         {
             return;
         }
 
-        var largest = batches.MaxBy(batch => batch.Sum(change => RequestOf(change, lease: 0).CalculateSize()))!;
-        var key = Prefix + largest[0].Path;
+        var largest = changes.MaxBy(change => RequestOf(change, lease: 0).CalculateSize())!; // There are some.
+        var key = Prefix + largest.Path;
         var never = new Compare
         {
             Key = BytesOf(key),
@@ -126,7 +114,7 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
         };
         try
         {
-            var txn = new TxnRequest { Compare = { never }, Success = { largest.Select(change => RequestOf(change, lease: 0)) } };
+            var txn = new TxnRequest { Compare = { never }, Success = { RequestOf(largest, lease: 0) } };
             await client.Keys.TxnAsync(txn);
         }
         catch (NetcdV3Exception problem)
@@ -144,21 +132,8 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
         var done = 0;
         try
         {
-            foreach (var batch in Batch(changes))
-            {
-                var txn = new TxnRequest();
-                foreach (var change in batch)
-                {
-                    txn.Success.Add(RequestOf(change, await LeaseOfAsync(change.After?.TimeToLive)));
-                }
-
-                await client.Keys.TxnAsync(txn);
-                progress.Show(done += txn.Success.Count);
-                if (!RenewsLeases)
-                {
-                    _leasesByTtl.Clear();
-                }
-            }
+            await new BatchWriter<SubtreeChange>(static change => change.Path.Length + (change.After?.Value?.Length ?? 0), WriteAsync)
+                .WriteAsync(changes);
         }
         catch (NetcdV3Exception problem)
         {
@@ -166,55 +141,25 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
             throw ApiChoice.ErrorOf(
                 problem, $"{done} of {changes.Count} changes are made; the next is of {SingleLine.Escape(Prefix + changes[done].Path)}.\n");
         }
-    }
 
-    /// <summary>Renews the leases of all keys until it is canceled. A watch shows the expiry of a lease, but not its renewals.</summary>
-    public async Task RenewLeasesAsync(CancellationToken cancellationToken)
-    {
-        while (true)
+        async Task WriteAsync(IReadOnlyList<SubtreeChange> batch)
         {
-            await Task.Delay(RenewalCheckInterval, cancellationToken);
-            await Parallel.ForEachAsync(_renewals.Where(lease => lease.Value <= _clock.Elapsed), cancellationToken, async (lease, stop) =>
+            var txn = new TxnRequest();
+            foreach (var change in batch)
             {
-                try
-                {
-                    var ttl = (await client.Leases.KeepAliveOnceAsync(lease.Key, stop)).TTL;
-                    _renewals[lease.Key] = _clock.Elapsed + TimeSpan.FromSeconds(ttl / 3.0);
-                }
-                catch (NetcdV3Exception problem)
-                {
-                    if (!problem.IsTransient && _renewals.TryRemove(lease.Key, out _) && problem.Message == V3Errors.LeaseNotFound)
-                    {
-                        _leaseLost.TrySetResult();
-                    }
-                }
-            });
+                txn.Success.Add(RequestOf(change, await LeaseOfAsync(change.After?.TimeToLive)));
+            }
+
+            await client.Keys.TxnAsync(txn);
+            progress.Show(done += batch.Count);
+            if (Renewer is null)
+            {
+                _leasesByTtl.Clear();
+            }
         }
     }
 
     private static ByteString BytesOf(string text) => UnsafeByteOperations.UnsafeWrap(ArgumentBytes.Encode(text));
-
-    private static IEnumerable<List<SubtreeChange>> Batch(IReadOnlyList<SubtreeChange> changes)
-    {
-        var (batch, chars) = (new List<SubtreeChange>(), 0);
-        foreach (var change in changes)
-        {
-            var size = change.Path.Length + (change.After?.Value?.Length ?? 0);
-            if (batch.Count == BatchKeys || (batch.Count > 0 && chars + size > BatchChars))
-            {
-                yield return batch;
-                (batch, chars) = ([], 0);
-            }
-
-            batch.Add(change);
-            chars += size;
-        }
-
-        if (batch.Count > 0)
-        {
-            yield return batch;
-        }
-    }
 
     /// <param name="key">The key.</param>
     /// <param name="ttls">Caches the TTL of each lease.</param>
@@ -235,10 +180,11 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
     private async Task<long> LeaseOfAsync(long? timeToLive)
     {
         var lease = 0L;
-        if (timeToLive is { } ttl && !(_leasesByTtl.TryGetValue(ttl, out lease) && _renewals.ContainsKey(lease)))
+        if (timeToLive is { } ttl && !(_leasesByTtl.TryGetValue(ttl, out lease) && Renewer?.Renews(lease) != false))
         {
-            lease = _leasesByTtl[ttl] = (await client.Leases.GrantAsync(new LeaseGrantRequest { TTL = ttl })).ID;
-            _renewals[lease] = _clock.Elapsed + TimeSpan.FromSeconds(ttl / 3.0);
+            lease = _leasesByTtl[ttl] = Renewer is null
+                ? (await client.Leases.GrantAsync(new LeaseGrantRequest { TTL = ttl })).ID
+                : await Renewer.GrantAsync(ttl);
         }
 
         return lease;

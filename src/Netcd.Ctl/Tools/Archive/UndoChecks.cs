@@ -1,0 +1,67 @@
+using Netcd.Client;
+using Netcd.Client.V3;
+using Netcd.Ctl.CommandLine;
+using Netcd.Mvcc;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Archive;
+
+/// <summary>What every undo checks before it writes: that the backup is this cluster's, has the point in time, and fits.</summary>
+internal static class UndoChecks
+{
+    public static async Task RequireOwnV3Async(
+        Invocation call, ArchiveSession session, (ArchiveSpan Span, MvccReader Store) archived, NetcdV3Client client, byte[] prefix,
+        UndoReport report)
+    {
+        if (!call.Flags.Switch("other-cluster") && !await UndoOrigin.IsOwnV3Async(session, archived.Span, archived.Store, client, prefix))
+        {
+            RefuseOtherCluster(report, archived.Span);
+        }
+    }
+
+    public static void RefuseOtherCluster(UndoReport report, ArchiveSpan span) => report.Refuse(
+        ExitCode.BadArguments,
+        $"the backup is history {span.Chain.TimelineId} of cluster {span.Chain.Cluster:x}. The cluster at the endpoints does not write it, "
+            + "and shows no sign of being restored from it. Check --endpoints and --backup-url. If both are meant, add --other-cluster.");
+
+    public static async Task RequireRoomAsync(
+        Invocation call, NetcdClient cluster, string prefix, UndoReport report, Func<UndoRoom, Task> addWrites)
+    {
+        if (!call.Flags.Switch("ignore-quota"))
+        {
+            var room = new UndoRoom(ArchiveCommands.IsV2(call));
+            await room.ReadQuotasAsync(cluster, prefix, report);
+            await addWrites(room);
+            if (room.Shortage is { } shortage)
+            {
+                report.Refuse(
+                    ExitCode.ServerError,
+                    $"{shortage}. Delete keys and compact, or raise that quota. To write what fits, add --ignore-quota.");
+            }
+        }
+    }
+
+    public static async Task ChooseTimelineAsync(ArchiveSession session, NetcdClient cluster, UndoReport report)
+    {
+        try
+        {
+            session.OwnTimeline = (await cluster.Statistics.GetNetcdInfoAsync())?.BackupHistory;
+            if (session.Timelines.Count > 1 && session.OwnTimeline is { } own)
+            {
+                report.Note($"This cluster writes history {own}. For another, give --history.");
+            }
+        }
+        catch (NetcdException)
+        {
+            // The port serves only gRPC, so the user is asked for --history.
+        }
+    }
+
+    /// <summary>The writes that the backup lacks may be older than the point in time, and would be undone too.</summary>
+    public static ArchiveSpan FindSpan(ArchiveSession session, PointInTime pointInTime, Func<ArchivePoint, bool> hasWritesAfter) =>
+        pointInTime.FindIn(session.ReadHistory()) is var span && pointInTime.Time > span.Last.Time && hasWritesAfter(span.Last)
+            ? throw new ArchiveException(
+                $"The backup ends at {span.Last}, and the cluster has later writes. Repeat the command when the backup has them. "
+                    + $"To undo them all, give --at {span.Last.TimeText}.")
+            : span;
+}

@@ -1,0 +1,144 @@
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Batches;
+using Netcd.Ctl.Tools.Kubernetes.Objects;
+
+namespace Netcd.Ctl.Tools.Kubernetes;
+
+/// <summary>Creates the objects of a plan beside running controllers, and records what has become of each (decision 88).</summary>
+/// <remarks>
+/// The garbage collector remembers deleted owners by UID, also after they are back, and it watches each resource separately. Suppose that
+/// a custom resource owns a deployment, which owns a replica set. If the collector sees the replica set first, it examines the deployment,
+/// recalls that its owner was deleted, and deletes it. So the replica set gets its owner reference only after a pause.
+/// </remarks>
+internal sealed class NamespaceWriter(Invocation call, Registry registry, List<PlannedObject> objects)
+{
+    /// <summary>The time that the controllers' watches get to catch up.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    private readonly PlannedObject _space = objects[0];
+    private long _spaceRevision;
+
+    public async Task RunAsync()
+    {
+        var groups = WriteOrder.Group(objects);
+        if (groups.Count == 0 && !objects.Exists(static one => one.DefersOwners))
+        {
+            return;
+        }
+
+        await ReadNamespaceAsync(mayBeMissing: _space.Outcome == Outcome.Create);
+        using (var progress = new ProgressLine(call.Console, groups.Sum(static group => group.Objects.Count)))
+        {
+            var done = 0;
+            var writer = new BatchWriter<PlannedObject>(
+                static one => one.Wanted.Pair.CalculateSize(), CreateAsync,
+                static one => one.Set(Outcome.Failed, "it is too large for a request. Raise --max-request-bytes, and repeat the command"));
+
+            // An encrypted object cannot go without its owner references. So it waits, if its owner may have an owner.
+            var isPauseDue = groups.Exists(static group => group.Rank == Rank.OwnedCustom) && groups[^1].Rank == Rank.Last;
+            foreach (var (rank, members) in groups)
+            {
+                if (isPauseDue && rank > Rank.OwnedCustom)
+                {
+                    await writer.FlushAsync();
+                    await Task.Delay(Pause, call.Clock);
+                    isPauseDue = false;
+                }
+
+                await writer.AddAsync(members);
+                progress.Show(done += members.Count);
+            }
+
+            await writer.FlushAsync();
+        }
+
+        await Task.Delay(Pause, call.Clock);
+        await FinishAsync();
+    }
+
+    private async Task ReadNamespaceAsync(bool mayBeMissing) =>
+        _spaceRevision = (await registry.GetActiveNamespaceAsync(_space.Key))?.Pair.ModRevision ?? (mayBeMissing
+            ? 0
+            : throw new CommandException(
+                ExitCode.ServerError,
+                $"Error:  namespace {_space.Key.Name} was deleted meanwhile. Stop whatever deletes it, and repeat the command."));
+
+    /// <summary>Each object has a nested transaction, so that one that exists again does not hold back the others.</summary>
+    private async Task CreateAsync(IReadOnlyList<PlannedObject> batch)
+    {
+        if (_spaceRevision == 0 && !batch.Contains(_space))
+        {
+            await ReadNamespaceAsync(mayBeMissing: false);
+        }
+
+        var creations = batch.Select(CreationOf).ToList();
+        TxnResponse response;
+        while (!(response = await SendAsync()).Succeeded)
+        {
+            await ReadNamespaceAsync(mayBeMissing: false);
+        }
+
+        foreach (var (planned, _) in batch.Zip(response.Responses).Where(static pair => !pair.Second.ResponseTxn.Succeeded))
+        {
+            var exists = planned.FreeAddresses.Count == 0 || await registry.GetAsync(planned.Key) is not null;
+            planned.Set(
+                exists ? Outcome.Exists : Outcome.Failed,
+                exists ? "it was created meanwhile, and is left alone" : "its cluster IP was given out meanwhile");
+        }
+
+        Task<TxnResponse> SendAsync() => registry.Client.Keys.TxnAsync(
+            new() { Compare = { Registry.HasRevision(_space.Wanted.Pair.Key, _spaceRevision) }, Success = { creations } });
+    }
+
+    private RequestOp CreationOf(PlannedObject planned) => new()
+    {
+        RequestTxn = new()
+        {
+            Compare = { planned.FreeAddresses.Append(planned.Key).Select(key => Registry.HasRevision(registry.Encode(key), revision: 0)) },
+            Success = { Registry.Put(planned.DefersOwners ? planned.Wanted.WithOwnersOf(null) : planned.Wanted) },
+        },
+    };
+
+    /// <summary>Adds the deferred owner references, and finds what a controller has deleted again.</summary>
+    private async Task FinishAsync()
+    {
+        await ReadNamespaceAsync(mayBeMissing: false);
+        var missing = objects.Where(static one => one.Outcome == Outcome.Create || one.DefersOwners).ToDictionary(static one => one.Key);
+        var orphans = new List<(StoredObject Present, StoredObject Wanted)>();
+        await foreach (var present in registry.GetAsync([.. missing.Keys]))
+        {
+            var planned = missing[present.Key];
+            if (!present.IsTerminating && (present.Uid == planned.Wanted.Uid || !present.IsReadable || !planned.Wanted.IsReadable))
+            {
+                missing.Remove(present.Key);
+                orphans.AddRange(planned.DefersOwners ? [(present, planned.Wanted)] : []);
+            }
+        }
+
+        await Parallel.ForEachAsync(
+            orphans, new ParallelOptions { MaxDegreeOfParallelism = 16 }, (orphan, _) => AddOwnersAsync(orphan.Present, orphan.Wanted));
+        foreach (var planned in missing.Values.Where(static one => one.Outcome == Outcome.Create))
+        {
+            var hasExpired = ResourceRules.MayHaveExpired(planned.Wanted);
+            planned.Set(
+                hasExpired ? Outcome.LeftOut : Outcome.Failed,
+                hasExpired ? "they had finished, and have expired" : "a controller has deleted it again, as when its owner is missing");
+        }
+    }
+
+    /// <summary>A controller may have updated the object meanwhile, or adopted it.</summary>
+    private async ValueTask AddOwnersAsync(StoredObject? present, StoredObject wanted)
+    {
+        for (; present is { Owners: [] } && present.Uid == wanted.Uid; present = await registry.GetAsync(wanted.Key))
+        {
+            var owned = present.Pair.Value == wanted.WithOwnersOf(null).Pair.Value ? wanted : present.WithOwnersOf(wanted);
+            var unchanged = Registry.HasRevision(present.Pair.Key, present.Pair.ModRevision);
+            if ((await registry.Client.Keys.TxnAsync(new() { Compare = { unchanged }, Success = { Registry.Put(owned) } })).Succeeded)
+            {
+                return;
+            }
+        }
+    }
+}

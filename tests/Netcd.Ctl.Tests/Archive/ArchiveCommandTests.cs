@@ -464,7 +464,7 @@ public sealed class ArchiveCommandTests : IDisposable
         Assert.StartsWith("+ prod\n1 key put back", await SucceedAsync([.. undo, "--exact"]), StringComparison.Ordinal);
         Assert.Equal(11, (await member.RangeAsync("prod")).Count);
 
-        var copied = await member.RunAsync("copy", "--api", "v3", "--once", "--to", member.Url, "--to-key", "copy", "prod/");
+        var copied = await member.RunAsync("copy", "--api", "3", "--once", "--to", member.Url, "--to-key", "copy", "prod/");
         Assert.True((await member.RangeAsync("copy/")).Count == 10, copied.ToString());
         await SucceedAsync(undo);
         Assert.Equal("=old", await member.ListAsync("prod"));

@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tests.Archive;
-using Netcd.Ctl.Tests.Differential;
 using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Kubernetes.Objects;
 using Netcd.TestKit.Processes;
@@ -98,7 +97,11 @@ public sealed class NamespaceUndoTests : IDisposable
         await PutAsync("configmaps/prod/again", Manifest.Of("old"));
         await PutAsync("services/specs/prod/web", ServiceOf("service", port: 30009));
         await PutAsync("persistentvolumeclaims/prod/lost", Manifest.Of("lost", spec: new((3, "volumeName", "gone"))));
-        await PutAsync("persistentvolumeclaims/prod/taken", Manifest.Of("taken", spec: new((3, "volumeName", "disk"))));
+        await PutAsync("persistentvolumeclaims/prod/a-db-0", Manifest.Of("taken", spec: new((3, "volumeName", "disk"))));
+        await PutAsync("statefulsets/prod/db", Manifest.Of("db"));
+        var port = (1, "ports[]", new Manifest((3, "port", 80)));
+        var balanced = new Manifest((1, "loadBalancer", new Manifest((1, "ingress[]", new Manifest((1, "ip", "192.0.2.7"))))));
+        await PutAsync("services/specs/prod/lb", Manifest.Of("lb", spec: new(port, (8, "loadBalancerIP", "192.0.2.7")), status: balanced));
         await DeleteNamespaceAsync();
         await _member.DeleteAsync($"{Prefix}{Definitions}/things.example.com");
         await _member.DeleteAsync($"{Prefix}clusterroles/role");
@@ -106,6 +109,7 @@ public sealed class NamespaceUndoTests : IDisposable
         await PutAsync("namespaces/prod", Manifest.Of("second"));
         var again = await PutAsync("configmaps/prod/again", Manifest.Of("new"));
         await PutAsync("services/specs/test/other", ServiceOf("other", port: 30009));
+        await PutAsync("services/specs/test/lb", Manifest.Of("next", spec: new(port), status: balanced));
         var holder = new Manifest((2, "namespace", "test"), (3, "name", "data"), (4, "uid", "x"));
         await PutAsync("persistentvolumes/disk", Manifest.Of("disk", spec: new((4, "claimRef", holder))));
 
@@ -115,13 +119,15 @@ public sealed class NamespaceUndoTests : IDisposable
             [
                 "= again: it exists again", "! a: its resource definition things.example.com is missing", "no longer has the version v1",
                 "! of-a: its owner Thing a is missing", "! of-role: its owner", "! web: service test/other now has its node port 30009",
-                "+ lost: its volume gone was deleted", "! taken: its volume disk is now claimed by test/data", "\n1 object put back",
+                "+ lost: its volume gone was deleted", "! a-db-0: its volume disk is now claimed by test/data", "\n1 object put back",
+                "! db: it would start on an empty volume", "! lb: service test/lb now has its external IP", "was created anew",
             ],
             line => Assert.Contains(line, report, StringComparison.Ordinal));
         await DefineAsync("things", "v1");
         await DefineAsync("olds", "v1");
         await PutAsync("clusterroles/role", Manifest.Of("role"));
-        Assert.Contains("\n6 objects put back", await UndoAsync(exitCode: 0, "--allow-conflicts"), StringComparison.Ordinal);
+        Assert.Contains("\n8 objects put back", await UndoAsync(exitCode: 0, "--allow-conflicts"), StringComparison.Ordinal);
+        Assert.Null(new StoredObject(default, (await ListAsync())["services/specs/prod/lb"]).Status);
         Assert.Equal(again, (await ListAsync())["configmaps/prod/again"].ModRevision);
     }
 
@@ -143,6 +149,9 @@ public sealed class NamespaceUndoTests : IDisposable
         Assert.Equal(4, await Program.RunAsync("netcdctl", [.. undo, "--revision", revision], console, new Dictionary<string, string>()));
         Assert.Contains("is terminating", await UndoAsync(exitCode: 4), StringComparison.Ordinal);
         Assert.DoesNotContain("configmaps/prod/a", (await ListAsync()).Keys);
+        await DeleteNamespaceAsync();
+        await UndoAsync(exitCode: 0);
+        Assert.Equal(["configmaps/prod/later", "namespaces/prod"], (await ListAsync()).Keys);
     }
 
     private static Manifest ServiceOf(string uid, int port) =>

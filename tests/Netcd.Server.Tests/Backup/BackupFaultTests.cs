@@ -70,7 +70,8 @@ public sealed class BackupFaultTests : IDisposable
     [Fact]
     public async Task Writes_leave_memory_only_once_the_backup_has_them_and_the_next_writer_leaves_no_gap()
     {
-        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a", "b", "c");
+        string[] names = ["a", "b", "c"];
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, names);
         var writer = await run.Cluster.LeaderAsync();
         run.IsDown = true;
         AnnounceProgress();
@@ -84,7 +85,7 @@ public sealed class BackupFaultTests : IDisposable
             return run.Cluster.Members.All(static one => one.ArchiveStatus!.TailBytes <= 4 << 20);
         });
 
-        await run.Cluster.StopAsync(writer.Name);
+        await run.Cluster.StopAsync(names.Single(name => run.Cluster[name] == writer));
         await PutAndWaitAsync(run, "later");
         Assert.Equal(await run.DescribeAsync(), run.Restore(new(), [Assert.Single(run.ReadSpans())]));
 

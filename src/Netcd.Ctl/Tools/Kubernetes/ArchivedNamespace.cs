@@ -21,7 +21,7 @@ internal sealed record ArchivedNamespace(ArchivePoint Point, IReadOnlyList<Store
 
     public static CommandException Unreadable(ObjectKey key) => ArchiveFlags.Error(
         $"namespace {key.Name} is itself encrypted at rest, or is no Kubernetes object, so its state and the order of its objects are "
-            + "unknown. Use \"netcdctl restore\" for a second cluster, and copy the objects from there with kubectl");
+            + "unknown. docs/backup.md shows how the whole cluster goes back");
 
     public static StoredObject? Get(MvccReader store, Registry registry, ObjectKey key, long revision) =>
         store.Range(new(KeyRange.Of(registry.Encode(key).Memory)) { Revision = revision }) is V3Result.Found { Keys: [var record] }

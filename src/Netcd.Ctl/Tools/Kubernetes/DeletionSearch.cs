@@ -16,6 +16,9 @@ internal sealed class DeletionSearch(ArchiveSession session, Registry registry, 
 {
     private ArchivePoint? _lastActive;
 
+    /// <summary>The point in time before an earlier deletion, if the search has passed one.</summary>
+    public ArchivePoint? Earlier { get; private set; }
+
     /// <param name="checkOrigin">Gets the first store that was replayed.</param>
     public async Task<ArchivedNamespace> RunAsync(Func<ArchiveSpan, MvccReader, Task> checkOrigin)
     {
@@ -85,6 +88,7 @@ internal sealed class DeletionSearch(ArchiveSession session, Registry registry, 
                 state = ArchivedNamespace.Get(store, registry, space, revision: 0);
                 if (wasActive && state is not { IsTerminating: false })
                 {
+                    Earlier = found?.Point;
                     found = ArchivedNamespace.Read(store, registry, space, before);
                 }
             }

@@ -25,7 +25,7 @@ internal sealed class NamespaceReport(Invocation call, string prefix)
             PrintByKind(objects);
         }
 
-        var created = objects.FindAll(static one => one.Outcome == Outcome.Create);
+        var created = objects.FindAll(static one => one.State == UndoState.Create);
         if (created.Count(static one => !one.Wanted.IsReadable) is > 0 and var unreadable)
         {
             Say($"Encrypted at rest: {Count(unreadable)}. Their owners are unknown, so a running operator may make one anew first.");
@@ -33,7 +33,7 @@ internal sealed class NamespaceReport(Invocation call, string prefix)
 
         Say("This restores objects, not the contents of volumes.");
         Say(isDryRun ? $"{Count(created.Count)} would be put back. Nothing was changed." : $"{Count(created.Count)} put back.");
-        return !isDryRun && objects.Count(static one => one.Outcome == Outcome.Failed) is > 0 and var failed
+        return !isDryRun && objects.Count(static one => one.State == UndoState.Failed) is > 0 and var failed
             ? throw new CommandException(ExitCode.ServerError, $"Error:  {Count(failed)} could not be put back. The output says why.")
             : ExitCode.Success;
     }
@@ -47,13 +47,13 @@ internal sealed class NamespaceReport(Invocation call, string prefix)
     private void PrintByKind(List<PlannedObject> objects)
     {
         var output = call.Console.Output;
-        var isCounted = objects.ToLookup(static one => one.Outcome is Outcome.Kept or Outcome.LeftOut);
+        var isCounted = objects.ToLookup(static one => one.State is UndoState.Kept or UndoState.LeftOut);
         foreach (var kind in ByKind(isCounted[false]))
         {
             output.WriteLine(kind.Key);
             foreach (var one in kind)
             {
-                var sign = one.Outcome switch { Outcome.Create => '+', Outcome.Exists => '=', _ => '!' };
+                var sign = one.State switch { UndoState.Create => '+', UndoState.Exists => '=', _ => '!' };
                 output.WriteLine($"  {sign} {SingleLine.Escape(one.Note == "" ? one.Key.Name : $"{one.Key.Name}: {one.Note}")}");
             }
         }
@@ -67,12 +67,12 @@ internal sealed class NamespaceReport(Invocation call, string prefix)
 
     private void PrintJson(PlannedObject planned) => JsonLine.Print(call.Console.Output, json =>
     {
-        json.WriteString("action", planned.Outcome switch
+        json.WriteString("action", planned.State switch
         {
-            Outcome.Create => "create",
-            Outcome.Kept => "kept",
-            Outcome.Exists => "exists",
-            Outcome.LeftOut => "leftOut",
+            UndoState.Create => "create",
+            UndoState.Kept => "kept",
+            UndoState.Exists => "exists",
+            UndoState.LeftOut => "leftOut",
             _ => "failed",
         });
         json.WriteString("key", RawText.Printable($"{prefix}{planned.Key}"));

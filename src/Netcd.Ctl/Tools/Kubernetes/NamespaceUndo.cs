@@ -31,7 +31,7 @@ internal static class NamespaceUndo
 
         var addresses = new ServiceAddresses(registry);
         var objects = await NamespacePlan.MakeAsync(registry, archived, addresses, call.Flags.Switch("allow-conflicts"));
-        if (objects[0] is { Outcome: Outcome.Failed or Outcome.LeftOut, Note: var reason })
+        if (objects[0] is { State: UndoState.Failed or UndoState.LeftOut, Note: var reason })
         {
             checks.Refuse(ExitCode.ServerError, $"namespace {space.Name} cannot be put back: {SingleLine.Escape(reason)}.");
         }
@@ -39,7 +39,7 @@ internal static class NamespaceUndo
         using var user = new NetcdClient(options);
         await UndoChecks.RequireRoomAsync(call, user, registry.Prefix, checks, room =>
         {
-            foreach (var planned in objects.Where(static one => one.Outcome == Outcome.Create))
+            foreach (var planned in objects.Where(static one => one.State == UndoState.Create))
             {
                 room.Add($"{registry.Prefix}{planned.Key}", present: null, planned.Wanted.Pair.Value.ToByteArray());
             }
@@ -49,11 +49,24 @@ internal static class NamespaceUndo
         if (!checks.IsDryRun)
         {
             await addresses.ReserveAsync(objects);
-            await new NamespaceWriter(call, registry, objects).RunAsync();
+            await WriteAsync(new NamespaceWriter(call, registry, objects), archived.Point);
             await addresses.RecheckAsync(objects);
         }
 
         return report.Finish(objects, checks.IsDryRun);
+    }
+
+    private static async Task WriteAsync(NamespaceWriter writer, ArchivePoint point)
+    {
+        try
+        {
+            await writer.RunAsync();
+        }
+        catch (CommandException deleted)
+        {
+            throw new CommandException(
+                deleted.ExitCode, $"{deleted.Message}\nGive the next run --revision {point.Revision}, or it takes this new deletion.");
+        }
     }
 
     private static async Task<ArchivedNamespace> ReadAsync(
@@ -64,7 +77,19 @@ internal static class NamespaceUndo
         await UndoChecks.ChooseTimelineAsync(session, guest, checks);
         if (pointInTime == new PointInTime())
         {
-            return await new DeletionSearch(session, registry, space, present?.Pair.CreateRevision).RunAsync(CheckOriginAsync);
+            var search = new DeletionSearch(session, registry, space, present?.Pair.CreateRevision);
+            var found = await search.RunAsync(CheckOriginAsync);
+            if (search.Earlier is { } earlier)
+            {
+                checks.Note($"Note: the namespace was also deleted at {earlier.TimeText}. For that, give --revision {earlier.Revision}.");
+            }
+
+            if (present is not null && present.Uid != found.Objects[0].Uid)
+            {
+                checks.Note("Note: the namespace was created anew, and gets the objects of the former one. For its own, give --at.");
+            }
+
+            return found;
         }
 
         var header = (await registry.Client.Keys.RangeAsync(new() { Key = registry.Encode(space), CountOnly = true })).Header;

@@ -28,13 +28,13 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
             return;
         }
 
-        await ReadNamespaceAsync(mayBeMissing: _space.Outcome == Outcome.Create);
+        await ReadNamespaceAsync(mayBeMissing: _space.State == UndoState.Create);
         using (var progress = new ProgressLine(call.Console, groups.Sum(static group => group.Objects.Count)))
         {
             var done = 0;
             var writer = new BatchWriter<PlannedObject>(
                 static one => one.Wanted.Pair.CalculateSize(), CreateAsync,
-                static one => one.Set(Outcome.Failed, "it is too large for a request. Raise --max-request-bytes, and repeat the command"));
+                static one => one.Set(UndoState.Failed, "it is too large for a request. Raise --max-request-bytes, and repeat the command"));
 
             // An encrypted object cannot go without its owner references. So it waits, if its owner may have an owner.
             var isPauseDue = groups.Exists(static group => group.Rank == Rank.OwnedCustom) && groups[^1].Rank == Rank.Last;
@@ -63,7 +63,7 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
             ? 0
             : throw new CommandException(
                 ExitCode.ServerError,
-                $"Error:  namespace {_space.Key.Name} was deleted meanwhile. Stop whatever deletes it, and repeat the command."));
+                $"Error:  namespace {_space.Key.Name} was deleted meanwhile. Stop whatever deletes it."));
 
     /// <summary>Each object has a nested transaction, so that one that exists again does not hold back the others.</summary>
     private async Task CreateAsync(IReadOnlyList<PlannedObject> batch)
@@ -80,11 +80,17 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
             await ReadNamespaceAsync(mayBeMissing: false);
         }
 
-        foreach (var (planned, _) in batch.Zip(response.Responses).Where(static pair => !pair.Second.ResponseTxn.Succeeded))
+        foreach (var (planned, result) in batch.Zip(response.Responses))
         {
+            if (result.ResponseTxn.Succeeded)
+            {
+                planned.CreatedAt = response.Header.Revision;
+                continue;
+            }
+
             var exists = planned.FreeAddresses.Count == 0 || await registry.GetAsync(planned.Key) is not null;
             planned.Set(
-                exists ? Outcome.Exists : Outcome.Failed,
+                exists ? UndoState.Exists : UndoState.Failed,
                 exists ? "it was created meanwhile, and is left alone" : "its cluster IP was given out meanwhile");
         }
 
@@ -105,12 +111,12 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
     private async Task FinishAsync()
     {
         await ReadNamespaceAsync(mayBeMissing: false);
-        var missing = objects.Where(static one => one.Outcome == Outcome.Create || one.DefersOwners).ToDictionary(static one => one.Key);
+        var missing = objects.Where(static one => one.State == UndoState.Create || one.DefersOwners).ToDictionary(static one => one.Key);
         var orphans = new List<(StoredObject Present, StoredObject Wanted)>();
         await foreach (var present in registry.GetAsync([.. missing.Keys]))
         {
             var planned = missing[present.Key];
-            if (!present.IsTerminating && (present.Uid == planned.Wanted.Uid || !present.IsReadable || !planned.Wanted.IsReadable))
+            if (!present.IsTerminating && (planned.State != UndoState.Create || present.Pair.CreateRevision == planned.CreatedAt))
             {
                 missing.Remove(present.Key);
                 orphans.AddRange(planned.DefersOwners ? [(present, planned.Wanted)] : []);
@@ -119,11 +125,11 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
 
         await Parallel.ForEachAsync(
             orphans, new ParallelOptions { MaxDegreeOfParallelism = 16 }, (orphan, _) => AddOwnersAsync(orphan.Present, orphan.Wanted));
-        foreach (var planned in missing.Values.Where(static one => one.Outcome == Outcome.Create))
+        foreach (var planned in missing.Values.Where(static one => one.State == UndoState.Create))
         {
             var hasExpired = ResourceRules.MayHaveExpired(planned.Wanted);
             planned.Set(
-                hasExpired ? Outcome.LeftOut : Outcome.Failed,
+                hasExpired ? UndoState.LeftOut : UndoState.Failed,
                 hasExpired ? "they had finished, and have expired" : "a controller has deleted it again, as when its owner is missing");
         }
     }

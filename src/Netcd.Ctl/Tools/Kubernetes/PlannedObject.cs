@@ -3,7 +3,7 @@ using Netcd.Ctl.Tools.Kubernetes.Objects;
 namespace Netcd.Ctl.Tools.Kubernetes;
 
 /// <summary>What an undo does with an object of the backup.</summary>
-internal enum Outcome
+internal enum UndoState
 {
     Create,
 
@@ -27,21 +27,24 @@ internal sealed class PlannedObject(StoredObject archived)
 
     public ObjectKey Key => Wanted.Key;
 
-    public Outcome Outcome { get; private set; }
+    public UndoState State { get; private set; }
 
-    /// <summary>The reason for the outcome; for an object that is created, a warning or nothing.</summary>
+    /// <summary>The reason for the state; for an object that is created, a warning or nothing.</summary>
     public string Note { get; private set; } = "";
 
-    /// <summary>Its owners that are created with it.</summary>
-    public List<PlannedObject> Owners { get; } = [];
+    /// <summary>What is created with it, and before it: its owners, and the claims of a stateful set.</summary>
+    public List<PlannedObject> Needs { get; } = [];
 
     /// <summary>Whether it gets its owner references only at the end. See <see cref="NamespaceWriter"/>.</summary>
     public bool DefersOwners { get; set; }
 
+    /// <summary>The revision at which this run has created it.</summary>
+    public long CreatedAt { get; set; }
+
     /// <summary>The IPAddress objects that must still be missing when it is created.</summary>
     public List<ObjectKey> FreeAddresses { get; } = [];
 
-    public void Set(Outcome outcome, string reason) => (Outcome, Note) = (outcome, reason);
+    public void Set(UndoState state, string reason) => (State, Note) = (state, reason);
 
     public void Warn(string warning) => Note = Note == "" ? warning : $"{Note}; {warning}";
 
@@ -53,7 +56,7 @@ internal sealed class PlannedObject(StoredObject archived)
         }
         else
         {
-            Set(Outcome.Failed, $"{reason}. To put it back all the same, add --allow-conflicts");
+            Set(UndoState.Failed, $"{reason}. To put it back all the same, add --allow-conflicts");
         }
     }
 }

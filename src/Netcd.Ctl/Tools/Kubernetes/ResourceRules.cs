@@ -26,16 +26,16 @@ internal sealed class ResourceRules(Registry registry, ArchivedNamespace archive
         switch (wanted.Key.Resource)
         {
             case var _ when wanted.IsTerminating:
-                planned.Set(Outcome.LeftOut, "they were already being deleted");
+                planned.Set(UndoState.LeftOut, "they were already being deleted");
                 break;
             case ObjectKey.Events or "leases":
             case "pods" when controller is not null:
             case "endpointslices" when controller is { Kind: "Service" or "Endpoints" }:
             case ObjectKey.Endpoints when _selectingServices.Contains(wanted.Key.Name):
-                planned.Set(Outcome.LeftOut, MadeAnew);
+                planned.Set(UndoState.LeftOut, MadeAnew);
                 break;
             case var _ when wanted.Pair.Lease != 0:
-                planned.Set(Outcome.LeftOut, "they had a time to live");
+                planned.Set(UndoState.LeftOut, "they had a time to live");
                 break;
             case "pods" or "persistentvolumeclaims" or "jobs" or ObjectKey.Services when !wanted.IsReadable:
                 planned.Conflict("it is encrypted at rest, so what it would run or claim cannot be checked", allowsConflicts);
@@ -51,6 +51,10 @@ internal sealed class ResourceRules(Registry registry, ArchivedNamespace archive
                 break;
             case "persistentvolumeclaims" when VolumeOf(wanted) is { Length: > 0 } volume:
                 await CheckVolumeAsync(planned, volume);
+                break;
+            case ObjectKey.Services when ServiceAddresses.BalancerAddressesOf(wanted).Any():
+            case "resourceclaims" when wanted.Status is not null:
+                planned.Wanted = wanted.With(wanted.Root.With(StoredObject.StatusField)); // Others may have that address or device now.
                 break;
             case var _ when wanted.Key.IsCustom:
                 await CheckDefinitionAsync(planned);
@@ -96,20 +100,22 @@ internal sealed class ResourceRules(Registry registry, ArchivedNamespace archive
         var volume = await registry.GetAsync(new ObjectKey("persistentvolumes", "", name));
         var holder = volume?.Spec?[new(4, "claimRef")];
         var holderName = $"{holder?[new(2, "namespace")]?.Text}/{holder?[new(3, "name")]?.Text}";
-        var isOwn = holder?[new(4, "uid")]?.Text is { Length: > 0 } uid
-            ? uid == claim.Wanted.Uid
-            : holder is null || holderName == $"{claim.Key.Namespace}/{claim.Key.Name}";
+        var holderUid = holder?[new(4, "uid")]?.Text ?? "";
         if (volume is null or { IsTerminating: true })
         {
-            claim.Warn($"its volume {name} was deleted, so its pods will wait. Restore that volume, or delete the claim for an empty one");
+            claim.Warn($"its volume {name} was deleted, so its pods will wait; docs/kubernetes.md has the choices");
         }
         else if (!volume.IsReadable)
         {
             claim.Warn($"its volume {name} is encrypted at rest, and was not checked");
         }
-        else if (!isOwn)
+        else if (holderUid == "" && holderName == $"{claim.Key.Namespace}/{claim.Key.Name}")
         {
-            claim.Conflict($"its volume {name} is now claimed by {holderName}; a stateful set would get an empty one", allowsConflicts);
+            claim.Warn($"it stays Lost until the claimRef of its volume {name} has the uid {claim.Wanted.Uid}");
+        }
+        else if (holder is not null && holderUid != claim.Wanted.Uid)
+        {
+            claim.Conflict($"its volume {name} is now claimed by {holderName}", allowsConflicts);
         }
         else if (volume.Spec?[new(5, "persistentVolumeReclaimPolicy")]?.Text is ("Delete" or "Recycle") and var policy)
         {
@@ -131,7 +137,7 @@ internal sealed class ResourceRules(Registry registry, ArchivedNamespace archive
         var stored = (planned.Wanted.Root as JsonTextNode)?[new(0, "apiVersion")]?.Text.Split('/')[^1];
         if (versions is null && archived.Related.Any(related => related.Key == key))
         {
-            planned.Set(Outcome.Failed, $"its resource definition {key.Name} is missing. Install that, and repeat the command");
+            planned.Set(UndoState.Failed, $"its resource definition {key.Name} is missing. Install that, and repeat the command");
         }
         else if (versions is null)
         {
@@ -139,7 +145,7 @@ internal sealed class ResourceRules(Registry registry, ArchivedNamespace archive
         }
         else if (versions.Length > 0 && stored is not null && !versions.Contains(stored))
         {
-            planned.Set(Outcome.Failed, $"its resource definition no longer has the version {stored}. Add that, and repeat the command");
+            planned.Set(UndoState.Failed, $"its resource definition no longer has the version {stored}. Add that, and repeat the command");
         }
     }
 }

@@ -15,6 +15,9 @@ internal sealed class ServiceAddresses(Registry registry)
 
     private readonly List<RangeAllocation> _bitmaps = [];
 
+    public static IEnumerable<ObjectNode> BalancerAddressesOf(StoredObject service) =>
+        service.Status?[new(1, "loadBalancer")]?.Items(new(1, "ingress")).SelectMany(static ingress => ingress.Stored(new(1, "ip"))) ?? [];
+
     public async Task CheckAsync(IEnumerable<PlannedObject> objects, bool allowsConflicts)
     {
         if (ServicesOf(objects) is not [_, ..] services)
@@ -33,7 +36,7 @@ internal sealed class ServiceAddresses(Registry registry)
         var (holders, isComplete) = await ReadHoldersAsync();
         foreach (var service in services)
         {
-            foreach (var value in ValuesOf(service.Wanted).Where(value => !holders.Contains(value)))
+            foreach (var value in ValuesOf(service.Wanted).Where(value => !holders.Contains(Describe(value))))
             {
                 if (allocated.Count > 0 && !IsPort(value))
                 {
@@ -90,18 +93,26 @@ internal sealed class ServiceAddresses(Registry registry)
         {
             if (FindConflict(service, holders) is { } conflict && !service.Note.Contains(conflict, StringComparison.Ordinal))
             {
-                service.Warn($"{conflict}. Delete one of the two services, and create it again");
+                service.Warn(conflict);
             }
         }
     }
 
     private static List<PlannedObject> ServicesOf(IEnumerable<PlannedObject> objects) =>
-        [.. objects.Where(static one => one is { Outcome: Outcome.Create, Key.Resource: ObjectKey.Services })];
+        [.. objects.Where(static one => one is { State: UndoState.Create, Key.Resource: ObjectKey.Services })];
 
     private static IEnumerable<string> ValuesOf(StoredObject service) => service.Spec is not { } spec ? [] : Enumerable.Union(
         spec.Items(new(18, "clusterIPs")).Concat(spec.Stored(new(3, "clusterIP"))).Select(static address => address.Text),
         spec.Items(new(1, "ports")).SelectMany(static port => port.Stored(new(5, "nodePort")))
             .Concat(spec.Stored(new(12, "healthCheckNodePort"))).Select(static port => $"{port.Number}")).Except(["", "None", "0"]);
+
+    /// <summary>Describes all that no other service may have. Services may share an external IP, on different ports.</summary>
+    private static IEnumerable<string> ClaimsOf(StoredObject service) => service.Spec is not { } spec ? [] : Enumerable.Union(
+        ValuesOf(service).Select(Describe),
+        from address in spec.Items(new(5, "externalIPs")).Concat(spec.Stored(new(8, "loadBalancerIP"))).Concat(BalancerAddressesOf(service))
+        where address.Text != ""
+        from port in spec.Items(new(1, "ports"))
+        select $"external IP {address.Text} with port {port[new(3, "port")]?.Number}/{port[new(2, "protocol")]?.Text}");
 
     private static bool IsPort(string value) => value.All(char.IsAsciiDigit);
 
@@ -109,10 +120,10 @@ internal sealed class ServiceAddresses(Registry registry)
 
     private static string? FindConflict(PlannedObject service, ILookup<string, ObjectKey> holders) => string.Join(
         "; ",
-        from value in ValuesOf(service.Wanted)
+        from value in ClaimsOf(service.Wanted)
         from holder in holders[value]
         where holder != service.Key
-        select $"service {holder.Namespace}/{holder.Name} now has its {Describe(value)}") is { Length: > 0 } text ? text : null;
+        select $"service {holder.Namespace}/{holder.Name} now has its {value}") is { Length: > 0 } text ? text : null;
 
     private async Task<(ILookup<string, ObjectKey> Holders, bool IsComplete)> ReadHoldersAsync()
     {
@@ -120,7 +131,7 @@ internal sealed class ServiceAddresses(Registry registry)
         var isComplete = true;
         await foreach (var service in registry.ListAsync(ObjectKey.Services))
         {
-            held.AddRange(ValuesOf(service).Select(value => (value, service.Key)));
+            held.AddRange(ClaimsOf(service).Select(value => (value, service.Key)));
             isComplete &= service.IsReadable;
         }
 

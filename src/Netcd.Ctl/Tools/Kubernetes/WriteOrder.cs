@@ -29,10 +29,10 @@ internal static class WriteOrder
     public static List<(Rank Rank, List<PlannedObject> Objects)> Group(IEnumerable<PlannedObject> objects)
     {
         // If a group is split, the current replica set and the claims stay nearest to their owner.
-        var created = objects.Where(static one => one.Outcome == Outcome.Create).OrderBy(RankOf)
+        var created = objects.Where(static one => one.State == UndoState.Create).OrderBy(RankOf)
             .ThenBy(static one => one.Key.Namespace.Length)
             .ThenBy(static one => one.Wanted.IsReadable ? -one.Wanted.Pair.ModRevision : one.Wanted.Pair.CreateRevision).ToList();
-        var dependents = created.SelectMany(static one => one.Owners, static (one, owner) => (Owner: owner, Dependent: one))
+        var dependents = created.SelectMany(static one => one.Needs, static (one, owner) => (Owner: owner, Dependent: one))
             .ToLookup(static edge => edge.Owner, static edge => edge.Dependent);
         var grouped = new HashSet<PlannedObject>();
         var groups = new List<(Rank, List<PlannedObject>)>();
@@ -45,7 +45,7 @@ internal static class WriteOrder
             members.RemoveAll(member => !grouped.Add(member));
             for (var position = 0; position < members.Count; position++)
             {
-                members.AddRange(members[position].Owners.Concat(dependents[members[position]]).Where(grouped.Add));
+                members.AddRange(members[position].Needs.Concat(dependents[members[position]]).Where(grouped.Add));
             }
 
             if (members.Select(RankOf).ToHashSet() is { Count: > 0 } ranks)
@@ -60,9 +60,9 @@ internal static class WriteOrder
     /// <summary>Depth first, so that a split parts few objects from their owners. Objects that own each other come last.</summary>
     private static List<PlannedObject> OwnersFirst(List<PlannedObject> members, ILookup<PlannedObject, PlannedObject> dependents)
     {
-        var waiting = members.ToDictionary(static one => one, static one => one.Owners.Count);
+        var waiting = members.ToDictionary(static one => one, static one => one.Needs.Count);
         var ordered = new List<PlannedObject>();
-        var ready = new Stack<PlannedObject>(members.Where(static one => one.Owners.Count == 0).Reverse());
+        var ready = new Stack<PlannedObject>(members.Where(static one => one.Needs.Count == 0).Reverse());
         while (ready.TryPop(out var next))
         {
             ordered.Add(next);

@@ -104,7 +104,7 @@ internal sealed class AppliedTail(
         Invariant.Holds(_first < _entries.Count - 1 || _bytes == added.Bytes);
     }
 
-    /// <summary>Frees the writes that the backup has, down to one segment. A new writer goes on from the backup's last, which stays.</summary>
+    /// <summary>Frees the writes that the backup has, down to one segment. Its last write stays, for the next writer.</summary>
     public void DropSaved(ulong savedIndex)
     {
         using var scope = _gate.EnterScope();

@@ -26,6 +26,7 @@ internal sealed class FollowerWatch(
     private TimeSpan _lookPause;
     private bool _isBridged;
     private uint _writer;
+    private uint _seenWriter;
     private long? _unseenSince;
 
     /// <summary>Whether the writer's objects do not appear in what this member's <c>--backup-url</c> names.</summary>
@@ -56,7 +57,7 @@ internal sealed class FollowerWatch(
                 _ask.Set(timeline.Tag is null ? options.UploadInterval / 4 : options.CheckInterval);
                 var survey = await timeline.AskPeersAsync();
                 _writer = survey.Writer;
-                tail.DropSaved(_unseenSince is null ? survey.SavedIndex : 0); // The writer may use another bucket.
+                tail.DropSaved(_seenWriter == _writer ? survey.SavedIndex : 0); // The writer may use another bucket.
             }
 
             if (_look.IsDue)
@@ -104,6 +105,7 @@ internal sealed class FollowerWatch(
 
         if (claims.Exists(claim => claim.Writer == writer))
         {
+            _seenWriter = writer;
             _unseenSince = null;
             IsApart = false;
             return;

@@ -34,7 +34,8 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
             var done = 0;
             var writer = new BatchWriter<PlannedObject>(
                 static one => one.Wanted.Pair.CalculateSize(), CreateAsync,
-                static one => one.Set(UndoState.Failed, "it is too large for a request. Raise --max-request-bytes, and repeat the command"));
+                static one => one.Set(
+                    UndoState.Failed, "it is too large for a request. Raise --max-request-bytes, and repeat the command"));
 
             // An encrypted object cannot go without its owner references. So it waits, if its owner may have an owner.
             var isPauseDue = groups.Exists(static group => group.Rank == Rank.OwnedCustom) && groups[^1].Rank == Rank.Last;

@@ -17,7 +17,7 @@ internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
     /// <summary>The batch size at which data is sent. A smaller batch is sent when the queue is empty.</summary>
     private const int BatchBytesMax = 64 * 1024;
 
-    /// <summary>A buffer that grew beyond this size for a large message is released.</summary>
+    /// <summary>A buffer that grew beyond this size for large messages is released after the last.</summary>
     private const int MaxRetainedBufferBytes = 1024 * 1024;
 
     private static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(5) / 3;
@@ -79,6 +79,11 @@ internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
 
             await SendAsync();
             _writeLock.Release();
+            if (_queue.Reader.Count > 0)
+            {
+                // A flush that has waited ends on a socket thread. Its other sockets would wait for a follower's whole catch-up.
+                await Task.Yield();
+            }
         }
 
         await _writeLock.WaitAsync(); // Never released: no further writes are allowed.
@@ -150,7 +155,7 @@ internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
 
         contact.Traffic.AddSent(_batch.WrittenCount);
         RecordAppendLatency();
-        if (_batch.Capacity > MaxRetainedBufferBytes)
+        if (_batch.Capacity > MaxRetainedBufferBytes && _queue.Reader.Count == 0)
         {
             _batch = new ArrayBufferWriter<byte>();
         }

@@ -15,6 +15,9 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
 
     private const int DuplicateRedialMs = 1000;
 
+    /// <summary>After so many bytes the reader leaves its thread, which may be the socket thread of other connections.</summary>
+    private const int BurstBytesMax = 256 * 1024;
+
     /// <summary>The peer sends a link heartbeat every 5/3 s.</summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
@@ -126,8 +129,15 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
         using var input = new FrameReader(body, Local.Time, Local.Options.Extend(ReadTimeout), stopped);
         var decoder = StreamKinds.CreateDecoder(kind, contact.Member, Local.Options.Id);
         var countedBytes = 0L;
+        var yieldedAtBytes = 0L;
         while (!contact.IsExcluded)
         {
+            if (countedBytes - yieldedAtBytes >= BurstBytesMax)
+            {
+                yieldedAtBytes = countedBytes;
+                await Task.Yield();
+            }
+
             var next = await decoder.ReadAsync(input);
             contact.Traffic.AddReceived(input.ReceivedBytes - countedBytes);
             countedBytes = input.ReceivedBytes;

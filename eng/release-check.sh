@@ -7,8 +7,8 @@ set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages random disasters soak chaos replace upgrade last-release load-search client-runtimes kubernetes kubernetes-soak node compose
-    backup alerts burst tenants full etcd-e2e old-linux wine)
+all=(packages random disasters soak chaos replace upgrade last-release load-search operator-search client-runtimes kubernetes
+    kubernetes-soak node compose backup alerts burst tenants full etcd-e2e old-linux wine)
 first=(build)
 [ "${1:-}" != --no-build ] || { first=(); shift; }
 [ $# -gt 0 ] || set -- "${all[@]}"
@@ -44,7 +44,7 @@ run_check() {
     soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
     chaos) eng/chaos.sh --seed 141 --seconds 300 && eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
     upgrade) for release in b245ae1 c0695c13 6acc161d e55fc8d4 6f586e13; do eng/upgrade-check.sh "$release" || return; done ;;
-    client-runtimes | load-search) "eng/$1.sh" "$NETCD_PROGRAM" ;;
+    client-runtimes | load-search | operator-search) "eng/$1.sh" "$NETCD_PROGRAM" ;;
     backup)
         [ -x artifacts/seaweedfs/bin/weed ] ||
             micromamba create --yes --quiet --prefix "$PWD/artifacts/seaweedfs" --override-channels --channel conda-forge seaweedfs

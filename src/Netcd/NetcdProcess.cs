@@ -24,6 +24,7 @@ using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Repair;
+using Netcd.Server.Startup.Rejoining;
 using Netcd.Server.V2.Auth;
 using Netcd.StatefulSets;
 using Netcd.Telemetry;
@@ -282,9 +283,8 @@ internal sealed class NetcdProcess : IDisposable
         {
             login = ReadRejoinLogin();
         }
-        catch (TlsFileException failure) when (!MustRejoin && MemberRejoiner.HasMember(options, files))
+        catch (TlsFileException failure) when (!MustRejoin && MemberRejoiner.StartsDespite(failure.Message, options, files, _serverLogger))
         {
-            HostLog.StartsWithoutRejoin(_serverLogger, failure.Message);
             return null;
         }
 

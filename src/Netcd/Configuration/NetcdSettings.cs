@@ -4,7 +4,7 @@ using Netcd.Host.Tls;
 using Netcd.Logging;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
-using Netcd.StatefulSets;
+using Netcd.Server.Startup.Pods;
 
 namespace Netcd.Configuration;
 

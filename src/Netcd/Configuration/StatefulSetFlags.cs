@@ -2,7 +2,7 @@ using System.Globalization;
 using Netcd.Disk.Objects;
 using Netcd.Flags;
 using Netcd.Server.Backup.Archive;
-using Netcd.StatefulSets;
+using Netcd.Server.Startup.Pods;
 
 namespace Netcd.Configuration;
 

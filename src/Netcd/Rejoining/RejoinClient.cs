@@ -1,9 +1,10 @@
-using System.Collections.Immutable;
 using Netcd.Client.V3;
 using Netcd.Host.Ports;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Startup.Rejoining;
 using Netcd.Transport;
+using Netcd.Transport.Inquiry;
 
 namespace Netcd.Rejoining;
 
@@ -37,7 +38,7 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
 
     public Task<string?> PingAsync(CancellationToken cancellationToken) => _v2.PingAsync(cancellationToken);
 
-    public Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(CancellationToken cancellationToken) =>
+    public Task<RemoteCluster> ListAsync(CancellationToken cancellationToken) =>
         CallAsync(api => api.ListAsync(cancellationToken), cancellationToken);
 
     public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken) =>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
@@ -9,7 +8,9 @@ using Netcd.Http.Tls;
 using Netcd.Platform.Tls;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Startup.Rejoining;
 using Netcd.Transport;
+using Netcd.Transport.Inquiry;
 using static Netcd.Rejoining.RejoinClient;
 
 namespace Netcd.Rejoining;
@@ -70,8 +71,7 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         return response.StatusCode != HttpStatusCode.NotFound;
     }
 
-    public async Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(
-        CancellationToken cancellationToken)
+    public async Task<RemoteCluster> ListAsync(CancellationToken cancellationToken)
     {
         using var response = await SendAsync(HttpMethod.Get, "/v2/members", content: null, cancellationToken);
         var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
@@ -79,7 +79,7 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         {
             var cluster = response.Headers.GetValues("X-Etcd-Cluster-Id").First();
             using var json = JsonDocument.Parse(body);
-            return (
+            return new(
                 new ClusterId(ulong.Parse(cluster, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)),
                 [.. json.RootElement.GetProperty("members").EnumerateArray().Select(ReadMember)]);
         }
@@ -176,9 +176,10 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         return body.ToArray();
     }
 
-    private static ListedMember ReadMember(JsonElement json) => new(
-        new MemberId(ulong.Parse(
-            json.GetProperty("id").GetString() ?? "", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)),
-        json.GetProperty("name").GetString() ?? "",
-        [.. json.GetProperty("peerURLs").EnumerateArray().Select(url => url.GetString() ?? "")]);
+    private static RemoteMember ReadMember(JsonElement json) => new()
+    {
+        Id = new(ulong.Parse(json.GetProperty("id").GetString() ?? "", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)),
+        Name = json.GetProperty("name").GetString() ?? "",
+        PeerUrls = [.. json.GetProperty("peerURLs").EnumerateArray().Select(url => url.GetString() ?? "")],
+    };
 }

@@ -1,12 +1,12 @@
-using System.Collections.Immutable;
 using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Host.Ports;
 using Netcd.Platform.Tls;
 using Netcd.Raft;
-using Netcd.Server.Cluster;
+using Netcd.Server.Startup.Rejoining;
 using Netcd.Transport;
+using Netcd.Transport.Inquiry;
 
 namespace Netcd.Rejoining;
 
@@ -30,18 +30,13 @@ internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login
     /// <summary>Sends nothing: the first request throws if the member is unreachable.</summary>
     public Task<string?> PingAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 
-    public async Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(CancellationToken cancellationToken)
+    public async Task<RemoteCluster> ListAsync(CancellationToken cancellationToken)
     {
         var request = new MemberListRequest { Linearizable = IsLinearizable };
         var list = await SendAsync((client, stop) => client.Members.ListAsync(request, stop), cancellationToken);
-        return (
-            new ClusterId(list.Header?.ClusterId ?? 0),
-            [
-                .. list.Members.Select(static member => new ListedMember(new MemberId(member.ID), member.Name, [.. member.PeerURLs])
-                {
-                    IsStandby = member.IsLearner && !AutoPromotionMark.IsOn(new MemberId(member.ID)),
-                }),
-            ]);
+        var members = list.Members.Select(
+            static row => new RemoteMember { Id = new(row.ID), Name = row.Name, PeerUrls = [.. row.PeerURLs], IsLearner = row.IsLearner });
+        return new RemoteCluster(new ClusterId(list.Header?.ClusterId ?? 0), [.. members]);
     }
 
     public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken) => ChangeAsync(

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Netcd.Server.Startup.Pods;
 using Netcd.SharedSource.X509;
 
 namespace Netcd.StatefulSets;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Server;
 using Netcd.Server.Cluster;
+using Netcd.Server.Startup.Pods;
 
 namespace Netcd.StatefulSets;
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Server.Cluster;
+using Netcd.Server.Startup.Pods;
 using Netcd.Transport;
 
 namespace Netcd.StatefulSets;

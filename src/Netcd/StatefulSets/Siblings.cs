@@ -6,6 +6,8 @@ using Netcd.Host.Ports;
 using Netcd.Rejoining;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using Netcd.Server.Startup.Pods;
+using Netcd.Server.Startup.Rejoining;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
@@ -39,11 +41,7 @@ internal sealed class Siblings(
         {
             // An outdated list could show this pod's former self as never started, and the pod would take its ID without its votes.
             var cluster = new V3RejoinClient(url, clientTls, login, requestTimeout) { IsLinearizable = true };
-            var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, logger)
-            {
-                LogWait = HostLog.PodQueues,
-                AreDisksMounted = true,
-            };
+            var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, logger) { IsPod = true };
             return new Placement.Start(await rejoiner.PrepareAsync(timeout.Token));
         }
         catch (NetcdV3Exception failure)

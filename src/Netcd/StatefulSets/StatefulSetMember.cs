@@ -9,6 +9,7 @@ using Netcd.Server;
 using Netcd.Server.Backup;
 using Netcd.Server.Options;
 using Netcd.Server.Startup;
+using Netcd.Server.Startup.Pods;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
@@ -41,7 +42,7 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
         _inquiry = new ClusterInquiry(options.ElectionTimeout, TimeProvider.System, loggers, tls.Peers);
         _siblings = new Siblings(_inquiry, tls.Clients, login, options, _files, _logger);
         var volume = MemberOptionsFactory.MemberExists(settings) ? VolumeContent.Member
-            : DirectoryOf(options).IsEmpty() ? VolumeContent.Empty
+            : new OfflineDataDirectory(_files, options.Paths).IsEmpty() ? VolumeContent.Empty
             : VolumeContent.OldData;
         var stored = volume == VolumeContent.Member ? ReadMembership(options) : null;
         if (pod.HasTls && stored?.Self?.PeerUrls.FirstOrDefault(StatefulSetPod.IsPlain) is { } plainUrl)
@@ -54,13 +55,13 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
         var placed = await RetryAsync(volume == VolumeContent.Member
             ? new MemberRestart(pod, options, stored, _siblings, _logger)
             {
-                CheckBackup = () => BackupFounding.RequireEmpty(options),
+                CheckBackup = () => PodRestore.RequireEmpty(options),
             }.TryPlaceAsync
             : new MemberPlacement(pod, options, _kubernetes, _siblings, _logger)
             {
                 Volume = volume,
-                PrepareFounding = () => BackupFounding.Prepare(options, settings.RestoreAt, settings.RestoresDeleted, _logger)
-                    ?? SnapshotFounding.Prepare(options, settings.RestoreSnapshot, _logger),
+                PrepareBootstrap = () => PodRestore.FromBackup(options, settings.RestoreAt, settings.RestoresDeleted, _logger)
+                    ?? PodRestore.FromSnapshot(options, settings.RestoreSnapshot, _logger),
             }.TryPlaceAsync);
         return placed.JoinsExisting ? placed : placed with { InitialClusterToken = TakeToken(placed) };
     }
@@ -79,7 +80,7 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
     /// <summary>Moves the data of a removed member aside, in place of what an earlier removal left.</summary>
     public void Retire()
     {
-        var directory = DirectoryOf(MemberOptionsFactory.Create(settings));
+        var directory = new OfflineDataDirectory(_files, MemberOptionsFactory.Create(settings).Paths);
         var older = directory.ListMovedAside();
         foreach (var aside in directory.MoveAside(TimeProvider.System.GetUtcNow()))
         {
@@ -123,7 +124,7 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
     {
         try
         {
-            return StoredMembership.Read(_files, PathsOf(options));
+            return StoredMembership.Read(_files, options.Paths);
         }
         catch (Exception failure) when (failure is OutOfMemoryException || DataCopy.IsDataError(failure))
         {
@@ -146,9 +147,4 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
 
         return File.Exists(file) ? File.ReadAllText(file) : options.InitialClusterToken;
     }
-
-    private OfflineDataDirectory DirectoryOf(MemberOptions options) => new(_files, PathsOf(options));
-
-    private static DataDirectoryOptions PathsOf(MemberOptions options) =>
-        new() { Path = options.DataDirectory, WalPath = options.WalDirectory };
 }

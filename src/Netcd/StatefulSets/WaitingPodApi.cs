@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Netcd.Http;
 using Netcd.Http.Responses;
+using Netcd.Server.Startup.Pods;
 
 namespace Netcd.StatefulSets;
 

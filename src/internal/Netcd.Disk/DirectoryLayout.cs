@@ -6,13 +6,14 @@ namespace Netcd.Disk;
 /// <summary>The subdirectories of a data directory. Validates the existing ones and creates the missing ones.</summary>
 internal sealed class DirectoryLayout
 {
+    public const string ProbeName = ".touch";
+
     private const string MemberName = "member";
     private const string ProxyName = "proxy";
     private const string CertificatesName = "fixtures"; // The certificates that a member generates for itself (--auto-tls).
     private const string WalName = "wal";
     private const string SnapshotName = "snap";
     private const string UnfinishedMemberName = "member.tmp";
-    private const string ProbeName = ".touch";
     private const string LostAndFoundName = "lost+found";
 
     private readonly List<string> _created = [];
@@ -68,10 +69,10 @@ internal sealed class DirectoryLayout
         }
     }
 
-    /// <summary>Deletes the directories that <see cref="Prepare"/> has created, if they are still empty.</summary>
+    /// <summary>Deletes the directories that <see cref="Prepare"/> has created, if they are still empty and have no label.</summary>
     public void DeleteUnused()
     {
-        foreach (var directory in _created.OrderByDescending(static path => path.Length))
+        foreach (var directory in _created.Where(path => _fileSystem.ReadLabel(path) is "").OrderByDescending(static path => path.Length))
         {
             _fileSystem.DeleteIfEmpty(directory);
         }
@@ -120,7 +121,8 @@ internal sealed class DirectoryLayout
 
     private void CheckWritable(string directory)
     {
-        var probe = Path.Combine(directory, ProbeName);
+        // In member/, a file of the usual name seals the ID of the history.
+        var probe = Path.Combine(directory, directory == Member ? $"{ProbeName}.tmp" : ProbeName);
         _fileSystem.Open(probe, FileOpenMode.CreatePrivate).Dispose();
         _fileSystem.DeleteFile(probe);
     }

@@ -71,8 +71,8 @@ public sealed class DirectoryStartup
     /// <inheritdoc cref="RecoveredState.RestoredIndex"/>
     public ulong RestoredIndex { get; private set; }
 
-    /// <summary>Whether <see cref="Read"/> was called, and <see cref="BeginWriting"/> not yet.</summary>
-    public bool IsOnlyRead => _read is not null;
+    /// <summary>Whether <see cref="CreateIn"/> or <see cref="BeginWriting"/> was called.</summary>
+    public bool HasBegunWriting { get; private set; }
 
     internal Dialect Dialect { get; private set; }
 
@@ -286,6 +286,7 @@ public sealed class DirectoryStartup
 
     private void Start(WalContents contents)
     {
+        HasBegunWriting = true;
         _directory.Wal = new Wal(_segments, Dialect, _options, contents, _logger);
         new WalDisk(_fileSystem, _options, _layout).Record();
     }

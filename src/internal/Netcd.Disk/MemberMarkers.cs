@@ -34,6 +34,13 @@ public sealed class MemberMarkers
         set => Marker("forced-despite-quorum").Set(value);
     }
 
+    /// <summary>Whether a forced member has outlived its quorum in its last run, which had <c>--force-despite-quorum</c>.</summary>
+    public bool HasLostQuorum
+    {
+        get => Marker("lost-quorum").IsSet;
+        set => Marker("lost-quorum").Set(value);
+    }
+
     /// <summary>Whether the member has started empty under an ID that may have run before, and has yet to catch up.</summary>
     public bool Abstains
     {
@@ -50,6 +57,9 @@ public sealed class MemberMarkers
     /// <summary>A netcd continues the v3 data of an etcd, users included.</summary>
     internal MarkerFile TakenOver => Marker("taken-over");
 
+    /// <summary>An etcd and a netcd up to 0.5.0 delete this file at each start, when they test whether they can write.</summary>
+    private MarkerFile HistorySeal => Marker(DirectoryLayout.ProbeName);
+
     private MarkerFile AlarmHandled => Marker("alarm-handled");
 
     /// <summary>Returns whether a peer was last known to store v3 data.</summary>
@@ -62,8 +72,9 @@ public sealed class MemberMarkers
 
     public void SetV3AuthPeer(MemberId peer, bool keepsUsers) => V3AuthPeer(peer).Set(keepsUsers);
 
-    /// <summary>Returns the default if there is none.</summary>
-    public HistoryId ReadHistory() => ListHistories() is [var name] ? HistoryId.Parse(name[HistoryPrefix.Length..]) : default;
+    /// <summary>Returns the default if there is none, or if a program that knows no IDs has run since, under any leader.</summary>
+    public HistoryId ReadHistory() =>
+        ListHistories() is [var name] && HistorySeal.IsSet ? HistoryId.Parse(name[HistoryPrefix.Length..]) : default;
 
     /// <summary>Not thread-safe. A crash may leave none, which conflicts with nothing.</summary>
     public void SetHistory(HistoryId history)
@@ -71,6 +82,7 @@ public sealed class MemberMarkers
         var name = $"{HistoryPrefix}{history}";
         ListHistories().FindAll(other => other != name).ForEach(other => Marker(other).Set(value: false));
         Marker(name).Set(history != default);
+        HistorySeal.Set(history != default);
     }
 
     /// <summary>Returns when the last scrub ended; null if none has.</summary>

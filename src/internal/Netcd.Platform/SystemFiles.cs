@@ -38,6 +38,12 @@ public abstract class SystemFiles
     /// <summary>Gives a file the owner, group, mode and access list of another. Returns false if it cannot give all of them.</summary>
     public virtual bool TryCopyAccess(string original, string path) => false;
 
+    /// <summary>Returns an extended attribute of a file or directory; nothing if it has none.</summary>
+    public virtual byte[] ReadAttribute(string path, string name) => [];
+
+    /// <summary>Sets an extended attribute, or removes it if the value is empty. Returns false if the system cannot.</summary>
+    public virtual bool TrySetAttribute(string path, string name, ReadOnlySpan<byte> value) => false;
+
     /// <summary>Opens or creates a log for <see cref="Append"/>. Does not wait for the reader of a named pipe.</summary>
     public abstract FileStream OpenForAppend(string path, bool isPrivate);
 

@@ -38,6 +38,9 @@ public sealed class RaftNode
     /// <summary>Goes into every message. The driver compares it before <see cref="Step"/>.</summary>
     public HistoryId? History { get => _member.History; set => _member.History = value; }
 
+    /// <summary>Makes a follower reject all appends. Its entries have the leader's terms and indexes, but lead to another state.</summary>
+    public bool NeedsSnapshot { get => _member.NeedsSnapshot; set => _member.NeedsSnapshot = value; }
+
     public RaftRole Role => _member.Role;
 
     /// <summary>The leader of the current term, or <see cref="MemberId.None"/> if none is known.</summary>

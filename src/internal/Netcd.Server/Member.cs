@@ -49,6 +49,7 @@ public sealed class Member : IAsyncDisposable
     private readonly Lazy<Task> _handover;
     private readonly ArchiveComponents? _archive;
     private ITimer? _ticks;
+    private volatile QuorumLossRecorder? _quorumLoss;
 
     private Member(SharedComponents parts, StartupState start, Func<string> describeShortage, ArchiveStore? archive, IFileSystem files)
     {
@@ -311,7 +312,8 @@ public sealed class Member : IAsyncDisposable
             }
 
             var isRestart = directory.Startup.IsInitialized && repair is null;
-            var loader = new StartupStateLoader(options, directory, new WalOwnerCheck(options, files, directory), inquiry, time, logger);
+            var planner = new StartPlanner(options, directory, inquiry, time, logger);
+            var loader = new StartupStateLoader(options, directory, planner, new WalOwnerCheck(options, files, directory), inquiry, logger);
             var start = repair is null ? await loader.LoadAsync(cancellationToken) : loader.Load(repair);
             if (options.ServesV3 && !ReportedVersion.For(directory.Dialect).Features.HasV3Api)
             {
@@ -521,6 +523,7 @@ public sealed class Member : IAsyncDisposable
             _parts.Logger)
         {
             OnCaughtUp = () => _parts.Inbox.Post(_parts.Node.OnCaughtUp),
+            History = History,
         };
         StartedWithoutQuorum = publisher.StartedWithoutQuorum;
         if (!Repair.Started.IsCompleted)
@@ -530,12 +533,18 @@ public sealed class Member : IAsyncDisposable
 
         Published = AfterRepairAsync(async () =>
         {
+            await SyncFirstTermAsync();
             await publisher.RunAsync();
             _parts.Votes.Open();
         });
         RunInBackground("publication", () => Published);
         RunInBackground("check of v3 access", WarnIfV3IsOpenAsync);
         RunInBackground("cluster version", monitor.RunAsync);
+        if (_parts.Options.Forcing == Forcing.DespiteQuorum && _parts.Directory.BackupTimelines.ReadForcedIndex() > 0)
+        {
+            RunInBackground("record of a lost quorum", RecordQuorumLossAsync);
+        }
+
         if (Settings.MayChange)
         {
             var poll = new SettingsPoll(_parts.Membership, _parts.Settings, _parts.PeerStatuses, _parts.Time);
@@ -546,6 +555,23 @@ public sealed class Member : IAsyncDisposable
         {
             RunInBackground("backup", () => AfterRepairAsync(() => archive.RunAsync(Published)));
         }
+    }
+
+    /// <summary>A restored member that crashed between its publication and that sync would look as if it was restored again.</summary>
+    private async Task SyncFirstTermAsync()
+    {
+        if (History.Own.IsFreshRestore && !_parts.Membership.IsAlone && await WaitForLeaderAsync(Completion))
+        {
+            await _parts.Lifetime.DrainInboxAsync();
+            await Task.WhenAny(_parts.Wal.WhenSyncedAsync(), Completion);
+        }
+    }
+
+    private async Task RecordQuorumLossAsync()
+    {
+        await Published;
+        _quorumLoss = new(_parts.Membership, _parts.Peers, Progress, _parts.Directory.Markers, _parts.Options, _parts.Logger);
+        await _quorumLoss.RunAsync(_parts.Time, _parts.Lifetime.Stopping);
     }
 
     /// <summary>Neither clients nor a backup may see the state of a member that has yet to get it back.</summary>
@@ -584,6 +610,11 @@ public sealed class Member : IAsyncDisposable
     private void OnStopped(MemberStopReason end)
     {
         _parts.Scrubber.Stop();
+        if (end != MemberStopReason.Removed)
+        {
+            _quorumLoss?.RecordAtStop();
+        }
+
         _parts.Directory.CloseCleanly();
         Release();
         _parts.Lifetime.Complete(end);

@@ -71,8 +71,16 @@ internal sealed class SharedComponents
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Votes = new EmptyVoterGate(options, start, directory.Markers, Membership, inquiry, Inbox, time, logger);
-        History = new HistoryGate(start.History, options.Guards, time, logger);
-        Receiver = new PeerReceiver(Id, Membership, Inbox) { Admits = message => History.Admits(message) && Votes.Admits(message) };
+        History = new HistoryGate(start.History, options.Guards, time, logger)
+        {
+            IsLogBlank = start is { History: { BaseRevision: 1, Value: 0 }, State.Snapshot.Index: 0 },
+        };
+        var isUnstartedRestore = start is { History.IsFreshRestore: true, State.HardState.Term: ClusterBootstrap.BootstrapTerm };
+        var restore = new RepeatedRestoreGate(isUnstartedRestore, History, Membership, inquiry, time, logger);
+        Receiver = new PeerReceiver(Id, Membership, Inbox)
+        {
+            Admits = message => History.Admits(message) && restore.Admits(message) && Votes.Admits(message),
+        };
         VersionChoice = new VersionChoice(
             directory.Dialect, options.RequestedVersion, options.StandsFor, Membership, State.V2Store, start.Survey, logger);
         Peers = connect(

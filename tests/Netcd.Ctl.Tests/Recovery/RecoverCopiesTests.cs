@@ -16,9 +16,20 @@ public sealed class RecoverCopiesTests : IDisposable
     [Fact]
     public async Task A_db_without_a_WAL_is_restored()
     {
-        Directory.Delete(Path.Combine(Data, "member", "wal"), recursive: true);
+        Array.ForEach(Directory.GetFiles(Path.Combine(Data, "member", "wal")), File.Delete);
 
         Assert.Contains($"restore --snapshot {Db} ", await RunAsync(exitCode: 0, "recover", Data), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_db_whose_WAL_may_be_in_another_folder_is_restored_only_on_request()
+    {
+        var wal = Path.Combine(Data, "elsewhere");
+        Directory.Move(Path.Combine(Data, "member", "wal"), wal);
+
+        Assert.Contains("has a --wal-dir", await RunAsync(exitCode: 5, "recover", Data), StringComparison.Ordinal);
+        Assert.Matches("is intact", await RunAsync(exitCode: 0, "recover", "--data-dir", Data, "--wal-dir", wal));
+        Assert.Contains($"--snapshot {Db} ", await RunAsync(exitCode: 0, "recover", Data, "--from", Data), StringComparison.Ordinal);
     }
 
     [Fact]

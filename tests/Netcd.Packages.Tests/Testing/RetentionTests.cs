@@ -47,12 +47,12 @@ public sealed class RetentionTests
             new NetcdTestClusterOptions { RetentionPeriod = TimeSpan.FromMinutes(minutes), RetentionRevisions = revisions });
         await PutAsync(cluster, times: 4);
 
-        await ClusterProbe.AdvanceUntilAsync(
+        await ClusterObserver.AdvanceUntilAsync(
             cluster, TimeSpan.FromHours(1), "old revisions are compacted", async () => await CompactedRevisionAsync(cluster) == compacted);
     }
 
     private static Task<long> CompactedRevisionAsync(NetcdTestCluster cluster) =>
-        ClusterProbe.MetricAsync(cluster, "etcd_debugging_mvcc_compact_revision");
+        ClusterObserver.MetricAsync(cluster, "etcd_debugging_mvcc_compact_revision");
 
     private static async Task PutAsync(NetcdTestCluster cluster, int times)
     {

@@ -42,7 +42,7 @@ public sealed class TestClusterTests
         var write = cutOff.Keys.SetAsync("/a", "lost", onlyNew);
         await Poll.UntilAsync(
             "the write has arrived",
-            async () => (await ClusterProbe.MetricsAsync(leader.Endpoint)).Split('\n')
+            async () => (await ClusterObserver.MetricsAsync(leader.Endpoint)).Split('\n')
                 .FirstOrDefault(static line => line == "etcd_http_received_total{method=\"PUT\"} 1"),
             explain: () => "");
         clock.Advance(timed.RequestTimeout);

@@ -20,7 +20,7 @@ public sealed class V3ResumeTests
         var next = watch.MoveNextAsync().AsTask();
 
         var sent = await SentAsync(cluster);
-        await ClusterProbe.AdvanceUntilAsync(
+        await ClusterObserver.AdvanceUntilAsync(
             cluster, TimeSpan.FromSeconds(5), "the watch has had three progress reports", async () => await SentAsync(cluster) >= sent + 3);
         await cluster.V3Client.Keys.CompactAsync(new CompactionRequest { Revision = revision });
         await cluster.Members[0].StopAsync();
@@ -75,7 +75,7 @@ public sealed class V3ResumeTests
     }
 
     private static Task<long> SentAsync(NetcdTestCluster cluster) =>
-        ClusterProbe.MetricAsync(cluster, "grpc_server_msg_sent_total{grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\"");
+        ClusterObserver.MetricAsync(cluster, "grpc_server_msg_sent_total{grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\"");
 
     /// <summary>Responds to a renewal with an error, if there is one.</summary>
     private sealed class RenewalHandler(HttpMessageHandler next, Func<HttpResponseMessage?> error) : DelegatingHandler(next)

@@ -74,16 +74,9 @@ public sealed class ForceNewClusterGuardTests
     {
         const string Url = "http://a.invalid:2380";
         await using var cluster = await RunningCluster.BootstrapAsync("a");
-        var member = cluster["a"];
-        var known = member.Cluster with
-        {
-            Members = member.Cluster.Members.SetItem(member.Id, member.Cluster.Members[member.Id] with { PeerUrls = [Url] }),
-        };
-        var inquiry = new StartInquiry(new MemberOptions { Name = "a", DataDirectory = "a", AdvertisePeerUrls = [Url] }, cluster.Network);
+        var options = new MemberOptions { Name = "a", DataDirectory = "a", AdvertisePeerUrls = [Url] };
 
-        var (found, _) = await inquiry.AskMembersAsync(new() { HasData = true }, new(member.Id, new(1)), known, CancellationToken.None);
-
-        Assert.False(found.IsCopy || found.MayBeCopy);
+        Assert.True(await new OwnAddresses(options, cluster.Network, CancellationToken.None).IncludeAnyAsync([Url]));
     }
 
     /// <summary>The others have no leader now, but will elect one as soon as this member returns.</summary>

@@ -168,6 +168,19 @@ public sealed class SalvageTests
     }
 
     [Fact]
+    public async Task A_missing_db_that_came_from_an_etcd_may_have_had_keys_that_are_in_no_log()
+    {
+        await FillAndStopAsync(SingleMember.Options with { SegmentBytes = 1 << 20 });
+        _files.WriteAll(Db.Replace("snap/db", "taken-over", StringComparison.Ordinal), []);
+        _files.DeleteFile(Db);
+
+        var (_, losses) = Run(_files, static _ => { });
+
+        Assert.Contains("etcdctl migrate", Assert.Single(losses).Description, StringComparison.Ordinal);
+        await AssertKeysAsync(missing: []);
+    }
+
+    [Fact]
     public async Task Without_its_meta_pages_the_file_is_read_from_its_newest_root()
     {
         await FillAndStopAsync(SingleMember.Options);

@@ -8,7 +8,6 @@ using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Raft.Roles;
-using Netcd.Rejoining;
 using Netcd.Server;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
@@ -18,6 +17,7 @@ using Netcd.Server.Lifecycle;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Startup.Rejoining;
 using Netcd.Simulation.Bugs;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Network;
@@ -41,15 +41,16 @@ internal sealed class DisasterCluster : ISimulatedCluster
     /// <param name="disks">That of each host. They are copied.</param>
     /// <param name="bucket">The backup, which is copied too; null for none.</param>
     /// <param name="hour">When the machines are turned on.</param>
-    public DisasterCluster(int voters, IEnumerable<MemoryFileSystem> disks, MemoryBucket? bucket, int hour)
+    /// <param name="prefix">What precedes the number in each host's name.</param>
+    public DisasterCluster(int voters, IEnumerable<MemoryFileSystem> disks, MemoryBucket? bucket, int hour, string prefix = "n")
     {
         _random = new SimulationRandom((ulong)hour);
         Bucket = bucket?.Copy();
         Network = new HostNetwork(Timeline, _random.Fork(), Bug, new RunTrace());
         foreach (var (number, disk) in disks.Index())
         {
-            var name = NameOf(number);
-            var listed = Enumerable.Range(0, Math.Max(voters, number + 1)).Select(NameOf);
+            var name = $"{prefix}{number}";
+            var listed = Enumerable.Range(0, Math.Max(voters, number + 1)).Select(other => $"{prefix}{other}");
             var options = new MemberOptions
             {
                 Name = name,

@@ -21,6 +21,18 @@ public sealed class DisasterTests(ITestOutputHelper output)
     public void The_plan_brings_the_cluster_back_after_every_disaster(int part) =>
         Search([.. ByState(Shuffle(seed: 1)).Where((_, position) => position % PartCount == part).SelectMany(static orders => orders)]);
 
+    [Fact]
+    public void No_write_is_lost_in_the_aftermath_of_some_disasters() =>
+        SearchAftermaths(first: 1, LongRun.Inputs(inFull: 300, inLongRun: 3000));
+
+    [Fact]
+    public void A_db_without_a_WAL_is_proposed_before_a_stale_member_with_fewer_keys() => SearchAftermaths(first: 252, count: 1);
+
+    [Theory]
+    [Trait("Runs", "Release")]
+    [MemberData(nameof(Parts))]
+    public void No_write_is_lost_in_the_aftermath_of_many_disasters(int part) => SearchAftermaths(first: 1 + (25 * part), count: 25);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_planted_mistake_in_the_plan_is_found(string mistake)
@@ -30,6 +42,18 @@ public sealed class DisasterTests(ITestOutputHelper output)
 
         output.WriteLine($"{found}");
         Assert.Null(Try(found, PlanMistake.None));
+    }
+
+    private static void SearchAftermaths(int first, int count)
+    {
+        var failures = (
+            from seed in Enumerable.Range(first, count)
+            let run = new AftermathRun((ulong)seed)
+            let error = Record.Exception(run.Run)
+            where error is not null
+            select (Line: $"seed {seed}: {error.Message}: {run}", Error: error)).ToList();
+
+        Assert.True(failures is [], $"{string.Join('\n', failures.Select(static run => run.Line))}\n{failures.FirstOrDefault().Error}");
     }
 
     private static IEnumerable<Disaster> Shuffle(ulong seed)

@@ -65,17 +65,28 @@ public sealed class HistoryTests
     }
 
     [Fact]
-    public void A_restore_holds_member_by_member_even_for_the_second_time()
+    public void A_survivor_exits_beside_the_leader_of_a_second_bootstrap()
+    {
+        Wipe(1, 2);
+        Start(1, 2, 0);
+        _cluster.Pass(seconds: 3);
+
+        Assert.Matches("founded cluster .* again", Hosts[0].LastRefusal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_restore_holds_member_by_member_even_for_the_second_time(bool isLeaderFirst)
     {
         Start(0, 1, 2);
         for (var round = 0; round < 2; round++)
         {
             _cluster.Write("mistake");
             var leader = _cluster.FindLeader();
-            foreach (var host in Hosts.OrderBy(host => host == leader))
+            foreach (var host in Hosts.OrderBy(host => (host == leader) != isLeaderFirst))
             {
                 Restore(host.Number);
-                _cluster.Pass(seconds: 1); // What the leader had sent to the old process is lost.
                 Start(host.Number);
             }
 
@@ -86,7 +97,7 @@ public sealed class HistoryTests
     }
 
     [Fact]
-    public void An_empty_member_does_not_serve_beside_restored_ones()
+    public void An_empty_member_beside_restored_ones_serves_only_with_their_keys()
     {
         Wipe(0);
         Restore(1);
@@ -95,8 +106,86 @@ public sealed class HistoryTests
         Start(0, 1, 2);
         _cluster.Write("later");
 
-        Assert.Equal([.. SavedKeys, "later"], DisasterCluster.KeysOf(_cluster.Leader));
-        Assert.False(Hosts[0].HasPublished);
+        _cluster.Await("it to serve", () => Hosts[0].HasPublished && KeysOf(0).Contains("later"));
+        Assert.Equal([.. SavedKeys, "later"], KeysOf(0));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Emptied_members_of_a_restored_cluster_catch_up_although_they_start_first(int emptied)
+    {
+        Hosts.ForEach(host => Restore(host.Number));
+        Start(0, 1, 2);
+        Hosts.ForEach(host => host.TurnOff(host.Number < emptied ? new MemoryFileSystem() : null));
+        Hosts[..emptied].ForEach(static host => host.Start());
+        _cluster.Await("them to run", () => Hosts[..emptied].TrueForAll(static host => host.Member is not null));
+
+        Start(2, 1);
+        _cluster.Write("later");
+        _cluster.Pass(seconds: 3);
+
+        Assert.All(Hosts, host => Assert.Equal([.. SavedKeys, "later"], KeysOf(host.Number)));
+        AssertOneId();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_restored_member_that_starts_late_catches_up_by_a_snapshot(bool havePeersLostTheirId)
+    {
+        Hosts.ForEach(static host => host.Options = host.Options with { SnapshotCount = 4, SnapshotCatchUpEntries = 1 });
+        Hosts.ForEach(host => Restore(host.Number));
+        Start(0, 1);
+        Array.ForEach(ClusterPast.NewKeys, _cluster.Write);
+        _cluster.Pass(seconds: 3);
+        Hosts.ForEach(static host => host.TurnOff(disk: null));
+        Hosts[..(havePeersLostTheirId ? 2 : 0)].ForEach(static host => ForgetHistory(host.Files));
+        Hosts[2].Options = Hosts[2].Options with { SnapshotCount = 1000 };
+        Start(0, 1, 2);
+
+        Assert.Equal([.. SavedKeys, .. ClusterPast.NewKeys], KeysOf(2));
+        Assert.Equal(2, Hosts[2].Files.List("/data/member/snap").Count(static name => name.EndsWith(".snap", StringComparison.Ordinal)));
+        AssertOneId();
+    }
+
+    [Fact]
+    public void A_member_that_knows_no_IDs_does_not_keep_the_others_from_choosing_one()
+    {
+        Hosts.ForEach(static host => ForgetHistory(host.Files));
+        _cluster.Network.Arriving = (_, message) =>
+            message.From == Hosts[2].Id || message.To == Hosts[2].Id ? message with { History = null } : message;
+
+        Start(0, 1, 2);
+
+        Assert.NotEqual(0UL, Assert.Single(Hosts[..2].Select(static host => host.Member!.History.Own).Distinct()).Value);
+    }
+
+    [Fact]
+    public void An_ID_is_void_once_a_program_without_IDs_has_started()
+    {
+        Hosts[0].Files.DeleteFile("/data/member/.touch");
+
+        Start(0);
+
+        Assert.Equal(default, Hosts[0].Member!.History.Own);
+    }
+
+    [Fact]
+    public void Members_that_abstain_vote_again_once_no_voter_has_data()
+    {
+        Wipe(1, 2);
+        foreach (var member in (int[])[1, 2])
+        {
+            Start(member, 0);
+            Hosts.ForEach(static host => host.TurnOff(disk: null));
+        }
+
+        Wipe(0);
+        Start(0, 1, 2);
+        _cluster.Write("anew");
+
+        _cluster.Await("all to serve", () => Hosts.TrueForAll(static host => DisasterCluster.Has(host.ServingMember, "anew")));
     }
 
     [Theory]
@@ -111,7 +200,7 @@ public sealed class HistoryTests
 
         Start(2);
 
-        Assert.NotEqual(0UL, Assert.Single(Hosts.Select(static host => host.Member!.History.Own).Distinct()).Value);
+        AssertOneId();
     }
 
     [Theory]
@@ -143,6 +232,9 @@ public sealed class HistoryTests
             }
         }
     }
+
+    private void AssertOneId() =>
+        Assert.NotEqual(0UL, Assert.Single(Hosts.Select(static host => host.Member!.History.Own).Distinct()).Value);
 
     private string[] KeysOf(int member) => DisasterCluster.KeysOf(Hosts[member].Member!);
 

@@ -85,8 +85,7 @@ public sealed class OperatorSequenceTests
 
             cluster.Pass(seconds: 6);
             WriteIfServed(cluster, keysAtWrite);
-            if (cluster.Hosts.Exists(other => other.ServingMember is { } member && DisasterCluster.KeysOf(member) is [.., var last] keys
-                && keysAtWrite.TryGetValue(last, out var expected) && !keys.SequenceEqual(expected)))
+            if (HasMix(cluster, keysAtWrite))
             {
                 return $"seed {seed}: {string.Join(", ", steps)}";
             }
@@ -95,7 +94,11 @@ public sealed class OperatorSequenceTests
         return null;
     }
 
-    private static void WriteIfServed(DisasterCluster cluster, Dictionary<string, string[]> keysAtWrite)
+    internal static bool HasMix(DisasterCluster cluster, Dictionary<string, string[]> keysAtWrite) => cluster.Hosts.Exists(host =>
+        host.ServingMember is { } member && DisasterCluster.KeysOf(member) is [.., var last] keys
+        && keysAtWrite.TryGetValue(last, out var expected) && !keys.SequenceEqual(expected));
+
+    internal static void WriteIfServed(DisasterCluster cluster, Dictionary<string, string[]> keysAtWrite)
     {
         try
         {

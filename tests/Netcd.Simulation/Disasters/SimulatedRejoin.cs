@@ -1,10 +1,10 @@
-using System.Collections.Immutable;
-using Microsoft.Extensions.Logging;
 using Netcd.Raft;
-using Netcd.Rejoining;
 using Netcd.Server;
 using Netcd.Server.Cluster;
+using Netcd.Server.Startup.Rejoining;
+using Netcd.Server.Tests.Cluster;
 using Netcd.Simulation.Running;
+using Netcd.Transport.Inquiry;
 
 namespace Netcd.Simulation.Disasters;
 
@@ -19,12 +19,7 @@ internal sealed class SimulatedRejoin(Host target, SimulatedProcess caller) : IR
 
     public Task<string?> PingAsync(CancellationToken cancellationToken) => Task.FromResult(Serving is null ? "it is down" : null);
 
-    public Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(CancellationToken cancellationToken) =>
-        Task.FromResult((Serving!.ClusterId, Serving.Cluster.Members.Values.Select(static member =>
-            new ListedMember(member.Id, member.Name, member.PeerUrls)
-            {
-                IsStandby = member.IsLearner && !AutoPromotionMark.IsOn(member.Id),
-            }).ToImmutableArray()));
+    public Task<RemoteCluster> ListAsync(CancellationToken cancellationToken) => Task.FromResult(InquiryResponses.MembersOf(Serving!));
 
     public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken) => CallAsync(
         async member => member.Cluster.Members.Values.Any(other => other.PeerUrls.Intersect(peerUrls).Any()) || await (asStandby
@@ -50,16 +45,4 @@ internal sealed class SimulatedRejoin(Host target, SimulatedProcess caller) : IR
 
         return response.Task;
     }
-}
-
-/// <summary>Replaces the executable's log for <see cref="MemberRejoiner"/>.</summary>
-internal static class SilentHostLog
-{
-    public static readonly Action<ILogger, string> RejoinWaits = static (_, _) => { };
-    public static readonly Action<ILogger, string> StartsWithoutRejoin = static (_, _) => { };
-    public static readonly Action<ILogger, string> IgnoresRejoin = static (_, _) => { };
-    public static readonly Action<ILogger, string> PutAside = static (_, _) => { };
-    public static readonly Action<ILogger, string> Registered = static (_, _) => { };
-    public static readonly Action<ILogger, MemberId, string> ReplacesLost = static (_, _, _) => { };
-    public static readonly Action<ILogger, MemberId, ClusterId> NothingToRejoin = static (_, _, _) => { };
 }

@@ -29,12 +29,28 @@ internal static class SimulatedRestore
         return disk;
     }
 
+    /// <summary>Returns a disk with what <c>netcdctl backup</c> makes of another one.</summary>
+    public static MemoryFileSystem BackUp(MemoryFileSystem disk) => V3Data.UseAsync(
+        new DirectoryReader(DisasterCluster.Copy(disk), DisasterCluster.Directory), withoutV3: false, static (log, v3) =>
+        {
+            var backup = new MemoryFileSystem();
+            new DataCopy(log, initialMembers: [], Dialect.Etcd34, v3, v2Bump: 0).Write(
+                backup, new DataDirectoryOptions { Path = "/data", SegmentBytes = 65_536 }, new(new(1), new(1)), static _ => { });
+            return backup;
+        }).GetAwaiter().GetResult();
+
     /// <summary>Returns each host's new disk, which is empty if the plan leaves it out.</summary>
     public static MemoryFileSystem[] Run(RecoveryPlan plan, MemoryFileSystem[] disks, MemoryBucket? bucket, ulong seed)
     {
+        var names = Enumerable.Range(0, disks.Length).Select(DisasterCluster.NameOf).ToList();
+        return Run(plan, disks.ElementAtOrDefault(names.IndexOf(plan.Source.Name)), names, bucket, seed);
+    }
+
+    /// <summary>Does the same for hosts of these names, from the disk of the plan's source. That is null for the backup.</summary>
+    public static MemoryFileSystem[] Run(RecoveryPlan plan, MemoryFileSystem? disk, List<string> names, MemoryBucket? bucket, ulong seed)
+    {
         var random = new SimulationRandom(seed);
         var directory = DisasterCluster.Directory;
-        var names = Enumerable.Range(0, disks.Length).Select(DisasterCluster.NameOf).ToList();
         var members = plan.NewMembers.Select(member => new RestoredMember(member.Name, member.PeerUrls)
         {
             Id = new MemberId(random.Next()),
@@ -44,11 +60,19 @@ internal static class SimulatedRestore
         {
             using var store = DisasterCluster.Open(bucket!);
             var span = ArchiveSpan.Read(store, store.ListBases().Where(name => name.Chain.TimelineId == plan.Source.Timelines[0]))[^1];
-            using var replay = ArchiveReplay.Open(store, span, new PointInTime(), Path.GetTempPath(), static _ => { });
+            var at = new PointInTime { Time = plan.Source.EndsBeforeDamageAt is null ? null : plan.Source.End?.Time };
+            using var replay = ArchiveReplay.Open(store, span, at, Path.GetTempPath(), static _ => { });
             return Write(replay.V2Store, SavedSnapshot.LogFor(members.Count), replay.FreezeV3(), replay.AsParent);
         }
 
-        var source = DisasterCluster.Copy(disks[names.IndexOf(plan.Source.Name)]);
+        var source = DisasterCluster.Copy(disk!);
+        if (plan.Source.LoneBackend is { } db)
+        {
+            using var snapshot = SavedSnapshot.Open(db, source);
+            var empty = SavedSnapshot.LogFor(members.Count);
+            return Write(LogReplay.RunV2(empty, nowNs: 0), empty, new V3Data(snapshot.BucketsToRestore(), Entries: []), parent: null);
+        }
+
         if (plan.Source.IsDamaged)
         {
             if (new RepairFiles(source, directory).IsUnfinished)
@@ -70,7 +94,7 @@ internal static class SimulatedRestore
         {
             var copy = new DataCopy(v2, log, members, Dialect.Etcd34, v3, v2Bump: 0) { Parent = parent, IgnoresForce = members.Count > 1 };
             var cluster = new ClusterId(random.Next());
-            var restored = Array.ConvertAll(disks, static _ => new MemoryFileSystem());
+            var restored = names.Select(static _ => new MemoryFileSystem()).ToArray();
             members.ForEach(member => copy.Write(
                 restored[names.IndexOf(member.Name)], new DataDirectoryOptions { Path = directory.Path, SegmentBytes = 65_536 },
                 new WalMetadata(member.Id, cluster), static _ => { }));

@@ -255,15 +255,18 @@ public sealed class StartTests
     }
 
     [Theory]
-    [InlineData(true, 3)]
-    [InlineData(false, 1)]
-    public void One_of_three_voters_that_insists_again_first_gives_its_peers_time_to_boot(bool doPeersBoot, int members)
+    [InlineData(true, true, 3)]
+    [InlineData(true, false, 1)]
+    [InlineData(false, false, 3)] // A power cut.
+    public void One_of_three_voters_insists_again_only_if_it_has_outlived_peers_that_stay_down(bool outlives, bool doPeersBoot, int members)
     {
         var cluster = Boot(Current, Wiped, Wiped, Gone);
         Force(cluster, 0, insists: true);
         cluster.Hosts[1..3].ForEach(host => cluster.Rejoin(host, asStandby: false));
         cluster.Pass(seconds: 6);
-        cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
+        cluster.Hosts[1..].ForEach(static host => host.CutPower(CrashKind.KillProcess));
+        cluster.Pass(seconds: outlives ? 6 : 0);
+        cluster.Hosts[0].CutPower(CrashKind.KillProcess);
 
         Start(cluster, doPeersBoot ? [0, 1, 2] : [0]);
         cluster.Pass(seconds: 20);
@@ -277,11 +280,31 @@ public sealed class StartTests
         var cluster = Boot(Current, Wiped, Gone, Gone);
         Force(cluster, 0, insists: true);
         cluster.Rejoin(cluster.Hosts[1], asStandby: false);
-        cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
+        cluster.Hosts[1].CutPower(CrashKind.KillProcess);
+        cluster.Pass(seconds: 6);
+        cluster.Hosts[0].CutPower(CrashKind.KillProcess);
 
         Start(cluster, 0);
 
         Assert.Single(cluster.Leader.Cluster.Members);
+    }
+
+    [Fact]
+    public void A_removed_member_does_not_insist_again()
+    {
+        var cluster = Boot(Current, Wiped, Wiped, Gone);
+        Force(cluster, 0, insists: true);
+        cluster.Hosts[1..3].ForEach(host => cluster.Rejoin(host, asStandby: false));
+        cluster.Pass(seconds: 6);
+        cluster.Hosts[1..].ForEach(static host => host.CutPower(CrashKind.KillProcess));
+        cluster.Pass(seconds: 6);
+        cluster.Hosts[0].CutPower(CrashKind.KillProcess);
+        Start(cluster, 1, 2);
+        cluster.Remove(cluster.Hosts[0]);
+
+        Start(cluster, 0);
+
+        cluster.Await("it to learn of its removal", () => cluster.Hosts[0].IsRemoved);
     }
 
     [Theory]
@@ -394,7 +417,7 @@ public sealed class StartTests
         cluster.Rejoin(cluster.Hosts[1], asStandby: false);
         cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
 
-        Start(cluster, insists ? [1, 0] : [0, 1]);
+        Start(cluster, 0, 1);
 
         Assert.Equal(2, cluster.Leader.Cluster.Members.Count);
     }

@@ -17,6 +17,9 @@ internal sealed class SimulatedInquiry(
     /// <summary>Whether a member's status has its backup's tag.</summary>
     public bool TellsBackup { get; init; }
 
+    /// <summary>Returns whether a host lets queries time out although it is reachable.</summary>
+    public Func<int, bool> IsSilent { get; init; } = static _ => false;
+
     /// <summary>Whether members respond to the probe before a second learner is added.</summary>
     public bool AllowsSecondLearner { get; init; }
 
@@ -128,8 +131,9 @@ internal sealed class SimulatedInquiry(
         var source = new TaskCompletionSource<T?>();
         var to = network.FindHost([peerUrl]);
         var isCut = to is { } peer && (network[host, peer].IsCut || network[peer, host].IsCut);
-        network.Timeline.After(isCut ? timeout : RoundTrip, () => process.Execute(() => source.SetResult(
-            to is { } target && network.FindReachable(host, target) is not null && memberOn(target) is { } member
+        var isSilent = to is { } asked && IsSilent(asked);
+        network.Timeline.After(isCut || isSilent ? timeout : RoundTrip, () => process.Execute(() => source.SetResult(
+            !isSilent && to is { } target && network.FindReachable(host, target) is not null && memberOn(target) is { } member
                 ? respond(member)
                 : null)));
         return source.Task;

@@ -76,7 +76,15 @@ internal sealed class Host
     /// <summary>Whether a unit starts it again after any refusal or conflict. Otherwise most fail the run.</summary>
     public bool IsSupervised { get; set; }
 
-    public static string UrlOf(string name) => $"http://{name}:2380";
+    /// <summary>Why a supervised member has last exited; null if it has not.</summary>
+    public string? LastRefusal { get; private set; }
+
+    /// <summary>For a pod: waits for its place in a cluster, and returns the options to start with.</summary>
+    public Func<SimulatedProcess, TimeProvider, Task<MemberOptions>>? Place { get; set; }
+
+    /// <summary>A pod, such as <c>pod-0</c>, has the domain of its service too.</summary>
+    public static string UrlOf(string name) =>
+        name.StartsWith("pod-", StringComparison.Ordinal) ? $"http://{name}.pods:2380" : $"http://{name}:2380";
 
     public void SetFull(bool isFull) => _files.IsFull = isFull;
 
@@ -181,8 +189,9 @@ internal sealed class Host
         try
         {
             var time = new ProcessClock(_cluster.Timeline, Clock, process);
+            var placed = Place is null ? Options : await Place(process, time);
             var (prepared, loggers, onOpened) = _cluster.PrepareStart(
-                this, Options with { Threads = process, Seed = Options.Seed + (ulong)_starts, ServePieces = ServePiecesAsync }, time);
+                this, placed with { Threads = process, Seed = Options.Seed + (ulong)_starts, ServePieces = ServePiecesAsync }, time);
             var member = await Member.StartAsync(
                 prepared,
                 disk,
@@ -199,6 +208,7 @@ internal sealed class Host
                 },
                 new SimulatedInquiry(_cluster.Network, Number, process, number => _cluster.Hosts[number].Member)
                 {
+                    IsSilent = number => _cluster.Hosts[number] is { IsSupervised: true, Process.IsFrozen: true },
                     TellsBackup = _cluster.TellsBackup,
                     AllowsSecondLearner = Options.AddsStandbyLearners,
                 },
@@ -216,17 +226,9 @@ internal sealed class Host
             }
 
             if ((failure is IOException && _files.IsFull) || failure is MemberStartException { IsRepairRefused: true }
-                || (IsSupervised && failure is MemberStartException))
+                || (IsSupervised && failure is MemberStartException or IOException))
             {
-                Terminate(process); // The member reports the error, and a supervisor restarts it.
-                var stops = _stops;
-                _cluster.Timeline.After(RetryInterval, () =>
-                {
-                    if (stops == _stops)
-                    {
-                        Start();
-                    }
-                });
+                ExitAndRestart(process, failure);
                 return;
             }
 
@@ -283,6 +285,12 @@ internal sealed class Host
             return;
         }
 
+        if (IsSupervised && member.Completion.Exception?.InnerException is MemberStartException refusal)
+        {
+            ExitAndRestart(Process!, refusal);
+            return;
+        }
+
         if (member.Completion.Exception?.InnerException is SimulationFailedException found)
         {
             throw new SimulationFailedException(found.Rule, found.Message, found); // Detected in a message that was sent.
@@ -300,6 +308,20 @@ internal sealed class Host
             IsRemoved = true;
             Terminate(Process!);
         }
+    }
+
+    private void ExitAndRestart(SimulatedProcess process, Exception failure)
+    {
+        LastRefusal = failure.Message;
+        Terminate(process);
+        var stops = _stops;
+        _cluster.Timeline.After(RetryInterval, () =>
+        {
+            if (stops == _stops)
+            {
+                Start();
+            }
+        });
     }
 
     private void Terminate(SimulatedProcess process)

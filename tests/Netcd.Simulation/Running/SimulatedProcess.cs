@@ -49,6 +49,8 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     /// <summary>Whether the process was killed, has exited or has lost power. None of its work runs after that.</summary>
     public bool IsDead { get; private set; }
 
+    public bool IsFrozen => _timeline.Now < _frozenUntil;
+
     /// <summary>Draws how long the next write of the WAL takes to reach the file.</summary>
     public Func<TimeSpan> WriteTime { get; set; } = static () => TimeSpan.Zero;
 

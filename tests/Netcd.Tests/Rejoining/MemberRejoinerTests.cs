@@ -1,14 +1,15 @@
-using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Rejoining;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using Netcd.Server.Startup.Rejoining;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Logging;
+using Netcd.Transport.Inquiry;
 
 namespace Netcd.Tests.Rejoining;
 
@@ -17,13 +18,13 @@ public sealed class MemberRejoinerTests : IDisposable
     private const string OwnUrl = "http://own:2380";
 
     private static readonly ClusterId Cluster = new(0xc);
-    private static readonly ListedMember Other = new(new MemberId(1), "n1", ["http://n1:2380"]);
+    private static readonly RemoteMember Other = Row(new MemberId(1), "n1", ["http://n1:2380"]);
     private static readonly MemberId Old = new(2);
     private static readonly MemberId New = new(3);
 
     private readonly string _root = Directory.CreateTempSubdirectory("netcd-rejoin-").FullName;
     private readonly FakeCluster _cluster = new();
-    private readonly List<string> _waits = [];
+    private readonly LineLogger _log = new();
     private string? _walPath;
 
     public MemberRejoinerTests() => _cluster.Members.Add(Other);
@@ -32,7 +33,7 @@ public sealed class MemberRejoinerTests : IDisposable
     public async Task A_listed_member_with_its_directory_is_left_unchanged()
     {
         CreateDataDirectory(Cluster, Old);
-        _cluster.Members.Add(new ListedMember(Old, "own", [OwnUrl]));
+        _cluster.Members.Add(Row(Old, "own", [OwnUrl]));
 
         var options = await PrepareAsync();
 
@@ -72,7 +73,7 @@ public sealed class MemberRejoinerTests : IDisposable
     public async Task A_member_that_was_added_already_is_not_added_again()
     {
         CreateDataDirectory(Cluster, Old);
-        _cluster.Members.Add(new ListedMember(New, "", [OwnUrl]));
+        _cluster.Members.Add(Row(New, "", [OwnUrl]));
 
         await PrepareAsync();
 
@@ -83,7 +84,7 @@ public sealed class MemberRejoinerTests : IDisposable
     [Fact]
     public async Task A_member_that_lost_its_directory_is_removed_and_added()
     {
-        _cluster.Members.Add(new ListedMember(Old, "own", [OwnUrl]));
+        _cluster.Members.Add(Row(Old, "own", [OwnUrl]));
 
         await PrepareAsync();
 
@@ -97,7 +98,7 @@ public sealed class MemberRejoinerTests : IDisposable
     {
         _walPath = Path.Combine(_root, "wal");
         CreateDataDirectory(Cluster, Old);
-        _cluster.Members.AddRange(isListed ? [new ListedMember(Old, "own", [OwnUrl])] : []);
+        _cluster.Members.AddRange(isListed ? [Row(Old, "own", [OwnUrl])] : []);
         Directory.Move(_walPath, Path.Combine(_root, "unmounted"));
 
         var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
@@ -114,7 +115,7 @@ public sealed class MemberRejoinerTests : IDisposable
     public async Task A_member_that_has_lost_its_own_WAL_directory_is_replaced()
     {
         CreateDataDirectory(Cluster, Old);
-        _cluster.Members.Add(new ListedMember(Old, "own", [OwnUrl]));
+        _cluster.Members.Add(Row(Old, "own", [OwnUrl]));
         Directory.Delete(Path.Combine(DataDir, "member", "wal"), recursive: true);
 
         await PrepareAsync();
@@ -126,7 +127,7 @@ public sealed class MemberRejoinerTests : IDisposable
     public async Task A_member_that_has_quarantined_its_log_is_left_to_its_repair()
     {
         CreateDataDirectory(Cluster, Old);
-        _cluster.Members.Add(new ListedMember(Old, "own", [OwnUrl]));
+        _cluster.Members.Add(Row(Old, "own", [OwnUrl]));
         var repairs = new RepairFiles(new PhysicalFileSystem(), DirectoryOptions());
         repairs.Write(new RepairNote(RepairStage.DropLog, new WalMetadata(Old, Cluster), Other.PeerUrls));
         repairs.SetLogAside();
@@ -163,7 +164,7 @@ public sealed class MemberRejoinerTests : IDisposable
     public async Task A_member_that_uses_another_directory_is_not_replaced()
     {
         CreateDataDirectory(Cluster, Old);
-        _cluster.Members.Add(new ListedMember(New, "own", [OwnUrl]));
+        _cluster.Members.Add(Row(New, "own", [OwnUrl]));
 
         var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
 
@@ -296,7 +297,7 @@ public sealed class MemberRejoinerTests : IDisposable
         await PrepareAsync();
 
         Assert.Equal([$"add {OwnUrl}"], _cluster.Changes);
-        Assert.Equal(["no leader"], _waits);
+        Assert.Matches("since no leader", Assert.Single(_log.Lines, static line => line.Contains("waiting", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -309,7 +310,7 @@ public sealed class MemberRejoinerTests : IDisposable
             directory.Wal.Save(new HardState(Term: 1, New, Commit: 0), []);
         }
 
-        _cluster.Members.AddRange(listsPredecessor ? [new ListedMember(Old, "own", [OwnUrl])] : []);
+        _cluster.Members.AddRange(listsPredecessor ? [Row(Old, "own", [OwnUrl])] : []);
         _cluster.RejectionsLeft = int.MaxValue;
 
         Assert.Null(await CreateRejoiner().TryPrepareAsync(CancellationToken.None));
@@ -331,6 +332,8 @@ public sealed class MemberRejoinerTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     private string DataDir => Path.Combine(_root, "data");
+
+    private static RemoteMember Row(MemberId id, string name, string[] urls) => new() { Id = id, Name = name, PeerUrls = [.. urls] };
 
     private DataDirectoryOptions DirectoryOptions() => new() { Path = DataDir, WalPath = _walPath };
 
@@ -354,15 +357,12 @@ public sealed class MemberRejoinerTests : IDisposable
     private MemberRejoiner CreateRejoiner()
     {
         var options = new MemberOptions { Name = "own", DataDirectory = DataDir, WalDirectory = _walPath, AdvertisePeerUrls = [OwnUrl] };
-        return new MemberRejoiner(_cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), NullLogger.Instance)
-        {
-            LogWait = (_, reason) => _waits.Add(reason),
-        };
+        return new MemberRejoiner(_cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), _log);
     }
 
     private sealed class FakeCluster : IRejoinClient
     {
-        public List<ListedMember> Members { get; } = [];
+        public List<RemoteMember> Members { get; } = [];
 
         public List<string> Changes { get; } = [];
 
@@ -378,11 +378,10 @@ public sealed class MemberRejoinerTests : IDisposable
         public Task<string?> PingAsync(CancellationToken cancellationToken) =>
             Task.FromResult(ConnectFailuresLeft-- > 0 ? "connection refused" : null);
 
-        public Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(
-            CancellationToken cancellationToken) =>
+        public Task<RemoteCluster> ListAsync(CancellationToken cancellationToken) =>
             IsDenied ? throw new MemberStartException("denied")
             : LeaderlessListsLeft-- > 0 ? throw new NoLeaderException("no leader")
-            : Task.FromResult((Cluster, Members.ToImmutableArray()));
+            : Task.FromResult(new RemoteCluster(Cluster, [.. Members]));
 
         public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken)
         {
@@ -393,7 +392,7 @@ public sealed class MemberRejoinerTests : IDisposable
             }
 
             Changes.Add($"add {string.Join(',', peerUrls)}");
-            Members.Add(new ListedMember(New, "", [.. peerUrls]));
+            Members.Add(Row(New, "", [.. peerUrls]));
             return Task.FromResult<string?>(null);
         }
 

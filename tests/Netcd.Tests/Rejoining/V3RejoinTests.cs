@@ -46,7 +46,7 @@ public sealed class V3RejoinTests : IDisposable
         Assert.Contains($"{cluster}", etcd.Log, StringComparison.Ordinal);
 
         Assert.Null(await root.AddAsync(urls, asStandby: false, CancellationToken.None));
-        Assert.Equal(urls, (await guest.ListAsync(CancellationToken.None)).Members.Single(member => !member.IsStarted).PeerUrls);
+        Assert.Equal(urls, (await guest.ListAsync(CancellationToken.None)).Members.Single(member => member.Name is "").PeerUrls);
 
         async Task<string> ProblemAsync(RejoinClient client, bool isChange = true) => (await Assert.ThrowsAsync<MemberStartException>(
             () => isChange ? client.AddAsync(urls, asStandby: false, default) : client.ListAsync(CancellationToken.None))).Message;

@@ -1,6 +1,6 @@
 using Netcd.Raft;
 using Netcd.Server.Options;
-using Netcd.StatefulSets;
+using Netcd.Server.Startup.Pods;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Tests.StatefulSets;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Server.Startup.Pods;
 using Netcd.StatefulSets;
 
 namespace Netcd.Tests.StatefulSets;
@@ -91,7 +92,7 @@ public sealed class MemberPlacementTests
         return new MemberPlacement(set.Self, set.Options, set, set, NullLogger.Instance)
         {
             Volume = volume,
-            PrepareFounding = () =>
+            PrepareBootstrap = () =>
             {
                 _effects.Add("found");
                 return null;

@@ -5,7 +5,7 @@ using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Options;
 using Netcd.Server.Startup;
-using Netcd.StatefulSets;
+using Netcd.Server.Startup.Pods;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Tests.StatefulSets;

@@ -4,7 +4,7 @@ using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Server.Options;
 using Netcd.Server.Startup;
-using Netcd.StatefulSets;
+using Netcd.Server.Startup.Pods;
 using Netcd.TestKit.Fixtures;
 
 namespace Netcd.Tests.StatefulSets;
@@ -22,7 +22,7 @@ public sealed class SnapshotFoundingTests : IDisposable
     [Fact]
     public void A_snapshot_of_etcd_becomes_the_sole_member_of_this_pod()
     {
-        Assert.Null(SnapshotFounding.Prepare(Options, Snapshot, NullLogger.Instance));
+        Assert.Null(PodRestore.FromSnapshot(Options, Snapshot, NullLogger.Instance));
 
         var paths = new DataDirectoryOptions { Path = Options.DataDirectory };
         var stored = StoredMembership.Read(new PhysicalFileSystem(), paths);
@@ -44,7 +44,7 @@ public sealed class SnapshotFoundingTests : IDisposable
             File.WriteAllBytes(file, File.ReadAllBytes(Snapshot)[..length]);
         }
 
-        Assert.Contains($"{file} {reason}", SnapshotFounding.Prepare(Options, file, NullLogger.Instance)?.Reason, StringComparison.Ordinal);
+        Assert.Contains($"{file} {reason}", PodRestore.FromSnapshot(Options, file, NullLogger.Instance)?.Reason, StringComparison.Ordinal);
         Assert.False(Directory.Exists(Options.DataDirectory));
     }
 

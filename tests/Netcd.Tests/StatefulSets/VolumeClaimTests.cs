@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Netcd.StatefulSets;
+using Netcd.Server.Startup.Pods;
 
 namespace Netcd.Tests.StatefulSets;
 

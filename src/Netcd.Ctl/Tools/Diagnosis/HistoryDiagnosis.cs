@@ -17,5 +17,5 @@ internal static class HistoryDiagnosis
             SingleLine.Escape(
                 $"Member {MemberDiagnosis.NameOf(reporter.First)} has history {refused.Own}, and member "
                 + $"{(peer is null ? refused.Peer : MemberDiagnosis.NameOf(peer))} has {refused.Theirs}: they exchange nothing"),
-            "See \"Members have different histories\" in operations.md.");
+            "See \"Members have different histories\" in disaster-recovery.md.");
 }

@@ -22,6 +22,8 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
             : "A quorum is intact, and no copy has committed further.",
         RecoveryVerdict.TryStart => "No quorum is intact, but the members may be able to repair each other.",
         RecoveryVerdict.Rebuild => $"The chosen copy is {Source.Name}.",
+        RecoveryVerdict.Choose when plan.WithoutWalDirectory.FirstOrDefault() is { } copy =>
+            $"{copy.Name} has no folder for its log. If the member has a --wal-dir, give that here too. If not, you must choose.",
         RecoveryVerdict.Choose when plan.Backup.Rivals.Count > 0 || plan.Backup.IsOwnUnread || plan.NewerStandalone.Any() =>
             $"The backup may have writes that {Source.Name} lacks, so you must choose.",
         RecoveryVerdict.Choose => $"Each copy may lack committed writes that another one has. The copy that loses least is {Source.Name}.",

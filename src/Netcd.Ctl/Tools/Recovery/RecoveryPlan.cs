@@ -52,14 +52,19 @@ internal sealed record RecoveryPlan(
         get
         {
             var newest = NewerStandalone.FirstOrDefault(copy => copy.Contents?.Revision > Source.Contents?.Revision) ?? Source;
+            var hasRival = LeftBehind.Any() || Copies.Any(copy =>
+                newest.ConflictsWith(copy) || (copy.LoneBackend is not null && copy.Contents?.Revision > newest.Contents?.Revision));
             return Verdict is not (RecoveryVerdict.Choose or RecoveryVerdict.Fork) ? Source
-                : SizeOf(newest) > 0 && !LeftBehind.Any() && !Copies.Any(newest.ConflictsWith) ? newest
+                : SizeOf(newest) > 0 && !hasRival ? newest
                 : Choices.Prepend(newest).OrderByDescending(SizeOf).First();
 
             // A copy that could not be counted may have something.
             static long SizeOf(SurvivingCopy copy) => copy.Contents is { } data ? data.V3Keys + data.V2Keys + data.Users : 1;
         }
     }
+
+    /// <summary>The copies whose log may be intact in a folder that the operator has not named.</summary>
+    public IEnumerable<SurvivingCopy> WithoutWalDirectory => Copies.Where(static copy => copy.MayHaveLogElsewhere);
 
     /// <summary>The names of the members that the operator has given up.</summary>
     public IReadOnlyList<string> Gone { get; init; } = [];
@@ -114,7 +119,7 @@ internal sealed record RecoveryPlan(
         var plan = Compare(copies, wanted ?? latest, gone) with { Backup = backup, Standalone = standalone };
         var mustAsk = wanted is null && plan.Verdict != RecoveryVerdict.Fork
             && (latest is { IsBackup: true } || backup.Rivals.Count > 0 || plan.NewerStandalone.Any()
-                || (backup.IsOwnUnread && plan.Verdict == RecoveryVerdict.Rebuild));
+                || ((backup.IsOwnUnread || plan.WithoutWalDirectory.Any()) && plan.Verdict == RecoveryVerdict.Rebuild));
         return mustAsk ? plan with { Verdict = RecoveryVerdict.Choose } : plan;
     }
 

@@ -61,6 +61,9 @@ internal sealed record SurvivingCopy(
     /// <summary>The path of an intact <c>db</c> whose log is of no use; otherwise null.</summary>
     public string? LoneBackend { get; init; }
 
+    /// <summary>Whether not even the folder of its log is there, as when <c>--wal-dir</c> was left out.</summary>
+    public bool MayHaveLogElsewhere { get; init; }
+
     /// <inheritdoc cref="SalvagePreview.IsDamaged"/>
     public bool IsDamaged { get; init; }
 
@@ -108,6 +111,7 @@ internal sealed record SurvivingCopy(
             History = history.Value != 0 || (history.IsFreshRestore && preview.Log?.Entries is []) ? $"{history}" : null,
             Parent = markers.ReadParent(),
             BackendIndex = preview.BackendIndex,
+            MayHaveLogElsewhere = !files.DirectoryExists(options.WalPath ?? Path.Combine(options.Path, "member", "wal")),
         };
         var view = preview.Log is null ? null : LogReplay.ReadMembers(preview.Log);
         if (preview is { IsDamaged: false, Log.LastIndex: > 0 } && view is { Members.Count: 0 })

@@ -60,6 +60,12 @@ public interface IFileSystem
     /// <summary>Returns how much of this process's files the system can cache; null if it does not report it.</summary>
     long? MeasurePageCache() => null;
 
+    /// <summary>Returns the text that <see cref="TrySetLabel"/> has given a directory, or an empty one.</summary>
+    string ReadLabel(string directory) => "";
+
+    /// <summary>Attaches a text to a directory without adding an entry to it. Returns false if the file system cannot.</summary>
+    bool TrySetLabel(string directory, string text) => false;
+
     /// <summary>Makes the directory's entries durable (fsync).</summary>
     void SyncDirectory(string path);
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using Netcd.Platform;
 
 namespace Netcd.Disk.Files;
@@ -5,6 +6,8 @@ namespace Netcd.Disk.Files;
 /// <summary>The real file system.</summary>
 public sealed class PhysicalFileSystem : IFileSystem
 {
+    private const string LabelAttribute = "user.netcd";
+
     /// <summary>Whether <see cref="FileOpenMode.CreateShared"/> creates a private file too.</summary>
     public bool IsAlwaysPrivate { get; init; }
 
@@ -87,6 +90,13 @@ public sealed class PhysicalFileSystem : IFileSystem
     });
 
     public long? MeasurePageCache() => Files.MeasurePageCache();
+
+    public string ReadLabel(string directory) => Directory.Exists(directory)
+        ? SystemErrors.Guard(directory, "open", () => Encoding.UTF8.GetString(Files.ReadAttribute(directory, LabelAttribute)))
+        : "";
+
+    public bool TrySetLabel(string directory, string text) =>
+        SystemErrors.Guard(directory, "open", () => Files.TrySetAttribute(directory, LabelAttribute, Encoding.UTF8.GetBytes(text)));
 
     public void SyncDirectory(string path) => SystemErrors.Guard(path, "sync", Files.SyncDirectory);
 

@@ -140,8 +140,15 @@ public static class DirectorySalvage
         var (backend, index) = ReadBackend(fileSystem, layout, reader, file, log, wal?.Start ?? log?.Snapshot?.Id ?? EntryId.Zero);
         if (index <= log?.LastIndex)
         {
-            return (backend is { Losses.Count: > 0 } ? PlanReplay(fileSystem, layout, reader, file, log) : null)
+            var plan = (backend is { Losses.Count: > 0 } ? PlanReplay(fileSystem, layout, reader, file, log) : null)
                 ?? new(log, wal, backend, index, [.. backend?.Losses ?? []]);
+            if (plan.Index == 0 && new MemberMarkers(fileSystem, layout.Member).TakenOver.IsSet)
+            {
+                plan.Losses.Add(new SalvageLoss(
+                    reader.Backend, "it came from an etcd. Keys that were in no log, as after \"etcdctl migrate\", are lost"));
+            }
+
+            return plan;
         }
 
         wal ??= new WalSalvage(fileSystem, layout);

@@ -131,6 +131,20 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
         return true;
     }
 
+    public override byte[] ReadAttribute(string path, string name)
+    {
+        using var file = OpenUnlocked(path, FileAccess.Read);
+        var value = new byte[Math.Max(0, LinuxCalls.GetAttribute(file, name, value: [], bytes: 0))];
+        return LinuxCalls.GetAttribute(file, name, value, value.Length) == value.Length ? value : [];
+    }
+
+    public override bool TrySetAttribute(string path, string name, ReadOnlySpan<byte> value)
+    {
+        using var file = OpenUnlocked(path, FileAccess.Read);
+        return (value.IsEmpty ? LinuxCalls.RemoveAttribute(file, name) : LinuxCalls.SetAttribute(file, name, value, value.Length, flags: 0))
+            == 0;
+    }
+
     /// <remarks>Uses O_APPEND. .NET tracks the offset itself, so a file truncated by logrotate would start with zeros.</remarks>
     public override FileStream OpenForAppend(string path, bool isPrivate)
     {

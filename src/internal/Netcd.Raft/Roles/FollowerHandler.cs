@@ -24,11 +24,11 @@ internal sealed class FollowerHandler(RaftNodeState member)
             throw Conflict(append, $"has other entries than those that are committed here, up to index {log.Committed}", isLostHere: false);
         }
 
-        if (isCommitted)
+        if (isCommitted && !member.NeedsSnapshot)
         {
             Acknowledge(append.From, log.Committed);
         }
-        else if (!log.Contains(append.Previous))
+        else if (member.NeedsSnapshot || !log.Contains(append.Previous))
         {
             Reject(append);
         }

@@ -56,6 +56,9 @@ internal sealed class RaftNodeState
     /// <inheritdoc cref="RaftNode.History"/>
     public HistoryId? History { get; set; }
 
+    /// <inheritdoc cref="RaftNode.NeedsSnapshot"/>
+    public bool NeedsSnapshot { get; set; }
+
     public MemberId Id => Config.Id;
 
     public RaftRole Role { get; private set; }

@@ -21,6 +21,7 @@ internal sealed class HistoryGate(HistoryId initial, GuardCounters guards, TimeP
     private readonly Lock _gate = new();
     private readonly Dictionary<MemberId, (HistoryId History, long At)> _refused = [];
     private HistoryId _own = initial;
+    private long? _refusedLeaderAt;
 
     public HistoryId Own
     {
@@ -37,9 +38,33 @@ internal sealed class HistoryGate(HistoryId initial, GuardCounters guards, TimeP
         }
     }
 
+    /// <summary>Whether the log has nothing but the entries of a bootstrap.</summary>
+    public bool IsLogBlank
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Whether the leader of another history has lately sent a heartbeat.</summary>
+    public bool RefusesLeader
+    {
+        get
+        {
+            using var scope = _gate.EnterScope();
+            return _refusedLeaderAt is { } at && time.GetElapsedTime(at) < ListedFor;
+        }
+    }
+
+    /// <summary>Whether this member has no data, and may join the restored history of a leader or candidate by a snapshot.</summary>
+    public bool MayJoin(Message message) => IsLogBlank && message is
+    {
+        History: { Value: not 0, BaseRevision: > 1 },
+        Type: MessageType.Append or MessageType.Heartbeat or MessageType.Snapshot or MessageType.Vote or MessageType.PreVote,
+    };
+
     public bool Admits(Message message)
     {
-        if (!Own.ConflictsWith(message.History.GetValueOrDefault()))
+        if (!Own.ConflictsWith(message.History.GetValueOrDefault()) || MayJoin(message))
         {
             return true;
         }
@@ -53,6 +78,11 @@ internal sealed class HistoryGate(HistoryId initial, GuardCounters guards, TimeP
         guards.Report(Guard.OtherHistory);
         var history = message.History.GetValueOrDefault();
         using var scope = _gate.EnterScope();
+        if (message.Type == MessageType.Heartbeat)
+        {
+            _refusedLeaderAt = time.GetTimestamp();
+        }
+
         var isListed = _refused.TryGetValue(message.From, out var last);
         if (isListed || _refused.Count < ListedMax)
         {

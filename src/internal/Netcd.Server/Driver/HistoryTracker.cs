@@ -15,6 +15,7 @@ namespace Netcd.Server.Driver;
 /// The invariant is that one history never gets two values, which would split a healthy cluster. So a leader chooses a value only if it is
 /// the first that has committed anything, or if every other member has reported in its term that it has none. If A chooses one and
 /// crashes, the next leader B waits for A's report, and then takes A's value. Losing a value is harmless, so no message waits for the disk.
+/// A program that knows no IDs has none: its start voids the ID that its directory had.
 /// </remarks>
 internal sealed class HistoryTracker(
     RaftNode node, HistoryGate gate, MemberMarkers markers, MemberOptions options, TimeProvider time, ILogger logger)
@@ -31,10 +32,23 @@ internal sealed class HistoryTracker(
 
     private HistoryId Own => node.History.GetValueOrDefault();
 
-    /// <summary>Returns whether Raft gets a message. The ID may have changed since the message passed the gate.</summary>
+    /// <summary>Returns whether Raft gets a message, since the ID may have changed. If so, <see cref="AfterStep"/> must follow.</summary>
     public bool BeforeStep(Message message)
     {
         ChooseIfSafe();
+        if (gate.IsLogBlank && node.Last.Term > TermWithoutLeader)
+        {
+            gate.IsLogBlank = false;
+        }
+
+        if (gate.MayJoin(message))
+        {
+            // Only the responses to this message have the sender's ID. A campaign with it would begin a second history of that ID.
+            node.History = message.History;
+            node.NeedsSnapshot = true;
+            return true;
+        }
+
         if (Own.ConflictsWith(message.History.GetValueOrDefault()) || IsFromBeforeRestore(message))
         {
             gate.ReportRefusal(message);
@@ -51,6 +65,13 @@ internal sealed class HistoryTracker(
 
     public void AfterStep(Message message)
     {
+        if (node.NeedsSnapshot)
+        {
+            node.NeedsSnapshot = false;
+            node.History = gate.Own;
+            Set(node.Last.Term > TermWithoutLeader ? message.History.GetValueOrDefault() : Own);
+        }
+
         if (Own.Value != 0 || message.Term != node.Term || node.Last.Term != node.Term)
         {
             return;
@@ -61,7 +82,7 @@ internal sealed class HistoryTracker(
         {
             Set(theirs); // Even without a value: this leader may choose one, and not know the base revision.
         }
-        else if (message is { Type: MessageType.AppendResponse, Reject: false, History: not null } && node.Role == RaftRole.Leader
+        else if (message is { Type: MessageType.AppendResponse, Reject: false } && node.Role == RaftRole.Leader
             && node.Configuration.Contains(message.From) && IsOfThisTerm(message.Previous.Index))
         {
             // A restored member that has only got a snapshot so far would refuse a value without a base revision.

@@ -140,7 +140,7 @@ internal sealed class MemberDriver(
         }
 
         installer.Offer(received);
-        node.Step(received.Message);
+        messages.StepSnapshot(received.Message);
         DrainReady();
         installer.Withdraw();
         return true;

@@ -22,11 +22,24 @@ internal sealed class MessageStepper(
 
     public void Step(Message message)
     {
-        if (!history.BeforeStep(message))
+        if (history.BeforeStep(message))
         {
-            return;
+            StepAdmitted(message);
+            history.AfterStep(message);
         }
+    }
 
+    public void StepSnapshot(Message message)
+    {
+        if (history.BeforeStep(message))
+        {
+            node.Step(message);
+            history.AfterStep(message);
+        }
+    }
+
+    private void StepAdmitted(Message message)
+    {
         inFlight.OnMessageFrom(message.From);
         if (message is { Type: MessageType.HeartbeatResponse, IsForRepair: true })
         {
@@ -50,7 +63,6 @@ internal sealed class MessageStepper(
 
         clockSync.ReadVote(message);
         node.Step(message);
-        history.AfterStep(message);
         clockSync.ReadHeartbeat(message);
     }
 }

@@ -296,15 +296,66 @@ internal static partial class MemberLog
     public static partial void ArchiveLeftBehind(ILogger logger, string history);
 
     [LoggerMessage(EventId = 7082, Level = LogLevel.Warning,
-        Message = "the last start had --force-despite-quorum too. Unless a quorum responds within 15 s, this member forces a new cluster "
-            + "again, without the writes that only its peers have")]
+        Message = "this member had lost its quorum, and still has --force-despite-quorum. Unless a quorum responds within 15 s, it forces "
+            + "a new cluster again, without the writes that only its peers have")]
     public static partial void WaitsBeforeForcingAgain(ILogger logger);
+
+    [LoggerMessage(EventId = 7083, Level = LogLevel.Warning,
+        Message = "cannot record whether this member has a quorum, which --force-despite-quorum needs at the next start: {Problem}")]
+    public static partial void QuorumLossNotSaved(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 7007, Level = LogLevel.Warning,
         Message = "cluster ID mismatch: this empty member waits, since {Url} runs another cluster than the flags describe, as after a "
             + "restore. To join that one, restart with --rejoin, or with the directory that this member had. To replace it, stop all its "
             + "members")]
     public static partial void WaitsBesideOtherCluster(ILogger logger, string url);
+
+    [LoggerMessage(EventId = 5030, Level = LogLevel.Information,
+        Message = "--rejoin: nothing to do, member {Member} with this data directory is in cluster {Cluster}")]
+    public static partial void NothingToRejoin(ILogger logger, MemberId member, ClusterId cluster);
+
+    [LoggerMessage(EventId = 5031, Level = LogLevel.Warning,
+        Message = "--rejoin: the data that this member had is kept in {Directory}; delete it when you are sure that the "
+            + "cluster has all you need")]
+    public static partial void PutAside(ILogger logger, string directory);
+
+    [LoggerMessage(EventId = 5032, Level = LogLevel.Warning,
+        Message = "--rejoin: member {Member} has lost its data directory {DataDir}; removing it, to add it again")]
+    public static partial void ReplacesLost(ILogger logger, MemberId member, string dataDir);
+
+    [LoggerMessage(EventId = 5033, Level = LogLevel.Information,
+        Message = "--rejoin: the cluster expects a new member at {PeerUrls}")]
+    public static partial void Registered(ILogger logger, string peerUrls);
+
+    [LoggerMessage(EventId = 5034, Level = LogLevel.Warning,
+        Message = "--rejoin: waiting, since {Reason}. If this lasts, the URL is wrong or the cluster has no quorum, for which "
+            + "\"netcdctl recover\" gives the steps")]
+    public static partial void RejoinWaits(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 7006, Level = LogLevel.Warning, Message = "{Problem}. This member starts from its own data")]
+    public static partial void IgnoresRejoin(ILogger logger, string problem);
+
+    [LoggerMessage(EventId = 5035, Level = LogLevel.Warning,
+        Message = "--rejoin: this member starts from its own data, since the cluster cannot be asked: {Reason}")]
+    public static partial void StartsWithoutRejoin(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 5301, Level = LogLevel.Information, Message = "--statefulset: no pod of {Set} has data; founding the cluster")]
+    public static partial void PodFounds(ILogger logger, string set);
+
+    [LoggerMessage(EventId = 5302, Level = LogLevel.Warning, Message = "--statefulset: restored the backup to {Point}")]
+    public static partial void PodRestored(ILogger logger, string point);
+
+    [LoggerMessage(EventId = 5312, Level = LogLevel.Information,
+        Message = "--force-new-cluster-pod does nothing, since {Reason}. Unset the chart's value survivor; it counts again after one start "
+            + "without it")]
+    public static partial void SurvivorDoesNotForce(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 5313, Level = LogLevel.Warning,
+        Message = "--statefulset: restored the snapshot {File}. Restart the clients that have watched the cluster which it came from")]
+    public static partial void PodRestoredSnapshot(ILogger logger, string file);
+
+    [LoggerMessage(EventId = 5314, Level = LogLevel.Information, Message = "--statefulset: pods join one by one; waiting, since {Reason}")]
+    public static partial void PodQueues(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 3050, Level = LogLevel.Information,
         Message = "{Member} starts leadership transfer from {Member} to {Successor}")]

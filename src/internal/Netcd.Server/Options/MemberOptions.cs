@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
@@ -24,6 +25,9 @@ public sealed record MemberOptions
 
     /// <summary>A separate directory for the WAL (<c>--wal-dir</c>), or null to keep it in the data directory.</summary>
     public string? WalDirectory { get; init; }
+
+    /// <summary>Both directories, for reading or creating them while no member runs.</summary>
+    public DataDirectoryOptions Paths => new() { Path = DataDirectory, WalPath = WalDirectory };
 
     /// <summary>The URLs advertised to clients (<c>--advertise-client-urls</c>), sorted.</summary>
     public ImmutableArray<string> AdvertiseClientUrls { get; init; } = ["http://localhost:2379"];

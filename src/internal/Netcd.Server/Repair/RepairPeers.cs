@@ -116,32 +116,27 @@ internal sealed record RepairPeers(
         IReadOnlyList<string> urls, WalMetadata? identity, MemberOptions options, IClusterInquiry inquiry,
         CancellationToken cancellationToken)
     {
-        var responses = await QueryAsync(urls);
+        var probe = new ClusterProbe(inquiry, options.ElectionTimeout, cancellationToken);
         identity ??= (
-            from response in responses
-            from member in response.Cluster.Members
-            where member.Name == options.Name && member.PeerUrls.Intersect(options.AdvertisePeerUrls ?? []).Any()
-            select new WalMetadata(member.Id, response.Cluster.Id)).FirstOrDefault();
-        identity ??= responses is [var first, ..] ? new WalMetadata(MemberId.None, first.Cluster.Id) : null;
-        if (identity is not { } self || !Listed().Any())
+            from cluster in (await probe.AskAsync(urls)).Clusters
+            let own = cluster.Members.FirstOrDefault(
+                member => member.Name == options.Name && member.PeerUrls.Intersect(options.AdvertisePeerUrls ?? []).Any())
+            orderby own is null
+            select new WalMetadata(own?.Id ?? MemberId.None, cluster.Id)).FirstOrDefault();
+        if (identity is not { } self || await probe.AskClusterAsync(self, urls) is not { } lists || !lists.Listed.Any())
         {
             return null;
         }
 
-        var added = Listed().Where(member => member.Id != self.Member).SelectMany(static member => member.PeerUrls).Except(urls);
-        responses.AddRange(await QueryAsync([.. added]));
         ImmutableArray<MemberRecord> members =
         [
-            .. Listed().GroupBy(static member => member.Id).Select(static views => new MemberRecord
+            .. lists.Listed.GroupBy(static member => member.Id).Select(static views => MemberLists.RecordOf(views.First()) with
             {
-                Id = views.Key,
-                Name = views.First().Name,
                 PeerUrls = [.. views.SelectMany(static view => view.PeerUrls).Distinct()],
                 IsLearner = views.All(static view => view.IsLearner),
             }),
         ];
-        var responded = responses.Where(response => response.Cluster.Id == self.Cluster).Select(static response => response.Url).ToList();
-        var running = members.Where(peer => peer.Id != self.Member && peer.PeerUrls.Any(responded.Contains)).ToList();
+        var running = members.Where(peer => peer.Id != self.Member && lists.HasAny(peer.PeerUrls)).ToList();
         var programs = await Task.WhenAll(
             running.Select(peer => PeerProgram.QueryAsync(peer, inquiry, options.ElectionTimeout, cancellationToken)));
         var sources = running.Zip(programs).Where(static pair => EtcdVersion.TryParse(pair.Second?.Cluster, out _)).ToList();
@@ -149,19 +144,9 @@ internal sealed record RepairPeers(
             self, members, [.. sources.Select(static pair => pair.First)],
             new PeerSurvey([.. sources.Select(static pair => pair.Second).OfType<PeerProgram>()]))
         {
-            Self = [.. Listed().Where(member => member.Id == self.Member)],
+            Self = [.. lists.Listed.Where(member => member.Id == self.Member)],
             Silent = [.. members.Except(running).Where(peer => !peer.IsLearner && peer.Id != self.Member)],
         };
-
-        IEnumerable<RemoteMember> Listed() =>
-            responses.Where(response => response.Cluster.Id == identity?.Cluster).SelectMany(static response => response.Cluster.Members);
-
-        async Task<List<(string Url, RemoteCluster Cluster)>> QueryAsync(IReadOnlyList<string> targets)
-        {
-            var clusters = await Task.WhenAll(
-                targets.Select(url => inquiry.GetMembersAsync(url, options.ElectionTimeout, cancellationToken)));
-            return [.. from pair in targets.Zip(clusters) where pair.Second is not null select (pair.First, pair.Second)];
-        }
     }
 
     /// <summary>Returns null unless the change describes a member.</summary>

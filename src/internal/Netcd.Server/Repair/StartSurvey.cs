@@ -4,6 +4,7 @@ using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Server.Cluster;
 using Netcd.Server.Options;
 using Netcd.Transport.Inquiry;
 
@@ -53,23 +54,17 @@ internal sealed class StartSurvey(
         var probe = new PieceRequest(self, IsForEntries: false, First: default, Last: default).Encode();
         var absent = peers?.Silent.Select(static peer => peer.PeerUrls) ?? urls.Select(static url => ImmutableArray.Create(url));
         var silent = await Task.WhenAll(absent.Select(async peerUrls =>
-            await FindAsync(peerUrls, async url => await inquiry.GetPiecesAsync(url, probe, options.ElectionTimeout, cancellationToken)
-                is not null) is null ? peerUrls : []));
+            (await Task.WhenAll(peerUrls.Select(url => inquiry.GetPiecesAsync(url, probe, options.ElectionTimeout, cancellationToken))))
+                .All(static response => response is null) ? peerUrls : []));
         found = found with { Silent = [.. silent.SelectMany(static peerUrls => peerUrls)] };
 
         // A stale copy of a member that runs elsewhere looks like one that has lost entries.
         var ownUrls = RepairTable.Choose(found).Step == RepairStep.FetchLog ? peers!.Self[0].PeerUrls : []; // That step needs peers.
-        return found with
-        {
-            Twin = await FindAsync(
-                ownUrls, async url => (await inquiry.GetMembersAsync(url, options.ElectionTimeout, cancellationToken))?.Id == self.Cluster),
-        };
+        var twins = await new ClusterProbe(inquiry, options.ElectionTimeout, cancellationToken).AskAsync(ownUrls);
+        return found with { Twin = twins.Of(self.Cluster).FirstUrl };
     }
 
     public ValueTask DisposeAsync() => _serving?.DisposeAsync() ?? ValueTask.CompletedTask;
-
-    private static async Task<string?> FindAsync(IReadOnlyList<string> among, Func<string, Task<bool>> responds) =>
-        among.Zip(await Task.WhenAll(among.Select(responds))).FirstOrDefault(static pair => pair.Second).First;
 
     /// <summary>Asks for the pieces that are still missing. Returns whether none is.</summary>
     private async Task<bool> TryCollectAsync(WalMetadata self, CancellationToken cancellationToken)

@@ -35,6 +35,8 @@ internal sealed class AttributePublisher(
     /// <summary>Called once the attributes are applied, and with them all that was committed before the start.</summary>
     public required Action OnCaughtUp { get; init; }
 
+    public required HistoryGate History { get; init; }
+
     /// <summary>Completes when the attributes are applied. Throws if the member stops first.</summary>
     public async Task RunAsync()
     {
@@ -109,6 +111,16 @@ internal sealed class AttributePublisher(
             }
 
             MemberLog.PublishFailed(logger, failed.Cause);
+            if (IsRestartedWithoutLeader && !StartedWithoutQuorum.IsCompleted && History.RefusesLeader)
+            {
+                // Its plain reads would show other keys than the cluster has.
+                life.Fail(new MemberStartException(
+                    $"the other members have founded cluster {membership.ClusterId} again, without the data in {options.DataDirectory}, "
+                    + "and the two must not mix; nothing was changed. \"netcdctl recover\" gives the steps that bring this data back. If "
+                    + "nobody needs it, move the directory away and start again."));
+                await life.Completion;
+            }
+
             if (IsRestartedWithoutLeader)
             {
                 _startedWithoutQuorum.TrySetResult();

@@ -42,6 +42,7 @@ internal sealed record BackupCatchUp(BackupLead Lead, IReadOnlyList<Entry> Entri
             newer = span;
             var reading = archive.ForReading(Timeout, static (_, pause) => Thread.Sleep(pause)) with { Threads = options.Threads };
             var entries = await UseAsync(reading, store => ReadEntries(store, span, log, options.Memory.ReplayBytesMax));
+            MemberLog.ForcesWithBackup(logger, entries.Count);
             return new BackupCatchUp(BackupLead.Newer, entries, Problem: null);
         }
         catch (Exception failure) when (failure is IOException or TimeoutException)

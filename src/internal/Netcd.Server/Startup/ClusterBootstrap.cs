@@ -44,13 +44,6 @@ internal sealed record ClusterBootstrap(WalMetadata Identity, ImmutableArray<Mem
         state.Snapshot == EntryId.Zero && state.HardState.Commit == 0
         && (options.JoinsExisting || state.Entries.Count <= options.InitialCluster.Length);
 
-    /// <summary>Creates the error for a directory that holds only an identity, which does not match the options.</summary>
-    public static MemberStartException IdentityMismatch(
-        MemberOptions options, WalMetadata stored, WalMetadata planned) => new(
-            $"the data directory {options.DataDirectory} was initialized for member {stored.Member} of cluster {stored.Cluster} "
-            + $"and holds nothing else, but the flags describe member {planned.Member} of cluster {planned.Cluster}. "
-            + "Delete the directory, or start it with the flags it was initialized with.");
-
     /// <summary>Writes the bootstrap entries to the new directory and returns the state to start Raft with.</summary>
     public PersistedRaftState Write(DataDirectory directory)
     {
@@ -59,10 +52,6 @@ internal sealed record ClusterBootstrap(WalMetadata Identity, ImmutableArray<Mem
         directory.Wal.Save(state, entries);
         return new PersistedRaftState { HardState = state, Entries = entries };
     }
-
-    /// <summary>Writes the bootstrap entries after an interrupted first start, if they belong to <paramref name="identity"/>.</summary>
-    public PersistedRaftState Finish(MemberOptions options, DataDirectory directory, WalMetadata identity) =>
-        Identity == identity ? Write(directory) : throw IdentityMismatch(options, identity, Identity);
 
     private static Entry BootstrapEntry(MemberRecord member, ulong index)
     {

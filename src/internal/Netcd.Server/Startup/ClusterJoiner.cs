@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Lifecycle;
@@ -9,6 +10,9 @@ using Netcd.Server.Options;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
+
+/// <summary>The cluster being joined, as its members describe it. Its members include this one.</summary>
+internal sealed record JoinedCluster(WalMetadata Identity, Dialect Dialect, ImmutableArray<MemberRecord> Members, PeerSurvey Survey);
 
 /// <summary>Fetches and validates the membership of a running cluster to which this member has been added.</summary>
 internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inquiry, ILogger logger)
@@ -37,20 +41,11 @@ internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inqui
     {
         var urls = options.InitialCluster.Where(initialMember => initialMember.Name != own.Name)
             .SelectMany(initialMember => initialMember.PeerUrls).Order(StringComparer.Ordinal).ToArray();
-        RemoteCluster? first = null;
-        foreach (var url in urls)
-        {
-            // A peer that lags has not applied this member's addition yet.
-            var cluster = await inquiry.GetMembersAsync(url, Timeout, cancellationToken);
-            if (cluster is not null && cluster.Members.Length >= options.InitialCluster.Length)
-            {
-                return cluster;
-            }
 
-            first ??= cluster;
-        }
-
-        return first ?? throw new MemberStartException(
+        // A peer that lags has not applied this member's addition yet.
+        bool IsCurrent(RemoteCluster cluster) => cluster.Members.Length >= options.InitialCluster.Length;
+        var lists = await new ClusterProbe(inquiry, Timeout, cancellationToken).AskUntilAsync(urls, IsCurrent);
+        return lists.Clusters.FirstOrDefault(IsCurrent) ?? lists.Clusters.FirstOrDefault() ?? throw new MemberStartException(
             "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given urls "
             + $"({string.Join(", ", urls)}); start the other members first, check that these URLs are right and can be "
             + "reached from here, or use --initial-cluster-state=new to bootstrap a new cluster");
@@ -79,14 +74,7 @@ internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inqui
                     $"unmatched member while checking PeerURLs: member {member.Id} has {string.Join(',', member.PeerUrls)}, but "
                     + $"--initial-cluster gives {InitialClusterCheck.Format(options)}");
             listed.Remove(match);
-            members.Add(new MemberRecord
-            {
-                Id = member.Id,
-                Name = match.Name,
-                PeerUrls = member.PeerUrls,
-                ClientUrls = member.ClientUrls,
-                IsLearner = member.IsLearner,
-            });
+            members.Add(MemberLists.RecordOf(member) with { Name = match.Name, ClientUrls = member.ClientUrls });
         }
 
         return members.MoveToImmutable();

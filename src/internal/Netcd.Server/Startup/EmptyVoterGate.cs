@@ -28,7 +28,7 @@ internal sealed class EmptyVoterGate(
     DriverInbox inbox, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan FoundingTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan BootstrapTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<MemberId, Message> _pending = [];
@@ -115,41 +115,31 @@ internal sealed class EmptyVoterGate(
         // A sender that was added later is not listed here. Any peer can speak for it.
         var peers = membership.Current.Members.Values.Concat(_joined).Where(peer => peer.Id != membership.Id)
             .DistinctBy(static peer => peer.Id).OrderBy(peer => peer.Id != message.From).ToList();
-        RemoteCluster? known = null;
-        if (IsFromEmptyCandidate(message))
-        {
-            // Only another member can still have the data. One that is down stops no new cluster.
-            var all = await Task.WhenAll(peers.Select(peer => QueryAsync(peer, FoundingTimeout)));
-            known = Array.Find(all, cluster => cluster is not null && StartInquiry.HasRun(cluster, membership.Id));
-        }
-        else
-        {
-            foreach (var peer in peers.TakeWhile(_ => known is null))
-            {
-                known = await QueryAsync(peer, Timeout);
-            }
-        }
+        var urls = peers.SelectMany(static peer => peer.PeerUrls);
+        var isBootstrap = IsFromEmptyCandidate(message);
+        var probe = new ClusterProbe(inquiry, isBootstrap ? BootstrapTimeout : Timeout, CancellationToken.None);
 
-        if (message.Type is MessageType.Vote or MessageType.PreVote && !IsFromEmptyCandidate(message) && known is not null
-            && (Volatile.Read(ref _abstains) || StartInquiry.HasRun(known, membership.Id)) && await IsNewestAsync(message, known, peers))
+        // Beside an empty candidate, only another member can still have the data. One that is down stops no new cluster.
+        var lists = isBootstrap
+            ? (await probe.AskAsync(urls)).Of(membership.ClusterId).Knowing(membership.Id)
+            : (await probe.AskUntilAsync(urls, ListsSender)).Where(ListsSender);
+        var hasRun = Volatile.Read(ref _abstains) || lists.Knowing(membership.Id).FirstUrl is not null;
+        var mayBeNewest = message.Type is MessageType.Vote or MessageType.PreVote && isBootstrap == (lists.FirstUrl is null);
+        if (hasRun && mayBeNewest && await IsNewestAsync(message, lists, peers))
         {
             using var scope = _gate.EnterScope();
             _newest = (message.From, message.Previous);
         }
 
-        Judge(message.From, known, isFounding: IsFromEmptyCandidate(message));
+        Judge(message.From, lists.Clusters.FirstOrDefault(), hasRun, isBootstrap);
 
-        async Task<RemoteCluster?> QueryAsync(MemberRecord peer, TimeSpan timeout) => Array.Find(
-            await Task.WhenAll(peer.PeerUrls.Select(url => inquiry.GetMembersAsync(url, timeout, CancellationToken.None))),
-            cluster => cluster?.Id == membership.ClusterId
-                && (IsFromEmptyCandidate(message) || cluster.Members.Any(member => member.Id == message.From)));
+        bool ListsSender(RemoteCluster cluster) => cluster.Id == membership.ClusterId && cluster.Members.Any(row => row.Id == message.From);
     }
 
     /// <summary>Whether every other voter responds, and no member has a newer log than the candidate.</summary>
-    private async Task<bool> IsNewestAsync(Message request, RemoteCluster cluster, List<MemberRecord> peers)
+    private async Task<bool> IsNewestAsync(Message request, MemberLists lists, List<MemberRecord> peers)
     {
-        var others = cluster.Members
-            .Select(static row => new MemberRecord { Id = row.Id, PeerUrls = row.PeerUrls, IsLearner = row.IsLearner })
+        var others = lists.Members.Select(MemberLists.RecordOf)
             .Concat(peers).DistinctBy(static peer => peer.Id).Where(peer => peer.Id != membership.Id && peer.Id != request.From);
         var verdicts = await Task.WhenAll(others.Select(async peer =>
             (await PeerStatusReader.FetchAsync(peer, inquiry, Timeout, CancellationToken.None))?.Netcd?.LastEntry is { } last
@@ -158,10 +148,8 @@ internal sealed class EmptyVoterGate(
         return Array.TrueForAll(verdicts, static isNotNewer => isNotNewer);
     }
 
-    /// <param name="sender">The member whose message waits.</param>
-    /// <param name="cluster">What it or another peer knows; null if none has anything to say.</param>
-    /// <param name="isFounding">Whether the sender is empty too.</param>
-    private void Judge(MemberId sender, RemoteCluster? cluster, bool isFounding)
+    /// <summary>Decides on the waiting message of a sender, by a list of its cluster. That is null if no peer has one.</summary>
+    private void Judge(MemberId sender, RemoteCluster? cluster, bool hasRun, bool isBootstrap)
     {
         using var scope = _gate.EnterScope();
         if (!_pending.Remove(sender, out var message) || _isOpen)
@@ -169,7 +157,7 @@ internal sealed class EmptyVoterGate(
             return;
         }
 
-        if (cluster is null && isFounding)
+        if (cluster is null && isBootstrap)
         {
             _cleared.Add(sender);
         }
@@ -177,7 +165,7 @@ internal sealed class EmptyVoterGate(
         {
             SetAbstains(_abstains || IsFromLeader(message)); // It must catch up all the same. A candidate will ask again.
         }
-        else if ((_abstains || StartInquiry.HasRun(cluster, membership.Id))
+        else if ((_abstains || hasRun)
             && cluster.Members.Count(static member => !member.IsLearner) > 2) // The other of two voters has every committed entry.
         {
             if (!_abstains)

@@ -7,9 +7,9 @@ public enum StartStep
 {
     /// <summary>Go on as the member that the directory holds.</summary>
     Continue,
-    Found,
+    Bootstrap,
 
-    /// <summary>Found a cluster with the data of the backup.</summary>
+    /// <summary>Bootstrap a cluster with the data of the backup.</summary>
     Restore,
     Join,
 
@@ -17,115 +17,83 @@ public enum StartStep
     Rejoin,
     Force,
 
-    /// <summary>Append the newer writes of the backup to the log, and then force.</summary>
-    ForceWithBackup,
-
-    /// <summary>Change nothing. A pod waits, as does an empty member beside another cluster. Any other member exits.</summary>
+    /// <summary>Change nothing. A pod waits, and any other member exits.</summary>
     Refuse,
 
     /// <summary>Ask the peers, and choose again.</summary>
     AskPeers,
+    WaitAndAskPeers,
 
     /// <summary>Read the backup, and choose again.</summary>
     ReadBackup,
 }
 
-/// <summary>What the running peers say of a starting member.</summary>
-public enum PeerVerdict
-{
-    /// <summary>None responds, or none has seen it run.</summary>
-    None,
-    Known,
-
-    /// <summary>They can elect a leader with it.</summary>
-    Quorum,
-    Removed,
-    OtherCluster,
-
-    /// <summary>One knew it at an earlier start, and may still have the data.</summary>
-    KnownEarlier,
-    Unasked,
-}
-
-/// <summary>What the backup has beyond a member's log.</summary>
-public enum BackupLead
-{
-    /// <summary>Nothing, or the store does not report it.</summary>
-    None,
-    Newer,
-
-    /// <summary>Newer writes, which cannot be appended to the log.</summary>
-    OutOfReach,
-    Unread,
-}
-
-/// <summary>What a starting member knows of its flags, files, peers and backup.</summary>
-public sealed record StartFindings
-{
-    public required bool HasData { get; init; }
-
-    public bool Joins { get; init; }
-
-    public bool Rejoins { get; init; }
-
-    public bool IsPod { get; init; }
-
-    /// <summary>Whether a pod is asked to restore the backup.</summary>
-    public bool Restores { get; init; }
-
-    public Forcing Forcing { get; init; }
-
-    /// <summary>That of the last start.</summary>
-    public Forcing LastForcing { get; init; }
-
-    /// <summary>Whether an earlier start has forced a new cluster with this directory.</summary>
-    public bool HasForced { get; init; }
-
-    /// <summary>Whether the directory lists other members.</summary>
-    public bool HasPeers { get; init; }
-
-    public bool IsStandby { get; init; }
-
-    /// <summary>Whether the member's peer URLs lead elsewhere, so that no peer will meet this process.</summary>
-    public bool IsCopy { get; init; }
-
-    /// <summary>Whether only the port of a wildcard address matches those URLs, which holds on any machine.</summary>
-    public bool MayBeCopy { get; init; }
-
-    public PeerVerdict Peers { get; init; }
-
-    public BackupLead Backup { get; init; }
-}
-
-/// <summary>Decides whether a member continues a history or begins one (decision 82). The first row that fits counts.</summary>
+/// <summary>Decides whether a member continues a history or begins one (decision 82). The first row that fits applies.</summary>
 public static class StartTable
 {
-    /// <returns>The step, and the reason if that leaves a flag without effect.</returns>
-    public static (StartStep Step, string? Reason) Choose(StartFindings found) => found switch
+    /// <returns>The step; and the message of a refusal, or the reason why a flag has no effect.</returns>
+    public static (StartStep Step, string? Reason) Choose(StartFacts facts) => facts switch
     {
-        { Rejoins: true, HasData: false, Peers: PeerVerdict.OtherCluster } => (StartStep.Refuse, null),
+        { Rejoins: true, Peers: PeerVerdict.OtherCluster } => (StartStep.Refuse,
+            $"--rejoin: the data directory {facts.DataDirectory} belongs to cluster {facts.Identity?.Cluster}, and the one "
+            + $"that is running is {facts.Evidence[0]}; if it is the right one, move the directory away and start again"),
         { Rejoins: true } and ({ HasData: false } or { Peers: PeerVerdict.Removed }) => (StartStep.Rejoin, null),
-        { HasData: false, Joins: true } => (StartStep.Join, null),
-        { HasData: false, Peers: PeerVerdict.Unasked } => (StartStep.AskPeers, null),
-        { HasData: false, Peers: not PeerVerdict.None } => (StartStep.Refuse, null),
-        { HasData: false, Restores: true, Backup: BackupLead.Newer } => (StartStep.Restore, null),
-        { HasData: false } and ({ Restores: true } or { IsPod: true, Backup: not BackupLead.None }) => (StartStep.Refuse, null),
-        { HasData: false } => (StartStep.Found, null),
+        { HasData: false } => ChooseForEmpty(facts),
         { Forcing: Forcing.None } => (StartStep.Continue, null),
-        { Peers: PeerVerdict.Unasked, IsPod: false } when found.LastForcing >= found.Forcing => (StartStep.AskPeers, null),
-        { Peers: PeerVerdict.Unasked, Forcing: Forcing.UnlessQuorum, LastForcing: Forcing.None, HasPeers: true } =>
-            (StartStep.AskPeers, null),
-        { IsCopy: true } => (StartStep.Force, null),
-        { Forcing: Forcing.DespiteQuorum, HasForced: true, HasPeers: true, Peers: not (PeerVerdict.Quorum or PeerVerdict.Removed) } =>
-            (StartStep.Force, null),
-        { HasPeers: true } or { MayBeCopy: false } when found.LastForcing >= found.Forcing =>
-            (found.MayBeCopy ? StartStep.Refuse : StartStep.Continue, "an earlier start has had it"),
-        { Forcing: Forcing.DespiteQuorum } => (StartStep.Force, null),
-        { Peers: PeerVerdict.Quorum } =>
-            (found.IsPod ? StartStep.Continue : StartStep.Refuse, "the running members have a quorum with this one"),
+        _ => facts.LastForcing >= facts.Forcing ? ChooseForLeftoverForce(facts) : ChooseForNewForce(facts),
+    };
+
+    private static (StartStep, string?) ChooseForEmpty(StartFacts facts) => facts switch
+    {
+        { Joins: true } => (StartStep.Join, null),
+        { Peers: PeerVerdict.Unasked } => (StartStep.AskPeers, null),
+        { Peers: PeerVerdict.Known } => (StartStep.Refuse,
+            $"member {facts.Identity?.Member} has already been bootstrapped: the member at {facts.Evidence[0]} knows it, but "
+            + $"{facts.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, start it once with "
+            + "--rejoin, which removes the member and adds it again. Without a quorum, \"netcdctl recover\" gives the steps."),
+        { Peers: PeerVerdict.KnownEarlier } => (StartStep.Refuse,
+            $"member {facts.Identity?.Member} has already been bootstrapped: {facts.DataDirectory} is empty, but the member at "
+            + $"{facts.Evidence[0]} knew it at an earlier start, and may still have the data. \"netcdctl recover\" gives the steps. To "
+            + "give that data up, start that member empty too, delete this directory itself, or set a new --initial-cluster-token."),
+        { Peers: PeerVerdict.OtherCluster } or { MayPeersReturn: true } => (StartStep.WaitAndAskPeers, null),
+        { Restores: true, Backup: BackupLead.Newer } => (StartStep.Restore, null),
+        { Restores: true } => (StartStep.Refuse,
+            "--restore-at finds no backup there. Correct the URL, or leave the flag out to start empty"),
+        { IsPod: true, Backup: BackupLead.Newer } => (StartStep.Refuse,
+            "no pod has data, but the backup has. Set --restore-at, or another --backup-url to start without it"),
+        _ => (StartStep.Bootstrap, null),
+    };
+
+    private static (StartStep, string?) ChooseForLeftoverForce(StartFacts facts) => facts switch
+    {
+        { Peers: PeerVerdict.Unasked, IsPod: false } => (StartStep.AskPeers, null),
+        { IsCopy: true } or { MayBeCopy: true, HasPeers: false } => (StartStep.Force, null),
+
+        // The next failover. One of two voters has every acknowledged write, and so need not wait.
+        { Forcing: Forcing.DespiteQuorum, HasLostQuorum: true, Peers: PeerVerdict.None } =>
+            (facts is { VoterCount: > 2, MayPeersReturn: true } ? StartStep.WaitAndAskPeers : StartStep.Force, null),
+        { MayBeCopy: true } => RefuseForce(
+            "it is left over, unless this is a copy of the member; nothing was changed. The member itself needs its peer URL in "
+            + "--initial-advertise-peer-urls, and a copy an address of its own in --listen-peer-urls."),
+        _ => (StartStep.Continue, "an earlier start has had it"),
+    };
+
+    private static (StartStep, string?) ChooseForNewForce(StartFacts facts) => facts switch
+    {
+        { Forcing: Forcing.DespiteQuorum } or { IsCopy: true } => (StartStep.Force, null),
+        { Peers: PeerVerdict.Unasked, HasPeers: true } => (StartStep.AskPeers, null),
+        { Peers: PeerVerdict.Quorum, IsPod: true } => (StartStep.Continue, "the running members have a quorum with this one"),
+        { Peers: PeerVerdict.Quorum, Evidence: var running } => RefuseForce(
+            $"{running.Count} other member{(running.Count == 1 ? "" : "s")} of cluster {facts.Identity?.Cluster} "
+            + $"({string.Join(", ", running)}) can elect a leader with this one; they would be removed from it, and what only they have "
+            + "would be lost. Take --force-new-cluster away, and this member continues with them. If it must leave them, add "
+            + "--force-despite-quorum; nothing was changed."),
         { IsStandby: true, Backup: BackupLead.Unread } => (StartStep.ReadBackup, null),
-        { IsStandby: true, Backup: BackupLead.Newer } => (StartStep.ForceWithBackup, null),
-        { IsStandby: true, Backup: BackupLead.OutOfReach } => (StartStep.Refuse, null),
+        { Backup: BackupLead.OutOfReach } => RefuseForce(
+            $"this standby cannot get the newer writes of its backup: {facts.Evidence[0]} Nothing was changed. \"netcdctl recover\" gives "
+            + "the steps that keep them, and --force-despite-quorum gives them up."),
         _ => (StartStep.Force, null),
     };
+
+    private static (StartStep, string?) RefuseForce(string reason) => (StartStep.Refuse, $"--force-new-cluster is refused: {reason}");
 }

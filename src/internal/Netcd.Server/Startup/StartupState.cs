@@ -12,7 +12,7 @@ internal sealed record StartupState
 {
     public required WalMetadata Identity { get; init; }
 
-    public required PersistedRaftState State { get; init; }
+    public PersistedRaftState State { get; init; } = new();
 
     /// <summary>The state loaded from the snapshot. Later entries are applied on top of it.</summary>
     public required AppliedState Applied { get; init; }

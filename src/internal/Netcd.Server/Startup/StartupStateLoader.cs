@@ -17,9 +17,9 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>Takes the step of the <see cref="StartTable"/>: it founds a cluster, joins one, continues, or forces a new one.</summary>
+/// <summary>Takes the step of the <see cref="StartTable"/>: it bootstraps a cluster, joins one, continues, or forces a new one.</summary>
 internal sealed class StartupStateLoader(
-    MemberOptions options, DataDirectory directory, WalOwnerCheck owner, IClusterInquiry inquiry, TimeProvider time, ILogger logger)
+    MemberOptions options, DataDirectory directory, StartPlanner planner, WalOwnerCheck owner, IClusterInquiry inquiry, ILogger logger)
 {
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(1);
 
@@ -77,118 +77,112 @@ internal sealed class StartupStateLoader(
 
     private async Task<StartupState> InitializeAsync(CancellationToken cancellationToken)
     {
-        StartupState start;
-        var found = new StartFindings { HasData = false, Joins = options.JoinsExisting, Peers = PeerVerdict.Unasked };
-        if (StartTable.Choose(found).Step == StartStep.Join)
-        {
-            var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
-            directory.Startup.CreateIn(joining.Dialect, joining.Identity);
-            Follow(joining.Survey.EtcdRelease, from: 1);
-            start = new StartupState
-            {
-                Identity = joining.Identity,
-                State = new PersistedRaftState(),
-                Applied = new AppliedState(),
-                JoinedMembers = joining.Members,
-                Survey = joining.Survey,
-            };
-        }
-        else
-        {
-            var bootstrap = ClusterBootstrap.Plan(options);
-            var peers = await new StartInquiry(options, inquiry)
-                .AskInitialMembersAsync(bootstrap, directory.Witnesses, time, logger, cancellationToken);
-            if (StartTable.Choose(found with { Peers = peers.Verdict }).Step == StartStep.Refuse)
-            {
-                throw new MemberStartException(peers.Verdict == PeerVerdict.KnownEarlier
-                    ? $"member {bootstrap.Identity.Member} has already been bootstrapped: {options.DataDirectory} is empty, but the member "
-                    + $"at {peers.Url} knew it at an earlier start, and may still have the data. \"netcdctl recover\" gives the steps. To "
-                    + $"give that data up, start that member empty too, or delete the files {WitnessMarkers.Prefix}* in this directory."
-                    : $"member {bootstrap.Identity.Member} has already been bootstrapped: the member at {peers.Url} knows it, but "
-                    + $"{options.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, "
-                    + "start it once with --rejoin, which removes the member and adds it again. Without a quorum, "
-                    + "\"netcdctl recover\" gives the steps.");
-            }
-
-            var survey = await PeerSurvey.TakeAsync(peers.Running, inquiry, SurveyTimeout, cancellationToken);
-            directory.Create(bootstrap.Identity);
-            Follow(survey.EtcdRelease, from: 1);
-            start = new StartupState
-            {
-                Identity = bootstrap.Identity,
-                State = bootstrap.Write(directory),
-                Applied = new AppliedState(),
-                Survey = survey,
-            };
-        }
-
+        var (step, _) = await planner.PlanAsync(stored: null, new PersistedRaftState(), cancellationToken);
+        var start = await (step == StartStep.Join
+            ? JoinAsync(interrupted: null, cancellationToken)
+            : BootstrapAsync(interrupted: null, cancellationToken));
         RecordFlags();
         MemberLog.Starting(logger, start.Identity.Member, start.Identity.Cluster);
         return start;
     }
 
+    private async Task<StartupState> JoinAsync(StartupState? interrupted, CancellationToken cancellationToken)
+    {
+        var joined = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
+        return Create(joined.Identity, joined.Dialect, joined.Survey, interrupted) with { JoinedMembers = joined.Members };
+    }
+
+    private async Task<StartupState> BootstrapAsync(StartupState? interrupted, CancellationToken cancellationToken)
+    {
+        var bootstrap = ClusterBootstrap.Plan(options);
+        var survey = interrupted?.Survey ?? await PeerSurvey.TakeAsync(planner.Running, inquiry, SurveyTimeout, cancellationToken);
+        var start = Create(bootstrap.Identity, directory.Dialect, survey, interrupted);
+        return start with { State = bootstrap.Write(directory), Applied = new AppliedState() };
+    }
+
+    /// <summary>Creates the WAL, unless a first start has done that and was interrupted before it acknowledged anything.</summary>
+    private StartupState Create(WalMetadata identity, Dialect dialect, PeerSurvey survey, StartupState? interrupted)
+    {
+        if (interrupted is not { Identity: var stored })
+        {
+            directory.Startup.CreateIn(dialect, identity);
+        }
+        else if (stored != identity)
+        {
+            throw new MemberStartException(
+                $"the data directory {options.DataDirectory} was initialized for member {stored.Member} of cluster {stored.Cluster} "
+                + $"and holds nothing else, but the flags describe member {identity.Member} of cluster {identity.Cluster}. "
+                + "Delete the directory, or start it with the flags it was initialized with.");
+        }
+
+        Follow(survey.EtcdRelease, from: 1);
+        return (interrupted ?? new StartupState { Identity = identity, Applied = new AppliedState() }) with { Survey = survey };
+    }
+
     private async Task<StartupState> RestartAsync(CancellationToken cancellationToken)
     {
         var (identity, state, applied) = MemberRecovery.Recover(directory, options, logger);
-        state = state with { Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous) };
-        var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         applied.Cluster.LearnersMax = options.LearnersMax;
-        var recovered = PreviewLog(state, applied, releases);
-        var (forces, newer) = await DecideAsync(identity, state, recovered.View, cancellationToken);
-        var stored = state;
-        if (forces)
+        state = state with { Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous) };
+        var start = new StartupState { Identity = identity, State = state, Applied = applied, LastAmbiguousIndex = lastAmbiguous };
+        var recovered = PreviewLog(state, applied);
+        var stored = new StoredMembership(identity, recovered.View);
+        var (step, reason) = await planner.PlanAsync(stored, state, cancellationToken);
+        if (reason is not null)
         {
-            state = ForceNewClusterRewriter.CommitAll(newer.AppendTo(state), identity.Member);
-            recovered = PreviewLog(state, applied, releases);
-        }
-        else
-        {
-            owner.Run(identity.Member, state, recovered.View); // Not before a forced start: the log of a backup has a new member ID.
+            ReportLeftoverForce(reason, stored);
         }
 
-        var survey = forces ? PeerSurvey.None : await SurveyAsync(identity, recovered.View, cancellationToken);
-        if (options.CorruptionChecks.ChecksAtStart && !forces
-            && directory is { KeepsV3Data: true, Startup.IsFromEtcd: true })
+        return step == StartStep.Force ? Force(start) : await ContinueAsync(start, recovered, cancellationToken);
+    }
+
+    private void ReportLeftoverForce(string reason, StoredMembership stored)
+    {
+        if (stored.PeerUrls is [])
+        {
+            MemberLog.TakeFlagAway(logger);
+            return;
+        }
+
+        if (directory.Repairs.IsUnfinished)
+        {
+            throw new MemberStartException(
+                $"--force-new-cluster is refused, since {reason}. The repair of {options.DataDirectory} goes on without that flag.");
+        }
+
+        options.Guards.Report(Guard.LeftoverForce);
+        MemberLog.DoesNotForce(logger, reason);
+    }
+
+    /// <summary>It does not check whose log it is: that of a backup has a new member ID.</summary>
+    private StartupState Force(StartupState stored)
+    {
+        var state = ForceNewClusterRewriter.CommitAll(planner.Newer.AppendTo(stored.State), stored.Identity.Member);
+        var recovered = PreviewLog(state, stored.Applied);
+        var start = BeginWriting(stored with { State = state }, recovered.View);
+        var forced = ForceNewClusterRewriter.Rewrite(options, directory, start.Identity, stored.State, state, recovered, logger);
+        directory.Repairs.Finish(RepairStage.DropLog); // It had not begun.
+        RecordFlags();
+        return start with { State = forced };
+    }
+
+    private async Task<StartupState> ContinueAsync(StartupState start, RecoveredMembership recovered, CancellationToken cancellationToken)
+    {
+        var identity = start.Identity;
+        owner.Run(identity.Member, start.State, recovered.View);
+        var survey = await SurveyAsync(identity, recovered.View, cancellationToken);
+        if (options.CorruptionChecks.ChecksAtStart && directory is { KeepsV3Data: true, Startup.IsFromEtcd: true })
         {
             // An etcd's db is current. That of netcd 0.1.0 may be far behind the log, so the member checks that after the replay.
             var peers = new PeerHashes(identity.Member, identity.Cluster, () => recovered.View, inquiry);
-            await InitialCorruptionCheck.RunAsync(applied.V3Store, peers, options.RequestTimeout, logger, cancellationToken);
+            await InitialCorruptionCheck.RunAsync(start.Applied.V3Store, peers, options.RequestTimeout, logger, cancellationToken);
         }
 
-        directory.Startup.BeginWriting(); // Every check has passed.
-        TakeOver(state, applied, recovered.View, releases, survey);
-        directory.Startup.CompleteSnapshot(SnapshotData.Encode); // After this, the log no longer looks like an etcd's.
-        if (applied.HasInactiveUsers)
-        {
-            MemberLog.HasInactiveUsers(logger, directory.BackendPath);
-        }
-
-        var start = new StartupState
-        {
-            Identity = identity,
-            State = state,
-            Applied = applied,
-            LastLoggedIndex = state.HardState.Commit,
-            LastAmbiguousIndex = lastAmbiguous,
-            Survey = survey,
-        };
-        if (state.Snapshot.Index > 0)
-        {
-            MemberLog.Recovered(logger, state.Snapshot.Index);
-        }
-
-        if (forces)
-        {
-            var forced = ForceNewClusterRewriter.Rewrite(options, directory, identity, stored, state, recovered, logger);
-            directory.Repairs.Finish(RepairStage.DropLog); // It had not begun.
-            RecordFlags();
-            return start with { State = forced };
-        }
-
+        start = BeginWriting(start with { Survey = survey }, recovered.View);
         RecordFlags();
-        if (ClusterBootstrap.IsUnfinished(state, options))
+        if (ClusterBootstrap.IsUnfinished(start.State, options))
         {
-            start = await ResumeFirstStartAsync(start, cancellationToken);
+            start = await (options.JoinsExisting ? JoinAsync(start, cancellationToken) : BootstrapAsync(start, cancellationToken));
         }
         else if (!recovered.Configuration.Contains(identity.Member) && !recovered.View.Removed.Contains(identity.Member))
         {
@@ -199,9 +193,29 @@ internal sealed class StartupStateLoader(
         return start;
     }
 
-    /// <summary>Records whose rules hold for the next entries. They change if an etcd was the last to use the directory.</summary>
-    private void TakeOver(PersistedRaftState state, AppliedState applied, ClusterView view, EtcdReleaseHistory releases, PeerSurvey survey)
+    /// <summary>Call it once every check has passed.</summary>
+    private StartupState BeginWriting(StartupState start, ClusterView view)
     {
+        directory.Startup.BeginWriting();
+        TakeOver(start.State, start.Applied, view, start.Survey);
+        directory.Startup.CompleteSnapshot(SnapshotData.Encode); // After this, the log no longer looks like an etcd's.
+        if (start.Applied.HasInactiveUsers)
+        {
+            MemberLog.HasInactiveUsers(logger, directory.BackendPath);
+        }
+
+        if (start.State.Snapshot.Index > 0)
+        {
+            MemberLog.Recovered(logger, start.State.Snapshot.Index);
+        }
+
+        return start with { LastLoggedIndex = start.State.HardState.Commit };
+    }
+
+    /// <summary>Records whose rules hold for the next entries. They change if an etcd was the last to use the directory.</summary>
+    private void TakeOver(PersistedRaftState state, AppliedState applied, ClusterView view, PeerSurvey survey)
+    {
+        var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         var nextIndex = state.Snapshot.Index + (ulong)state.Entries.Count + 1;
         releases.FollowInChanges(nextIndex, releases.Latest);
         if (releases.Latest is not null && !directory.Startup.IsFromEtcd)
@@ -232,8 +246,9 @@ internal sealed class StartupStateLoader(
     }
 
     /// <summary>Finds the members and the version that the log leads to, and refuses a log that this member cannot apply.</summary>
-    private RecoveredMembership PreviewLog(PersistedRaftState state, AppliedState applied, EtcdReleaseHistory releases)
+    private RecoveredMembership PreviewLog(PersistedRaftState state, AppliedState applied)
     {
+        var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         var (recovered, commit) = (new RecoveredMembership(applied.Cluster.View, state.Configuration), state.HardState.Commit);
         SetVersion(recovered.View.Version);
 
@@ -260,92 +275,12 @@ internal sealed class StartupStateLoader(
         }
     }
 
-    /// <summary>Returns whether a member with data forces a new cluster, and with which writes of its backup.</summary>
-    private async Task<(bool Forces, BackupCatchUp Newer)> DecideAsync(
-        WalMetadata identity, PersistedRaftState state, ClusterView view, CancellationToken cancellationToken)
-    {
-        var found = new StartFindings
-        {
-            HasData = true,
-            Forcing = options.Forcing,
-            LastForcing = directory.Markers.WasForcedDespiteQuorum ? Forcing.DespiteQuorum
-                : directory.Startup.WasForced ? Forcing.UnlessQuorum
-                : Forcing.None,
-            HasForced = directory.BackupTimelines.ReadForcedIndex() > 0,
-            HasPeers = view.Members.Keys.Any(id => id != identity.Member),
-            IsStandby = view.Members.GetValueOrDefault(identity.Member) is { IsLearner: true },
-            Peers = PeerVerdict.Unasked,
-            Backup = BackupLead.Unread,
-        };
-        string[] running = [];
-        var newer = BackupCatchUp.None;
-        if (StartTable.Choose(found).Step == StartStep.AskPeers)
-        {
-            (found, running) = await new StartInquiry(options, inquiry).AskMembersAsync(found, identity, view, cancellationToken);
-        }
-
-        // After a power cut, leftover flags look like the next failover. Only one of two voters surely has all writes.
-        if (found is { LastForcing: Forcing.DespiteQuorum, IsCopy: false } && StartTable.Choose(found).Step == StartStep.Force
-            && view.Members.Values.Count(static member => !member.IsLearner) > 2)
-        {
-            MemberLog.WaitsBeforeForcingAgain(logger);
-            found = await new StartInquiry(options, inquiry).WaitForQuorumAsync(found, identity, view, time, cancellationToken);
-        }
-
-        if (StartTable.Choose(found).Step == StartStep.ReadBackup)
-        {
-            newer = await BackupCatchUp.ReadAsync(options, directory.BackupTimelines, state, time, logger);
-            found = found with { Backup = newer.Lead };
-        }
-
-        var (step, reason) = StartTable.Choose(found);
-        Invariant.Holds(step is not (StartStep.AskPeers or StartStep.ReadBackup));
-        Invariant.Holds(directory.Startup.IsOnlyRead);
-        if (step == StartStep.Refuse)
-        {
-            throw new MemberStartException($"--force-new-cluster is refused: {ExplainRefusal(found, identity.Cluster, running, newer)}");
-        }
-
-        if (reason is not null && !found.HasPeers)
-        {
-            MemberLog.TakeFlagAway(logger);
-        }
-        else if (reason is not null)
-        {
-            if (directory.Repairs.IsUnfinished)
-            {
-                throw new MemberStartException(
-                    $"--force-new-cluster is refused, since {reason}. The repair of {options.DataDirectory} goes on without that flag.");
-            }
-
-            options.Guards.Report(Guard.LeftoverForce);
-            MemberLog.DoesNotForce(logger, reason);
-        }
-
-        if (step == StartStep.ForceWithBackup)
-        {
-            MemberLog.ForcesWithBackup(logger, newer.Entries.Count);
-        }
-
-        return (step != StartStep.Continue, newer);
-    }
-
-    private static string ExplainRefusal(StartFindings found, ClusterId cluster, string[] running, BackupCatchUp newer) =>
-        newer.Problem is { } problem
-            ? $"this standby cannot get the newer writes of its backup: {problem} Nothing was changed. \"netcdctl recover\" gives the "
-                + "steps that keep them, and --force-despite-quorum gives them up."
-        : found.LastForcing >= found.Forcing
-            ? "it is left over, unless this is a copy of the member; nothing was changed. The member itself needs its peer URL in "
-                + "--initial-advertise-peer-urls, and a copy an address of its own in --listen-peer-urls."
-        : $"{running.Length} other member{(running.Length == 1 ? "" : "s")} of cluster {cluster} ({string.Join(", ", running)}) can elect "
-            + "a leader with this one; they would be removed from it, and what only they have would be lost. Take --force-new-cluster "
-            + "away, and this member continues with them. If it must leave them, add --force-despite-quorum; nothing was changed.";
-
     /// <summary>Lets the next start see that the same flags are left over. A pod decides by itself whether it insists.</summary>
     private void RecordFlags()
     {
         directory.Startup.WasForced = options.ForceNewCluster || options.ForcesOnce;
         directory.Markers.WasForcedDespiteQuorum = options is { Forcing: Forcing.DespiteQuorum, ForcesOnce: false };
+        directory.Markers.HasLostQuorum = false;
     }
 
     /// <summary>Asks the peers for their versions, if one may be etcd 3.5 or later.</summary>
@@ -364,24 +299,5 @@ internal sealed class StartupStateLoader(
         {
             new EtcdReleaseHistory(directory.EtcdReleases).Follow(from, etcdRelease);
         }
-    }
-
-    /// <summary>Resumes a first start that was interrupted before anything was acknowledged.</summary>
-    private async Task<StartupState> ResumeFirstStartAsync(StartupState interrupted, CancellationToken cancellationToken)
-    {
-        if (!options.JoinsExisting)
-        {
-            return interrupted with
-            {
-                State = ClusterBootstrap.Plan(options).Finish(options, directory, interrupted.Identity),
-                Applied = new AppliedState(), // Nothing that was recovered is valid.
-            };
-        }
-
-        var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
-        Follow(joining.Survey.EtcdRelease, from: 1);
-        return joining.Identity == interrupted.Identity
-            ? interrupted with { JoinedMembers = joining.Members, Survey = joining.Survey }
-            : throw ClusterBootstrap.IdentityMismatch(options, interrupted.Identity, joining.Identity);
     }
 }

@@ -14,6 +14,9 @@ public sealed record StoredMembership(WalMetadata Identity, ClusterView View)
     /// <summary>Null if the log does not reach this member's addition.</summary>
     public MemberRecord? Self => View.Members.GetValueOrDefault(Identity.Member);
 
+    /// <summary>Those of the other members.</summary>
+    public IReadOnlyList<string> PeerUrls => [.. View.Members.Remove(Identity.Member).Values.SelectMany(static peer => peer.PeerUrls)];
+
     /// <inheritdoc cref="DirectoryStartup.WasForced"/>
     public bool WasForced { get; init; }
 

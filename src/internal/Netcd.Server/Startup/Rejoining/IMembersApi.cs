@@ -1,14 +1,14 @@
-using System.Collections.Immutable;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
+using Netcd.Transport.Inquiry;
 
-namespace Netcd.Rejoining;
+namespace Netcd.Server.Startup.Rejoining;
 
 /// <summary>The membership calls of one API version, as a rejoining member uses them.</summary>
-internal interface IMembersApi
+public interface IMembersApi
 {
     /// <exception cref="MemberStartException">There is no response, or it is not from a cluster.</exception>
-    Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(CancellationToken cancellationToken);
+    Task<RemoteCluster> ListAsync(CancellationToken cancellationToken);
 
     /// <summary>Adds a member. Returns null on success, otherwise the reason to retry.</summary>
     /// <exception cref="MemberStartException">There is no response.</exception>

@@ -2,14 +2,14 @@ using Netcd.Disk.Objects;
 using Netcd.S3;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
-using Netcd.StatefulSets;
+using Netcd.Server.Startup.Pods;
 using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Network;
 
 namespace Netcd.Tests.StatefulSets;
 
-public sealed class BackupFoundingTests
+public sealed class PodRestoreTests
 {
     private const string Fixture = "netcd-6acc161d-v3";
 
@@ -42,9 +42,9 @@ public sealed class BackupFoundingTests
         };
 
         Assert.Contains(
-            "Set --restore-include-deleted", BackupFounding.Prepare(options, new PointInTime(), includesDeleted: false, log)?.Reason,
+            "Set --restore-include-deleted", PodRestore.FromBackup(options, new PointInTime(), includesDeleted: false, log)?.Reason,
             StringComparison.Ordinal);
-        Assert.Null(BackupFounding.Prepare(options, new PointInTime(), includesDeleted: true, log));
+        Assert.Null(PodRestore.FromBackup(options, new PointInTime(), includesDeleted: true, log));
 
         Assert.True(log.Has("revision 124"), log.All);
         Assert.NotEmpty(Directory.GetFiles(Path.Combine(options.DataDirectory, "member", "wal")));

@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Packages.Tests.Testing;
 
 /// <summary>Observes a test cluster from outside.</summary>
-internal static class ClusterProbe
+internal static class ClusterObserver
 {
     /// <summary>Returns the value of the first member's only series that starts with a text.</summary>
     public static async Task<long> MetricAsync(NetcdTestCluster cluster, string series)

@@ -2,13 +2,14 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
-using Netcd.Raft;
+using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
 using Netcd.Server.Options;
-using Netcd.Server.Startup;
 using Netcd.Transport;
+using Netcd.Transport.Inquiry;
 
-namespace Netcd.Rejoining;
+namespace Netcd.Server.Startup.Rejoining;
 
 /// <summary>
 /// Implements --rejoin for a member that was removed from a running cluster or has lost its data directory. Registers it with the
@@ -18,7 +19,7 @@ namespace Netcd.Rejoining;
 /// Does nothing if the member is in the cluster and has its directory, so the flag can stay set. Each step is idempotent and can be
 /// repeated after a crash.
 /// </remarks>
-internal sealed class MemberRejoiner(
+public sealed class MemberRejoiner(
     IRejoinClient cluster, MemberOptions options, IFileSystem files, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
@@ -29,24 +30,30 @@ internal sealed class MemberRejoiner(
     private static readonly TimeSpan ShortRequestTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ImmutableArray<string> _peerUrls = options.AdvertisePeerUrls ?? [];
-    private readonly OfflineDataDirectory _directory = DirectoryOf(options, files);
+    private readonly OfflineDataDirectory _directory = new(files, options.Paths);
 
-    /// <summary>Logs why a step has to be repeated.</summary>
-    public Action<ILogger, string> LogWait { get; init; } = HostLog.RejoinWaits;
+    /// <summary>Pods take turns to join. A pod starts only once its volumes are mounted, so a missing log is certainly lost.</summary>
+    public bool IsPod { get; init; }
 
-    /// <summary>Whether a missing log is certainly lost. A pod does not start before its volumes are mounted.</summary>
-    public bool AreDisksMounted { get; init; }
+    /// <summary>Returns whether a member goes on without --rejoin after a problem with that flag. One with data does.</summary>
+    public static bool StartsDespite(string problem, MemberOptions options, IFileSystem files, ILogger logger)
+    {
+        var hasMember = new OfflineDataDirectory(files, options.Paths).HasMember();
+        if (hasMember)
+        {
+            MemberLog.StartsWithoutRejoin(logger, problem);
+        }
 
-    /// <inheritdoc cref="OfflineDataDirectory.HasMember"/>
-    public static bool HasMember(MemberOptions options, IFileSystem files) => DirectoryOf(options, files).HasMember();
+        return hasMember;
+    }
 
     /// <summary>Returns the options with which a member joins a cluster that lists it.</summary>
-    public static MemberOptions JoinOptionsOf(MemberOptions options, IEnumerable<ListedMember> members) => options with
+    public static MemberOptions JoinOptionsOf(MemberOptions options, RemoteCluster listed) => options with
     {
         JoinsExisting = true,
         InitialCluster =
         [
-            .. members.Select(member => new InitialMember(
+            .. listed.Members.Select(member => new InitialMember(
                 member.PeerUrls.Intersect(options.AdvertisePeerUrls ?? []).Any() ? options.Name : member.Id.ToString(), member.PeerUrls)),
         ],
     };
@@ -62,12 +69,12 @@ internal sealed class MemberRejoiner(
 
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(PeerTimeouts.Extend(ShortRequestTimeout, options.ElectionTimeout));
-        (ClusterId Id, ImmutableArray<ListedMember> Members) listed = default;
+        RemoteCluster? listed = null;
         string? reason;
         try
         {
             reason = await TryForAsync(ShortRetryTimeout, () => cluster.PingAsync(timeout.Token), timeout.Token);
-            listed = reason is null ? await cluster.ListAsync(timeout.Token) : default;
+            listed = reason is null ? await cluster.ListAsync(timeout.Token) : null;
         }
         catch (Exception failure) when (failure is MemberStartException or IOException or OperationCanceledException)
         {
@@ -75,84 +82,67 @@ internal sealed class MemberRejoiner(
             reason = timeout.IsCancellationRequested ? $"no member list within {ShortRequestTimeout.TotalSeconds} s" : failure.Message;
         }
 
-        if (reason is not null)
+        if (listed is null)
         {
-            HostLog.StartsWithoutRejoin(logger, reason);
+            MemberLog.StartsWithoutRejoin(logger, reason!); // There is a list or a reason.
             return null;
         }
 
         try
         {
-            return await RejoinAsync(listed.Id, listed.Members, cancellationToken);
+            return await RejoinAsync(listed, cancellationToken);
         }
         catch (MemberStartException failure)
         {
-            HostLog.IgnoresRejoin(logger, failure.Message); // The list may be stale, or another cluster's.
+            MemberLog.IgnoresRejoin(logger, failure.Message); // The list may be stale, or another cluster's.
             return null;
         }
     }
 
     /// <summary>Prepares the rejoin and returns the options to start with.</summary>
     /// <exception cref="MemberStartException">Rejoining is not possible. No data was moved in that case.</exception>
-    public async Task<MemberOptions> PrepareAsync(CancellationToken cancellationToken)
-    {
-        // After a power failure the cluster may start later than this member.
-        var (id, members) = await WaitForListAsync(cancellationToken);
-        return await RejoinAsync(id, members, cancellationToken);
-    }
+    public async Task<MemberOptions> PrepareAsync(CancellationToken cancellationToken) =>
+        await RejoinAsync(await WaitForListAsync(cancellationToken), cancellationToken);
 
-    private static PeerVerdict VerdictOf(WalMetadata? identity, ClusterId id, ImmutableArray<ListedMember> members) =>
+    private static PeerVerdict VerdictOf(WalMetadata? identity, RemoteCluster listed) =>
         identity is null ? PeerVerdict.None
-        : identity.Cluster != id ? PeerVerdict.OtherCluster
-        : members.Any(member => member.Id == identity.Member) ? PeerVerdict.Known
+        : identity.Cluster != listed.Id ? PeerVerdict.OtherCluster
+        : listed.Members.Any(member => member.Id == identity.Member) ? PeerVerdict.Known
         : PeerVerdict.Removed;
 
-    private static OfflineDataDirectory DirectoryOf(MemberOptions options, IFileSystem files) =>
-        new(files, new DataDirectoryOptions { Path = options.DataDirectory, WalPath = options.WalDirectory });
-
-    private async Task<MemberOptions> RejoinAsync(ClusterId id, ImmutableArray<ListedMember> members, CancellationToken cancellationToken)
+    private async Task<MemberOptions> RejoinAsync(RemoteCluster listed, CancellationToken cancellationToken)
     {
         var identity = _directory.ReadIdentity();
-        var verdict = VerdictOf(identity, id, members);
-
-        // Another cluster's directory is nothing to join this one with.
-        var hasData = verdict is PeerVerdict.Known or PeerVerdict.Removed;
-        var (step, _) = StartTable.Choose(new StartFindings { HasData = hasData, Rejoins = true, Peers = verdict });
+        var facts = new StartFacts { HasData = identity is not null, Identity = identity, DataDirectory = options.DataDirectory };
+        var (step, refusal) =
+            StartTable.Choose(facts with { Rejoins = true, Peers = VerdictOf(identity, listed), Evidence = [$"{listed.Id}"] });
         if (step == StartStep.Refuse)
         {
-            throw new MemberStartException(DescribeOtherCluster(identity, id));
+            throw new MemberStartException(refusal!); // Each refusal has one.
         }
 
         if (identity is not null && step == StartStep.Continue)
         {
-            HostLog.NothingToRejoin(logger, identity.Member, id);
-            return JoinOptionsOf(options, members);
+            MemberLog.NothingToRejoin(logger, identity.Member, listed.Id);
+            return JoinOptionsOf(options, listed);
         }
 
-        await RegisterAsync(identity, members, cancellationToken);
+        await RegisterAsync(identity, listed, cancellationToken);
         var current = await WaitForListAsync(cancellationToken);
-        if (VerdictOf(identity, current.Id, current.Members) == PeerVerdict.Known)
+        var wasListStale = VerdictOf(identity, current) == PeerVerdict.Known;
+        foreach (var aside in wasListStale ? [] : _directory.MoveAside(time.GetUtcNow()))
         {
-            return JoinOptionsOf(options, current.Members); // The first list was stale.
+            MemberLog.PutAside(logger, aside);
         }
 
-        foreach (var aside in _directory.MoveAside(time.GetUtcNow()))
-        {
-            HostLog.PutAside(logger, aside);
-        }
-
-        return JoinOptionsOf(options, current.Members);
+        return JoinOptionsOf(options, current);
     }
 
-    private string DescribeOtherCluster(WalMetadata? identity, ClusterId running) =>
-        $"--rejoin: the data directory {options.DataDirectory} belongs to cluster {identity?.Cluster}, and the one "
-        + $"that is running is {running}; if it is the right one, move the directory away and start again";
-
-    private async Task<(ClusterId Id, ImmutableArray<ListedMember> Members)> WaitForListAsync(CancellationToken cancellationToken)
+    private async Task<RemoteCluster> WaitForListAsync(CancellationToken cancellationToken)
     {
-        (ClusterId, ImmutableArray<ListedMember>) listed = default;
+        RemoteCluster? listed = null;
         await RetryAsync(async () => await cluster.PingAsync(cancellationToken) ?? await TryListAsync(), cancellationToken);
-        return listed;
+        return listed!; // The last attempt has set it.
 
         async Task<string?> TryListAsync()
         {
@@ -169,16 +159,15 @@ internal sealed class MemberRejoiner(
     }
 
     /// <summary>Ensures that the cluster lists a new, unstarted member at this member's peer URLs.</summary>
-    private async Task RegisterAsync(
-        WalMetadata? identity, ImmutableArray<ListedMember> members, CancellationToken cancellationToken)
+    private async Task RegisterAsync(WalMetadata? identity, RemoteCluster listed, CancellationToken cancellationToken)
     {
-        var own = members.FirstOrDefault(member => member.PeerUrls.Intersect(_peerUrls).Any());
-        if (own is { IsStarted: false })
+        var own = listed.Members.FirstOrDefault(IsAtOwnUrl);
+        if (own is { Name: "" })
         {
             return; // Already added, manually or by an interrupted start.
         }
 
-        if (!AreDisksMounted && _directory.FindMissingLog() is { } wal)
+        if (!IsPod && _directory.FindMissingLog() is { } wal)
         {
             throw new MemberStartException(
                 $"--rejoin: {wal} holds no log, but {options.DataDirectory} has a member's state; nothing was changed. Give the --wal-dir "
@@ -196,18 +185,20 @@ internal sealed class MemberRejoiner(
 
         if (own is not null)
         {
-            HostLog.ReplacesLost(logger, own.Id, options.DataDirectory);
+            MemberLog.ReplacesLost(logger, own.Id, options.DataDirectory);
             await RetryAsync(TryRemoveAsync, cancellationToken);
         }
 
-        await RetryAsync(() => cluster.AddAsync(_peerUrls, asStandby: own is { IsStandby: true }, cancellationToken), cancellationToken);
-        HostLog.Registered(logger, urlList);
+        var asStandby = own is { IsLearner: true } && !AutoPromotionMark.IsOn(own.Id);
+        await RetryAsync(() => cluster.AddAsync(_peerUrls, asStandby, cancellationToken), cancellationToken);
+        MemberLog.Registered(logger, urlList);
+
+        bool IsAtOwnUrl(RemoteMember member) => member.PeerUrls.Intersect(_peerUrls).Any();
 
         // A list from before the election may be stale, or may not show the role.
         async Task<string?> TryRemoveAsync()
         {
-            var (_, current) = await WaitForListAsync(cancellationToken);
-            own = current.FirstOrDefault(member => member.PeerUrls.Intersect(_peerUrls).Any()) ?? own;
+            own = (await WaitForListAsync(cancellationToken)).Members.FirstOrDefault(IsAtOwnUrl) ?? own;
             return await cluster.RemoveAsync(own.Id, cancellationToken);
         }
     }
@@ -234,7 +225,8 @@ internal sealed class MemberRejoiner(
 
             if (isFirst)
             {
-                LogWait(logger, reason);
+                Action<ILogger, string> log = IsPod ? MemberLog.PodQueues : MemberLog.RejoinWaits;
+                log(logger, reason);
             }
 
             await Task.Delay(RetryInterval, time, cancellationToken);

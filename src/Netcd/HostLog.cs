@@ -128,6 +128,9 @@ internal static partial class HostLog
         Message = "{Problem}; connections keep using the files as they were before they changed")]
     public static partial void CertificatesKept(ILogger logger, string problem);
 
+    [LoggerMessage(EventId = 5405, Level = LogLevel.Information, Message = "reloaded {File} nevertheless: new connections use it")]
+    public static partial void TlsFileReloaded(ILogger logger, string file);
+
     [LoggerMessage(EventId = 5400, Level = LogLevel.Error, Message = "{Problem}; handshakes fail until then, and no restart is needed")]
     public static partial void CertificateOutOfDate(ILogger logger, string problem);
 

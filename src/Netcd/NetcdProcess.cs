@@ -162,7 +162,10 @@ internal sealed class NetcdProcess : IDisposable
             StartupLog.WriteSettings(_settings, isNew, _serverLogger);
 
             // Exiting during startup is as safe as a crash, and nothing has been acknowledged yet.
-            var dialing = new PeerTls(peerTls, TimeProvider.System, _settings.PeerDomain(hostsAreKnown: !isNew));
+            var dialing = new PeerTls(peerTls, TimeProvider.System, _settings.PeerDomain(hostsAreKnown: !isNew))
+            {
+                SourceAddress = _settings.PeerSourceAddress,
+            };
             var rejoining = new RejoinTls(clientTls, peerTls, TimeProvider.System);
             var starting = Task.Run(() => StartMemberAsync(dialing, rejoining, ports, peerTls));
             try

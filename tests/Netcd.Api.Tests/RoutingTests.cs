@@ -130,4 +130,27 @@ public sealed class RoutingTests
         Assert.Equal("text/plain; charset=utf-8", healthy["Content-Type"]);
         Assert.Equal((503, """{"health":"false"}""" + "\n"), (stopped.Status, stopped.Body));
     }
+
+    /// <summary>Its errors have a code, by which clients decide whether to try another member.</summary>
+    [Fact]
+    public async Task While_only_probes_are_served_the_gateway_refuses_its_requests_itself()
+    {
+        await using var server = await ApiServer.StartAsync(corsOrigins: ["*"], gateway: new Gateway());
+        server.Member.ServesOnlyProbes = true;
+
+        var response = await server.SendAsync("POST", "/v3/kv/range", "");
+
+        Assert.Equal((Gateway.Status, 503), (response.Status, (await server.GetAsync("/v2/keys")).Status));
+    }
+
+    private sealed class Gateway : Http.IHttpHandler
+    {
+        public const int Status = 202;
+
+        public ValueTask HandleAsync(Http.HttpExchange exchange)
+        {
+            exchange.StatusCode = Status;
+            return ValueTask.CompletedTask;
+        }
+    }
 }

@@ -49,6 +49,8 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
     [InlineData(StatusCode.FailedPrecondition, V3Errors.Learner, true)]
     [InlineData(StatusCode.Unavailable, "etcdserver: request timed out", false)]
     [InlineData(StatusCode.Unknown, "context deadline exceeded", false)]
+    [InlineData(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded", false)]
+    [InlineData(StatusCode.ResourceExhausted, "the ranges read too many keys; its writes were applied", false)]
     public async Task A_write_is_retried_only_after_a_refusal_that_rules_out_its_effect(StatusCode status, string message, bool isRetried)
     {
         var errors = new Queue<HttpResponseMessage>(

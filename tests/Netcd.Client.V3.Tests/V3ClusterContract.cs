@@ -66,6 +66,7 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
         await held.DisposeAsync();
         await using var next = await waiter;
         Assert.True(next.FencingToken > held.FencingToken);
+        await CheckOwnershipNeedsQuorumAsync(next.IsOwner);
 
         Task UntilMoreAsync()
         {
@@ -133,6 +134,19 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
 
     private static NetcdV3Client Open(ProcessMember[] members) =>
         new($"{string.Join(',', members.Select(member => member.Options.ClientUrl))};User=root;Password=secret;RequestTimeout=30s");
+
+    private async Task CheckOwnershipNeedsQuorumAsync(Transactions.V3Condition isOwner)
+    {
+        using var client = Open([_cluster.Members[0]]);
+        var check = new Transactions.V3Transaction().If(isOwner);
+        Assert.True(await client.CommitAsync(check) is { Succeeded: true, Results: [] });
+        Array.ForEach([.. _cluster.Members.Skip(1)], static member => member.Pause());
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => client.CommitAsync(check, patience.Token));
+
+        Array.ForEach([.. _cluster.Members.Skip(1)], static member => member.Resume());
+    }
 
     private static async Task<List<V3Entry>> WatchUntilEndAsync(IAsyncEnumerator<Watching.V3WatchBatch> watch)
     {

@@ -110,12 +110,14 @@ internal sealed class EndpointChannel : IDisposable
 
             // The tunnel to a proxy is HTTP/1.1.
             PlaintextStreamFilter = (context, _) => ValueTask.FromResult(context.NegotiatedHttpVersion.Major == 2
-                ? new HandshakeStream(context.PlaintextStream, usesTls, hasCertificate: certificate is not null)
+                ? new HandshakeStream(context.PlaintextStream, usesTls, hasCertificate: options.Certificate is not null)
                 : context.PlaintextStream),
         };
 
+        var secured = usesTls ? TlsClientCertificate.AttachOwnTls(options.Certificate, handler, isHttp2: true) : handler;
+
         // The TLS server name is that of the URL, unless the request has a Host header.
-        HttpMessageHandler named = usesTls && options.ServerName is { } name ? new HostHeaderHandler(name, handler) : handler;
+        var named = usesTls && options.ServerName is { } name ? new HostHeaderHandler(name, secured) : secured;
         return options.Wrap?.Invoke(named) ?? named;
     }
 

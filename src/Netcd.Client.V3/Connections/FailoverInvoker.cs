@@ -158,7 +158,7 @@ internal sealed class FailoverInvoker : IDisposable
             var (wasSent, detail) = (attempt.Abandon(), failure.Status.Detail);
             var isLearner = detail == V3Errors.Learner;
             var isTransient = IsTransient(failure) || isLearner || (policy.RetriesMemberFaults && IsMemberFault(failure));
-            var isUnknown = failure.StatusCode is StatusCode.Unknown or StatusCode.Internal;
+            var isUnknown = attempt.HasResponse || MayFollowWrite(failure.Status);
             var isRefused = isLearner || (policy.RequiresLeader && detail == V3Errors.NoLeader);
             history.MayHaveBeenApplied = wasSent && !policy.IsIdempotent && !isRefused && (isTransient || isUnknown);
             cancellationToken.ThrowIfCancellationRequested();
@@ -233,6 +233,21 @@ internal sealed class FailoverInvoker : IDisposable
             _loginLock.Release();
         }
     }
+
+    /// <summary>Whether a member may send this error after it has applied the write.</summary>
+    private static bool MayFollowWrite(Status status) => status.StatusCode switch
+    {
+        StatusCode.Unknown or StatusCode.Internal => true,
+
+        // An etcd applies the put that exceeds its quota. The other two are responses that are too large.
+        StatusCode.ResourceExhausted => status.Detail == "etcdserver: mvcc: database space exceeded"
+            || status.Detail.Contains("trying to send message larger than max", StringComparison.Ordinal)
+            || status.Detail.Contains("its writes were applied", StringComparison.Ordinal),
+
+        // A value for the response could not be read.
+        StatusCode.DataLoss => status.Detail != "etcdserver: corrupt cluster",
+        _ => false,
+    };
 
     private static bool IsTokenRefused(string detail, string token) =>
         detail is V3Errors.InvalidToken or V3Errors.OldAuthRevision || (detail == V3Errors.UserEmpty && token.Length == 0);

@@ -16,6 +16,9 @@ internal sealed class RpcAttempt(EndpointChannel channel, string token, bool req
 
     private int _state;
 
+    /// <summary>Whether the member has begun a response message, which it does only for a request that it has executed.</summary>
+    public bool HasResponse { get; set; }
+
     /// <summary>Prevents a late send, and returns whether the request was sent before.</summary>
     public bool Abandon() => Interlocked.CompareExchange(ref _state, Abandoned, Unsent) == Sent;
 

@@ -46,7 +46,7 @@ internal static class UnaryGrpcCall
             {
                 RequireGrpc(response);
                 var body = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-                result = await ReadAsync<T>(body, channel.BytesMax.Response, cancellationToken).ConfigureAwait(false);
+                result = await ReadAsync<T>(body, attempt, channel.BytesMax.Response, cancellationToken).ConfigureAwait(false);
                 status = StatusIn(response.TrailingHeaders);
             }
 
@@ -61,7 +61,7 @@ internal static class UnaryGrpcCall
     }
 
     /// <summary>Reads the only message, and on to the trailers. Returns null if there is no message.</summary>
-    private static async ValueTask<T?> ReadAsync<T>(Stream body, int? bytesMax, CancellationToken cancellationToken)
+    private static async ValueTask<T?> ReadAsync<T>(Stream body, RpcAttempt attempt, int? bytesMax, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new()
     {
         var header = new byte[FrameHeaderBytes];
@@ -71,6 +71,7 @@ internal static class UnaryGrpcCall
             return null;
         }
 
+        attempt.HasResponse = true;
         var length = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(1));
         if (header[0] != 0 || length < 0)
         {

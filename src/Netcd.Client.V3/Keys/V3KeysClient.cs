@@ -28,8 +28,11 @@ public sealed class V3KeysClient
         _invoker.UnaryAsync<DeleteRangeResponse>(Service, "DeleteRange", request, PolicyOf(isIdempotent: false), cancellationToken);
 
     /// <summary>Executes a transaction. One that cannot write is retried like a read.</summary>
+    /// <remarks>One that only compares is linearizable, also at an etcd.</remarks>
     public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<TxnResponse>(Service, "Txn", request, PolicyOf(IsReadOnly(request)), cancellationToken);
+        request is { Compare.Count: > 0, Success.Count: 0, Failure.Count: 0 }
+            ? CompareAsync(request, cancellationToken)
+            : _invoker.UnaryAsync<TxnResponse>(Service, "Txn", request, PolicyOf(IsReadOnly(request)), cancellationToken);
 
     /// <summary>Discards the history before a revision.</summary>
     public Task<CompactionResponse> CompactAsync(CompactionRequest request, CancellationToken cancellationToken = default) =>
@@ -90,6 +93,18 @@ public sealed class V3KeysClient
         },
         PolicyOf(request),
         cancellationToken);
+
+    /// <summary>
+    /// Without a linearizable range, etcd and netcd up to 0.5.0 compare with the member's own keys, however old. So this adds a range that
+    /// needs no further permission, and hides its response.
+    /// </summary>
+    private async Task<TxnResponse> CompareAsync(TxnRequest request, CancellationToken cancellationToken)
+    {
+        var range = new RequestOp { RequestRange = new() { Key = request.Compare[0].Key, CountOnly = true } };
+        var response = await TxnAsync(new TxnRequest(request) { Failure = { range } }, cancellationToken).ConfigureAwait(false);
+        response.Responses.Clear();
+        return response;
+    }
 
     private RpcPolicy PolicyOf(RangeRequest request) => request.Serializable ? RpcPolicy.Read : PolicyOf(isIdempotent: true);
 

@@ -25,7 +25,8 @@ internal sealed class ClusterConnection : IDisposable
         _endpoints = EndpointOrder.Of(options.Endpoints);
         _login = options.UserName is { } name ? new BasicAuthHeader(name, options.Password ?? "") : null;
         _certificate = TlsClientCertificate.Of(options.Certificate, options.Intermediates, nameof(options));
-        var sockets = SocketsHandlerFactory.Create(options, _certificate);
+        var sockets = TlsClientCertificate.AttachOwnTls(
+            options.Certificate, SocketsHandlerFactory.Create(options, _certificate), isHttp2: false);
         _http = new HttpMessageInvoker(options.Wrap?.Invoke(sockets) ?? sockets);
     }
 

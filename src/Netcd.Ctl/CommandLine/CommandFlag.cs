@@ -18,6 +18,9 @@ internal sealed record CommandFlag(FlagKind Kind, string Names, string Usage, st
     /// <summary>Whether etcd 3.6 or later added it. The help of etcdctl and etcdutl, which is that of 3.5, omits it.</summary>
     public bool IsOfEtcd36 { get; init; }
 
+    /// <summary>Whether it is a flag of a v3 command that no etcdctl has. The help of etcdctl omits it too.</summary>
+    public bool IsOfNetcd { get; init; }
+
     /// <summary>Whether shells do not offer it, so that a prefix still completes to an older flag.</summary>
     public bool SkipsCompletion { get; init; }
 

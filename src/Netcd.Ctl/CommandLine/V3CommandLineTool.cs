@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
@@ -57,6 +58,11 @@ internal sealed class V3CommandLineTool(Command root)
         }
         catch (NetcdV3Exception failure)
         {
+            if (failure is { MayHaveBeenApplied: true, Status: StatusCode.ResourceExhausted or StatusCode.DataLoss })
+            {
+                V3Session.Warn(call, V3FailureLog.MayHaveBeenApplied, "error", failure.Message); // The error reads like a refusal.
+            }
+
             if (failure.Reason is { } reason)
             {
                 console.Errors.WriteLine($"Reason: {reason}"); // Before the error, since scripts read the last line.

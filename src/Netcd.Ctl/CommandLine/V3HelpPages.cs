@@ -73,7 +73,7 @@ internal static class V3HelpPages
     [
         .. path.Chain.Select(command => command with
         {
-            Flags = [.. command.Flags.Where(flag => !flag.IsOfEtcd36)],
+            Flags = [.. command.Flags.Where(flag => !flag.IsOfEtcd36 && !flag.IsOfNetcd)],
             Subcommands = [.. command.Subcommands.Where(subcommand => !subcommand.IsOfEtcd36)],
         }),
     ]);

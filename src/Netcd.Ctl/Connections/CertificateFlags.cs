@@ -3,6 +3,8 @@ using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.Ctl.CommandLine;
 using Netcd.Platform;
+using Netcd.Platform.Tls;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Ctl.Connections;
 
@@ -13,6 +15,8 @@ namespace Netcd.Ctl.Connections;
 /// <remarks>Each file is read only once, because it may be a pipe.</remarks>
 internal static class CertificateFlags
 {
+    private const string RsaOid = "1.2.840.113549.1.1.1";
+
     /// <exception cref="CommandException">A file is unreadable or invalid.</exception>
     public static NetcdClientOptions AddTo(NetcdClientOptions options, Invocation call)
     {
@@ -75,7 +79,7 @@ internal static class CertificateFlags
     {
         try
         {
-            return SystemTls.LoadPem(certificate, key);
+            return (OperatingSystem.IsLinux() ? LoadForOpenSsl(certificate, key, files) : null) ?? SystemTls.LoadPem(certificate, key);
         }
         catch (ArgumentException)
         {
@@ -86,6 +90,33 @@ internal static class CertificateFlags
             throw new CommandException(ExitCode.BadArguments, $"{problem.Message.TrimEnd('.')} {files}");
         }
     }
+
+    /// <summary>Loads an Ed25519 or a short RSA key, which Go takes and the framework's TLS does not. Null for any other.</summary>
+    private static OpenSslCertificate? LoadForOpenSsl(string certificate, string key, string files)
+    {
+        var leaf = X509Certificate2.CreateFromPem(certificate);
+        var encoded = leaf.GetKeyAlgorithm() switch
+        {
+            Ed25519Keys.Oid => FindEd25519Key(key) ?? throw new CryptographicException("tls: failed to parse private key"),
+            RsaOid when leaf.GetPublicKey().Length < SentChain.RsaBitsMin / 8 =>
+                SystemTls.LoadPem(certificate, key).GetRSAPrivateKey()?.ExportPkcs8PrivateKey(),
+            _ => null,
+        };
+        if (encoded is null)
+        {
+            return null;
+        }
+
+        var own = new TlsIdentity(leaf, [.. SentChain.Sendable([.. LoadAll(certificate, files).Skip(1)])], encoded);
+        return TlsTrial.FindLoadProblem(own) is { } problem
+            ? throw new CryptographicException($"tls: private key does not match public key, or is too weak ({problem.TrimEnd(':', ' ')})")
+            : new OpenSslCertificate(own);
+    }
+
+    private static byte[]? FindEd25519Key(string text) =>
+        !PemEncoding.TryFind(text, out var pem) ? null
+        : Ed25519Keys.FindSecret(Convert.FromBase64String(text[pem.Base64Data])) is { } secret ? Ed25519Keys.ToPkcs8(secret)
+        : FindEd25519Key(text[pem.Location.End..]);
 
     private static X509Certificate2Collection LoadAll(string text, string file)
     {

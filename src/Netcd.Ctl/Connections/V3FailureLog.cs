@@ -8,6 +8,8 @@ namespace Netcd.Ctl.Connections;
 /// <remarks>A successful failover stays silent, as in etcdctl. A failure is reported when it persists or ends in a timeout.</remarks>
 internal sealed class V3FailureLog(Invocation call)
 {
+    public const string MayHaveBeenApplied = "the write may have been applied";
+
     private const int FailuresMax = 100;
 
     private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(5);
@@ -25,7 +27,7 @@ internal sealed class V3FailureLog(Invocation call)
             {
                 if (_failures.Count < FailuresMax && _failures.TryAdd($"write to {text}", null))
                 {
-                    V3Session.Warn(call, "the write may have been applied", "error", text);
+                    V3Session.Warn(call, MayHaveBeenApplied, "error", text);
                 }
             }
             else if (failure.Status == StatusCode.DeadlineExceeded)

@@ -10,7 +10,11 @@ namespace Netcd.Ctl.V3;
 internal static class ExternalCommand
 {
     /// <summary>Returns the exit code and, unless it is zero, the failure in Go's words.</summary>
-    public static async Task<(int ExitCode, string? Problem)> RunAsync(IReadOnlyList<string> words, Dictionary<string, string> variables)
+    /// <param name="words">The program and its arguments.</param>
+    /// <param name="variables">Added to its environment.</param>
+    /// <param name="stop">Terminates it. The task still completes only when it has exited.</param>
+    public static async Task<(int ExitCode, string? Problem)> RunAsync(
+        IReadOnlyList<string> words, Dictionary<string, string> variables, CancellationToken stop)
     {
         if (SystemProcess.Current.FindProgram(words[0]) is not { } file)
         {
@@ -27,7 +31,8 @@ internal static class ExternalCommand
         {
             using var process = Process.Start(start)!; // Null only with UseShellExecute.
             process.StandardInput.Close();
-            await process.WaitForExitAsync();
+            await process.WaitForExitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ProcessTerminator.TerminateAsync(process);
             return (process.ExitCode, process.ExitCode == 0 ? null : $"exit status {process.ExitCode}");
         }
         catch (Win32Exception failure)

@@ -15,8 +15,8 @@ internal sealed class InMemoryTlsSource(EmbeddedTls tls) : ITlsSource
     };
 
     public TlsMaterial Current { get; } = new(
-        new(SentChain.Complete(SystemTls.CreateContext(tls.Certificate, tls.Intermediates), tls.Intermediates)), tls.Authorities ?? [],
-        Revoked: null)
+        new(SentChain.Complete(SystemTls.CreateContext(tls.Certificate, SentChain.Sendable(tls.Intermediates)), tls.Intermediates)),
+        tls.Authorities ?? [], Revoked: null)
     {
         TrustsSystem = tls.Authorities is null,
     };

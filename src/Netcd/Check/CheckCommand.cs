@@ -119,7 +119,7 @@ internal static class CheckCommand
             return;
         }
 
-        var peerTls = new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true));
+        var peerTls = new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true)) { SourceAddress = settings.PeerSourceAddress };
         var members = await new MemberSurvey(directory.Identity, peerTls, settings.Member.ElectionTimeout, time)
             .RunAsync(StoredMembers(settings, directory));
         var stored = directory.Backend is { } backend ? backend.Version : ReportedVersion.Etcd2.Cluster;
@@ -138,6 +138,11 @@ internal static class CheckCommand
                 Oldest = EtcdFeatures.Of(stored).HasStorageVersion ? stored : null,
             };
             report.Add("Users", directory.Backend is { HasAuth: true } ? rights.WithV3Auth(settings) : rights.WithV2Auth());
+        }
+
+        if (versions.ListRisks(directory.Backend is { HasAuth: true }, settings.V3?.Options.TxnOpsMax ?? 0) is [_, ..] risks)
+        {
+            report.Add("Mixed cluster", risks);
         }
 
         report.Add("Way back", versions.WayBack(settings.Dialect));

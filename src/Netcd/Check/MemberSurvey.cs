@@ -34,6 +34,7 @@ internal sealed class MemberSurvey(WalMetadata identity, IPeerTls tls, TimeSpan 
                 {
                     return member with
                     {
+                        IsNetcd = await inquiry.GetStatusAsync(url, Timeout, CancellationToken.None) is [_, ..],
                         ServerVersion = server,
                         ClusterVersion = EtcdVersion.TryParse(reported.Cluster, out var cluster) ? cluster : null,
                     };

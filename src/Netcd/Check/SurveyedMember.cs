@@ -10,6 +10,9 @@ internal sealed record SurveyedMember(string Id, IReadOnlyList<string> PeerUrls)
 
     public bool IsSelf { get; init; }
 
+    /// <summary>Whether it has said that it is a netcd.</summary>
+    public bool IsNetcd { get; init; }
+
     public bool IsLearner { get; init; }
 
     /// <summary>Null if it does not respond.</summary>

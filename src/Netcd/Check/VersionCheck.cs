@@ -1,4 +1,5 @@
 using Netcd.Configuration;
+using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Compatibility.Versions;
 
@@ -52,6 +53,22 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
         {
             yield return finding;
         }
+    }
+
+    /// <summary>Names the requests with which the etcds that remain could make the members' keys differ.</summary>
+    public CheckFinding[] ListRisks(bool hasAuth, int txnOpsMax)
+    {
+        Version[] etcds =
+        [
+            .. members.Where(static member => member is { IsSelf: false, IsNetcd: false })
+                .Select(member => member.ServerVersion ?? members.Max(static other => other.ServerVersion) ?? _cluster)
+                .OfType<Version>().Where(static release => release >= Etcd30),
+        ];
+        return
+        [
+            .. DivergenceRisk.Of(etcds, hasAuth, txnOpsMax).Select(static risk => CheckFinding.Warning(
+                $"members can diverge if an etcd gets {risk.Request} ({risk.Remedy}, or let clients use only the netcds)")),
+        ];
     }
 
     /// <param name="dialect">The value of --dialect; null if unset.</param>

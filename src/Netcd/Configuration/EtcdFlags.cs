@@ -199,7 +199,7 @@ internal static class EtcdFlags
         new("v3 API", V3Flags.All),
         new("Clustering", [
             AdvertiseClientUrls, InitialAdvertisePeerUrls, InitialCluster, InitialClusterState, InitialClusterToken,
-            StrictReconfigCheck, MaxLearners, StandbyLearners, AvoidLeadership, PreVote, AutoRepair]),
+            StrictReconfigCheck, MaxLearners, StandbyLearners, AvoidLeadership, PreVote, AutoRepair, FeatureGates.SetMemberLocalAddr]),
         new("Consistency", ConsistencyFlags.All),
         new("Discovery", [.. DiscoveryFlags.All, DiscoveryFlags.Service, .. V3DiscoveryFlags.All]),
         new("Kubernetes", StatefulSetFlags.All),

@@ -31,7 +31,9 @@ internal static class FeatureGates
         "experimental-enable-lease-checkpoint-persist", "Gate LeaseCheckpointPersist: keep those TTLs across restarts.");
 
     public static readonly Flag<bool> StopGrpcServiceOnDefrag = Switch("experimental-stop-grpc-service-on-defrag");
-    public static readonly Flag<bool> SetMemberLocalAddr = Switch("experimental-set-member-localaddr");
+
+    public static readonly Flag<bool> SetMemberLocalAddr = Switch(
+        "experimental-set-member-localaddr", "Gate SetMemberLocalAddr: dial peers from the address in --initial-advertise-peer-urls.");
 
     public static readonly Flag<bool> TxnModeWriteWithSharedBuffer =
         new("experimental-txn-mode-write-with-shared-buffer", "true", FlagReaders.Boolean, help: "");

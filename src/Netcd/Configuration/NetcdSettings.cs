@@ -1,3 +1,4 @@
+using System.Net;
 using Netcd.Flags;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
@@ -135,6 +136,15 @@ internal sealed record NetcdSettings
 
     /// <summary>Returns the name under which the user set a flag: its own or its environment variable's.</summary>
     public required Func<Flag, string> NameOf { get; init; }
+
+    /// <summary>With the gate SetMemberLocalAddr, the first advertised peer address that is neither loopback nor unspecified.</summary>
+    public IPAddress? PeerSourceAddress => !Gates.Any(static gate => gate is (nameof(FeatureGates.SetMemberLocalAddr), _, IsOn: true))
+        ? null
+        : InitialAdvertisePeerUrls
+            .Select(static text => Uri.TryCreate(text, UriKind.Absolute, out var url) && IPAddress.TryParse(url.IdnHost, out var address)
+                ? address
+                : IPAddress.Any)
+            .FirstOrDefault(static one => !IPAddress.IsLoopback(one) && !one.Equals(IPAddress.Any) && !one.Equals(IPAddress.IPv6Any));
 
     /// <inheritdoc cref="FeatureGates.Read"/>
     public required IReadOnlyList<(string Name, bool IsBeta, bool IsOn)> Gates { get; init; }

@@ -59,7 +59,6 @@ internal static class UnsupportedEtcdFlags
         [Switch("next-cluster-version-compatible")] = "netcd opens directories and joins clusters of 3.4 and 3.5 alike",
         [FeatureGates.TxnModeWriteWithSharedBuffer] = BackendReason,
         [FeatureGates.StopGrpcServiceOnDefrag] = BackendReason,
-        [FeatureGates.SetMemberLocalAddr] = "the routing table chooses the source address of peer connections",
     };
 
     /// <summary>Flags that ask for what netcd does anyway, each with the reason. They are logged, but not as a warning.</summary>

@@ -1,5 +1,6 @@
 using Netcd.Client.V3;
 using Netcd.Flags;
+using Netcd.Platform.Tls;
 using Netcd.Tls;
 
 namespace Netcd.Configuration;
@@ -22,8 +23,8 @@ internal sealed class V3DiscoverySettings(FlagValues flags)
             Endpoints = V3DiscoveryFlags.ParseEndpoints(flags),
             UserName = flags.Get(V3DiscoveryFlags.User) is { Length: > 0 } user ? user : null,
             Password = flags.Get(V3DiscoveryFlags.Password),
-            Authorities = flags.Get(ca).Length == 0 ? null : CertificateFile.Read(NameOf(ca), flags.Get(ca)),
-            Certificate = pair?.Certificate,
+            Authorities = flags.Get(ca).Length == 0 ? null : CertificateFile.ReadServerCas(NameOf(ca), flags.Get(ca)),
+            Certificate = pair is { OpenSslKey: not null } ? new OpenSslCertificate(pair.ToIdentity()) : pair?.Certificate,
             Intermediates = pair?.Intermediates,
             InsecureSkipTlsVerify = flags.Get(V3DiscoveryFlags.SkipsVerification),
             ConnectTimeout = Limit(V3DiscoveryFlags.DialTimeout, TimeSpan.FromMilliseconds(1)),

@@ -96,7 +96,7 @@ internal static class GatewayCommand
         }
 
         var trustedCas = flags.Get(GatewayFlags.TrustedCaFile) is { Length: > 0 } file
-            ? CertificateFile.Read(GatewayFlags.TrustedCaFile.ToString(), file)
+            ? CertificateFile.ReadServerCas(GatewayFlags.TrustedCaFile.ToString(), file)
             : [];
         var resolver = new SrvResolver(SrvLookup.CreateDnsClient(), domain, flags.Get(GatewayFlags.ServiceName), logger);
         var found = await new GatewayDiscovery(resolver, domain, trustedCas, logger)

@@ -25,7 +25,10 @@ internal sealed class RejoinTls(TlsFileReloader clients, TlsFileReloader peers, 
     {
         var (client, peer) = (clients.Current, peers.Current);
         var own = new[] { client.ForDialing, peer.ForDialing }.FirstOrDefault(AllowsClientAuth);
-        var material = new TlsMaterial(own, [.. client.Authorities, .. peer.Authorities], Revoked: null);
+        var material = new TlsMaterial(own, [.. client.Authorities, .. peer.Authorities], Revoked: null)
+        {
+            Distrusted = TrustMarks.Merge(client.Distrusted, peer.Distrusted),
+        };
         var rules = new TlsPolicy { SkipsVerification = SkipsVerification(clients.Settings, peers.Settings) };
         var validator = new CertificateVerifier(rules, material, time, [host]);
         var context = new TlsContext(own, clients.Policy.Protocols, clients.Policy.CipherSuites);

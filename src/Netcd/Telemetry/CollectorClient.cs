@@ -25,6 +25,7 @@ internal static class CollectorClient
             ConnectCallback = async (context, token) =>
                 new NetworkStream(await TcpConnector.ConnectAsync(context.DnsEndPoint, resolve, token), ownsSocket: true),
         };
+        handler.SslOptions = TrustedCas.OfServers(authorities: null).CreateClientOptions(own: null);
         if (variable("CERTIFICATE") is { } authorities)
         {
             handler.SslOptions.RemoteCertificateValidationCallback = AlsoTrust(authorities);
@@ -41,18 +42,20 @@ internal static class CollectorClient
     /// <summary>Trusts the authorities of a file besides the system's. The name must match in either case.</summary>
     private static RemoteCertificateValidationCallback AlsoTrust(string file)
     {
-        var trusted = TrustedCas.OfServers(CertificateFile.Read("the collector's CA", file));
-        return (sender, certificate, chain, errors) =>
+        var trusted = TrustedCas.OfServers(CertificateFile.ReadServerCas("the collector's CA", file));
+        return (sender, certificate, chain, _) =>
         {
-            if (errors == SslPolicyErrors.None || certificate is not X509Certificate2 presented || chain is null)
+            var host = ((SslStream)sender).TargetHostName;
+            var isValid = TrustedCas.OfServers(authorities: null).FindServerProblem(host, certificate, chain) is null;
+            if (isValid || certificate is not X509Certificate2 presented || chain is null)
             {
-                return errors == SslPolicyErrors.None;
+                return isValid;
             }
 
             using var own = new X509Chain { ChainPolicy = trusted.Policy };
             own.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
             own.Build(presented);
-            return trusted.FindServerProblem(((SslStream)sender).TargetHostName, presented, own, errors) is null;
+            return trusted.FindServerProblem(host, presented, own) is null;
         };
     }
 

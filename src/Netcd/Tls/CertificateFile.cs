@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Tls;
 
@@ -12,15 +13,33 @@ internal static class CertificateFile
     /// <remarks>
     /// Rejects a truncated certificate. Go and .NET skip it, so a partly written file would pass for a complete, shorter one.
     /// </remarks>
-    public static X509Certificate2Collection Read(string flag, string file)
+    public static X509Certificate2Collection Read(string flag, string file) => Load(PemBlock.Read(flag, file), flag, file);
+
+    /// <summary>Reads CAs like <see cref="Read"/>, and also returns those that the file marks as distrusted, by use.</summary>
+    public static (X509Certificate2Collection All, ILookup<string, X509Certificate2> Distrusted) ReadCas(string flag, string file)
     {
         var blocks = PemBlock.Read(flag, file);
+        return (Load(blocks, flag, file), TrustMarks.ListDistrusted(blocks.Where(IsCertificate).Select(static block => block.Data ?? [])));
+    }
+
+    /// <summary>Returns the CAs of a file that may sign for servers: at least one.</summary>
+    public static X509Certificate2Collection ReadServerCas(string flag, string file)
+    {
+        var (all, distrusted) = ReadCas(flag, file);
+        X509Certificate2Collection trusted = [.. all.Where(ca => !CertificateChecks.IsAmong(ca, distrusted[CertificateChecks.ServerUse]))];
+        return trusted.Count > 0
+            ? trusted
+            : throw new TlsFileException(flag, file, "all its CAs are marked as distrusted for servers", "give a CA that you trust");
+    }
+
+    private static X509Certificate2Collection Load(IReadOnlyList<PemBlock> blocks, string flag, string file)
+    {
         var certificates = new X509Certificate2Collection();
-        foreach (var block in blocks.Where(block => block.Label.EndsWith("CERTIFICATE", StringComparison.Ordinal)))
+        foreach (var block in blocks.Where(IsCertificate))
         {
             try
             {
-                certificates.Add(Load(block.Data ?? throw new CryptographicException()));
+                certificates.Add(TrustMarks.LoadCertificate(block.Data ?? throw new CryptographicException()));
             }
             catch (Exception failure) when (failure is CryptographicException or AsnContentException)
             {
@@ -36,10 +55,5 @@ internal static class CertificateFile
                 TlsFile.Read(flag, file).Length == 0 ? "the file is empty: write the certificate to it" : "give certificates in PEM form");
     }
 
-    /// <summary>Ignores the trust settings that "openssl x509 -trustout" appends.</summary>
-    private static X509Certificate2 Load(byte[] data)
-    {
-        AsnDecoder.ReadEncodedValue(data, AsnEncodingRules.BER, out _, out _, out var length);
-        return X509CertificateLoader.LoadCertificate(data.AsSpan(0, length));
-    }
+    private static bool IsCertificate(PemBlock block) => block.Label.EndsWith("CERTIFICATE", StringComparison.Ordinal);
 }

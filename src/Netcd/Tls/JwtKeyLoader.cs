@@ -2,12 +2,16 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Api.V3.Auth;
 using Netcd.Configuration;
+using Netcd.Platform.Tls;
+using Org.BouncyCastle.Math.EC.Rfc8032;
 
 namespace Netcd.Tls;
 
 /// <summary>Loads the key files that <c>--auth-token</c> names, in all the forms that the TLS flags take.</summary>
 internal static class JwtKeyLoader
 {
+    private const string CreatePublicKey = "create one: openssl pkey -in <private key> -pubout";
+
     /// <exception cref="TlsFileException">A file cannot be used, or does not fit the algorithm or the other file.</exception>
     public static JwtKey Load(string flag, JwtSettings settings)
     {
@@ -15,6 +19,11 @@ internal static class JwtKeyLoader
         if (settings.UsesSecret)
         {
             return new JwtKey(algorithm, ReadSecret(privateFlag, settings.PrivateKeyFile));
+        }
+
+        if (algorithm == JwtKey.EdDsa)
+        {
+            return LoadEd25519(privateFlag, publicFlag, settings);
         }
 
         var publicKey = settings.PublicKeyFile.Length > 0 ? ReadPublicKey(publicFlag, settings.PublicKeyFile) : null;
@@ -29,11 +38,31 @@ internal static class JwtKeyLoader
             RequireFit(privateKey, algorithm, privateFlag, settings.PrivateKeyFile);
             return publicKey is null || publicKey.ExportSubjectPublicKeyInfo().SequenceEqual(privateKey.ExportSubjectPublicKeyInfo())
                 ? new JwtKey(algorithm, privateKey, canSign: true)
-                : throw new TlsFileException(
-                    publicFlag, settings.PublicKeyFile, "public and private keys don't match",
-                    $"give the public key of {settings.PrivateKeyFile}, or leave pub-key out");
+                : throw Mismatch(publicFlag, settings);
         }
     }
+
+    private static JwtKey LoadEd25519(string privateFlag, string publicFlag, JwtSettings settings)
+    {
+        var given = settings.PublicKeyFile.Length == 0 ? null : ReadEd25519PublicKey(publicFlag, settings.PublicKeyFile);
+        if (given is not null && settings.PrivateKeyFile.Length == 0)
+        {
+            return new JwtKey(given, secret: null);
+        }
+
+        var secret = new PrivateKeyFile(privateFlag, settings.PrivateKeyFile).ReadEd25519Secret();
+        var derived = new byte[Ed25519Keys.KeyBytes];
+        Ed25519.GeneratePublicKey(secret, skOff: 0, derived, pkOff: 0);
+        return given is null || given.SequenceEqual(derived) ? new JwtKey(derived, secret) : throw Mismatch(publicFlag, settings);
+    }
+
+    private static byte[] ReadEd25519PublicKey(string flag, string file) =>
+        PemBlock.Read(flag, file).Select(static block => Ed25519Keys.FindPublicKey(KeyIn(block))).OfType<byte[]>().FirstOrDefault()
+        ?? throw new TlsFileException(flag, file, "it holds no Ed25519 public key or certificate", CreatePublicKey);
+
+    private static TlsFileException Mismatch(string publicFlag, JwtSettings settings) => new(
+        publicFlag, settings.PublicKeyFile, "public and private keys don't match",
+        $"give the public key of {settings.PrivateKeyFile}, or leave pub-key out");
 
     /// <summary>As in etcd, the secret is all bytes of the file, including a final line feed.</summary>
     private static byte[] ReadSecret(string flag, string file)
@@ -51,28 +80,26 @@ internal static class JwtKeyLoader
     {
         var blocks = PemBlock.Read(flag, file);
         return blocks.Select(TryImportPublicKey).FirstOrDefault(static key => key is not null)
-            ?? throw new TlsFileException(
-                flag, file, "it holds no RSA or ECDSA public key or certificate", "create one: openssl pkey -in <private key> -pubout");
+            ?? throw new TlsFileException(flag, file, "it holds no RSA or ECDSA public key or certificate", CreatePublicKey);
     }
 
     /// <summary>Ignores the PEM label, because some tools write a wrong one.</summary>
-    private static AsymmetricAlgorithm? TryImportPublicKey(PemBlock block)
+    private static byte[] KeyIn(PemBlock block)
     {
-        if (block.Data is not { } data)
-        {
-            return null;
-        }
-
         try
         {
-            using var certificate = X509CertificateLoader.LoadCertificate(data);
-            data = certificate.PublicKey.ExportSubjectPublicKeyInfo();
+            using var certificate = X509CertificateLoader.LoadCertificate(block.Data ?? []);
+            return certificate.PublicKey.ExportSubjectPublicKeyInfo();
         }
         catch (CryptographicException)
         {
-            // It is no certificate, so try it as a bare key.
+            return block.Data ?? []; // It is no certificate, so try it as a bare key.
         }
+    }
 
+    private static AsymmetricAlgorithm? TryImportPublicKey(PemBlock block)
+    {
+        var data = KeyIn(block);
         return PrivateKeyFile.Import(RSA.Create(), key => key.ImportSubjectPublicKeyInfo(data, out _))
             ?? PrivateKeyFile.Import(RSA.Create(), key => key.ImportRSAPublicKey(data, out _))
             ?? (AsymmetricAlgorithm?)PrivateKeyFile.Import(ECDsa.Create(), key => key.ImportSubjectPublicKeyInfo(data, out _));

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Platform;
+using Netcd.Platform.Tls;
 using Netcd.SharedSource.X509;
 
 namespace Netcd.Tls;
@@ -12,6 +14,10 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
 
     /// <summary>The key in PKCS #8, if <c>SslStream</c> cannot use it.</summary>
     public byte[]? OpenSslKey { get; init; }
+
+    public TlsIdentity ToIdentity() => OpenSslKey is { } key
+        ? new(Certificate, [.. SentChain.Sendable(Intermediates)], key)
+        : new(SentChain.Complete(SystemTls.CreateContext(Certificate, SentChain.Sendable(Intermediates)), Intermediates));
 
     /// <summary>Returns the copies of its issuer in the same file, with the trusted CAs that may replace them; or none.</summary>
     public X509Certificate2[] ListIssuers(X509Certificate2Collection trusted)

@@ -1,7 +1,7 @@
-using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Platform;
+using Netcd.Platform.Tls;
 using Org.BouncyCastle.Math.EC.Rfc8032;
 
 namespace Netcd.Tls;
@@ -9,9 +9,6 @@ namespace Netcd.Tls;
 /// <summary>The private keys in a file, one of which should match a certificate.</summary>
 internal sealed class PrivateKeyFile
 {
-    private const string Ed25519Oid = "1.3.101.112";
-    private const byte Ed25519KeyBytes = 32;
-
     private readonly string _flag;
     private readonly string _file;
     private readonly IReadOnlyList<PemBlock> _blocks;
@@ -53,13 +50,13 @@ internal sealed class PrivateKeyFile
     /// <summary>Returns the certificate's key in PKCS #8, if it is Ed25519 and this system's TLS can use it.</summary>
     public byte[]? FindEd25519Key(X509Certificate2 certificate)
     {
-        var publicKey = new byte[Ed25519KeyBytes];
-        foreach (var secret in certificate.GetKeyAlgorithm() == Ed25519Oid ? _keys.Select(FindEd25519Secret).OfType<byte[]>() : [])
+        var publicKey = new byte[Ed25519Keys.KeyBytes];
+        foreach (var secret in certificate.GetKeyAlgorithm() == Ed25519Keys.Oid ? _keys.Select(FindEd25519Secret).OfType<byte[]>() : [])
         {
             Ed25519.GeneratePublicKey(secret, skOff: 0, publicKey, pkOff: 0);
             if (publicKey.SequenceEqual(certificate.GetPublicKey()))
             {
-                return [.. Convert.FromHexString("302e020100300506032b657004220420"), .. secret]; // OpenSSL 3.0 reads only version 1.
+                return Ed25519Keys.ToPkcs8(secret);
             }
         }
 
@@ -70,6 +67,11 @@ internal sealed class PrivateKeyFile
     /// <exception cref="TlsFileException">There is none.</exception>
     public AsymmetricAlgorithm ImportFirst() => _keys.Select(TryImportKey).FirstOrDefault(static key => key is not null)
         ?? throw ExplainUnreadable() ?? CreateError("failed to parse private key", "give an RSA or ECDSA key");
+
+    /// <summary>Returns the secret of the first Ed25519 key.</summary>
+    /// <exception cref="TlsFileException">There is none.</exception>
+    public byte[] ReadEd25519Secret() => _keys.Select(static block => Ed25519Keys.FindSecret(block.Data)).OfType<byte[]>().FirstOrDefault()
+        ?? throw ExplainUnreadable() ?? CreateError("it holds no Ed25519 key", "create one: openssl genpkey -algorithm ed25519");
 
     /// <summary>Creates the exception that explains why no key matches the certificate.</summary>
     public TlsFileException ExplainMismatch(X509Certificate2 certificate, string certFile) => ExplainUnreadable() ?? (_keys.Any(IsKey)
@@ -106,21 +108,7 @@ internal sealed class PrivateKeyFile
         return key is not null || FindEd25519Secret(block) is not null;
     }
 
-    /// <summary>RFC 8410 §7.</summary>
-    private static byte[]? FindEd25519Secret(PemBlock block)
-    {
-        try
-        {
-            var info = new AsnReader(block.Data, AsnEncodingRules.BER).ReadSequence();
-            _ = info.ReadInteger();
-            return OperatingSystem.IsLinux() && info.ReadSequence().ReadObjectIdentifier() == Ed25519Oid
-                && info.ReadOctetString() is [4, Ed25519KeyBytes, .. { Length: Ed25519KeyBytes } secret] ? secret : null;
-        }
-        catch (AsnContentException)
-        {
-            return null;
-        }
-    }
+    private static byte[]? FindEd25519Secret(PemBlock block) => OperatingSystem.IsLinux() ? Ed25519Keys.FindSecret(block.Data) : null;
 
     private static X509Certificate2? TryAttachKey(X509Certificate2 certificate, AsymmetricAlgorithm key)
     {

@@ -1,18 +1,15 @@
-using System.Buffers.Binary;
 using System.Net;
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 using Netcd.Host.Tls;
-using Netcd.SharedSource.X509;
 using Netcd.Srv;
 
 namespace Netcd.Tls;
 
 /// <summary>The TLS files of one kind of listener, reloaded when they change. Thread-safe.</summary>
 /// <remarks>
-/// A renewal writes several files one after another. While they are inconsistent or unreadable, the old content stays in use until the
-/// next change. Valid certificates also stay while the new ones are early or expired.
+/// A renewal writes several files one after another. While a key pair, a CA file or the CRL is unusable, its old content stays in use until
+/// the next change, and the others are reloaded without it. Valid certificates also stay while the new ones are early or expired.
 /// </remarks>
 internal sealed class TlsFileReloader : ITlsSource
 {
@@ -34,7 +31,7 @@ internal sealed class TlsFileReloader : ITlsSource
         var now = time.GetUtcNow();
         var stamps = ReadStamps();
         var loaded = settings.HasFiles ? TlsLoader.Load(settings, now) : NoFiles(); // Startup loads no library that it does not need.
-        _last = new LastRead(loaded, loaded, stamps, now);
+        _last = new LastRead(loaded, stamps, now);
         LogDateProblems();
 
         static LoadedTls NoFiles() => new(new TlsMaterial(Own: null, Authorities: [], Revoked: null), Files: [], Dates: []);
@@ -75,30 +72,25 @@ internal sealed class TlsFileReloader : ITlsSource
             return; // Another thread has reloaded.
         }
 
-        try
+        var loaded = TlsLoader.Reload(_settings, last.InUse, now);
+        _last = new LastRead(loaded, stamps, now);
+        var changed = _files.Where((_, at) => stamps[at] != last.Stamps[at]).ToList();
+        foreach (var (file, problem) in loaded.Kept)
         {
-            var loaded = TlsLoader.Load(_settings, now);
-            if (loaded.FindDateProblems(now).FirstOrDefault() is { } problem && !DateProblems.Any())
-            {
-                // A revocation, and the removal of a CA, must not wait for it.
-                var (old, next) = (last.InUse.Material, loaded.Material);
-                var hasValidCa = next.Authorities.Any(ca => CertificateChecks.FindValidityProblem(ca, now) is null);
-                var kept = old with { Revoked = next.Revoked, Authorities = hasValidCa ? next.Authorities : old.Authorities };
-                _last = new LastRead(last.InUse with { Material = kept }, loaded, stamps, now);
-                HostLog.CertificatesKept(_logger, problem);
-                return;
-            }
+            changed.RemoveAll(other => other == file);
+            HostLog.CertificatesKept(_logger, problem);
+        }
 
-            _last = new LastRead(loaded, loaded, stamps, now);
-            if (!ReferenceEquals(last.InUse, last.Newest) || !stamps.AsSpan().SequenceEqual(last.Stamps))
+        if (loaded.Kept.Count > 0)
+        {
+            foreach (var file in changed.Intersect([.. _settings.CaFiles, _settings.CrlFile]))
             {
-                HostLog.CertificatesReloaded(_logger, _settings.IsForPeers ? "peers" : "clients");
+                HostLog.TlsFileReloaded(_logger, file);
             }
         }
-        catch (TlsFileException failure)
+        else if (changed.Count > 0 || last.InUse.Kept.Count > 0)
         {
-            _last = last with { Stamps = stamps, At = now };
-            HostLog.CertificatesKept(_logger, failure.Message);
+            HostLog.CertificatesReloaded(_logger, _settings.IsForPeers ? "peers" : "clients");
         }
 
         LogDateProblems();
@@ -121,14 +113,14 @@ internal sealed class TlsFileReloader : ITlsSource
             .Where(file => file.Length > 0);
     }
 
-    private (long Ticks, long Bytes, ulong Hash)[] ReadStamps() => Array.ConvertAll(_files, StampOf);
+    private (long Ticks, long Bytes, int Hash)[] ReadStamps() => Array.ConvertAll(_files, StampOf);
 
     /// <summary>Returns a change stamp of the file, following symbolic links, which is how secrets are often mounted and renewed.</summary>
     /// <remarks>
     /// Small files are also hashed, because two certificates may have the same length and, if copied with their timestamps, the same
     /// time.
     /// </remarks>
-    private static (long Ticks, long Bytes, ulong Hash) StampOf(string file)
+    private static (long Ticks, long Bytes, int Hash) StampOf(string file)
     {
         if (TlsFile.WasPipe(file))
         {
@@ -139,15 +131,15 @@ internal sealed class TlsFileReloader : ITlsSource
         {
             using var handle = File.OpenHandle(file, share: TlsFile.ShareMode);
             var length = RandomAccess.GetLength(handle);
-            var hash = 0UL;
+            var hash = default(HashCode);
             if (length <= HashedBytesMax)
             {
                 var bytes = new byte[length];
                 var read = RandomAccess.Read(handle, bytes, fileOffset: 0);
-                hash = BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(bytes.AsSpan(0, read)));
+                hash.AddBytes(bytes.AsSpan(0, read));
             }
 
-            return (File.GetLastWriteTimeUtc(handle).Ticks, length, hash);
+            return (File.GetLastWriteTimeUtc(handle).Ticks, length, hash.ToHashCode());
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or NotSupportedException)
         {
@@ -155,11 +147,10 @@ internal sealed class TlsFileReloader : ITlsSource
         }
     }
 
-    private sealed record LastRead(LoadedTls InUse, LoadedTls Newest, (long Ticks, long Bytes, ulong Hash)[] Stamps, DateTimeOffset At)
+    private sealed record LastRead(LoadedTls InUse, (long Ticks, long Bytes, int Hash)[] Stamps, DateTimeOffset At)
     {
         /// <summary>Whether no file has changed, and the clock has passed no certificate's date in either direction.</summary>
-        public bool IsCurrent((long, long, ulong)[] stamps, DateTimeOffset now) =>
-            stamps.AsSpan().SequenceEqual(Stamps)
-            && InUse.Dates.Concat(Newest.Dates).All(date => date.CompareTo(now) == date.CompareTo(At));
+        public bool IsCurrent((long, long, int)[] stamps, DateTimeOffset now) =>
+            stamps.AsSpan().SequenceEqual(Stamps) && InUse.Dates.All(date => date.CompareTo(now) == date.CompareTo(At));
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Audit;
 using Netcd.Api.Backup;
@@ -139,7 +140,7 @@ public sealed class ClientApi : IHttpHandler
             return ValueTask.CompletedTask; // etcd responds to OPTIONS on every path, even one that does not exist.
         }
 
-        if (_member.ServesOnlyProbes && !MetricsApi.HasPath(exchange.Path))
+        if (_member.ServesOnlyProbes && !MetricsApi.HasPath(exchange.Path) && !IsForV3(exchange.Path))
         {
             JsonErrorResponse.Write(exchange, statusCode: 503, "netcd: this member has not caught up yet");
             return ValueTask.CompletedTask;
@@ -201,10 +202,12 @@ public sealed class ClientApi : IHttpHandler
             }
         }
 
-        return _v3 is not null && (path.StartsWith("/v3/"u8) || path.StartsWith("/v3beta/"u8))
-            ? _v3.HandleAsync(exchange)
-            : Metrics.HandleProbesAsync(exchange);
+        return IsForV3(path) ? _v3.HandleAsync(exchange) : Metrics.HandleProbesAsync(exchange);
     }
+
+    /// <summary>The gateway also refuses these requests itself, since its clients act on the code of an error.</summary>
+    [MemberNotNullWhen(true, nameof(_v3))]
+    private bool IsForV3(ReadOnlySpan<byte> path) => _v3 is not null && (path.StartsWith("/v3/"u8) || path.StartsWith("/v3beta/"u8));
 
     /// <summary>Returns whether the path equals the prefix or is below it.</summary>
     private static bool MatchesPrefix(ReadOnlySpan<byte> path, ReadOnlySpan<byte> prefix) =>

@@ -11,6 +11,7 @@ public sealed class EtcdReleaseMarkers
     private const string Prefix = "etcd";
     private const string ChangesPrefix = "member-changes-by-release-";
     private const string EmptyKeysPrefix = "empty-keys-ignored-";
+    private const string GoSortPrefix = "permissions-sorted-like-go-";
 
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
@@ -55,6 +56,12 @@ public sealed class EtcdReleaseMarkers
 
     /// <summary>Records that index. Durable on return.</summary>
     public void SetEmptyKeysIgnoredFrom(ulong from) => SetIndex(EmptyKeysPrefix, from);
+
+    /// <summary>Reads the index from which a grant that names no rules sorts a role's permissions as etcd does, or null.</summary>
+    public ulong? ReadGoSortFrom() => ReadIndex(GoSortPrefix);
+
+    /// <summary>Records that index. Durable on return.</summary>
+    public void SetGoSortFrom(ulong from) => SetIndex(GoSortPrefix, from);
 
     /// <summary>Adds a marker, and removes those that it supersedes. Durable on return.</summary>
     public void Add(ulong from, Version release)

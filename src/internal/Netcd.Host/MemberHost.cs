@@ -135,6 +135,11 @@ public sealed class MemberHost : IAsyncDisposable
         Member.ServesOnlyProbes = await Task.WhenAny(started, Member.HeldUp) != started;
         await using var early = Member.ServesOnlyProbes ? await listen() : null;
         await started;
+        if (Member.Published.IsCompletedSuccessfully)
+        {
+            await Member.Learners.WaitForOwnAsync(end); // An added etcd votes when it is ready, and scripts go on at once.
+        }
+
         await EnforceRootPasswordAsync(end);
         if (!end.IsCompleted && (Member.Published.IsCompletedSuccessfully || Member.StartedWithoutQuorum.IsCompleted))
         {

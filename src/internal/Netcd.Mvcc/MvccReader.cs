@@ -6,6 +6,7 @@ using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Usage;
 using Netcd.Mvcc.Values;
 using Netcd.Mvcc.Watching;
+using Netcd.Wire;
 
 namespace Netcd.Mvcc;
 
@@ -150,6 +151,17 @@ public class MvccReader
         var view = MvccView.Of(data);
         return view.FindAlarm(request, rules: default) ?? view.FindError(TxnPlan.Create(request, view.Evaluate));
     }
+
+    /// <summary>Returns the error with which an active alarm would reject an entry now, or null.</summary>
+    /// <param name="kind">The kind of entry.</param>
+    /// <param name="keys">Its request, if it is one for keys.</param>
+    public V3Error? FindAlarm(EntryKind kind, MvccRequest? keys) => kind switch
+    {
+        _ when keys is not null => MvccView.Of(Data).FindAlarm(keys, rules: default),
+        EntryKind.LeaseGrant or EntryKind.LeaseRevoke or EntryKind.Compaction when Alarms.Has(AlarmKind.Corrupt) => V3Error.Corrupt,
+        EntryKind.LeaseGrant when Alarms.Has(AlarmKind.NoSpace) => V3Error.NoSpace,
+        _ => null,
+    };
 
     /// <summary>Whether the compares and deletes of a transaction, which every member executes, cover few enough keys.</summary>
     public bool IsWithinScanLimit(TxnRequest request) => new TxnBudget(Data.Index).TryChargeWrites(request);

@@ -59,6 +59,9 @@ public readonly record struct EtcdFeatures
 
     public bool PersistsLeaseCheckpoints => IsFrom(minor: 6);
 
+    /// <summary>Whether a learner refuses a call with <c>FailedPrecondition</c> instead of <c>Unavailable</c>.</summary>
+    public bool HasNewLearnerError => IsFrom(minor: 6);
+
     public bool HasHashRevision => IsFrom(minor: 6);
 
     /// <summary>Whether the JSON gateway reads requests by protobuf's JSON mapping, and writes each error as a gRPC status.</summary>

@@ -97,7 +97,8 @@ internal sealed class SharedComponents
         Disk = new DiskWatchdog(Node, Wal, State.V2Store, options, logger);
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads);
         Mixed = new MixedCluster(
-            Membership, State, VersionChoice, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger, Lifetime.Stopping);
+            Membership, State, start.Survey, VersionChoice, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger,
+            Lifetime.Stopping);
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
         SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);
         Settings = new PeerSettings(Membership, shared, logger);

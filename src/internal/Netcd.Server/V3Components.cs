@@ -190,20 +190,24 @@ public sealed class V3Components
         return (Math.Max(file.Bytes, usedBytes), usedBytes);
     }
 
-    /// <summary>Waits until <c>db</c> has lost what a compaction has discarded. If slow readers hold that, it waits only briefly.</summary>
+    /// <summary>Waits until <c>db</c> has lost what a compaction has discarded. Slow reads are overtaken, but no snapshot is.</summary>
     /// <returns>False if the member stops.</returns>
     public async Task<bool> WaitForRemovalAsync(long compacted, CancellationToken cancellationToken)
     {
-        var progressAt = _time.GetTimestamp();
-        while (_directory.Backend is var file && file.CompactedRevision < compacted && _time.GetElapsedTime(progressAt) < ShrinkWaitMax)
+        var startedAt = _time.GetTimestamp();
+        while (_directory.Backend.CompactedRevision < compacted)
         {
             if (_life.Stopping.IsCancellationRequested)
             {
                 return false;
             }
 
+            if (_time.GetElapsedTime(startedAt) >= ShrinkWaitMax)
+            {
+                Shrinking.OverdueRevision = compacted;
+            }
+
             await Task.Delay(ShrinkPollInterval, _time, cancellationToken);
-            progressAt = file.IsCompacting ? _time.GetTimestamp() : progressAt;
         }
 
         return true;

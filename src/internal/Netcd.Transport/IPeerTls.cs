@@ -1,3 +1,4 @@
+using System.Net;
 using Netcd.Platform.Tls;
 
 namespace Netcd.Transport;
@@ -5,6 +6,9 @@ namespace Netcd.Transport;
 /// <summary>Provides the TLS settings for dialing peers. Thread-safe.</summary>
 public interface IPeerTls
 {
+    /// <summary>The address to dial from, which peers compare with the certificate; null leaves it to the routing table.</summary>
+    IPAddress? SourceAddress => null;
+
     /// <summary>Prepares a handshake with the peer at <paramref name="host"/>, using the current certificates.</summary>
     PeerHandshake Begin(string host);
 }

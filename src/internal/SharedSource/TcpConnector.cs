@@ -19,21 +19,27 @@ internal static class TcpConnector
         ConnectAsync(host, Dns.GetHostAddressesAsync, cancellationToken);
 
     /// <inheritdoc cref="ConnectAsync(DnsEndPoint, CancellationToken)"/>
+    public static Task<Socket> ConnectAsync(
+        DnsEndPoint host, Func<string, CancellationToken, Task<IPAddress[]>> resolve, CancellationToken cancellationToken) =>
+        ConnectAsync(host, resolve, source: null, cancellationToken);
+
+    /// <summary>The same from a local address. Null leaves that to the routing table.</summary>
     public static async Task<Socket> ConnectAsync(
-        DnsEndPoint host, Func<string, CancellationToken, Task<IPAddress[]>> resolve, CancellationToken cancellationToken)
+        DnsEndPoint host, Func<string, CancellationToken, Task<IPAddress[]>> resolve, IPAddress? source,
+        CancellationToken cancellationToken)
     {
         // As in Go, 0.0.0.0 and :: mean this machine; Dns throws for them. The system's resolver may ignore the token.
         IPAddress[] addresses = !IPAddress.TryParse(host.Host, out var literal)
             ? await resolve(host.Host, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false)
             : [literal.Equals(IPAddress.Any) ? IPAddress.Loopback : literal.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : literal];
         var usable = addresses.Where(static address => address.AddressFamily == AddressFamily.InterNetwork || Socket.OSSupportsIPv6);
-        return await ConnectAsync([.. usable.Select(address => new IPEndPoint(address, host.Port))], cancellationToken)
+        return await ConnectAsync([.. usable.Select(address => new IPEndPoint(address, host.Port))], source, cancellationToken)
             .ConfigureAwait(false);
     }
 
     /// <summary>Starts the attempts in order, and returns the first connection.</summary>
     /// <exception cref="SocketException">All attempts failed. It is the failure of the last one to end.</exception>
-    public static async Task<Socket> ConnectAsync(IPEndPoint[] addresses, CancellationToken cancellationToken)
+    public static async Task<Socket> ConnectAsync(IPEndPoint[] addresses, IPAddress? source, CancellationToken cancellationToken)
     {
         if (addresses.Length == 0)
         {
@@ -48,7 +54,7 @@ internal static class TcpConnector
             {
                 if (started < addresses.Length)
                 {
-                    attempts.Add(AttemptAsync(addresses[started++], stop.Token));
+                    attempts.Add(AttemptAsync(addresses[started++], source, stop.Token));
                 }
 
                 Task[] awaited = started < addresses.Length ? [.. attempts, Task.Delay(AttemptDelay, stop.Token)] : [.. attempts];
@@ -76,11 +82,16 @@ internal static class TcpConnector
         }
     }
 
-    private static async Task<Socket> AttemptAsync(IPEndPoint address, CancellationToken cancellationToken)
+    private static async Task<Socket> AttemptAsync(IPEndPoint address, IPAddress? source, CancellationToken cancellationToken)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
+            if (source?.AddressFamily == address.AddressFamily)
+            {
+                socket.Bind(new IPEndPoint(source, port: 0));
+            }
+
             await socket.ConnectAsync(address, cancellationToken).ConfigureAwait(false);
             return socket;
         }

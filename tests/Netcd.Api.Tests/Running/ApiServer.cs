@@ -57,10 +57,11 @@ internal sealed class ApiServer : IAsyncDisposable
 
     public static Task<ApiServer> StartAsync() => StartAsync(corsOrigins: ["*"]);
 
-    public static async Task<ApiServer> StartAsync(ImmutableArray<string> corsOrigins, bool isDiscoveryService = false)
+    public static async Task<ApiServer> StartAsync(
+        ImmutableArray<string> corsOrigins, bool isDiscoveryService = false, IHttpHandler? gateway = null)
     {
         var clock = new TestClock(Start);
-        var server = await StartAsync(clock, new MemoryNetwork(clock), joins: false, [Self], corsOrigins, isDiscoveryService);
+        var server = await StartAsync(clock, new MemoryNetwork(clock), joins: false, [Self], corsOrigins, isDiscoveryService, gateway);
         await server.Member.Published;
         return server;
     }
@@ -84,7 +85,7 @@ internal sealed class ApiServer : IAsyncDisposable
 
     private static async Task<ApiServer> StartAsync(
         TestClock clock, MemoryNetwork network, bool joins, ImmutableArray<InitialMember> cluster, ImmutableArray<string> corsOrigins,
-        bool isDiscoveryService = false)
+        bool isDiscoveryService = false, IHttpHandler? gateway = null)
     {
         var directory = Directory.CreateTempSubdirectory("netcd-api-").FullName;
         var meters = new MeterReader();
@@ -119,6 +120,7 @@ internal sealed class ApiServer : IAsyncDisposable
             TimeZone = TimeZoneInfo.Utc,
             WriteAudit = audit.Enqueue,
             ClientCertAuth = true,
+            V3 = gateway,
         };
         Assert.NotNull(transport);
         return new ApiServer(directory, clock, member, meters, transport.Endpoints, options) { LogLevels = levels, AuditLines = audit };

@@ -57,8 +57,7 @@ public sealed class OldPasswordTests : IAsyncLifetime
         _cluster.Network.ShouldDrop = message => message.To == follower.Id && message.Type == MessageType.Append;
         Assert.Equal("OK", await CallAsync(_root, Change, token: ""));
 
-        // As in etcd, root's JWT revokes leases until it expires.
-        IMessage[] ofLeases = jwtKey is null ? [new LeaseRevokeRequest { ID = 1 }, new LeaseGrantRequest { TTL = 60 }] : [];
+        IMessage[] ofLeases = [new LeaseRevokeRequest { ID = 1 }, new LeaseGrantRequest { TTL = 60 }];
         IMessage[] writes = [new PutRequest { Key = Key }, new LockRequest { Name = Key, Lease = 1 }, .. ofLeases];
         var calls = Task.WhenAll(writes.Select(write => CallAsync(api, write, token)));
         await HealAsync(follower);

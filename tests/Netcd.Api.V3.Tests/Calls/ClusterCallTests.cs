@@ -105,6 +105,23 @@ public sealed class ClusterCallTests : IAsyncLifetime
         Assert.Equal("PermissionDenied etcdserver: permission denied", await StatusOfAsync(CallAsync(lagging, new MemberRemoveRequest())));
     }
 
+    [Fact]
+    public async Task An_added_member_is_reported_as_a_voter_and_is_ready_once_it_is_one()
+    {
+        var added = await _cluster.TickUntilDoneAsync(
+            CallAsync(_leader, new MemberAddRequest { PeerURLs = { RunningCluster.UrlOf("d") } }));
+        var joined = await _cluster.StartAsync("d", static options => options with
+        {
+            JoinsExisting = true,
+            InitialCluster = [.. ((string[])["a", "b", "c", "d"]).Select(RunningCluster.InitialMemberOf)],
+        });
+        await _cluster.TickUntilAsync(() => joined.IsLearner, "the new member to know that it is a learner");
+
+        await StatusOfAsync(joined.Learners.WaitForOwnAsync(joined.Completion));
+
+        Assert.Equal((false, false), (((MemberAddResponse)added).Member.IsLearner, joined.IsLearner));
+    }
+
     private static Task<IMessage> CallAsync(Member member, IMessage request) =>
         new InProcessV3Api(member).CallAsync<IMessage>(request, CancellationToken.None);
 

@@ -90,7 +90,7 @@ public sealed class ElectionCallTests : ContenderTestBase
     [Fact]
     public void A_slow_observer_keeps_the_newest_values_within_its_limit()
     {
-        var observer = new ElectionObserver(bytesMax: 2600);
+        var observer = new ElectionObserver(bytesMax: 2600, Leader.Threads);
         foreach (var revision in (int[])[2, 3, 4, 5, 5])
         {
             observer.Offer(new() { Kv = new() { Key = Text("n/1"), ModRevision = revision, Value = Text(new string('v', 1000)) } });

@@ -41,7 +41,7 @@ public sealed class LockCallTests : ContenderTestBase
         for (var i = 0; i < 10; i++)
         {
             var put = await CallAsync<PutResponse>(Leader, new PutRequest { Key = Text($"n/{9 - i}") });
-            waiters.Add(new QueueWaiter(new Contender(Text($"n/{9 - i}"), put.Header.Revision)));
+            waiters.Add(new QueueWaiter(new Contender(Text($"n/{9 - i}"), put.Header.Revision), Leader.Threads));
         }
 
         var located = Task.WhenAll(waiters.Select(static waiter => waiter.Changed));

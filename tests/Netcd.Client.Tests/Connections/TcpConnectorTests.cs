@@ -17,7 +17,7 @@ public sealed class TcpConnectorTests
 
         // Shorter than the two minutes for which the kernel repeats a SYN.
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        using var socket = await TcpConnector.ConnectAsync([AddressOf(silent), FreeAddress(), live], timeout.Token);
+        using var socket = await TcpConnector.ConnectAsync([AddressOf(silent), FreeAddress(), live], source: null, timeout.Token);
 
         Assert.Equal(live.Port, ((IPEndPoint)socket.RemoteEndPoint!).Port);
     }
@@ -26,7 +26,7 @@ public sealed class TcpConnectorTests
     public async Task A_host_whose_addresses_all_refuse_is_reported_as_refusing()
     {
         var failure = await Assert.ThrowsAsync<SocketException>(
-            () => TcpConnector.ConnectAsync([FreeAddress(), FreeAddress()], CancellationToken.None));
+            () => TcpConnector.ConnectAsync([FreeAddress(), FreeAddress()], source: null, CancellationToken.None));
 
         Assert.Equal(SocketError.ConnectionRefused, failure.SocketErrorCode);
     }
@@ -36,7 +36,7 @@ public sealed class TcpConnectorTests
     {
         using var silent = await BlackHoleHost.StartAsync();
         using var stop = new CancellationTokenSource();
-        var connecting = TcpConnector.ConnectAsync([AddressOf(silent), AddressOf(silent)], stop.Token);
+        var connecting = TcpConnector.ConnectAsync([AddressOf(silent), AddressOf(silent)], source: null, stop.Token);
 
         await stop.CancelAsync();
 

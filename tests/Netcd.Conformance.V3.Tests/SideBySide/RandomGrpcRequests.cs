@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Tests.Guarantees;
 
 namespace Netcd.Conformance.V3.Tests.SideBySide;
 
@@ -84,6 +85,14 @@ internal sealed class RandomGrpcRequests(int seed)
         txn.Compare.AddRange(Several(Compare));
         txn.Success.AddRange(Several(() => Operation(depth)));
         txn.Failure.AddRange(Several(() => Operation(depth)));
+
+        // netcd refuses a put that keeps a field of a key which its transaction has deleted.
+        var afterDelete = DrawnRequests.OperationsOf(txn).SkipWhile(static step => step.RequestDeleteRange?.RangeEnd is not [0]);
+        foreach (var put in afterDelete.Select(static step => step.RequestPut).OfType<PutRequest>())
+        {
+            put.IgnoreValue = put.IgnoreLease = false;
+        }
+
         return txn;
     }
 

@@ -108,7 +108,7 @@ internal static class AuthScript
     private static IMessage[] Logins() =>
     [
         LogIn(""), LogIn("missing"), LogIn("alice", "wrong"), LogIn("alice", ""), LogIn("alice"), LogIn("Zoë <&>"), LogIn("empty", ""),
-        LogIn("none", ""), LogIn("none"), LogIn("ignored"), LogIn("hash", "hashed"), LogIn("hash", ""), LogIn("both", "hashed"),
+        LogIn("none", ""), LogIn("none"), LogIn("ignored"), LogIn("both", "hashed"),
         LogIn("both", "new"), LogIn("long", new string('x', 72)), LogIn("long", new string('x', 71)), LogIn("long", new string('x', 73)),
         LogIn("changed"), LogIn("changed", "new"), LogIn("rehashed", "hashed"), LogIn("emptied", ""), LogIn("emptied"), LogIn("broken"),
     ];

@@ -11,7 +11,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Users;
 
 /// <summary>Calls any method of one server on any transport, as any user that has logged in.</summary>
-internal sealed class V3Caller(ServerProcess server) : IDisposable
+internal sealed class V3Caller(ServerProcess server, bool ownsServer = true) : IDisposable
 {
     private readonly GrpcChannel _channel = GrpcChannel.ForAddress(server.Options.ClientUrl);
     private readonly HttpClient _http = new(new SocketsHttpHandler { MaxResponseDrainSize = 0 });
@@ -90,7 +90,10 @@ internal sealed class V3Caller(ServerProcess server) : IDisposable
     {
         _http.Dispose();
         _channel.Dispose();
-        server.Dispose();
+        if (ownsServer)
+        {
+            server.Dispose();
+        }
     }
 
     private Task<V3Reply> SendAsync(V3Transport transport, string? token, IMessage request, MethodDescriptor method) => transport switch

@@ -1,3 +1,4 @@
+using Netcd.Ctl.Tests.Differential;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 
@@ -28,5 +29,37 @@ public sealed class CertificateFlagsTests
             """);
 
         Assert.Equal(new ChildProcess.ExitResult(0, "value\n", ""), run);
+    }
+
+    [Theory]
+    [InlineData("ed25519")]
+    [InlineData("rsa:1024")]
+    public async Task A_key_that_only_OpenSSL_can_use_works_with_both_APIs_and_the_server_is_still_verified(string kind)
+    {
+        using var tls = new CertificateFolder();
+        var (cert, key) = (tls.Child("own.crt"), tls.Child("own.key"));
+        ChildProcess.Succeed(
+            Installed.Find("openssl"), $"req -x509 -newkey {kind} -nodes -subj /CN=me -keyout {key} -out {cert}".Split(' '));
+        var options = new ServerOptions
+        {
+            DataDir = tls.Child("data"),
+            SecureClientPort = FreePorts.Take(),
+            Extra = ["--cert-file", tls.Good.CertFile, "--key-file", tls.Good.KeyFile, "--trusted-ca-file", cert],
+        };
+        using var server = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(CertificateFlagsTests).Assembly), options);
+
+        Assert.Equal("OK\n", (await RunAsync(tls.Authority, "put a b")).Output);
+        Assert.Equal("b\n", (await RunAsync(tls.Authority, "--no-sync set a b")).Output);
+        Assert.Contains(
+            "unknown authority", (await RunAsync(tls.UntrustedAuthority, "--no-sync set a b")).Errors, StringComparison.Ordinal);
+
+        Task<CtlResult> RunAsync(TestAuthority ca, string command) => Netcdctl.RunAsync(
+            "netcdctl",
+            [
+                .. Netcdctl.TimeoutFlags,
+                .. $"--endpoints {options.SecureClientUrl} --cacert {ca.File} --cert {cert} --key {key} {command}".Split(' '),
+            ],
+            input: "",
+            new Dictionary<string, string>());
     }
 }

@@ -174,5 +174,17 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         Assert.Equal(expected, V3Diagnosis.CheckCompaction(metrics).SingleOrDefault()?.Text.Split("because ")[1]);
     }
 
+    [Fact]
+    public void Doctor_names_the_risks_of_a_mixed_cluster_and_of_no_other()
+    {
+        var etcd = new MemberProbeResult(
+            new Uri("http://127.0.0.1:1"), new("3.7.1", "3.7.0"), IsHealthy: true, HasSpaceAlarm: false, ClockSkew: null, new())
+        { IsProgramKnown = true };
+        var netcd = etcd with { Netcd = new("1.0.0", "abc", servesV3: true, isV3AuthEnabled: true) };
+
+        Assert.Contains(MixedClusterDiagnosis.Check([etcd, netcd]), static one => one.Text.Contains("lowers", StringComparison.Ordinal));
+        Assert.Empty(MixedClusterDiagnosis.Check([netcd, netcd]).Concat(MixedClusterDiagnosis.Check([etcd, etcd])));
+    }
+
     private TestMember MemberOf(string server) => server == "netcd" ? members.Netcd : members.Etcd;
 }

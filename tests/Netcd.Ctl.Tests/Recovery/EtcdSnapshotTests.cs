@@ -63,7 +63,9 @@ public sealed class EtcdSnapshotTests : IDisposable
     {
         var file = Unpack(version);
 
-        Assert.Equal(await EtcdutlStatusAsync(file) with { Version = version == "3.6.4" ? "3.6.0" : null }, SnapshotStatus.Read(file));
+        Assert.Equal(
+            await EtcdutlStatusAsync(file) with { Version = version == "3.6.4" ? "3.6.0" : null },
+            SnapshotStatus.Read(file, countsKeys: false));
     }
 
     [Fact]
@@ -197,7 +199,7 @@ public sealed class EtcdSnapshotTests : IDisposable
         }
 
         await defrag;
-        Assert.Equal(SnapshotStatus.Read(db), await EtcdutlStatusAsync(db));
+        Assert.Equal(SnapshotStatus.Read(db, countsKeys: false), await EtcdutlStatusAsync(db));
         Assert.True(new FileInfo(db).Length < 100_000);
         Assert.Equal(
             $"Saved to {backup.BackupDir}: 0 v2 keys; 1 v3 key at revision 2, 0 leases, 0 users and 0 roles, with the alarm NOSPACE.",

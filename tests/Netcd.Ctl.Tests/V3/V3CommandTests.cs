@@ -164,6 +164,31 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
         Assert.Equal((1, "Error: detected custom content in v2store\n"), (result.ExitCode, result.Errors));
     }
 
+    [Theory]
+    [InlineData("deleted")]
+    [InlineData("revoked")]
+    public async Task With_stop_on_loss_a_command_does_not_outlast_its_lock(string name)
+    {
+        using var holder = server.Start($"lock {name} --ttl 600 --stop-on-loss -- sh -c 'echo runs; exec sleep 600'");
+        await PrintsAsync(holder, "runs");
+        var range = Client.V3.Keys.V3KeyRange.Prefix($"{name}/");
+        var key = (await server.Client.Keys.RangeAsync(new() { Key = range.Key, RangeEnd = range.End })).Kvs[0];
+
+        await server.RunAsync(name == "deleted" ? $"netcdctl del {key.Key.ToStringUtf8()}" : $"netcdctl lease revoke {key.Lease:x}");
+
+        Assert.Equal(1, await holder.WaitForExitAsync());
+    }
+
+    [Fact]
+    public async Task A_response_that_is_too_large_does_not_pass_for_a_refusal()
+    {
+        await PutAsync("large", new string('x', 5000));
+
+        var deleted = await server.RunAsync("netcdctl --max-recv-bytes 1000 del --prev-kv large");
+
+        Assert.Contains("the write may have been applied", deleted.Errors, StringComparison.Ordinal);
+    }
+
     private static Task<string> PrintsAsync(ChildProcess process, string text) => Poll.UntilAsync(
         $"it prints {text}",
         () => Task.FromResult(process.Output.Contains(text, StringComparison.Ordinal) ? text : null),

@@ -124,16 +124,20 @@ public sealed class Version37ClusterTests : IDisposable
         using var of37 = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.7");
         using var server = await ServerProcess.StartAsync(Program, OptionsOf("data"));
         var id = (await RunAsync(server, "member list")).Split(':')[0];
+        var snapshot = Path.Combine(server.Options.DataDir, "saved.db");
         (EtcdPackage Package, string Line, string Pattern)[] cases =
         [
             (of36, "member list -w json --hex", "\"clientURLs\":"),
             (of36, "member list -w fields --hex", $"\"MemberID\" : {id}\n\"RaftTerm\" : .*\n\"ID\" : {id}\n"),
             (of36, "lease grant 60 -w fields --hex", "\"ID\" : [0-9a-f]{16}\n"),
             (of36, "endpoint status -w table", "^[+]-.*\n.*STORAGE VERSION"),
+            (of36, "put kept 1", "OK"), (of36, "put kept 2", "OK"), (of36, "put gone 1", "OK"), (of36, "del gone", "1"),
             (of36, "defrag", @"\]\. took .*s\n"),
             (of36, $"member add n2 --learner --peer-urls=http://127.0.0.1:{FreePorts.Take()}", " added as learner to "),
             (of37, "member list -w json --hex", """\{"ID":"[0-9a-f]+","peerURLs":\[[^]]*\],"isLearner":true\}"""),
             (of37, "member list -w table", "^┌─.*┐\n│ +ID +│"),
+            (of37, $"snapshot save {snapshot}", "saved"),
+            (of37, $"snapshot status {snapshot} -w json", "\"totalKey\":1,"),
         ];
 
         foreach (var (package, line, pattern) in cases)

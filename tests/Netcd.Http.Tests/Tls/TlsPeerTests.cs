@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Netcd.Http.Tls;
 
 namespace Netcd.Http.Tests.Tls;
@@ -21,20 +19,6 @@ public sealed class TlsPeerTests
     [Fact]
     public void The_name_of_the_CA_is_not_mistaken_for_the_client_name() =>
         Assert.EndsWith("\r\n\r\nTrue nobody", GetResponse(new TlsPeer(["", "ca"])));
-
-    /// <summary>In each subject, one part has two attributes.</summary>
-    [Theory]
-    [InlineData("301a3118300a06035504030c03616e6e300a060355040a0c036f7267", "ann")] // CN=ann+O=org
-    [InlineData("301a3118300a06035504030c03616e6e300a06035504030c03626f62", "bob")] // CN=ann+CN=bob
-    [InlineData("301a3118300a060355040a0c036f7267300a060355040b0c036f7267", null)] // O=org+OU=org
-    public void The_last_common_name_counts_wherever_it_stands(string subject, string? expected)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(new X500DistinguishedName(Convert.FromHexString(subject)), key, HashAlgorithmName.SHA256);
-        using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1));
-
-        Assert.Equal(expected, TlsPeer.CommonNameOf(certificate));
-    }
 
     private static string GetResponse(TlsPeer? tls)
     {

@@ -21,7 +21,9 @@ internal static class GatewayRequest
         ["range_end"] = Base64(range.Keys.End),
         ["limit"] = range.Limit,
         ["revision"] = range.Revision,
-        ["sort_order"] = (int)range.Order,
+
+        // Without an order, etcd sorts only the first keys. The result must be the one that it gives with the default order.
+        ["sort_order"] = (int)(range is { Order: SortOrder.None, Target: not SortTarget.Key } ? SortOrder.Ascending : range.Order),
         ["sort_target"] = (int)range.Target,
         ["keys_only"] = range.KeysOnly,
         ["count_only"] = range.CountOnly,

@@ -192,13 +192,7 @@ internal sealed class MvccModel
             && (range.ModRevisionMax == 0 || change.Main <= range.ModRevisionMax)
             && (range.CreateRevisionMin == 0 || change.Created >= range.CreateRevisionMin)
             && (range.CreateRevisionMax == 0 || change.Created <= range.CreateRevisionMax)).ToList();
-        var isFiltered = range.ModRevisionMin + range.ModRevisionMax + range.CreateRevisionMin + range.CreateRevisionMax != 0;
         var limit = range.Limit <= 0 ? int.MaxValue : (int)range.Limit;
-        if (range.Order == SortOrder.None && !isFiltered && range.Limit > 0)
-        {
-            matches = [.. matches.Take(limit + 1)]; // etcd applies the limit before it sorts.
-        }
-
         var sorted = range.Target switch
         {
             SortTarget.Key => matches,

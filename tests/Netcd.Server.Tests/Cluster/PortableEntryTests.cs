@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Mvcc.Auth;
@@ -47,7 +48,7 @@ public sealed class PortableEntryTests
     }
 
     [Fact]
-    public async Task The_log_of_0_1_0_beside_etcds_is_replayed_by_its_rule_for_empty_keys_and_later_entries_are_not()
+    public async Task The_log_of_an_earlier_netcd_beside_etcds_is_replayed_by_its_rules_and_later_entries_are_not()
     {
         await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a");
         var last = (await cluster.LeaderAsync()).Progress.AppliedIndex;
@@ -67,7 +68,32 @@ public sealed class PortableEntryTests
         using var directory = Open(cluster);
         var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         Assert.True(releases.HonorsEmptyKeysAt(last));
+        Assert.Equal((ApplyRules.None, ApplyRules.SortsLikeGo), (releases.SortRuleAt(last), releases.SortRuleAt(last + 1)));
         Assert.False(releases.HonorsEmptyKeysAt(directory.Startup.Read(static _ => false).LastIndex));
+    }
+
+    [Theory]
+    [InlineData("""{"v3Revision":1,"v3AuthEnabled":false}""", false)] // netcd 0.5.0
+    [InlineData("""{"v3Revision":1,"v3AuthEnabled":false,"goSortFrom":0}""", true)]
+    [InlineData("", true)] // etcd
+    public async Task A_grant_names_the_order_in_which_the_other_member_sorts_permissions(string status, bool sortsLikeGo)
+    {
+        await using var cluster = RunningCluster.Create(
+            static options => options with { InitialCluster = [RunningCluster.InitialMemberOf("a"), RunningCluster.InitialMemberOf("b")] });
+        await Task.WhenAll(cluster.RestartAsync("a"), cluster.RestartAsync("b"));
+        cluster.Network.Status = Encoding.UTF8.GetBytes(status);
+        await cluster.PublishedAsync();
+        await cluster.TickAsync(count: 110); // Until the next probe.
+        List<Entry> sent = [];
+        cluster.Network.Transform = message =>
+        {
+            sent.AddRange(message.Entries);
+            return message;
+        };
+
+        await cluster["a"].Proposals.ProposeRequestAsync(EntryKind.RoleGrantPermission, default, bytesMax: 99, CancellationToken.None);
+
+        Assert.Equal(sortsLikeGo, V3CommandCodec.Decode(sent[^1].Data)?.Rules.HasFlag(ApplyRules.SortsLikeGo));
     }
 
     private static DataDirectory Open(RunningCluster cluster) => DataDirectory.Open(

@@ -357,6 +357,22 @@ public sealed class BackendCommitTests
         Assert.Equal(2, running.Member.V3.Store.CurrentRevision);
     }
 
+    [Fact]
+    public async Task A_physical_compaction_overtakes_a_slow_reader_and_returns_only_without_the_revisions()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await PutAsync(running, "a", "1");
+        await PutAsync(running, "a", "2");
+        await PassAsync(running, seconds: 1);
+        using var pin = running.Member.V3.Store.PinValues();
+        await CompactAsync(running);
+
+        var removal = running.Member.V3.WaitForRemovalAsync(compacted: 3, CancellationToken.None);
+        await PassAsync(running, seconds: 5);
+
+        Assert.Equal((1, true), (CountRevisions(), removal.IsCompleted));
+    }
+
     private static async Task PutAsync(RunningMember running, string key, string value) => Assert.IsType<ProposalResult.V3Applied>(
         await running.Member.Proposals.ProposeRequestAsync(
             EntryKind.Put, V3ReplicationTests.Put(key, value), Encoding.UTF8.GetByteCount(value) + 1000, CancellationToken.None));

@@ -115,6 +115,18 @@ public sealed class SwapRuleTests
     public void A_take_over_needs_no_room_for_a_second_copy(long freeMiB, string level) =>
         Assert.Equal(level, ResourceCheck.Disk(DirectoryOf(1000, 1), freeMiB * MiB).Level.ToString());
 
+    [Theory]
+    [InlineData("3.5 3.5", false, false, "a writing transaction with a range at|a write while NOSPACE")]
+    [InlineData("3.7 3.7", false, true, "a grant that lowers|a user's writing transaction")]
+    [InlineData("3.6 3.6 3.7", false, false, "a request that only some|a writing transaction")]
+    [InlineData("3.5 3.5", true, true, "")]
+    [InlineData("3.5", false, true, "")]
+    public void The_risks_are_those_of_the_etcds_that_remain(string servers, bool areNetcds, bool hasAuth, string requests) => Assert.Equal(
+        requests.Split('|', StringSplitOptions.RemoveEmptyEntries),
+        new VersionCheck([.. servers.Split(' ').Select(Member).Select(member => member with { IsNetcd = areNetcds })], stored: null)
+            .ListRisks(hasAuth, txnOpsMax: 128).Select(static finding => finding.Text),
+        static (request, text) => text.StartsWith($"members can diverge if an etcd gets {request}", StringComparison.Ordinal));
+
     private static DirectorySurvey DirectoryOf(long dataMiB, long revisions) => new(
         new WalMetadata(default, default), new BackendSurvey { Bytes = dataMiB * MiB, Revisions = revisions },
         SnapshotBytes: 0, LogBytes: 0);

@@ -52,6 +52,16 @@ public sealed class FeatureGateTests
     public void A_gate_needs_a_boolean(string text) => Assert.Equal(
         "missing bool value for LeaseCheckpoint (write LeaseCheckpoint=true or LeaseCheckpoint=false)", FeatureGates.List.Validate(text));
 
+    [Theory]
+    [InlineData(true, "http://127.0.0.1:2380,http://0.0.0.0:2380,http://192.0.2.1:2380", "192.0.2.1")]
+    [InlineData(true, "http://[2001:db8::1]:2380", "2001:db8::1")]
+    [InlineData(true, "http://localhost:2380", null)]
+    [InlineData(false, "http://192.0.2.1:2380", null)]
+    public void SetMemberLocalAddr_chooses_the_advertised_address(bool isOn, string urls, string? source) => Assert.Equal(
+        source,
+        Tls.TestSettings.FromFlags($"--experimental-set-member-localaddr={isOn}", "--initial-advertise-peer-urls", urls)
+            .PeerSourceAddress?.ToString());
+
     private static ResolvedFlags Resolve(string arguments) => ResolvedFlags.Resolve(
         new FlagSet(EtcdFlags.All).Parse(arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)), new ParsedEnvironment());
 }

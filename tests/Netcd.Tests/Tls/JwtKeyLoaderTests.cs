@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Api.V3.Auth;
@@ -26,6 +27,8 @@ public sealed class JwtKeyLoaderTests : IDisposable
     [InlineData("ES256", "ec-pkcs8", "")]
     [InlineData("ES256", "", "ec-public")]
     [InlineData("HS256", "rsa-pkcs1", "")]
+    [InlineData("EdDSA", "ed25519", "ed25519-public")]
+    [InlineData("EdDSA", "", "ed25519-public")]
     public void A_key_is_read_in_each_form(string algorithm, string privateKey, string publicKey) =>
         Assert.Equal(privateKey.Length > 0, JwtKeyLoader.Load("--auth-token", Settings(algorithm, privateKey, publicKey)).CanSign);
 
@@ -39,6 +42,8 @@ public sealed class JwtKeyLoaderTests : IDisposable
     [InlineData("RS256", "", "rsa-pkcs8", "pub-key: .*it holds no RSA or ECDSA public key")]
     [InlineData("HS256", "empty", "", "priv-key: .*the file is empty")]
     [InlineData("HS256", "rsa-public", "", "priv-key: .*anybody could sign tokens")]
+    [InlineData("EdDSA", "ec-pkcs8", "", "priv-key: .*it holds no Ed25519 key")]
+    [InlineData("EdDSA", "", "ec-public", "pub-key: .*it holds no Ed25519 public key")]
     public void A_wrong_file_is_explained(string algorithm, string privateKey, string publicKey, string pattern) => Assert.Matches(
         $"^--auth-token {pattern}",
         Assert.Throws<TlsFileException>(() => JwtKeyLoader.Load("--auth-token", Settings(algorithm, privateKey, publicKey))).Message);
@@ -61,6 +66,21 @@ public sealed class JwtKeyLoaderTests : IDisposable
         Assert.Null(new JwtKey("HS256", new byte[32]).FindWeakness());
     }
 
+    /// <summary>The example of RFC 8037, A.4.</summary>
+    [Fact]
+    public void An_EdDSA_signature_is_the_published_one()
+    {
+        var signed = "eyJhbGciOiJFZERTQSJ9.RXhhbXBsZSBvZiBFZDI1NTE5IHNpZ25pbmc"u8.ToArray();
+        var verifier = JwtKeyLoader.Load("--auth-token", Settings("EdDSA", privateKey: "", "ed25519-public"));
+
+        var signature = JwtKeyLoader.Load("--auth-token", Settings("EdDSA", "ed25519", publicKey: "")).Sign(signed);
+
+        Assert.Equal(
+            "hgyY0il_MGCjP0JzlnLWG1PPOt7-09PGcvMg3AIbQR6dWbhijcNR4ki4iylGjg5BhVsPt9g7sVvpAr_MuM0KAg", Base64Url.EncodeToString(signature));
+        Assert.True(verifier.Verify(signed, signature));
+        Assert.False(verifier.Verify(signed[1..], signature) || verifier.Verify(signed, signature[1..]));
+    }
+
     private static Dictionary<string, string> CreateFiles()
     {
         using var rsa = RSA.Create(2048);
@@ -71,6 +91,10 @@ public sealed class JwtKeyLoaderTests : IDisposable
         return new()
         {
             ["empty"] = "",
+            ["ed25519"] = PemEncoding.WriteString("PRIVATE KEY", Convert.FromHexString(
+                "302e020100300506032b6570042204209d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60")),
+            ["ed25519-public"] = PemEncoding.WriteString("PUBLIC KEY", Convert.FromHexString(
+                "302a300506032b6570032100d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a")),
             ["rsa-pkcs1"] = rsa.ExportRSAPrivateKeyPem(),
             ["rsa-pkcs8"] = rsa.ExportPkcs8PrivateKeyPem(),
             ["rsa-encrypted"] = rsa.ExportEncryptedPkcs8PrivateKeyPem("password", encryption),

@@ -174,7 +174,8 @@ public sealed class TlsConnectionTests : IDisposable
     {
         var issued = _tls.Authority.Issue("named", new CertificateSpec { CommonName = host.Trim('[', ']'), Hosts = [san] });
 
-        Assert.Equal(matches, CertificateChecks.MatchesHost(X509CertificateLoader.LoadCertificateFromFile(issued.CertFile), host));
+        using var certificate = X509CertificateLoader.LoadCertificateFromFile(issued.CertFile);
+        Assert.Equal(matches, CertificateNames.IsValidFor([certificate], host, allowsCommonName: false));
     }
 
     [Fact]

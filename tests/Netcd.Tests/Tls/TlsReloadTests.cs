@@ -171,6 +171,36 @@ public sealed class TlsReloadTests : IDisposable
         Assert.True(AutoCertificate.Ensure(settings, urls, DateTimeOffset.UtcNow.AddDays(366)));
     }
 
+    [Fact]
+    public void A_bad_key_holds_back_neither_a_revocation_nor_the_removal_of_a_CA()
+    {
+        var used = _tls.Authority.Issue("used");
+        var bundle = _tls.Child("bundle.pem");
+        File.WriteAllText(bundle, _tls.UntrustedAuthority.Pem + _tls.Authority.Pem);
+        var files = Open(used, "--trusted-ca-file", bundle, "--client-crl-file", _tls.Authority.Revoke());
+
+        File.Copy(_tls.Good.KeyFile, used.KeyFile, overwrite: true);
+        File.WriteAllText(bundle, _tls.Authority.Pem);
+        _tls.Authority.Revoke(_tls.Good);
+
+        Assert.Equal((used.SerialNumber, 1, 1), (SerialOf(files), files.Current.Authorities.Count, files.Current.Revoked?.Count));
+        Assert.Contains($"reloaded {bundle} nevertheless: new connections use it", _log.Lines);
+    }
+
+    [Fact]
+    public void A_certificate_with_which_no_handshake_succeeds_replaces_none_that_works()
+    {
+        var used = _tls.Authority.Issue("used");
+        var files = Open(used, "--tls-max-version", "TLS1.2", "--cipher-suites", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
+
+        used.ReplaceBy(_tls.Authority.Issue("rsa", new CertificateSpec { RsaBits = 2048 }));
+        Assert.Equal(used.SerialNumber, SerialOf(files));
+        Assert.Contains("no handshake succeeds with it", Assert.Single(_log.Lines), StringComparison.Ordinal);
+
+        used.ReplaceBy(_tls.Good);
+        Assert.Equal(_tls.Good.SerialNumber, SerialOf(files));
+    }
+
     private static string? SerialOf(TlsFileReloader files) => files.Current.Own?.Certificate.SerialNumber;
 
     private TlsFileReloader Open(IssuedCertificate issued, params string[] more) => new(

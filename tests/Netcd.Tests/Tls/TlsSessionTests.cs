@@ -157,6 +157,47 @@ public sealed class TlsSessionTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("-tls1_2")]
+    [InlineData("-tls1_3")]
+    public async Task The_request_for_a_certificate_names_the_CAs(string version)
+    {
+        var settings = TestSettings.FromFlags(
+            "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, "--trusted-ca-file", _tls.Authority.File);
+        await using var host = await TlsHost.StartAsync(settings.ClientTls, _clock);
+
+        var output = await GetAsync(host, [version, "-cert", _tls.Good.CertFile, "-key", _tls.Good.KeyFile]);
+
+        Assert.Matches("Acceptable client certificate CA names\nCN ?= ?ca\n", output);
+    }
+
+    [Theory]
+    [InlineData("-addreject", "clientAuth", false)]
+    [InlineData("-addreject", "anyExtendedKeyUsage", false)]
+    [InlineData("-addtrust", "emailProtection", false)]
+    [InlineData("-addreject", "serverAuth", true)]
+    [InlineData("-addtrust", "clientAuth", true)]
+    public async Task The_marks_of_a_CA_count_even_below_a_trusted_root(string mark, string use, bool isServed)
+    {
+        using var marked = new TestAuthority("marked", _tls.Path, _tls.Authority);
+        var alice = marked.Issue("alice");
+        var bundle = _tls.Child("bundle.pem");
+        var block = ChildProcess.Succeed(Installed.Find("openssl"), ["x509", "-in", marked.File, "-trustout", mark, use]);
+        await File.WriteAllTextAsync(bundle, $"{_tls.Authority.Pem}\n{block}");
+        var settings = TestSettings.FromFlags(
+            "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, "--trusted-ca-file", bundle);
+        await using var host = await TlsHost.StartAsync(settings.ClientTls, _clock);
+
+        var output = await GetAsync(host, ["-cert", alice.CertFile, "-key", alice.KeyFile, "-cert_chain", marked.File]);
+
+        Assert.Equal(isServed, output.Contains("200 OK", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_client_downloads_no_certificate() => Assert.All(
+        [SharedSource.X509.TrustedCas.OfServers(authorities: null), SharedSource.X509.TrustedCas.OfServers(authorities: [])],
+        static trusted => Assert.True(trusted.CreateClientOptions(own: null).CertificateChainPolicy?.DisableCertificateDownloads));
+
     private static Task<string> GetAsync(TlsHost host, string[] options) => GetAsync(host.SecurePort, options);
 
     private static async Task<string> GetAsync(int port, string[] options)

@@ -109,6 +109,7 @@ internal static class DoctorCommand
             .. members.Zip(examined).Where(pair => pair.Second.Response is not null)
                 .Select(pair => (MemberDiagnosis.NameOf(pair.First), pair.Second.Response!)), // Just filtered.
         ];
+        findings.AddRange(MixedClusterDiagnosis.Check(reached));
         findings.AddRange(SettingsDiagnosis.Check(named));
         findings.AddRange(BackupDiagnosis.Check([.. examined.Select(member => member.Response?.Metrics).OfType<MemberHealthMetrics>()]));
         findings.AddRange(V2Diagnosis.Check([.. reached.Select(member => member.Netcd).OfType<NetcdInfo>()]));

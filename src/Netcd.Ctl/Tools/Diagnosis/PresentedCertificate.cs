@@ -32,9 +32,9 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, string? Pro
                 CertificateChainPolicy = trusted.Policy,
                 // Accept any certificate: this connection only inspects it and carries no data.
 #pragma warning disable CA5359
-                RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
                 {
-                    var problem = trusted.FindServerProblem(url.IdnHost, certificate, chain, errors);
+                    var problem = trusted.FindServerProblem(url.IdnHost, certificate, chain);
                     result = certificate is X509Certificate2 presented
                         ? new PresentedCertificate(presented.NotAfter.ToUniversalTime(), problem)
                         : null;

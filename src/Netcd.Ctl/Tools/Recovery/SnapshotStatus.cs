@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Ctl.CommandLine;
+using Netcd.Disk.Backend;
 using Netcd.Mvcc.Persistence;
 using Netcd.Server.Backup;
 
@@ -8,13 +9,13 @@ namespace Netcd.Ctl.Tools.Recovery;
 /// <summary>The result of etcdutl's <c>snapshot status</c>.</summary>
 /// <param name="Hash">The CRC-32C of all buckets.</param>
 /// <param name="Revision">The revision of the newest stored change.</param>
-/// <param name="TotalKey">The pairs in all buckets, as in etcd 3.5; not the number of keys.</param>
+/// <param name="TotalKey">The keys that exist; up to etcdutl 3.5, the pairs in all buckets.</param>
 /// <param name="TotalSize">The size of the database.</param>
 /// <param name="Version">The storage version; null before 3.6.</param>
 internal sealed record SnapshotStatus(uint Hash, long Revision, long TotalKey, long TotalSize, string? Version)
 {
     /// <exception cref="CommandException">The file is missing or corrupt.</exception>
-    public static SnapshotStatus Read(string path) => DatabaseFile.Read(path, database =>
+    public static SnapshotStatus Read(string path, bool countsKeys) => DatabaseFile.Read(path, database =>
     {
         var (revision, pairs, version) = (0L, 0L, default(string));
         foreach (var bucket in database.Buckets)
@@ -29,6 +30,17 @@ internal sealed record SnapshotStatus(uint Hash, long Revision, long TotalKey, l
             });
         }
 
-        return new SnapshotStatus(database.Hash(), revision, pairs, database.Bytes, version);
+        return new SnapshotStatus(database.Hash(), revision, countsKeys ? CountKeys(database.Buckets) : pairs, database.Bytes, version);
     });
+
+    private static int CountKeys(IReadOnlyList<BucketSource> buckets)
+    {
+        var keys = new HashSet<string>(StringComparer.Ordinal);
+        StoredChange.ReadAll(buckets, change =>
+        {
+            var key = Encoding.Latin1.GetString(change.Key);
+            _ = change.IsTombstone ? keys.Remove(key) : keys.Add(key);
+        });
+        return keys.Count;
+    }
 }

@@ -11,6 +11,8 @@ internal static class SnapshotSaveCommand
 {
     private const int SectorBytes = 512;
 
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(2);
+
     public static Command Command { get; } = new("save", "Stores an etcd node backend snapshot to a given file")
     {
         Arguments = "<filename>",
@@ -34,6 +36,12 @@ internal static class SnapshotSaveCommand
         {
             await V3Session.LoginAsync(client);
             version = await SaveAsync(client, path, stop.Token);
+            if (await LacksLeaderAsync(client, call.Clock))
+            {
+                V3Session.Warn(
+                    call, "the member has no leader, so the snapshot may be old; save one from a member with a quorum, if there is any",
+                    "endpoint", endpoint);
+            }
         }
         catch (NetcdV3Exception failure)
         {
@@ -55,6 +63,20 @@ internal static class SnapshotSaveCommand
         }
 
         return ExitCode.Success;
+    }
+
+    /// <summary>A member that is cut off still serves snapshots, since a lost quorum needs them. False if it does not say.</summary>
+    private static async Task<bool> LacksLeaderAsync(NetcdV3Client client, TimeProvider clock)
+    {
+        using var timeout = new CancellationTokenSource(StatusTimeout, clock);
+        try
+        {
+            return (await client.Maintenance.StatusAsync(timeout.Token)).Leader == 0;
+        }
+        catch (Exception failure) when (failure is NetcdV3Exception or OperationCanceledException)
+        {
+            return false;
+        }
     }
 
     /// <returns>The storage version; empty before 3.6.</returns>

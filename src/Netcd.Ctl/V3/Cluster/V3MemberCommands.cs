@@ -69,7 +69,7 @@ internal static class V3MemberCommands
             var name = call.Arguments[0];
             var cluster = added.Members.SelectMany(
                 member => member.PeerURLs.Select(url => $"{(member.ID == added.Member.ID ? name : member.Name)}={url}"));
-            var role = output.IsAtLeast36 && added.Member.IsLearner ? " as learner" : "";
+            var role = output.IsAtLeast36 && request.IsLearner ? " as learner" : "";
             output.Line($"Member {added.Member.ID,16:x} added{role} to cluster {added.Header.ClusterId,16:x}\n");
             output.Line($"ETCD_NAME={GoStrings.Quote(name)}");
             output.Line($"ETCD_INITIAL_CLUSTER={GoStrings.Quote(string.Join(',', cluster))}");

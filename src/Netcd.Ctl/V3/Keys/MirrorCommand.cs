@@ -59,7 +59,13 @@ internal static class MirrorCommand
             await CopyAsync();
         }
 
-        var watch = source.Watch(new WatchCreateRequest { Key = range.Key, RangeEnd = range.End, StartRevision = revision + 1 });
+        var watch = source.Watch(new WatchCreateRequest
+        {
+            Key = range.Key,
+            RangeEnd = range.End,
+            StartRevision = revision + 1,
+            ProgressNotify = true, // So a quiet prefix resumes after the revisions of other keys were compacted.
+        });
         await foreach (var response in watch)
         {
             foreach (var changes in response.Events.GroupBy(change => change.Kv.ModRevision).SelectMany(all => all.Chunk(operationsMax)))

@@ -212,13 +212,14 @@ internal static class V3WatchCommand
 
     private static async Task ExecuteAsync(string[] program, long revision, Event change)
     {
-        var (_, problem) = await ExternalCommand.RunAsync(program, new()
+        var variables = new Dictionary<string, string>
         {
             ["ETCD_WATCH_REVISION"] = $"{revision}",
             ["ETCD_WATCH_EVENT_TYPE"] = $"\"{KeyResults.TypeOf(change)}\"",
             ["ETCD_WATCH_KEY"] = GoQuote.Quote(change.Kv.Key.Span),
             ["ETCD_WATCH_VALUE"] = GoQuote.Quote(change.Kv.Value.Span),
-        });
+        };
+        var (_, problem) = await ExternalCommand.RunAsync(program, variables, CancellationToken.None);
         if (problem is not null)
         {
             throw new CommandException(V3Exit.Failure, $"command [{string.Join(' ', program.Select(GoStrings.Quote))}] error ({problem})");

@@ -1,3 +1,4 @@
+using Netcd.Client.V3.Concurrency;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
@@ -16,7 +17,11 @@ internal static class ConcurrencyCommands
     public static Command Lock { get; } = new("lock", "Acquires a named lock")
     {
         Arguments = "<lockname> [exec-command arg1 arg2 ...]",
-        Flags = [new(FlagKind.Number, "ttl", "timeout for session", "10")],
+        Flags =
+        [
+            new(FlagKind.Number, "ttl", "timeout for session", "10"),
+            new(FlagKind.Switch, "stop-on-loss", "Terminate the command if the lock is lost") { IsOfNetcd = true },
+        ],
         Run = call =>
         {
             V3Exit.Require(call.Arguments.Count > 0, "lock takes a lock name argument and an optional command to execute");
@@ -62,7 +67,7 @@ internal static class ConcurrencyCommands
                 session.Output.Print(KeyResults.Of(won));
                 await Task.Delay(Timeout.Infinite, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-            else if (await ExecuteAsync(call, program, won, lease.Lost) is (var exitCode, { } problem))
+            else if (await ExecuteAsync(call, program, queue, won, lease.Lost) is (var exitCode, { } problem))
             {
                 throw V3Exit.Error(exitCode, problem);
             }
@@ -76,11 +81,28 @@ internal static class ConcurrencyCommands
         }
     }
 
-    private static async Task<(int, string?)> ExecuteAsync(Invocation call, string[] program, RangeResponse won, CancellationToken lost)
+    private static async Task<(int, string?)> ExecuteAsync(
+        Invocation call, string[] program, LeaseKeyQueue queue, RangeResponse won, CancellationToken expired)
     {
         var key = ArgumentBytes.Decode(won.Kvs[0].Key.Span);
-        using var warning = lost.Register(() => V3Session.Warn(call, "the lock was lost while the command runs", "key", key));
-        return await ExternalCommand.RunAsync(program, new() { ["ETCD_LOCK_KEY"] = key, ["ETCD_LOCK_REV"] = $"{won.Header.Revision}" });
+        Dictionary<string, string> variables = new() { ["ETCD_LOCK_KEY"] = key, ["ETCD_LOCK_REV"] = $"{won.Header.Revision}" };
+        if (!call.Flags.Switch("stop-on-loss"))
+        {
+            using var warning = expired.Register(() => V3Session.Warn(call, "the lock was lost while the command runs", "key", key));
+            return await ExternalCommand.RunAsync(program, variables, CancellationToken.None);
+        }
+
+        // The watch ends when the key is deleted, when the lease may have run out, and when it is refused.
+        expired.ThrowIfCancellationRequested();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(expired);
+        var watching = queue.WaitForDeleteAsync(won.Kvs[0], won.Header.Revision, stop.Token);
+        var running = ExternalCommand.RunAsync(program, variables, stop.Token);
+        var isLost = await Task.WhenAny(running, watching) == watching || expired.IsCancellationRequested;
+        await stop.CancelAsync();
+        await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var result = await running;
+        var cause = watching.Exception?.InnerException is { } refusal ? $"cannot be watched ({refusal.Message})" : "was lost";
+        return isLost ? (V3Exit.Failure, $"the lock {cause}, so the command was stopped; check its work before you run it again") : result;
     }
 
     private static async Task<int> ObserveAsync(Invocation call)

@@ -149,7 +149,7 @@ internal static class OfflineCommands
     {
         V3Exit.Require(call.Arguments.Count == 1, "snapshot status requires exactly one argument");
         var printer = new V3Output(call);
-        var status = SnapshotStatus.Read(call.Arguments[0]);
+        var status = SnapshotStatus.Read(call.Arguments[0], countsKeys: printer.IsAtLeast36);
         string[] version = status.Version is null && !printer.IsAtLeast36 ? [] : [status.Version ?? ""];
         var table = new TextTable(
             ["hash", "revision", "total keys", "total size", .. version.Select(_ => "version")],

@@ -10,6 +10,7 @@ using Netcd.Server.Admission;
 using Netcd.Server.Logging;
 using Netcd.Server.Scheduling;
 using Netcd.Server.V2.Auth;
+using Netcd.Wire;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Auth;
@@ -57,16 +58,18 @@ internal sealed class AuthCalls(
 
     /// <summary>The entry has the hash for netcd and etcd 3.5, and the clear text for etcd 3.4, which knows no hash field.</summary>
     public async ValueTask<V3Response> AddUserAsync(V3AuthChange request, V3Call call) => await ChangeAsync(
-        request.NoPassword
-            ? request with { Password = default, HashedPassword = "" }
-            : request with { HashedPassword = await HashAsync(request.Password, call) },
+        request switch
+        {
+            { NoPassword: true } => request with { Password = default, HashedPassword = "" },
+            { Password.IsEmpty: true, HashedPassword.Length: > 0 } => request with { Password = CreateUnknownPassword() },
+            _ => request with { HashedPassword = await HashAsync(request.Password, call) },
+        },
         call);
 
     public async ValueTask<V3Response> ChangePasswordAsync(V3AuthChange request, V3Call call)
     {
-        // etcd 3.4 would hash an empty clear text, and let the user in without a password. So it gets one that nobody knows.
         var isKnown = !request.Password.IsEmpty;
-        var password = isKnown ? request.Password : Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(stringLength: 64));
+        var password = isKnown ? request.Password : CreateUnknownPassword();
         var hash = isKnown ? await HashAsync(password, call)
             : request.HashedPassword.Length > 0 ? request.HashedPassword
             : Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.CreateDummy()));
@@ -86,6 +89,12 @@ internal sealed class AuthCalls(
         if (error is { } rejection)
         {
             throw RpcErrors.Of(rejection);
+        }
+
+        if (change is { Kind: EntryKind.RoleGrantPermission, Permission: { } granted }
+            && auth.Roles[change.Role].MayKeepMoreThan(granted, member.V3.EtcdRelease))
+        {
+            throw RpcErrors.PermissionNotLowered();
         }
 
         if (next.SizeBytes > Math.Max(auth.SizeBytes, StateBytesMax))
@@ -119,6 +128,9 @@ internal sealed class AuthCalls(
 
     public ValueTask<V3Response> ListRolesAsync(V3AuthChange request, V3Call call) =>
         new(new NamesResponse(headers.AtCurrentRevision(), Auth.Roles.Keys));
+
+    /// <summary>etcd 3.4 would hash an empty clear text, and let the user in without a password. So it gets one nobody knows.</summary>
+    private static byte[] CreateUnknownPassword() => Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(stringLength: 64));
 
     private static Permission ToMessage(V3Permission permission) => new()
     {

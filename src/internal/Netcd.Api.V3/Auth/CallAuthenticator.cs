@@ -70,7 +70,9 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
     public string? FindTokenUser(byte[] credentials)
     {
         var token = TokenOf(credentials);
-        return _jwts?.Verify(token)?.User ?? _tokens.Verify(token, member.V3.Users)?.Name;
+        return _jwts?.Verify(token) is { } principal && !principal.PredatesPassword(member.V3.Store.Auth)
+            ? principal.User
+            : _tokens.Verify(token, member.V3.Users)?.Name;
     }
 
     /// <summary>Returns null for all but a valid JWT. An invalid one then fails as a simple token.</summary>

@@ -124,7 +124,8 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
 
         call.Identity = call.Principal?.At(auth) ?? default;
         var isDeletedUser = call.Principal is { IsByCertificate: false, PasswordHash: null }; // Its JWT is still valid.
-        return check(new V3Authorizer(auth, _store.Leases, call.Identity)) ?? (isDeletedUser ? V3Error.PermissionDenied : null);
+        return check(new V3Authorizer(auth, _store.Leases, call.Identity))
+            ?? (isDeletedUser ? V3Error.PermissionDenied : call.Principal?.PredatesPassword(auth) == true ? V3Error.AuthRevisionOld : null);
     }
 
     /// <summary>Finds the user for the call's admission. A failure waits for the handler's check, where etcd reports it.</summary>

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Responses;
 using Netcd.Mvcc.Values;
 using Netcd.Server.Snapshots;
 using Member = Netcd.Server.Member;
@@ -9,15 +10,16 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>Streams the member's <c>db</c> file for <c>etcdctl snapshot save</c>. Thread-safe.</summary>
-internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
+internal sealed class BackupCalls(Member member, ResponseHeaders headers, CallAuthorizer authorizer)
 {
-    /// <summary>Streams the file in chunks, followed by its SHA-256.</summary>
+    /// <summary>Streams the file in chunks, followed by its SHA-256. The first message names the revision.</summary>
     public async Task SendAsync(V3Call call)
     {
         var cancellationToken = call.CancellationToken;
         var startedAt = member.Clock.GetTimestamp();
         var (image, values, remaining) = await FreezeAsync(call);
         var version = member.StorageVersion?.ToString() ?? "";
+        var header = headers.At(image.Revision);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var download = member.V3.CreateDownload(cancellation.Token);
         var writing = download.RunAsync(image, values);
@@ -29,7 +31,9 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
                 var blob = UnsafeByteOperations.UnsafeWrap(bytes);
                 hash.AppendData(blob.Span);
                 remaining -= blob.Length;
-                await call.SendAndFlushAsync(new SnapshotResponse { RemainingBytes = (ulong)remaining, Blob = blob, Version = version });
+                await call.SendAndFlushAsync(
+                    new SnapshotResponse { Header = header, RemainingBytes = (ulong)remaining, Blob = blob, Version = version });
+                header = null;
                 await Task.Yield(); // Otherwise a client that keeps up with the writer would hold this thread until the end.
             }
 

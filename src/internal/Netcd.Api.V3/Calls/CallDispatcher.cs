@@ -89,7 +89,7 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
         var access = call.Method.AccessOf(call.Request);
         if (member.IsLearner && !access.AllowsLearner)
         {
-            throw RpcErrors.NotSupportedForLearner();
+            throw RpcErrors.NotSupportedForLearner(member.Version.Features);
         }
 
         if (call.Origin.RequiresLeader && member.Progress.Leader == MemberId.None

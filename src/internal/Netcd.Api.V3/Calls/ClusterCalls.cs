@@ -35,6 +35,7 @@ internal sealed class ClusterCalls(Member member, ResponseHeaders headers, RaftR
             ? await member.Changes.AddLearnerAsync(urls, call.CancellationToken)
             : await member.Changes.AddAsync(urls, isForced: false, call.CancellationToken));
         var response = new MemberAddResponse { Header = Header(), Member = Of(added) };
+        response.Member.IsLearner &= request.IsLearner; // What the member will be. etcdctl chooses its line by this.
         response.Members.AddRange(AllMembers());
         return response;
     }

@@ -63,10 +63,11 @@ internal sealed class KvCalls(
     {
         await member.Threads.SwitchFor(KvWorkEstimate.ToCheck(request), call.CancellationToken);
         KvRequestValidator.Check(request, options.TxnOpsMax);
+        request = request.ReadsAtRevision ? request.WithoutNegativeRevisions() : request;
         V3Result result;
         if (request.IsReadOnly)
         {
-            result = await ReadAsync(request, request.Operations.All(static read => read is RangeRequest { IsSerializable: true }), call);
+            result = await ReadAsync(request, request.IsSerializable, call);
         }
         else
         {
@@ -164,7 +165,7 @@ internal sealed class KvCalls(
     /// <summary>Checks the permissions, and only then the scan limit, which reveals how many keys there are.</summary>
     private async ValueTask AuthorizeAsync(MvccRequest request, bool skipsRecheck, V3Call call)
     {
-        await authorizer.RequireAsync(call, a => a.Check(request), skipsRecheck);
+        await authorizer.RequireAsync(call, a => a.Check(request) ?? a.CheckInvertedRanges(request), skipsRecheck);
         if (request is TxnRequest txn && !member.V3.Store.IsWithinScanLimit(txn))
         {
             throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TxnScansTooMuch());

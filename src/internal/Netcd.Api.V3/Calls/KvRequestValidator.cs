@@ -54,7 +54,28 @@ internal static class KvRequestValidator
         {
             throw RpcErrors.DuplicateKey();
         }
+
+        CheckKeptFields(request, deletedFrom: default);
     }
+
+    /// <summary>Refuses a put that keeps the value or the lease of a key which an earlier operation may have deleted.</summary>
+    /// <remarks>The check for duplicates has refused all such deletes, except those without an upper bound.</remarks>
+    /// <param name="operation">The next operation.</param>
+    /// <param name="deletedFrom">The lowest key at which such a delete has begun before it; empty for none.</param>
+    /// <returns>That key after the operation.</returns>
+    private static ReadOnlyMemory<byte> CheckKeptFields(MvccRequest operation, ReadOnlyMemory<byte> deletedFrom) => operation switch
+    {
+        DeleteRangeRequest { Keys: { IsOpen: true } keys } => Lower(deletedFrom, keys.Key),
+        PutRequest put when (put.IgnoreValue || put.IgnoreLease) && !deletedFrom.IsEmpty
+            && put.Key.Span.SequenceCompareTo(deletedFrom.Span) >= 0 => throw RpcErrors.KeptFieldOfDeletedKey(),
+        TxnRequest txn => Lower(
+            txn.Success.Aggregate(deletedFrom, static (from, next) => CheckKeptFields(next, from)),
+            txn.Failure.Aggregate(deletedFrom, static (from, next) => CheckKeptFields(next, from))),
+        _ => deletedFrom,
+    };
+
+    private static ReadOnlyMemory<byte> Lower(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other) =>
+        other.IsEmpty || (!one.IsEmpty && one.Span.SequenceCompareTo(other.Span) <= 0) ? one : other;
 
     private static void CheckLists(TxnRequest request, int operationsMax)
     {

@@ -3,6 +3,7 @@ using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Logging;
 using Netcd.Wire;
@@ -103,6 +104,10 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         {
             throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TooManyAlarms());
         }
+        else if (request is { Action: AlarmRequest.Types.AlarmAction.Deactivate, MemberID: 0 })
+        {
+            alarms = await DisarmAllAsync((AlarmKind)request.Alarm, call);
+        }
         else
         {
             alarms = (await raft.ProposeAsync<V3Result.Alarms>(EntryKind.Alarm, request, call)).List;
@@ -147,5 +152,19 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         {
             member.V3.MvccCounters.Times.EndDefragmentation(member.Clock.GetElapsedTime(startedAt));
         }
+    }
+
+    /// <summary>In a request, member 0 stands for all members. In the log it does not, so each alarm gets an entry.</summary>
+    private async Task<List<Alarm>> DisarmAllAsync(AlarmKind kind, V3Call call)
+    {
+        await raft.WaitForReadIndexAsync(call);
+        List<Alarm> disarmed = [];
+        foreach (var alarm in member.V3.Store.Alarms.List(kind))
+        {
+            var request = V3CommandCodec.EncodeDeactivation(alarm).ToArray();
+            disarmed.AddRange((await raft.ProposeAsync<V3Result.Alarms>(EntryKind.Alarm, request, call)).List);
+        }
+
+        return disarmed;
     }
 }

@@ -49,8 +49,11 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
         var passes = 0;
         while (true)
         {
+            var refused = passes == 0 && member.V3.Store.Alarms.IsAnyActive && member.Proposals.MayHaveEtcds
+                ? await CheckUnderAlarmAsync(body.Kind, keys, call)
+                : null;
             var (caller, auth) = (call.Identity, member.V3.Store.Auth);
-            var result = ResultOf(passes > 0 ? await PassAlarmAsync(body, call) : await member.Proposals.ProposeRequestAsync(
+            var result = refused ?? ResultOf(passes > 0 ? await PassAlarmAsync(body, call) : await member.Proposals.ProposeRequestAsync(
                 body, caller, call.Requester, options.RequestBytesMax, completeInline, call.CancellationToken));
 
             // The rejection also shows that this member knows the current alarms.
@@ -72,6 +75,17 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
 
             return result is V3Result.Rejected rejected ? throw RpcErrors.Of(rejected.Error) : result;
         }
+    }
+
+    /// <summary>
+    /// Keeps an entry out of the log that this member would reject. Under an alarm, etcd up to 3.5 may apply it: it checks no permissions
+    /// then, and of two kinds of alarm it heeds only the last change.
+    /// </summary>
+    private async ValueTask<V3Result?> CheckUnderAlarmAsync(EntryKind kind, MvccRequest? keys, V3Call call)
+    {
+        await WaitForReadIndexAsync(call);
+        await authorizer.RecheckAsync(call);
+        return member.V3.Store.FindAlarm(kind, keys) is { } error ? new V3Result.Rejected(error) : null;
     }
 
     /// <summary>The write has had its client's turn, and must not be held again.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Grpc.Core;
 using Netcd.Mvcc;
+using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
@@ -127,7 +128,9 @@ internal static class RpcErrors
 
     public static RpcException NoLeader() => New(StatusCode.Unavailable, "no leader");
 
-    public static RpcException NotSupportedForLearner() => New(StatusCode.Unavailable, "rpc not supported for learner");
+    /// <summary>Go's client tries its next endpoint only if the code is that of its own release.</summary>
+    public static RpcException NotSupportedForLearner(EtcdFeatures features) =>
+        New(features.HasNewLearnerError ? StatusCode.FailedPrecondition : StatusCode.Unavailable, "rpc not supported for learner");
 
     public static RpcException InvalidMemberUrls() => New(StatusCode.InvalidArgument, "given member URLs are invalid");
 
@@ -198,6 +201,14 @@ internal static class RpcErrors
     public static RpcException TooManyOperations() => New(StatusCode.InvalidArgument, "too many operations in txn request");
 
     public static RpcException DuplicateKey() => New(StatusCode.InvalidArgument, "duplicate key given in txn request");
+
+    public static RpcException KeptFieldOfDeletedKey() => New(
+        StatusCode.InvalidArgument,
+        "a put with ignore_value or ignore_lease follows a delete of its key in the txn request; give the value and the lease");
+
+    public static RpcException PermissionNotLowered() => New(
+        StatusCode.FailedPrecondition,
+        "the permission cannot be lowered while another one of the role starts at the same key; revoke it, then grant it again");
 
     public static RpcException InvalidSort() => New(StatusCode.InvalidArgument, "invalid sort option");
 

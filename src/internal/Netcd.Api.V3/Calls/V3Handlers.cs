@@ -29,7 +29,7 @@ internal sealed class V3Handlers
         Cluster = new ClusterCalls(member, headers, raft);
         Maintenance = new MaintenanceCalls(member, headers, raft);
         Downgrade = new DowngradeCalls(member, headers);
-        Backups = new BackupCalls(member, authorizer);
+        Backups = new BackupCalls(member, headers, authorizer);
         Users = new AuthCalls(member, headers, raft, authenticator, authorizer, options);
         var queues = new ContenderQueues(member.V3.Store, headers, options, member.Threads);
         var contenders = new ContenderKeys(member, Keys, Leases, authorizer, queues);

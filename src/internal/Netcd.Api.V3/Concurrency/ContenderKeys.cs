@@ -62,45 +62,23 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
     /// <param name="lease">The lease of the key, or 0.</param>
     /// <param name="value">The value of a candidate, which replaces that of an existing key. Null for a lock.</param>
     /// <param name="call">The call. If it fails or is canceled while the key waits, the key is deleted.</param>
-    /// <returns>Null if the key was deleted before its turn.</returns>
+    /// <returns>Null if the key was deleted before its turn, unless a canceled call may have done that.</returns>
+    /// <remarks>
+    /// Calls with one name and lease share a key. Suppose that a client times out at one member and calls another. The first member
+    /// learns of the timeout late, and deletes the key for which the second call waits. That call then joins the queue again, at its end.
+    /// </remarks>
     public async Task<Acquisition?> AcquireAsync(ByteString name, long lease, ByteString? value, V3Call call)
     {
         await RequireReadAsync(name, skipsRecheck: false, call);
         lease = await EnsureLeaseAsync(lease, call);
-        call.CancellationToken.ThrowIfCancellationRequested();
-        var key = Contender.KeyOf(name, lease);
-        var create = IfCreatedAt(new Contender(key, CreateRevision: 0), Put(key, value ?? ByteString.Empty, lease));
-        create.Failure.Add(Get(key));
-        var created = await RunToCompletionAsync(create, call);
-        var existing = created.Succeeded ? null : await ReadAsync(((V3Result.Found)created.Results[0]).Keys[0], member.Threads);
-        var waiter = new QueueWaiter(new Contender(key, existing?.CreateRevision ?? created.Revision));
-        if (value is not null && existing is not null && existing.Value != value)
+        while (true)
         {
-            await ReplaceAsync(waiter.Contender, value, lease, call);
-        }
-
-        using var subscription = queues.Subscribe(name, waiter);
-        try
-        {
-            if (!await WaitForTurnAsync(name, waiter, call))
+            var (contender, created) = await JoinAsync(name, lease, value, call);
+            var acquired = await WaitInQueueAsync(name, lease, contender, created, call);
+            if (acquired is not null || !member.V3.Store.Leases.TryFind(lease, out _) || !await WasWithdrawnAsync(name, contender))
             {
-                return null;
+                return acquired;
             }
-
-            if (waiter.HasWaited)
-            {
-                await WaitWhileExpiringAsync(lease, call);
-            }
-
-            var isImmediate = !waiter.HasWaited && await WasFirstAsync(name, waiter.Contender, created.Revision);
-            var confirmed = isImmediate ? created : await ConfirmAsync(waiter.Contender, call);
-            call.CancellationToken.ThrowIfCancellationRequested();
-            return isImmediate || confirmed.Succeeded ? new(waiter.Contender, lease, created.Revision, confirmed.Revision) : null;
-        }
-        catch (Exception failure) when (failure is RpcException or OperationCanceledException && (created.Succeeded || waiter.HasWaited))
-        {
-            await TryLeaveQueueAsync(name, waiter, subscription, call);
-            throw;
         }
     }
 
@@ -130,6 +108,52 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         new() { RequestPut = new() { Key = key, Value = value, Lease = lease } };
 
     private static RequestOp Delete(ByteString key) => new() { RequestDeleteRange = new() { Key = key } };
+
+    private async Task<(Contender Contender, V3Result.Txn Created)> JoinAsync(ByteString name, long lease, ByteString? value, V3Call call)
+    {
+        call.CancellationToken.ThrowIfCancellationRequested();
+        var key = Contender.KeyOf(name, lease);
+        var create = IfCreatedAt(new Contender(key, CreateRevision: 0), Put(key, value ?? ByteString.Empty, lease));
+        create.Failure.Add(Get(key));
+        var created = await RunToCompletionAsync(create, call);
+        var existing = created.Succeeded ? null : await ReadAsync(((V3Result.Found)created.Results[0]).Keys[0], member.Threads);
+        var contender = new Contender(key, existing?.CreateRevision ?? created.Revision);
+        if (value is not null && existing is not null && existing.Value != value)
+        {
+            await ReplaceAsync(contender, value, lease, call);
+        }
+
+        return (contender, created);
+    }
+
+    /// <summary>Returns null if the key was deleted.</summary>
+    private async Task<Acquisition?> WaitInQueueAsync(ByteString name, long lease, Contender contender, V3Result.Txn created, V3Call call)
+    {
+        var waiter = new QueueWaiter(contender, member.Threads);
+        using var subscription = queues.Subscribe(name, waiter);
+        try
+        {
+            if (!await WaitForTurnAsync(name, waiter, call))
+            {
+                return null;
+            }
+
+            if (waiter.HasWaited)
+            {
+                await WaitWhileExpiringAsync(lease, call);
+            }
+
+            var isImmediate = !waiter.HasWaited && await WasFirstAsync(name, waiter.Contender, created.Revision);
+            var confirmed = isImmediate ? created : await ConfirmAsync(waiter.Contender, call);
+            call.CancellationToken.ThrowIfCancellationRequested();
+            return isImmediate || confirmed.Succeeded ? new(waiter.Contender, lease, created.Revision, confirmed.Revision) : null;
+        }
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException && (created.Succeeded || waiter.HasWaited))
+        {
+            await TryLeaveQueueAsync(name, waiter, subscription, call);
+            throw;
+        }
+    }
 
     /// <summary>Returns whether the key has become the first, as far as this member knows.</summary>
     private async Task<bool> WaitForTurnAsync(ByteString name, QueueWaiter waiter, V3Call call)
@@ -164,6 +188,19 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
             { GrantedSeconds: 1 } => member.Clock.GetElapsedTime(startedAt) < EtcdRevokesWithin,
             _ => time.SecondsLeft == 0,
         };
+    }
+
+    /// <summary>Whether a key was deleted as a canceled call does it: alone, and behind another. False if that is compacted.</summary>
+    /// <remarks>A key that was the first has been released by its client, and must not come back.</remarks>
+    private async ValueTask<bool> WasWithdrawnAsync(ByteString name, Contender contender)
+    {
+        var store = member.V3.Store;
+        var from = Math.Max(contender.CreateRevision, store.CompactedRevision);
+        var history = store.ReadChanges(Mvcc.Requests.KeyRange.Of(contender.Key.Memory), from, int.MaxValue, withPrevious: false);
+        var deletion = history?.Changes.Where(static change => change.Record.IsTombstone)
+            .Select(static change => change.Record.Revision).FirstOrDefault();
+        return deletion is { Main: > 0 and var revision, Sub: 0 } && !await WasFirstAsync(name, contender, revision)
+            && store.ReadChanges(Contender.RangeOf(name), revision, revisionsMax: 1, withPrevious: false) is { Changes.Count: 1 };
     }
 
     /// <summary>Whether no older key existed at a revision. The queue may have seen only later ones.</summary>

@@ -4,7 +4,6 @@ using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using RangeRequest = Netcd.Mvcc.Requests.RangeRequest;
-using SortOrder = Netcd.Mvcc.Requests.SortOrder;
 using SortTarget = Netcd.Mvcc.Requests.SortTarget;
 
 namespace Netcd.Api.V3.Concurrency;
@@ -37,7 +36,6 @@ internal sealed class ElectionCalls(
     {
         var first = new RangeRequest(Contender.RangeOf(request.Name))
         {
-            Order = SortOrder.Ascending, // Without an order, the limit applies before the sort.
             Target = SortTarget.CreateRevision,
             Limit = 1,
         };
@@ -52,7 +50,7 @@ internal sealed class ElectionCalls(
         var name = ((LeaderRequest)call.Request!).Name; // The dispatcher has received it.
         await raft.WaitForReadIndexAsync(call);
         await contenders.RequireReadAsync(name, skipsRecheck: true, call);
-        var observer = new ElectionObserver(options.WatchQueueBytesMax);
+        var observer = new ElectionObserver(options.WatchQueueBytesMax, call.Threads);
         using var subscription = queues.Subscribe(name, observer);
         while (true)
         {

@@ -1,10 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Api.V3.Messages;
+using Netcd.Server.Scheduling;
 
 namespace Netcd.Api.V3.Concurrency;
 
 /// <summary>The unsent responses of an Observe call. A client that lags by more than the limit loses the oldest. Thread-safe.</summary>
-internal sealed class ElectionObserver(long bytesMax) : QueueSubscriber
+internal sealed class ElectionObserver(long bytesMax, IMemberThreads threads) : QueueSubscriber(threads)
 {
     private const int ResponseOverheadBytes = 256;
 

@@ -1,7 +1,9 @@
+using Netcd.Server.Scheduling;
+
 namespace Netcd.Api.V3.Concurrency;
 
 /// <summary>A Lock or Campaign call that waits until its key is the first. Thread-safe.</summary>
-internal sealed class QueueWaiter(Contender contender) : QueueSubscriber
+internal sealed class QueueWaiter(Contender contender, IMemberThreads threads) : QueueSubscriber(threads)
 {
     private volatile QueuePosition _position;
     private volatile bool _hasWaited;

@@ -83,7 +83,9 @@ internal readonly struct GatewayErrors(EtcdFeatures features)
     {
         exchange.StatusCode = HttpStatusOf(status.StatusCode);
         exchange.AddHeader("Content-Type"u8, "application/json"u8);
-        WriteRefusal(exchange.Body, status, reason);
+
+        // The status stays 503 if there was no memory for the request's body. The code must then tell the client to try again.
+        WriteRefusal(exchange.Body, exchange.StatusCode == 503 ? new Status(StatusCode.Unavailable, status.Detail) : status, reason);
     }
 
     public void WriteRefusal(IBufferWriter<byte> output, Status status, string? reason = null)

@@ -120,10 +120,7 @@ internal sealed class WatchStream(
         if (_isProgressRequested && watches.Unsynced.Count == 0)
         {
             _isProgressRequested = false;
-            if (watches.All.All(IsUpToDate))
-            {
-                await sender.SendStreamProgressAsync(_nextRevision - 1);
-            }
+            await SendRequestedProgressAsync();
         }
 
         if (_isProgressDue)
@@ -340,6 +337,21 @@ internal sealed class WatchStream(
     /// would make them see events twice.
     /// </summary>
     private bool IsUpToDate(V3Watch watch) => !watch.IsUnsynced && watch.NextRevision <= _nextRevision;
+
+    /// <summary>A response for the stream would also reach a watch that starts in the future. Then each other watch gets its own.</summary>
+    private async Task SendRequestedProgressAsync()
+    {
+        if (watches.All.All(IsUpToDate))
+        {
+            await sender.SendStreamProgressAsync(_nextRevision - 1);
+            return;
+        }
+
+        foreach (var watch in watches.All.Where(IsUpToDate))
+        {
+            await sender.SendProgressAsync(watch.Id, _nextRevision - 1);
+        }
+    }
 
     private async Task SendPeriodicProgressAsync()
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Netcd.Http;
 using Netcd.Http.Responses;
@@ -8,6 +9,9 @@ namespace Netcd.Host.Ports;
 internal sealed class OverflowHandler(IHttpHandler api, IRejectedConnectionListener rejections) : IHttpHandler
 {
     private static readonly byte[] Reason = Encoding.ASCII.GetBytes(ConnectionMemory.Reason);
+
+    /// <summary>Clients of the JSON API act on the code, which is <c>Unavailable</c>.</summary>
+    private static readonly byte[] V3Error = [.. "{\"error\":\""u8, .. Reason, .. "\",\"message\":\""u8, .. Reason, .. "\",\"code\":14}"u8];
 
     /// <summary>Refuses a gRPC client with ENHANCE_YOUR_CALM (RFC 9113 §6.8). After SETTINGS it would reconnect without backoff.</summary>
     public static ReadOnlyMemory<byte> GoAway { get; } =
@@ -25,7 +29,17 @@ internal sealed class OverflowHandler(IHttpHandler api, IRejectedConnectionListe
         }
 
         rejections.OnRejected(new RejectedConnection(exchange.RemoteEndPoint, ConnectionMemory.Reason));
-        TextPage.Write(exchange, statusCode: 503, Reason);
+        if (exchange.Path.StartsWith("/v3"u8))
+        {
+            exchange.StatusCode = 503;
+            exchange.AddHeader("Content-Type"u8, "application/json"u8);
+            exchange.Body.Write(V3Error);
+        }
+        else
+        {
+            TextPage.Write(exchange, statusCode: 503, Reason);
+        }
+
         return ValueTask.CompletedTask;
     }
 }

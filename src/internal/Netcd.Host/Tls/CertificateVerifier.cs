@@ -15,7 +15,8 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
 {
     private readonly TrustedCas _trusted = new(
         material.TrustsSystem ? null : material.Authorities, hosts is null ? CertificateChecks.ClientUse : CertificateChecks.ServerUse,
-        VerifyEd25519);
+        VerifyEd25519)
+    { Distrusted = material.Distrusted };
 
     /// <summary>Why the certificate was rejected; null if it was not.</summary>
     public string? Refusal { get; private set; }
@@ -24,18 +25,21 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
     public ClientCertificateResult OnClient { get; private set; } = new(Error: null);
 
     /// <summary>The policy for building the chain.</summary>
-    public X509ChainPolicy Policy
-    {
-        get
-        {
-            var policy = _trusted.Policy;
-            policy.DisableCertificateDownloads = true;
-            return policy;
-        }
-    }
+    public X509ChainPolicy Policy => _trusted.Policy;
+
+    /// <summary>The clients that have passed with the same rules and material; null to verify each anew.</summary>
+    internal VerifiedClients? Verified { get; init; }
 
     public CertificateVerdict Verify(X509Certificate2? certificate, X509Certificate2Collection sent, X509Chain? chain)
     {
+        var digest = certificate is null || Verified is null ? "" : VerifiedClients.DigestOf(certificate, sent);
+        if (Verified?.Find(digest, time.GetUtcNow()) is { } names)
+        {
+            Refusal = null;
+            OnClient = new ClientCertificateResult(Error: null) { CommonNames = names, Certificate = certificate };
+            return CertificateVerdict.Valid;
+        }
+
         var path = certificate is not null
             ? FindPath(certificate, sent, chain)
             : CertificatePath.Refused("tls: client didn't provide a certificate");
@@ -45,14 +49,19 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
             Refusal = $"tls: failed to verify client certificate: {Refusal}";
         }
 
+        var named = path.Certificates.Take(rules.ReportsIssuerNames ? int.MaxValue : 1);
         OnClient = new ClientCertificateResult(Refusal)
         {
-            CommonNames =
-                [.. path.Certificates.Take(rules.ReportsIssuerNames ? int.MaxValue : 1).Select(one => TlsPeer.CommonNameOf(one) ?? "")],
+            CommonNames = [.. named.Select(static one => CertificateNames.CommonNameOf(one) ?? "")],
             Certificate = certificate,
         };
-        return path.Problem is not { } problem ? CertificateVerdict.Valid
-            : problem.StartsWith(PathSearch.UnknownAuthority, StringComparison.Ordinal) ? CertificateVerdict.UnknownCa
+        if (path.Problem is not { } problem)
+        {
+            Verified?.Add(digest, path.Certificates, OnClient.CommonNames);
+            return CertificateVerdict.Valid;
+        }
+
+        return problem.StartsWith(PathSearch.UnknownAuthority, StringComparison.Ordinal) ? CertificateVerdict.UnknownCa
             : problem.StartsWith(CertificateChecks.OutOfDate, StringComparison.Ordinal) ? CertificateVerdict.Expired
             : CertificateVerdict.Bad;
     }
@@ -68,24 +77,10 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
             return new CertificatePath([certificate], Problem: null);
         }
 
-        var path = chain is null ? FindPath(certificate, sent) : _trusted.FindPath(certificate, chain, time.GetUtcNow());
+        var path = _trusted.FindPath(certificate, sent, chain, time.GetUtcNow());
+        path = hosts is null && path.Problem is null ? _trusted.AddTrustedIssuers(path) : path;
         var problem = path.Problem ?? FindNameProblem(path) ?? (hosts is null ? FindRevoked(path, sent: [certificate, .. sent]) : null);
         return problem is null ? path : CertificatePath.Refused(problem);
-    }
-
-    /// <summary>The search is far cheaper than the system's chain, so a client needs that only if the search fails.</summary>
-    private CertificatePath FindPath(X509Certificate2 certificate, X509Certificate2Collection sent)
-    {
-        var found = _trusted.Search(certificate, sent, time.GetUtcNow());
-        if (hosts is null && found.Problem is null)
-        {
-            return _trusted.AddTrustedIssuers(found);
-        }
-
-        using var chain = new X509Chain { ChainPolicy = Policy };
-        chain.ChainPolicy.ExtraStore.AddRange(sent);
-        chain.Build(certificate);
-        return _trusted.Search(certificate, sent, time.GetUtcNow(), chain, otherwise: found);
     }
 
     private string? FindNameProblem(CertificatePath path)
@@ -95,7 +90,7 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
             return $"x509: certificate is not valid for {string.Join(" or ", hosts)}";
         }
 
-        var commonName = TlsPeer.CommonNameOf(path.Certificates[0]);
+        var commonName = CertificateNames.CommonNameOf(path.Certificates[0]);
         if (rules.AllowedCommonNames.Count > 0 && (commonName is not { Length: > 0 } || !rules.AllowedCommonNames.Contains(commonName)))
         {
             return $"CommonName authentication failed: it is {commonName ?? "none"}, not {string.Join(" or ", rules.AllowedCommonNames)}";
@@ -119,7 +114,5 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
     }
 
     private bool IsValidFor(CertificatePath path, string host) =>
-        CertificateChecks.MatchesHost(path.Certificates[0], host)
-        || (path.IsOfSystem && Uri.CheckHostName(host) != UriHostNameType.Unknown
-            && path.Certificates[0].MatchesHostname(host, allowWildcards: true, rules.MatchesCommonNameAsHost));
+        CertificateNames.IsValidFor(path.Certificates, host, rules.MatchesCommonNameAsHost);
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using Netcd.Platform.Tls;
 using Netcd.Transport;
 
@@ -10,6 +11,8 @@ namespace Netcd.Host.Tls;
 public sealed class PeerTls(ITlsSource source, TimeProvider time, DiscoveryDomain? domain = null) : IPeerTls
 {
     private readonly TlsContextCache _contexts = new(source.Policy, time);
+
+    public IPAddress? SourceAddress { get; init; }
 
     /// <summary>Offers no protocol: etcd's peer port offers HTTP/2 only, and serves HTTP/1.1 without ALPN.</summary>
     public PeerHandshake Begin(string host)

@@ -1,4 +1,5 @@
 using Netcd.Platform.Tls;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Host.Tls;
 
@@ -13,7 +14,15 @@ internal sealed class TlsContextCache(TlsPolicy policy, TimeProvider time)
     public TlsContext For(TlsMaterial material, TlsIdentity? own) =>
         _entry is { } entry && ReferenceEquals(entry.Material, material) && time.GetElapsedTime(entry.CreatedAt) < AgeMax
             ? entry.Context
-            : (_entry = new Entry(material, new TlsContext(own, policy.Protocols, policy.CipherSuites), time.GetTimestamp())).Context;
+            : (_entry = new Entry(material, Create(material, own), time.GetTimestamp())).Context;
+
+    private TlsContext Create(TlsMaterial material, TlsIdentity? own) => new(own, policy.Protocols, policy.CipherSuites)
+    {
+        ClientCas = policy.SkipsVerification
+            ? []
+            : [.. material.Authorities.Where(
+                ca => !CertificateChecks.IsAmong(ca, material.Distrusted?[CertificateChecks.ClientUse] ?? []))],
+    };
 
     private sealed record Entry(TlsMaterial Material, TlsContext Context, long CreatedAt);
 }

@@ -13,6 +13,9 @@ public sealed record TlsMaterial(TlsIdentity? Own, X509Certificate2Collection Au
     /// <summary>Whether the system's CAs are trusted instead. Default: if <see cref="Authorities"/> is empty.</summary>
     public bool TrustsSystem { get; init; } = Authorities.Count == 0;
 
+    /// <summary>The CAs that their file marks as distrusted, by extended key usage; null for none.</summary>
+    public ILookup<string, X509Certificate2>? Distrusted { get; init; }
+
     /// <summary>The files that the certificates came from, and when each stops being usable.</summary>
     public IReadOnlyList<(string File, DateTimeOffset Expiry)> Expiries { get; init; } = [];
 

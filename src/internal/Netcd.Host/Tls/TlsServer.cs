@@ -12,11 +12,16 @@ internal sealed class TlsServer(ITlsSource source, TimeProvider time) : ITlsServ
 {
     private readonly TlsContextCache _contexts = new(source.Policy, time);
     private readonly PeerAddressCheck _addresses = new(time, static address => [Dns.GetHostEntry(address).HostName], source.ListHostNames);
+    private volatile VerifiedClients? _verified;
 
     public ServerHandshake Begin(bool offersHttp2)
     {
         var material = source.Current;
-        var verifier = new CertificateVerifier(source.Policy, material, time, hosts: null);
+        var verified = _verified is { } known && ReferenceEquals(known.Material, material) ? known : _verified = new(material);
+        var verifier = new CertificateVerifier(source.Policy, material, time, hosts: null)
+        {
+            Verified = material.TrustsSystem ? null : verified, // The system's CAs change unnoticed.
+        };
         var handshake = new TlsHandshake(_contexts.For(material, material.Own), source.Policy.RequiresClientCertificate ? verifier : null);
         return new ServerHandshake(handshake with { OffersHttp2 = offersHttp2 }, () => verifier.OnClient);
     }

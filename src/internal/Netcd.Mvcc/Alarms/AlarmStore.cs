@@ -8,6 +8,8 @@ public sealed class AlarmStore
 
     internal IReadOnlyList<(Alarm Alarm, SpaceShortage? Shortage)> All => Volatile.Read(ref _alarms);
 
+    public bool IsAnyActive => Volatile.Read(ref _alarms).Length > 0;
+
     /// <summary>Whether there is a NOSPACE alarm that only an operator ends.</summary>
     public bool HasLastingNoSpace => All.Any(static active => active is { Alarm.Kind: AlarmKind.NoSpace, Shortage: null });
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Netcd.Mvcc.Requests;
 
 namespace Netcd.Mvcc.Auth;
 
@@ -48,8 +49,18 @@ public sealed class V3AuthState
     /// <summary>An estimate of the memory of all users and roles.</summary>
     public long SizeBytes { get; }
 
+    /// <summary>The auth revision of the <c>db</c> that this state began with.</summary>
+    private ulong LoadedRevision { get; init; }
+
+    /// <summary>Whether a user may have got its present password after an auth revision. Before the last load, any change counts.</summary>
+    public bool MayHaveNewPassword(string name, ulong since) =>
+        Users.TryGetValue(name, out var user) && since < (user.PasswordRevision ?? LoadedRevision);
+
     internal V3AuthState With(bool isEnabled, ulong revision) =>
-        new(isEnabled, revision, Users, Roles, SizeBytes) { WasEnabled = WasEnabled || isEnabled };
+        new(isEnabled, revision, Users, Roles, SizeBytes) { WasEnabled = WasEnabled || isEnabled, LoadedRevision = LoadedRevision };
+
+    internal V3AuthState LoadedAt(ulong revision) =>
+        new(IsEnabled, revision, Users, Roles, SizeBytes) { WasEnabled = WasEnabled, LoadedRevision = revision };
 
     /// <summary>Replaces a user, or deletes it if <paramref name="user"/> is null.</summary>
     internal V3AuthState WithUser(string name, V3User? user) => new(
@@ -58,7 +69,7 @@ public sealed class V3AuthState
         user is null ? Users.Remove(name) : Users.SetItem(name, user),
         Roles,
         SizeBytes + SizeOf(user) - SizeOf(Users.GetValueOrDefault(name)))
-    { WasEnabled = WasEnabled };
+    { WasEnabled = WasEnabled, LoadedRevision = LoadedRevision };
 
     /// <summary>Replaces a role, or deletes it if <paramref name="role"/> is null.</summary>
     internal V3AuthState WithRole(string name, V3Role? role) => new(
@@ -67,13 +78,18 @@ public sealed class V3AuthState
         Users,
         role is null ? Roles.Remove(name) : Roles.SetItem(name, role),
         SizeBytes + SizeOf(role) - SizeOf(Roles.GetValueOrDefault(name)))
-    { WasEnabled = WasEnabled };
+    { WasEnabled = WasEnabled, LoadedRevision = LoadedRevision };
 
     /// <summary>Returns what all roles of a user allow, merged once per auth revision. Null if there is no such user.</summary>
     internal UserPermissions? PermissionsOf(string name) =>
         _permissions.TryGetValue(name, out var cached) ? cached
         : Users.TryGetValue(name, out var user) ? _permissions.GetOrAdd(name, FindOrMerge(user))
         : null;
+
+    /// <summary>Whether one of a user's permissions, as it was granted, starts in a range and does not reach its end.</summary>
+    internal bool HasPermissionWithin(V3User user, KeyRange keys) => user.Roles
+        .SelectMany(role => Roles.GetValueOrDefault(role)?.Permissions ?? [])
+        .Any(granted => keys.Contains(granted.Keys.Key.Span) && !granted.Keys.Contains(keys.End.Span));
 
     private UserPermissions FindOrMerge(V3User user) =>
         _permissionsByRoles.GetOrAdd(string.Concat(user.Roles.Select(static role => $"{role.Length}:{role}")), _ => Merge(user));

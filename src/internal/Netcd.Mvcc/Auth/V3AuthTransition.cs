@@ -58,7 +58,9 @@ public readonly record struct V3AuthTransition(V3AuthState State, V3Error? Error
         var hash = user.NoPassword ? ""
             : change.HashedPassword.Length == 0 && !change.Password.IsEmpty ? hashPassword(change)
             : DecodeHash(change.HashedPassword);
-        return hash is null ? Reject(V3Error.NoPasswordUser) : Commit(State.WithUser(user.Name, user with { PasswordHash = hash }));
+        return hash is null
+            ? Reject(V3Error.NoPasswordUser)
+            : Commit(State.WithUser(user.Name, user with { PasswordHash = hash, PasswordRevision = State.Revision + 1 }));
     }
 
     private V3AuthTransition GrantRole(string name, string role) =>
@@ -107,7 +109,9 @@ public readonly record struct V3AuthTransition(V3AuthState State, V3Error? Error
         var all = role.Permissions;
         var first = all.Count(other => other.Keys.Key.Span.SequenceCompareTo(keys.Key.Span) < 0);
         var end = all.Count(other => other.Keys.Key.Span.SequenceCompareTo(keys.Key.Span) <= 0);
-        all = first < end && all[first].IsOn(keys) ? all.SetItem(first, granted) : all.Insert(end, granted);
+        all = first < end && all[first].IsOn(keys) ? all.SetItem(first, granted)
+            : rules.HasFlag(ApplyRules.SortsLikeGo) && GoPermissionSort.MayReorder(all.Length + 1) ? GoPermissionSort.Add(all, granted)
+            : all.Insert(end, granted);
         return Commit(State.WithRole(name, role with { Permissions = all }));
     }
 

@@ -31,6 +31,17 @@ public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Ident
     /// <summary>Checks a key request. A transaction needs the permissions of both branches, at every level.</summary>
     public V3Error? Check(MvccRequest request) => auth.IsEnabled ? Check(request, request is TxnRequest ? [] : null) : null;
 
+    /// <summary>Denies a writing transaction on which an etcd's verdict is not certain. Call it only before a proposal.</summary>
+    /// <remarks>
+    /// A range that ends before its key is empty, and needs the permission on that key. etcd looks for it in a tree. It gives up at a
+    /// permission that lies between the end and the key, if the shape of the tree puts one in its way.
+    /// </remarks>
+    public V3Error? CheckInvertedRanges(MvccRequest request) =>
+        auth.IsEnabled && request is TxnRequest { IsReadOnly: false } && auth.Users.TryGetValue(caller.User ?? "", out var user)
+            && !user.IsRoot && SpansPermission(request, user)
+            ? V3Error.PermissionDenied
+            : null;
+
     /// <summary>Requires a permission on every key that is attached to a lease.</summary>
     public V3Error? CheckLease(long id, bool isWrite)
     {
@@ -85,6 +96,32 @@ public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Ident
 
         return error;
     }
+
+    private bool SpansPermission(MvccRequest request, V3User user)
+    {
+        if (request is not TxnRequest txn)
+        {
+            return ((request as RangeRequest)?.Keys ?? (request as DeleteRangeRequest)?.Keys) is { } keys && SpansPermission(keys, user);
+        }
+
+        var spans = false;
+        foreach (var compare in txn.Compares)
+        {
+            spans |= SpansPermission(compare.Keys, user);
+        }
+
+        foreach (var operation in txn.Operations)
+        {
+            spans |= SpansPermission(operation, user);
+        }
+
+        return spans;
+    }
+
+    /// <summary>Whether the range is inverted, and one of the user's permissions lies between its end and its key.</summary>
+    private bool SpansPermission(KeyRange keys, V3User user) =>
+        !keys.IsOneKey && !keys.IsOpen && keys.End.Span.SequenceCompareTo(keys.Key.Span) < 0
+        && auth.HasPermissionWithin(user, new KeyRange(keys.End, keys.Key));
 
     private V3AuthState.UserPermissions? FindPermissions() => auth.PermissionsOf(caller.User ?? "") is var user
         && rules.HasFlag(ApplyRules.HonorsEmptyKeys) ? user?.WithEmptyKeys ?? user : user;

@@ -12,6 +12,9 @@ public sealed record V3User(string Name, string PasswordHash, ImmutableArray<str
     /// <summary>The name of the user that must exist while authentication is on, and of the role that may do everything.</summary>
     public const string Root = "root";
 
+    /// <summary>The auth revision at which it got its password; null if it was loaded, since etcd's format has no such field.</summary>
+    internal ulong? PasswordRevision { get; init; }
+
     public bool IsRoot => Roles.Contains(Root);
 
     /// <summary>Omits the password hash.</summary>

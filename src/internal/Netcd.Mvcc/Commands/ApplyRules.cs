@@ -30,4 +30,7 @@ public enum ApplyRules
 
     /// <summary>The opposite of <see cref="SkipsRangeErrors"/>. It changes nothing, but an entry with it names its rules.</summary>
     ChecksRanges = 128,
+
+    /// <summary>A grant leaves the permissions that start at one key in the order of Go's sort, not in that of their grants.</summary>
+    SortsLikeGo = 256,
 }

@@ -18,6 +18,9 @@ public static class EtcdApplyRules
     /// <summary>A permission with an empty key or range cannot be granted.</summary>
     public static FirstPatches ValidatesPermissions => new(Of34: 25, Of35: 8, Of36: 0);
 
+    /// <summary>The official build sorts with Go's present algorithm. That of a distribution may do so earlier.</summary>
+    internal static FirstPatches BuiltWithGo119 => new(Of34: 25, Of35: 8, Of36: 0);
+
     private static FirstPatches ExemptsRoot => new(Of34: 27, Of35: 10, Of36: 0);
 
     private static FirstPatches RejectsNestedPuts => new(Of34: FirstPatches.Never, Of35: 33, Of36: 14);

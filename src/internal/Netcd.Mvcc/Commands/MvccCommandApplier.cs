@@ -9,7 +9,9 @@ namespace Netcd.Mvcc.Commands;
 /// <param name="hashPassword">Hashes the clear text that an etcd 3.4 proposes, alike on all members. If null, none matches.</param>
 public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin, Func<V3AuthChange, string>? hashPassword = null)
 {
-    private const ApplyRules StricterRules = ApplyRules.ChecksRootRevision | ApplyRules.RejectsNestedPuts | ApplyRules.ChecksRanges;
+    /// <summary>The rules that let nothing pass which netcd's own reject.</summary>
+    private const ApplyRules StricterRules =
+        ApplyRules.ChecksRootRevision | ApplyRules.RejectsNestedPuts | ApplyRules.ChecksRanges | ApplyRules.SortsLikeGo;
 
     /// <summary>The error with which netcd's own rules would have rejected the last command, if it was applied nevertheless.</summary>
     public V3Error? WaivedError { get; private set; }

@@ -19,7 +19,7 @@ public abstract record V3Command
     /// <summary>Whose permissions count when the command is applied.</summary>
     public V3Identity Caller { get; init; }
 
-    /// <summary>The rules that its proposer chose. Only transactions and revocations that a netcd proposed have some.</summary>
+    /// <summary>The rules that its proposer chose. A netcd names them for transactions, revocations and grants of permissions.</summary>
     public ApplyRules Rules { get; init; }
 
     /// <summary>A range, put, delete or transaction.</summary>

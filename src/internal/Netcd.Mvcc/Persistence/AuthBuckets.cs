@@ -51,7 +51,7 @@ internal static class AuthBuckets
                     break;
                 case Settings when key.SequenceEqual(RevisionKey):
                     state.Auth = BinaryPrimitives.TryReadUInt64BigEndian(value, out var revision)
-                        ? state.Auth.With(state.Auth.IsEnabled, Math.Max(revision, 1))
+                        ? state.Auth.LoadedAt(Math.Max(revision, 1))
                         : throw new WireFormatException($"the auth revision has {value.Length} bytes");
                     break;
                 case Users when V3AuthCodec.DecodeUser(value) is var user:

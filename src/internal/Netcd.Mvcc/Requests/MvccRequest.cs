@@ -57,12 +57,19 @@ public sealed record TxnRequest(
     /// <summary>Whether both lists only read.</summary>
     public bool IsReadOnly => Operations.All(static request => request is RangeRequest);
 
+    /// <summary>Whether it asks for a local read. Only ranges can ask, so a transaction that only compares does not.</summary>
+    public bool IsSerializable => !Operations.IsEmpty && Operations.All(static request => request is RangeRequest { IsSerializable: true });
+
     /// <summary>Whether a range at any level names a revision, which may turn out to be compacted or in the future.</summary>
     public bool ReadsAtRevision => Operations.Any(NamesRevision);
 
     /// <summary>Whether older etcds skip a permission of it: for a nested transaction, or for a put's previous value or lease.</summary>
     public bool HasUncheckedOperations =>
         Operations.Any(static request => request is TxnRequest or PutRequest { WithPrevious: true } or PutRequest { Lease: not 0 });
+
+    /// <summary>Replaces each negative revision by 0. Both mean the newest, but in the log a negative one counts as compacted.</summary>
+    public TxnRequest WithoutNegativeRevisions() =>
+        new(Compares, [.. Success.Select(WithoutNegativeRevision)], [.. Failure.Select(WithoutNegativeRevision)]);
 
     /// <summary>Whether either list has a put.</summary>
     internal bool HasPuts(bool includesNested) =>
@@ -78,6 +85,13 @@ public sealed record TxnRequest(
 
         return count;
     }
+
+    private static MvccRequest WithoutNegativeRevision(MvccRequest request) => request switch
+    {
+        RangeRequest { Revision: < 0 } range => range with { Revision = 0 },
+        TxnRequest nested => nested.WithoutNegativeRevisions(),
+        _ => request,
+    };
 
     private static bool NamesRevision(MvccRequest request) =>
         request is RangeRequest { Revision: not 0 } or TxnRequest { ReadsAtRevision: true };

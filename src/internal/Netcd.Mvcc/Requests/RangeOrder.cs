@@ -13,8 +13,7 @@ internal static class RangeOrder
     /// <summary>Returns how many keys, in key order, decide the response. One more than the limit shows that there are more.</summary>
     public static long KeysNeeded(RangeRequest request)
     {
-        // Without an order, the limit applies before sorting, as in etcd.
-        var isLimitedFirst = request is { Order: SortOrder.None } or { Order: SortOrder.Ascending, Target: SortTarget.Key };
+        var isLimitedFirst = request is { Target: SortTarget.Key, Order: not SortOrder.Descending };
         return request.CountOnly ? 0
             : isLimitedFirst && !request.IsFiltered && request.Limit is > 0 and < long.MaxValue ? request.Limit + 1
             : long.MaxValue;

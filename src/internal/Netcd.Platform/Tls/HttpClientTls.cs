@@ -31,7 +31,7 @@ public static class HttpClientTls
     }
 
     /// <summary>For https, the handler would ask an <see cref="SslStream"/> whether ALPN has chosen HTTP/2.</summary>
-    private sealed class PlainScheme(HttpMessageHandler inner) : DelegatingHandler(inner)
+    internal sealed class PlainScheme(HttpMessageHandler inner) : DelegatingHandler(inner)
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {

@@ -66,6 +66,12 @@ internal static unsafe partial class OpenSsl
     public static partial int SSL_CTX_use_PrivateKey(nint context, SafeHandle key);
 
     [LibraryImport(Library)]
+    public static partial int SSL_CTX_check_private_key(nint context);
+
+    [LibraryImport(Library)]
+    public static partial int SSL_CTX_add_client_CA(nint context, nint certificate);
+
+    [LibraryImport(Library)]
     public static partial nint SSL_CTX_get_ciphers(nint context);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]

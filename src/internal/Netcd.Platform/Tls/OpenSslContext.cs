@@ -19,6 +19,9 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
     private const ulong NoCompression = 1 << 17, ServerPreference = 1 << 22, NoRenegotiation = 1 << 30;
     private const int Tls12 = 0x303, Tls13 = 0x304;
 
+    /// <summary>Java refuses a handshake message of more than 32 KiB.</summary>
+    private const int CaNamesBytesMax = 30_000;
+
     /// <summary>Go's and .NET's for TLS 1.2. OpenSSL's own include suites without forward secrecy.</summary>
     private const string DefaultSuites = "ECDHE+AES128+AESGCM:ECDHE+AESGCM:ECDHE+CHACHA20:ECDHE+AES:!AESCCM";
 
@@ -41,6 +44,7 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
         Require(SSL_CTX_ctrl(handle, SetMinVersion, has12 && hasOlderSuites ? Tls12 : Tls13, pointer: 0), "the TLS versions");
         Require(SSL_CTX_ctrl(handle, SetMaxVersion, has13 ? Tls13 : Tls12, pointer: 0), "the TLS versions");
         OpenSslHandshake.SetCallbacks(handle);
+        SetClientCas(settings.ClientCas);
         if (settings.Own is { } own)
         {
             SetIdentity(own);
@@ -53,6 +57,17 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
         return true;
     }
 
+    /// <summary>Names all or none. With a part of them, the clients of the other CAs would send no certificate.</summary>
+    private void SetClientCas(IReadOnlyList<X509Certificate2> cas)
+    {
+        foreach (var ca in cas.Sum(static one => one.SubjectName.RawData.Length + sizeof(ushort)) <= CaNamesBytesMax ? cas : [])
+        {
+            Require(SSL_CTX_add_client_CA(handle, ca.Handle), "the name of a CA");
+        }
+
+        GC.KeepAlive(cas);
+    }
+
     private void SetIdentity(TlsIdentity own)
     {
         if (own.Intermediates.Append(own.Certificate).Any(static one => one.GetRSAPublicKey()?.KeySize < 2048))
@@ -63,6 +78,7 @@ internal sealed class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
         using var key = KeyOf(own);
         Require(SSL_CTX_use_certificate(handle, own.Certificate.Handle), "the certificate");
         Require(SSL_CTX_use_PrivateKey(handle, key), "the key");
+        Require(SSL_CTX_check_private_key(handle), "the key");
         foreach (var intermediate in own.Intermediates)
         {
             Require(SSL_CTX_ctrl(handle, AddToChain, value: 1, intermediate.Handle), "an intermediate certificate");

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Runtime.Versioning;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Platform.Tls;
 
@@ -15,6 +16,9 @@ public sealed class TlsContext(TlsIdentity? own, SslProtocols protocols, CipherS
     public SslProtocols Protocols => protocols;
 
     public CipherSuitesPolicy? CipherSuites => cipherSuites;
+
+    /// <summary>On Linux, a request for a client's certificate names these. A client with several certificates chooses by them.</summary>
+    public IReadOnlyList<X509Certificate2> ClientCas { get; init; } = [];
 
     [SupportedOSPlatform("linux")]
     internal OpenSslContext Native => field ?? LazyInitializer.EnsureInitialized(ref field, () => new OpenSslContext(this));

@@ -28,6 +28,7 @@ internal sealed class MixedCluster
     public MixedCluster(
         ClusterMembership membership,
         AppliedState state,
+        PeerSurvey survey,
         VersionChoice versionChoice,
         DataDirectory directory,
         RaftNode node,
@@ -41,6 +42,13 @@ internal sealed class MixedCluster
         (_versionChoice, _state, _logger) = (versionChoice, state, logger);
         var writer = new MarkerWriter(postToDriver);
         Releases = new EtcdReleaseHistory(directory.EtcdReleases);
+        if (Releases.Present is not null)
+        {
+            // An entry that an earlier netcd may have applied in this directory keeps its result. An empty member does as its peers did.
+            Releases.SortLikeGo(
+                directory.Startup.IsFromEtcd ? state.ConsistentIndex + 1 : node.Last.Index == 0 ? survey.GoSortFrom : node.Last.Index + 1);
+        }
+
         Rules = new ApplyRuleChoice(Releases, membership);
         Prober = new PeerProber(membership, transport, inquiry, new V3PeerMarks(directory, writer), time, logger, stopping);
         Etcds = new EtcdMembers(membership, Releases, versionChoice, node, writer, directory.KeepsV3Data);
@@ -67,9 +75,13 @@ internal sealed class MixedCluster
     public ValueTask<string?> FindV3RefusalAsync(EntryKind kind, CancellationToken cancellationToken) =>
         _v3Gate.FindRefusalAsync(kind, cancellationToken);
 
-    /// <summary>Returns the rules that a proposal names. Only transactions and revocations need any.</summary>
-    public ApplyRules ProposalRulesFor(EntryKind kind) =>
-        kind is EntryKind.Txn or EntryKind.LeaseRevoke ? Etcds.ProposalRules : ApplyRules.None;
+    /// <summary>Returns the rules that a proposal names. Most kinds of entry need none.</summary>
+    public ApplyRules ProposalRulesFor(EntryKind kind) => kind switch
+    {
+        EntryKind.Txn or EntryKind.LeaseRevoke => Etcds.ProposalRules,
+        EntryKind.RoleGrantPermission => Etcds.GrantRules,
+        _ => ApplyRules.None,
+    };
 
     /// <summary>Creates what decides whether a message may be sent.</summary>
     /// <param name="receiver">Learns of a withheld snapshot.</param>

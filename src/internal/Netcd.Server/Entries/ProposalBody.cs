@@ -17,7 +17,7 @@ public readonly struct ProposalBody
     private ProposalBody(EntryKind kind, MvccRequest? keys, ReadOnlyMemory<byte> bytes, string? defect) =>
         (Kind, _keys, _bytes, Defect) = (kind, keys, bytes, defect);
 
-    internal EntryKind Kind { get; }
+    public EntryKind Kind { get; }
 
     /// <summary>Why the request cannot be decoded, or null.</summary>
     internal string? Defect { get; }

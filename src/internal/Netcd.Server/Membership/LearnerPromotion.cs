@@ -78,6 +78,18 @@ public sealed class LearnerPromotion
         return Cluster.Members.GetValueOrDefault(id) is { IsLearner: false } voter ? new MembershipResult.Done(voter) : result;
     }
 
+    /// <summary>Waits while this member is a learner that is promoted automatically, but no longer than a request would.</summary>
+    /// <param name="end">Ends the wait.</param>
+    public async Task WaitForOwnAsync(Task end)
+    {
+        var startedAt = _time.GetTimestamp();
+        while (_membership.Self is { IsLearner: true } && AutoPromotionMark.IsOn(_membership.Id) && !end.IsCompleted
+            && _time.GetElapsedTime(startedAt) < Timeout)
+        {
+            await Task.WhenAny(Task.Delay(_options.HeartbeatInterval, _time), end);
+        }
+    }
+
     /// <summary>Whether this member leads, and the learner is connected and has caught up.</summary>
     internal bool IsReady(MemberId learner) => Progress.HasCaughtUp(learner) && _peers.ActiveSince(learner) is not null;
 

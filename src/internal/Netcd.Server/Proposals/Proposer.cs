@@ -62,6 +62,9 @@ public sealed class Proposer
 
     internal GuardCounters? Guards { get; init; }
 
+    /// <summary>Whether an etcd may be among the members.</summary>
+    public bool MayHaveEtcds => _mixed.Etcds.MayBePresent;
+
     /// <summary>Whether an etcd among the members may apply a transaction without checking all of its permissions.</summary>
     public bool MaySkipPermissions =>
         (_mixed.Etcds.ProposalRules & (ApplyRules.SkipsNestedPermissions | ApplyRules.SkipsTxnPutPermissions)) != ApplyRules.None;

@@ -48,7 +48,7 @@ internal sealed class BackendCommitter
     {
         (_directory, _state, _options, _time, _logger) = (directory, state, options, time, logger);
         _file = directory.Backend;
-        _compactions = new CompactionRelease(state.V3Store, _file, options.Guards, time, logger);
+        _compactions = new CompactionRelease(state.V3Store, _file, shrinking, options.Guards, time, logger);
         _wal = wal;
         _shrinking = shrinking;
         state.Attach(_file, options.Memory, logger);
@@ -87,7 +87,7 @@ internal sealed class BackendCommitter
     {
         _replaced = ([_compactions.Readers, _state.V3Store.ClosePins()], _time.GetTimestamp());
         _file = _directory.Backend;
-        _compactions = new CompactionRelease(_state.V3Store, _file, _options.Guards, _time, _logger);
+        _compactions = new CompactionRelease(_state.V3Store, _file, _shrinking, _options.Guards, _time, _logger);
         _dirtySince = null;
         _failure = null;
     }

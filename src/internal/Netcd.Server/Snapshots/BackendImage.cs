@@ -19,9 +19,12 @@ public sealed class BackendImage
     private BackendImage(ulong index, BackendMembership cluster, FrozenState state) =>
         (_index, _cluster, _state) = (index, cluster, state);
 
+    /// <summary>The revision of the v3 keys in it.</summary>
+    public long Revision { get; private init; }
+
     /// <summary>Captures the current state. Driver thread only.</summary>
     internal static BackendImage Capture(EntryId applied, AppliedState state) =>
-        new(applied.Index, state.Cluster.ToBackend(applied.Term), state.Freeze());
+        new(applied.Index, state.Cluster.ToBackend(applied.Term), state.Freeze()) { Revision = state.V3Store.CurrentRevision };
 
     /// <summary>Without the tokens: a restore must not revive them.</summary>
     private BucketSource[] Buckets => [.. _state.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)];

@@ -10,7 +10,8 @@ namespace Netcd.Server.Snapshots;
 
 /// <summary>Decides when what a compaction has discarded may leave one <c>db</c> file. Driver thread only.</summary>
 /// <remarks>It waits for the reads that began before the compaction, but they may neither grow the file much nor take for ever.</remarks>
-internal sealed class CompactionRelease(MvccStore store, BackendStore file, GuardCounters guards, TimeProvider time, ILogger logger)
+internal sealed class CompactionRelease(
+    MvccStore store, BackendStore file, ShrinkPolicy shrinking, GuardCounters guards, TimeProvider time, ILogger logger)
 {
     public static readonly TimeSpan PinTimeMax = TimeSpan.FromMinutes(15);
 
@@ -50,7 +51,8 @@ internal sealed class CompactionRelease(MvccStore store, BackendStore file, Guar
     private bool HasWaitedEnough(long revision)
     {
         var grownBytes = file.UsedBytes - _pinnedSince.UsedBytes;
-        if (grownBytes <= Math.Max(GrowthBytesMin, _pinnedSince.UsedBytes / 2) && time.GetElapsedTime(_pinnedSince.At) < PinTimeMax)
+        if (grownBytes <= Math.Max(GrowthBytesMin, _pinnedSince.UsedBytes / 2) && time.GetElapsedTime(_pinnedSince.At) < PinTimeMax
+            && shrinking.OverdueRevision <= file.CompactedRevision)
         {
             return false;
         }

@@ -22,6 +22,13 @@ internal sealed class ShrinkPolicy(BackgroundPacer pacer, Func<bool> needsRoom, 
     private long? _stepStartedAt; // Null while there is no upkeep.
     private volatile bool _isShrinkRequested;
 
+    /// <summary>The revision of a physical compaction whose client has waited long enough for slow reads. Any thread.</summary>
+    public long OverdueRevision
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = -1;
+
     private bool IsUrgent => _isShrinkRequested || needsRoom();
 
     /// <summary>Asks to shrink the file fully, and at full speed. Any thread.</summary>

@@ -150,7 +150,7 @@ public sealed class PeerHttp : IDisposable
         Socket? socket = null;
         try
         {
-            socket = await TcpConnector.ConnectAsync(context.DnsEndPoint, HostAddresses.FindAsync, linked.Token);
+            socket = await TcpConnector.ConnectAsync(context.DnsEndPoint, HostAddresses.FindAsync, _tls?.SourceAddress, linked.Token);
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, optionValue: true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);

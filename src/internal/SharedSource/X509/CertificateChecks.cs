@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using System.Numerics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -11,9 +10,8 @@ internal static class CertificateChecks
 {
     public const string ServerUse = "1.3.6.1.5.5.7.3.1";
     public const string ClientUse = "1.3.6.1.5.5.7.3.2";
+    public const string AnyUse = "2.5.29.37.0";
     public const string OutOfDate = "x509: certificate has expired or is not yet valid";
-
-    private const string AnyUse = "2.5.29.37.0";
 
     /// <summary>Returns Go's error message if the certificate has expired or is not yet valid; otherwise null.</summary>
     public static string? FindValidityProblem(X509Certificate2 certificate, DateTimeOffset now)
@@ -31,23 +29,6 @@ internal static class CertificateChecks
     public static bool Allows(X509Certificate2 certificate, string use) =>
         certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Select(static extension => extension.EnhancedKeyUsages)
             .All(uses => uses.Count == 0 || uses.Cast<Oid>().Any(one => one.Value == use || one.Value == AnyUse));
-
-    /// <summary>Whether a SAN matches the host name or address. A wildcard stands for the first label.</summary>
-    public static bool MatchesHost(X509Certificate2 certificate, string host)
-    {
-        var names = GeneralName.ListOf(certificate);
-        if (IPAddress.TryParse(host, out var address))
-        {
-            return names.Any(name => name is { Kind: GeneralName.Ip, Value.Length: 4 or 16 }
-                && new IPAddress(name.Value).MapToIPv6().Equals(address.MapToIPv6()));
-        }
-
-        var wanted = host.EndsWith('.') ? host[..^1] : host;
-        var dot = wanted.IndexOf('.', StringComparison.Ordinal);
-        string[] patterns = dot > 0 ? [wanted, $"*{wanted[dot..]}"] : [wanted];
-        return wanted.Length > 0
-            && names.Any(name => name.Kind == GeneralName.Dns && patterns.Contains(name.Text, StringComparer.OrdinalIgnoreCase));
-    }
 
     /// <summary>Whether the certificate names that issuer. Only the signature proves it.</summary>
     public static bool NamesIssuer(X509Certificate2 certificate, X509Certificate2 issuer) =>

@@ -19,6 +19,9 @@ internal sealed record NameConstraints(List<GeneralName> Permitted, List<General
         return constraints;
     }
 
+    /// <summary>Returns null if the certificate has none.</summary>
+    public static NameConstraints? Of(X509Certificate2 ca) => ca.Extensions[Oid] is { } extension ? Parse(extension) : null;
+
     public bool Allows(GeneralName name)
     {
         if (name.Kind == GeneralName.Other)

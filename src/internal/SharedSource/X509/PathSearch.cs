@@ -12,6 +12,7 @@ internal sealed class PathSearch(
     X509Certificate2Collection trusted, X509Certificate2Collection sent, string use, DateTimeOffset now, Ed25519Verifier? ed25519)
 {
     public const string UnknownAuthority = "x509: certificate signed by unknown authority";
+    public const string DistrustedAuthority = $"{UnknownAuthority} (a CA of its chain is marked as distrusted)";
 
     /// <summary>Bounds the search, as in Go.</summary>
     private const int SignatureChecksMax = 100;
@@ -21,6 +22,9 @@ internal sealed class PathSearch(
     private string? _problem;
     private string? _hint;
 
+    /// <summary>The CAs that no path may have, in any of their certificates.</summary>
+    public IEnumerable<X509Certificate2> Distrusted { get; init; } = [];
+
     public CertificatePath Run(X509Certificate2 leaf)
     {
         _path.Add(leaf);
@@ -28,6 +32,29 @@ internal sealed class PathSearch(
         return _problem is null && (CertificateChecks.IsAmong(leaf, trusted) ? TryFinish() : TryExtend())
             ? new CertificatePath([.. _path], Problem: null)
             : CertificatePath.Refused(_problem ?? _hint ?? UnknownAuthority);
+    }
+
+    /// <summary>Applies every date, constraint, key usage and mark of distrust to a path that the system's library has found.</summary>
+    /// <remarks>
+    /// That library vouches only for what is not known here: other signature algorithms, other spellings of an issuer's name, and other
+    /// critical extensions. A trusted CA may also lack basic constraints.
+    /// </remarks>
+    public bool Confirms(X509Certificate2[] path)
+    {
+        foreach (var next in path)
+        {
+            var isIssuer = _path.Count == 0
+                || (MaySign(next, isCaByDefault: _path.Count == path.Length - 1) && !CertificateSignature.IsWeak(_path[^1])
+                    && FindLengthProblem(next) is null);
+            if (!isIssuer || HasDuplicates(next) || CertificateChecks.FindValidityProblem(next, now) is not null)
+            {
+                return false;
+            }
+
+            _path.Add(next);
+        }
+
+        return path.Length > 0 && TryFinish();
     }
 
     private bool TryExtend() =>
@@ -83,21 +110,20 @@ internal sealed class PathSearch(
             : !Enumerable.Range(0, _path.Count).All(AllowsNamesBelow)
                 ? "x509: a root or intermediate certificate is not authorized to sign for this name"
             : !PolicyCheck.Passes(_path) ? "x509: all candidate chains have invalid policies"
+            : Distrusted.Any(ca => _path.Exists(one => HasSameKey(one, ca))) ? DistrustedAuthority
             : null;
         _problem = problem ?? _problem;
         return problem is null;
     }
 
-    private bool AllowsNamesBelow(int position) => _path[position].Extensions[NameConstraints.Oid] is not { } extension
-        || _path.Take(position).SelectMany(GeneralName.ListOf).All(NameConstraints.Parse(extension).Allows);
+    private bool AllowsNamesBelow(int position) => NameConstraints.Of(_path[position]) is not { } constraints
+        || _path.Take(position).SelectMany(GeneralName.ListOf).All(constraints.Allows);
 
     private string? FindSignatureProblem(X509Certificate2 child, X509Certificate2 issuer, bool isTrusted)
     {
-        var isCa = ConstraintsOf(issuer)?.CertificateAuthority ?? (isTrusted && issuer.Version < 3);
-        var usages = issuer.Extensions.OfType<X509KeyUsageExtension>().FirstOrDefault()?.KeyUsages ?? X509KeyUsageFlags.None;
-        if (!isCa || (usages != X509KeyUsageFlags.None && !usages.HasFlag(X509KeyUsageFlags.KeyCertSign)))
+        if (!MaySign(issuer, isCaByDefault: isTrusted && issuer.Version < 3))
         {
-            var name = string.Concat(issuer.GetNameInfo(X509NameType.SimpleName, forIssuer: false)
+            var name = string.Concat((CertificateNames.CommonNameOf(issuer) ?? issuer.Subject)
                 .Where(static character => !char.IsControl(character)).Take(100));
             return $"{UnknownAuthority} (possibly because of \"x509: invalid signature: parent certificate cannot sign this kind of "
                 + $"certificate\" while trying to verify candidate authority certificate \"{name}\")";
@@ -108,19 +134,25 @@ internal sealed class PathSearch(
             : $"{UnknownAuthority} (its signature does not match)";
     }
 
-    private string? FindOwnProblem(X509Certificate2 certificate)
-    {
-        var extensions = certificate.Extensions;
-        return extensions.DistinctBy(static extension => extension.Oid?.Value).Count() < extensions.Count
-            ? "x509: certificate contains duplicate extensions"
-            : extensions.Any(extension => !IsHandled(extension, certificate)) ? "x509: unhandled critical extension"
-            : CertificateChecks.FindValidityProblem(certificate, now);
-    }
+    private string? FindOwnProblem(X509Certificate2 certificate) =>
+        HasDuplicates(certificate) ? "x509: certificate contains duplicate extensions"
+        : certificate.Extensions.Any(extension => !IsHandled(extension, certificate)) ? "x509: unhandled critical extension"
+        : CertificateChecks.FindValidityProblem(certificate, now);
 
     private string? FindLengthProblem(X509Certificate2 issuer) =>
         ConstraintsOf(issuer) is { HasPathLengthConstraint: true } constraints && _path.Count - 1 > constraints.PathLengthConstraint
             ? "x509: too many intermediates for path length constraint"
             : null;
+
+    private static bool MaySign(X509Certificate2 issuer, bool isCaByDefault)
+    {
+        var usages = issuer.Extensions.OfType<X509KeyUsageExtension>().FirstOrDefault()?.KeyUsages ?? X509KeyUsageFlags.None;
+        return (ConstraintsOf(issuer)?.CertificateAuthority ?? isCaByDefault)
+            && (usages == X509KeyUsageFlags.None || usages.HasFlag(X509KeyUsageFlags.KeyCertSign));
+    }
+
+    private static bool HasDuplicates(X509Certificate2 certificate) =>
+        certificate.Extensions.DistinctBy(static extension => extension.Oid?.Value).Count() < certificate.Extensions.Count;
 
     private static bool IsHandled(X509Extension extension, X509Certificate2 owner) => !extension.Critical || extension.Oid?.Value switch
     {
@@ -136,18 +168,17 @@ internal sealed class PathSearch(
     private static X509BasicConstraintsExtension? ConstraintsOf(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509BasicConstraintsExtension>().FirstOrDefault();
 
-    /// <summary>Ends the loops of CAs that have signed each other.</summary>
-    private static bool IsSameParty(X509Certificate2 one, X509Certificate2 other) =>
+    private static bool HasSameKey(X509Certificate2 one, X509Certificate2 other) =>
         one.SubjectName.RawData.AsSpan().SequenceEqual(other.SubjectName.RawData)
-        && one.GetPublicKey().AsSpan().SequenceEqual(other.GetPublicKey())
+        && one.GetPublicKey().AsSpan().SequenceEqual(other.GetPublicKey());
+
+    /// <summary>Ends the loops of CAs that have signed each other.</summary>
+    private static bool IsSameParty(X509Certificate2 one, X509Certificate2 other) => HasSameKey(one, other)
         && (one.Extensions[GeneralName.SanOid]?.RawData).AsSpan().SequenceEqual(other.Extensions[GeneralName.SanOid]?.RawData);
 }
 
 /// <summary>The certificates from the other side's own up to a trusted CA; or none, and Go's error message.</summary>
 internal sealed record CertificatePath(X509Certificate2[] Certificates, string? Problem)
 {
-    /// <summary>Whether the system's library has checked it. Only that applies name constraints to a common name.</summary>
-    public bool IsOfSystem { get; init; }
-
     public static CertificatePath Refused(string problem) => new([], problem);
 }

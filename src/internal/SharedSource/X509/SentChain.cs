@@ -11,6 +11,13 @@ internal static class SentChain
     /// <summary>OpenSSL fails every handshake rather than send a weaker key or a weak signature.</summary>
     public const int RsaBitsMin = 2048;
 
+    /// <summary>Leaves out what OpenSSL would refuse to send, such as an old cross-certificate. Go builds no path through it.</summary>
+    public static X509Certificate2Collection Sendable(X509Certificate2Collection? intermediates) =>
+    [
+        .. (intermediates ?? []).Where(static one =>
+            !OperatingSystem.IsLinux() || !(CertificateSignature.IsWeak(one) || one.GetRSAPublicKey() is { KeySize: < 1024 })),
+    ];
+
     /// <summary>Adds what .NET has left out to a context that is not in use yet, and returns it.</summary>
     public static SslStreamCertificateContext Complete(SslStreamCertificateContext context, X509Certificate2Collection? intermediates)
     {

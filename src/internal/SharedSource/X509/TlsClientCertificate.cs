@@ -17,21 +17,29 @@ internal sealed class TlsClientCertificate : IDisposable
     {
         _imported = HasEphemeralWindowsKey(certificate) ? Import(certificate) : null;
         Context = SentChain.Complete(
-            SslStreamCertificateContext.Create(_imported ?? certificate, intermediates, offline: true), intermediates);
+            SslStreamCertificateContext.Create(_imported ?? certificate, SentChain.Sendable(intermediates), offline: true),
+            intermediates);
     }
 
     public SslStreamCertificateContext Context { get; }
 
-    /// <summary>Prepares the certificate of a client's options; returns null if there is none.</summary>
+    /// <summary>Prepares the certificate of a client's options; returns null if there is none, or it brings its own TLS.</summary>
     /// <exception cref="ArgumentException">The certificate has no private key.</exception>
     public static TlsClientCertificate? Of(X509Certificate2? certificate, X509Certificate2Collection? intermediates, string parameter) =>
         certificate switch
         {
-            null => null,
+            null or IServiceProvider => null,
             { HasPrivateKey: true } => new TlsClientCertificate(certificate, intermediates),
             _ => throw new ArgumentException(
                 "Certificate has no private key; load both, for example with X509Certificate2.CreateFromPemFile.", parameter),
         };
+
+    /// <summary>Lets a certificate perform a handler's handshakes, if it offers that. Our programs use Ed25519 keys so.</summary>
+    public static HttpMessageHandler AttachOwnTls(X509Certificate2? certificate, SocketsHttpHandler handler, bool isHttp2) =>
+        (certificate as IServiceProvider)?.GetService(typeof(Func<SocketsHttpHandler, bool, HttpMessageHandler>))
+            is Func<SocketsHttpHandler, bool, HttpMessageHandler> attach
+            ? attach(handler, isHttp2)
+            : handler;
 
     public void Dispose() => _imported?.Dispose();
 

@@ -48,6 +48,8 @@ internal static class ChainShapes
         },
         ["CAs that sign each other"] = static c => c.Sent.Insert(0, c.Root.Copy(copy => copy.Issuer = c.Middle)),
         ["a root of version 1"] = static c => c.Root.IsVersion1 = true,
+        ["a cross-certificate with SHA-1 is sent too"] = static c =>
+            c.Sent.Add(c.Root.Copy(static copy => (copy.Issuer, copy.Hash) = (NewCa("former", issuer: null), "SHA1"))),
         ["a root signed with SHA-1"] = static c => c.Root.Hash = "SHA1",
         ["a root whose own signature is wrong"] = static c => c.Root.IsForged = true,
         ["an RSA CA"] = static c => c.Middle.Key = NewKey("RSA", 2048),
@@ -115,6 +117,11 @@ internal static class ChainShapes
         ["a URL that is not permitted"] = static c => Constrain(c.Middle, Permit(Url("other.test"))),
         ["a subject that is not permitted"] = static c => Constrain(c.Middle, Permit(new GeneralName(new X509Name("O=other")))),
         ["an excluded name"] = static c => Constrain(c.Root, Exclude(Dns("Etcd.test"))),
+        ["a wildcard for an excluded name"] = static c =>
+        {
+            c.Leaf.Set(Oids.SubjectAlternativeName, new GeneralNames([Ip("127.0.0.1"), Dns("*.etcd.test")]));
+            Constrain(c.Middle, Exclude(Dns("b.etcd.test")));
+        },
         ["an excluded address"] = static c => Constrain(c.Middle, Exclude(Ip("127.0.0.0/8"))),
     };
 

@@ -44,7 +44,7 @@ public sealed class ChainVerdictTests : IDisposable
         var (valid, wrong) = (ChainShapes.Valid.ToArray(), ChainShapes.Wrong.ToArray());
         var drawn = Enumerable.Range(0, LongRun.Inputs(inFull: 500, inLongRun: 5000))
             .Select(_ => Save(random.Pick(valid), random.Pick(valid), random.Pick(random.OneIn(3) ? valid : wrong)))
-            .Where(static chain => !IsWithheldFromEtcd(chain));
+            .Where(static chain => !IsWithheldFromEtcd(chain) && !HasPermittedSubject(chain));
         foreach (var chains in drawn.Chunk(ChainsPerServer))
         {
             _differences.AddRange(
@@ -82,6 +82,11 @@ public sealed class ChainVerdictTests : IDisposable
         chain.Name.Contains("RSA-PSS with SHA-1", StringComparison.Ordinal)
         && (chain.Name.Contains("the leaf is trusted", StringComparison.Ordinal)
             || chain.Name.Contains("a trusted leaf signs itself", StringComparison.Ordinal));
+
+    /// <summary>No constraint applies to an empty subject, so these two shapes add up to a tolerated one.</summary>
+    private static bool HasPermittedSubject(SavedChain chain) =>
+        chain.Name.Contains("an empty subject", StringComparison.Ordinal)
+        && chain.Name.Contains("a subject that is not permitted", StringComparison.Ordinal);
 
     private static async Task<bool> DialAsync(Uri url, string own, string caFile)
     {

@@ -69,9 +69,6 @@ public sealed class BackendStore : IDisposable
     /// <summary>The last compaction whose discarded revisions are all removed; -1 for none.</summary>
     public long CompactedRevision => _current.Compacted;
 
-    /// <summary>Whether commits have begun to remove what a later compaction has discarded.</summary>
-    public bool IsCompacting => _current.CompactFrom != default;
-
     /// <summary>The size of all pages, used or free: etcd's <c>dbSize</c>.</summary>
     public long Bytes => _current.Bytes;
 

@@ -20,7 +20,8 @@ internal sealed class ApplyRuleChoice(EtcdReleaseHistory releases, ClusterMember
 
     /// <summary>Returns the rules that this member would add to an entry that names none.</summary>
     public ApplyRules DefaultAt(ulong index) =>
-        (releases.ReleaseAt(index) is { } release ? RulesOf(release) : ApplyRules.None) | EmptyKeyRuleAt(index);
+        (releases.ReleaseAt(index) is { } release ? RulesOf(release) | releases.SortRuleAt(index) : ApplyRules.None)
+        | EmptyKeyRuleAt(index);
 
     private ApplyRules EmptyKeyRuleAt(ulong index) => releases.HonorsEmptyKeysAt(index) ? ApplyRules.HonorsEmptyKeys : ApplyRules.None;
 
@@ -40,7 +41,7 @@ internal sealed class ApplyRuleChoice(EtcdReleaseHistory releases, ClusterMember
                     + "members, you can instead move this directory away, and start with --rejoin after the leader's next snapshot");
         }
 
-        return RulesOf(release);
+        return RulesOf(release) | releases.SortRuleAt(entry.Index);
     }
 
     /// <remarks>A single member always had the waiting client, so it has checked the ranges. At 3.7 every member does.</remarks>

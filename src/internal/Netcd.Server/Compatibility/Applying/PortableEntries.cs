@@ -28,6 +28,11 @@ public static class PortableEntries
                 rules = EtcdApplyRules.Of(release);
             }
 
+            if (kind == EntryKind.RoleGrantPermission && header.Rules == 0)
+            {
+                rules |= isFromEtcd ? ApplyRules.SortsLikeGo : releases.SortRuleAt(entry.Index);
+            }
+
             if (!isFromEtcd && !header.UserName.IsEmpty && releases.HonorsEmptyKeysAt(entry.Index))
             {
                 rules |= ApplyRules.HonorsEmptyKeys;

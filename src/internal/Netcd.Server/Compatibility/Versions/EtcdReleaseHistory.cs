@@ -20,6 +20,16 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
     /// <summary>The release of the etcds that may still be members; null if there is none.</summary>
     public Version? Present => _haveLeft ? null : Latest;
 
+    /// <summary>
+    /// The index from which a grant that names no rules has <see cref="ApplyRules.SortsLikeGo"/>; 0 if none has. netcd up to 0.5.0 named
+    /// none either, and a replay of what it applied must have the same result.
+    /// </summary>
+    public ulong GoSortFrom
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    } = markers.ReadGoSortFrom() ?? 0;
+
     /// <summary>Returns the release whose rules most of these etcds share, the newest in a tie. Null if there is no etcd.</summary>
     public static Version? Prevailing(IEnumerable<Version> releases) => releases
         .GroupBy(static release => (IsKnown: EtcdApplyRules.IsKnown(release), Rules: EtcdApplyRules.Of(release)))
@@ -84,6 +94,19 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
         {
             markers.SetEmptyKeysIgnoredFrom(from);
             _emptyKeysIgnoredFrom = from;
+        }
+    }
+
+    /// <summary>Returns how an entry that names no rules sorts permissions.</summary>
+    public ApplyRules SortRuleAt(ulong index) => GoSortFrom > 0 && index >= GoSortFrom ? ApplyRules.SortsLikeGo : ApplyRules.None;
+
+    /// <summary>Sets <see cref="GoSortFrom"/>, unless it is set. Durable on return.</summary>
+    public void SortLikeGo(ulong from)
+    {
+        if (GoSortFrom == 0 && from > 0)
+        {
+            markers.SetGoSortFrom(from);
+            GoSortFrom = from;
         }
     }
 

@@ -38,7 +38,7 @@ internal sealed class LeaseCheckpoints(
 
         if (_due.Count > 0 && clocks.TakeCheckpoints(_due, LeasesPerEntryMax, Interval) is { Count: > 0 } leases)
         {
-            var request = V3CommandCodec.EncodeCheckpoints(leases);
+            var request = V3CommandCodec.EncodeCheckpoints(leases.ExceptBy(PendingRevocations.In(node), static next => next.Lease));
             node.Propose(V3CommandCodec.Encode(requestIds.Next(), EntryKind.LeaseCheckpoint, request.Span));
         }
     }

@@ -50,7 +50,8 @@ internal sealed class LeaseExpiry(
         if (acceptsProposals && time.GetElapsedTime(_checkedAt) >= Interval)
         {
             _checkedAt = time.GetTimestamp();
-            foreach (var lease in clocks.TakeExpired(RevocationsPerCheckMax, RetryInterval))
+            var expired = clocks.TakeExpired(RevocationsPerCheckMax, RetryInterval);
+            foreach (var lease in expired.Count == 0 ? expired : expired.Except(PendingRevocations.In(node)))
             {
                 node.Propose(V3CommandCodec.EncodeRevocation(requestIds.Next(), lease, V3Identity.Leader));
             }

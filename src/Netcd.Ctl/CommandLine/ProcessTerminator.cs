@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Netcd.Platform;
 
-namespace Netcd.Ctl.V2.Watching;
+namespace Netcd.Ctl.CommandLine;
 
 /// <summary>Stops a child process with SIGTERM, and kills it if it does not exit in time. On Windows, kills it at once.</summary>
 internal static class ProcessTerminator

@@ -1,0 +1,29 @@
+using System.Globalization;
+using Netcd.Mvcc.Commands;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>Names the requests with which an etcd could make the members of a mixed cluster diverge.</summary>
+internal static class MixedClusterDiagnosis
+{
+    public static IEnumerable<Finding> Check(IReadOnlyList<MemberProbeResult> members)
+    {
+        if (members.FirstOrDefault(member => member is { Netcd: not null, ServesV3: true })?.Netcd is not { } netcd)
+        {
+            return [];
+        }
+
+        Version[] etcds =
+        [
+            .. members.Where(member => member is { IsProgramKnown: true, Netcd: null, ServesV3: true })
+                .Select(member => Version.TryParse(member.Version.Server, out var release) ? release : null).OfType<Version>(),
+        ];
+
+        // An etcd does not report its flags, but a netcd that has replaced one has the same.
+        _ = int.TryParse(netcd.Settings.GetValueOrDefault("max-txn-ops"), CultureInfo.InvariantCulture, out var txnOpsMax);
+        return DivergenceRisk.Of(etcds, hasAuth: netcd is { IsV3AuthEnabled: true }, txnOpsMax).Select(risk => new Finding(
+            FindingLevel.Warning,
+            $"Members can diverge if an etcd gets {risk.Request}",
+            $"Until the last etcd is replaced, {risk.Remedy}, or let clients use only the netcds."));
+    }
+}

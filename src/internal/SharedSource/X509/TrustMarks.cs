@@ -1,0 +1,105 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Netcd.SharedSource.X509;
+
+/// <summary>The uses that OpenSSL's <c>TRUSTED CERTIFICATE</c> lists after a certificate. Systems mark distrusted CAs so.</summary>
+internal static class TrustMarks
+{
+    private const string Label = "TRUSTED CERTIFICATE";
+
+    private static readonly string[] Uses = [CertificateChecks.ServerUse, CertificateChecks.ClientUse];
+    private static readonly Lazy<ILookup<string, X509Certificate2>> SystemMarks = new(static () => ListDistrusted(ReadSystemBlocks()));
+
+    /// <summary>The CAs that the trust store of Linux distrusts, by use. The framework loads them like any other.</summary>
+    public static ILookup<string, X509Certificate2> OfSystem => SystemMarks.Value;
+
+    /// <summary>Returns, by use, the certificates that are rejected for it or are trusted only for others.</summary>
+    /// <param name="blocks">Each is a certificate, which marks may follow.</param>
+    public static ILookup<string, X509Certificate2> ListDistrusted(IEnumerable<byte[]> blocks) =>
+        blocks.SelectMany(static block => Uses.Where(use => Distrusts(block, use)), static (block, use) => (Use: use, Block: block))
+            .ToLookup(static one => one.Use, static one => LoadCertificate(one.Block));
+
+    /// <summary>Joins the results of <see cref="ListDistrusted"/> for two files.</summary>
+    public static ILookup<string, X509Certificate2>? Merge(
+        ILookup<string, X509Certificate2>? one, ILookup<string, X509Certificate2>? other) =>
+        one is null || other is null
+            ? one ?? other
+            : one.Concat(other).SelectMany(static cas => cas, static (cas, ca) => (Use: cas.Key, Ca: ca))
+                .ToLookup(static mark => mark.Use, static mark => mark.Ca);
+
+    /// <summary>Loads the certificate of a block, without its marks.</summary>
+    public static X509Certificate2 LoadCertificate(byte[] block)
+    {
+        var encoded = new AsnReader(block, AsnEncodingRules.BER).ReadEncodedValue().Span;
+#if NET9_0_OR_GREATER
+        return X509CertificateLoader.LoadCertificate(encoded);
+#else
+        return new X509Certificate2(encoded);
+#endif
+    }
+
+    private static bool Distrusts(byte[] block, string use)
+    {
+        try
+        {
+            var reader = new AsnReader(block, AsnEncodingRules.BER);
+            reader.ReadEncodedValue();
+            var marks = reader.HasData ? reader.ReadSequence() : reader;
+            return Lists(marks, Asn1Tag.Sequence, use) == false
+                || Lists(marks, new Asn1Tag(TagClass.ContextSpecific, 0, isConstructed: true), use) == true;
+        }
+        catch (AsnContentException)
+        {
+            return false; // What follows the certificate is no list of marks.
+        }
+    }
+
+    /// <summary>Reads an optional list of uses. Returns null if it is absent.</summary>
+    private static bool? Lists(AsnReader marks, Asn1Tag tag, string use)
+    {
+        if (!marks.HasData || marks.PeekTag() != tag)
+        {
+            return null;
+        }
+
+        List<string> uses = [];
+        for (var list = marks.ReadSequence(tag); list.HasData;)
+        {
+            uses.Add(list.ReadObjectIdentifier());
+        }
+
+        return uses.Contains(use) || uses.Contains(CertificateChecks.AnyUse);
+    }
+
+    private static List<byte[]> ReadSystemBlocks()
+    {
+        List<byte[]> blocks = [];
+        var folders = (Environment.GetEnvironmentVariable("SSL_CERT_DIR") ?? "/etc/ssl/certs:/etc/pki/tls/certs").Split(':');
+        var files = folders.Where(Directory.Exists).SelectMany(static folder => Directory.GetFiles(folder, "*", new EnumerationOptions()));
+        foreach (var file in OperatingSystem.IsLinux() ? files.Append(Environment.GetEnvironmentVariable("SSL_CERT_FILE")) : [])
+        {
+            var text = ReadIfMarked(file).AsSpan();
+            for (; PemEncoding.TryFind(text, out var pem); text = text[pem.Location.End..])
+            {
+                blocks.Add(Convert.FromBase64String(text[pem.Base64Data].ToString()));
+            }
+        }
+
+        return blocks;
+    }
+
+    private static string ReadIfMarked(string? file)
+    {
+        try
+        {
+            var text = File.Exists(file) ? File.ReadAllText(file) : "";
+            return text.Contains(Label, StringComparison.Ordinal) ? text : "";
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return ""; // Then no CA of it is trusted either.
+        }
+    }
+}

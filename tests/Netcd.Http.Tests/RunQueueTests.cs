@@ -72,8 +72,7 @@ public sealed class RunQueueTests
         Assert.True(shared.IsBacklogged);
         Assert.InRange(pool.Count, 1, Environment.ProcessorCount + 1);
 
-        pool.Dequeue().Execute();
-        pool.Dequeue().Execute();
+        pool.Dequeue().Execute(); // The single call does not use up the pool's turn.
         Assert.Equal(SharedRunQueue.RoundItems + 1, ran.Count);
         while (pool.TryDequeue(out var round))
         {
@@ -101,15 +100,15 @@ public sealed class RunQueueTests
 
         for (var i = 0; i < 20; i++)
         {
-            var (addedAt, hasRun) = (clock.GetTimestamp(), false);
-            shared.Add(new RunItem(_ => hasRun = true, State: null), lane);
-            while (!hasRun)
+            var (addedAt, ranAt) = (clock.GetTimestamp(), (long?)null);
+            shared.Add(new RunItem(_ => ranAt = clock.GetTimestamp(), State: null), lane);
+            while (ranAt is null)
             {
                 pool.Dequeue().Execute();
             }
 
             // A round ends with the item that passes its slice.
-            Assert.InRange(clock.GetTimestamp() - addedAt, 0, (SharedRunQueue.CycleRounds - 1) * RunQueue.SliceTicks * 6 / 5);
+            Assert.InRange(ranAt.Value - addedAt, 0, (SharedRunQueue.CycleRounds - 1) * RunQueue.SliceTicks * 6 / 5);
         }
     });
 

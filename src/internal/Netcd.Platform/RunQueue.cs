@@ -151,8 +151,21 @@ public sealed class RunQueue
         ? new(static continuation => ThreadPool.UnsafeQueueUserWorkItem(static run => run(), continuation, preferLocal: false))
         : default;
 
-    /// <summary>Runs one round on the pool, with a whole slice. An item that it does not get to keeps its place.</summary>
-    internal static void RunRound(SharedRunQueue shared)
+    /// <summary>Runs a round on the pool. One that empties its lane early passes the thread on to the next lane.</summary>
+    /// <remarks>Otherwise the pool would run a handshake after each single call, and a long lane would get a tenth of the time.</remarks>
+    internal static void RunRounds(SharedRunQueue shared)
+    {
+        var time = _ofThread?._time ?? TimeProvider.System;
+        var startedAt = time.GetTimestamp();
+        while (RunRound(shared) && !shared.IsEmpty && time.GetTimestamp() - startedAt < SliceTicks)
+        {
+            // The next lane has its turn.
+        }
+    }
+
+    /// <summary>Runs one round, with a whole slice. An item that it does not get to keeps its place.</summary>
+    /// <returns>Whether it has emptied its lane.</returns>
+    private static bool RunRound(SharedRunQueue shared)
     {
         using var scope = Enter();
         var queue = _ofThread!; // Enter has set it.
@@ -175,6 +188,8 @@ public sealed class RunQueue
                 break;
             }
         }
+
+        return !shared.Has(lane);
     }
 
     /// <summary>For a test, on a thread of its own.</summary>

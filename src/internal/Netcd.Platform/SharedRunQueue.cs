@@ -24,7 +24,7 @@ internal enum RunLane
 /// <summary>Takes what busy threads cannot run themselves, and feeds it to the thread pool in rounds. Thread-safe.</summary>
 /// <remarks>
 /// After a pause, thousands of connections have input, and after a put, thousands of streams have an event. They wait here, so the pool's
-/// other work, such as a peer's request, waits for one round only. A round serves one lane, and the lanes take turns. So the first item
+/// other work, such as a peer's request, waits for two slices only. A round serves one lane, and the lanes take turns. So the first item
 /// of a lane waits for at most <see cref="CycleRounds"/> rounds, however long the other lanes are.
 /// </remarks>
 internal sealed class SharedRunQueue
@@ -44,7 +44,7 @@ internal sealed class SharedRunQueue
     private int _turn;
 
     public SharedRunQueue(Action<IThreadPoolWorkItem> schedule) =>
-        _workers = new PoolWorkers(() => RunQueue.RunRound(this), () => !IsEmpty, schedule);
+        _workers = new PoolWorkers(() => RunQueue.RunRounds(this), () => !IsEmpty, schedule);
 
     public static int CycleRounds => Cycle.Length;
 

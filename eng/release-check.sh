@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs what a release needs beyond eng/test.sh, and ends with one table. Takes over four hours; needs root, Debian and micromamba.
+# Runs what a release needs beyond eng/test.sh, and ends with one table. Takes over seven hours; needs root, Debian and micromamba.
 #   eng/release-check.sh [--no-build] [CHECK...]      default: all, as listed below
 # It builds the packages first, and tests their native file. --no-build goes on with the files and the table of the last run, if that
 # was of the same commit. Each check has its log in artifacts/release-check.

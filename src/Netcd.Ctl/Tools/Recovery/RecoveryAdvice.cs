@@ -23,13 +23,16 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
         RecoveryVerdict.TryStart => "No quorum is intact, but the members may be able to repair each other.",
         RecoveryVerdict.Rebuild => $"The chosen copy is {Source.Name}.",
         RecoveryVerdict.Choose when plan.WithoutWalDirectory.FirstOrDefault() is { } copy =>
-            $"{copy.Name} has no folder for its log. If the member has a --wal-dir, give that here too. If not, you must choose.",
-        RecoveryVerdict.Choose when plan.Backup.Rivals.Count > 0 || plan.Backup.IsOwnUnread || plan.NewerStandalone.Any() =>
+            $"{copy.Name} has no folder for its log. If the member has a --wal-dir, give that here too. If not, you must choose."
+                + (MayBackupBeNewer ? " The backup may have newer writes too." : ""),
+        RecoveryVerdict.Choose when MayBackupBeNewer =>
             $"The backup may have writes that {Source.Name} lacks, so you must choose.",
         RecoveryVerdict.Choose => $"Each copy may lack committed writes that another one has. The copy that loses least is {Source.Name}.",
         RecoveryVerdict.Fork => "The copies have forked: they have committed different writes, and only one side can go on.",
         _ => throw new UnreachableException($"{plan.Verdict} has no summary."),
     };
+
+    private bool MayBackupBeNewer => plan.Backup.Rivals.Count > 0 || plan.Backup.IsOwnUnread || plan.NewerStandalone.Any();
 
     /// <summary>What follows the steps, or stands in their place; null if nothing does.</summary>
     public string? Notes => plan.Verdict switch

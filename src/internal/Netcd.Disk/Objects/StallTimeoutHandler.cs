@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Netcd.SharedSource;
 
 namespace Netcd.Disk.Objects;
@@ -23,6 +24,10 @@ public sealed class StallTimeoutHandler(HttpMessageHandler inner, TimeProvider t
         {
             AllowAutoRedirect = false,
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+            SslOptions =
+            {
+                CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
+            },
             ConnectCallback = static async (context, token) =>
                 new NetworkStream(await TcpConnector.ConnectAsync(context.DnsEndPoint, HostAddresses.FindAsync, token), ownsSocket: true),
         };

@@ -29,7 +29,7 @@ internal sealed class QuorumLossRecorder(
         }
     }
 
-    /// <summary>Call it once the member has had a quorum. It takes two samples for a loss, so that an election is none.</summary>
+    /// <summary>Call it once the member has started. It takes two samples for a loss, so that an election is none.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stopping)
     {
         for (var wasLost = false; ;)

@@ -10,15 +10,17 @@ internal static class TrustMarks
     private const string Label = "TRUSTED CERTIFICATE";
 
     private static readonly string[] Uses = [CertificateChecks.ServerUse, CertificateChecks.ClientUse];
-    private static readonly Lazy<ILookup<string, X509Certificate2>> SystemMarks = new(static () => ListDistrusted(ReadSystemBlocks()));
+    private static readonly Lazy<ILookup<string, X509Certificate2>> SystemMarks =
+        new(static () => ListDistrusted(ReadSystemBlocks(), isSystem: true));
 
     /// <summary>The CAs that the trust store of Linux distrusts, by use. The framework loads them like any other.</summary>
     public static ILookup<string, X509Certificate2> OfSystem => SystemMarks.Value;
 
     /// <summary>Returns, by use, the certificates that are rejected for it or are trusted only for others.</summary>
     /// <param name="blocks">Each is a certificate, which marks may follow.</param>
-    public static ILookup<string, X509Certificate2> ListDistrusted(IEnumerable<byte[]> blocks) =>
-        blocks.SelectMany(static block => Uses.Where(use => Distrusts(block, use)), static (block, use) => (Use: use, Block: block))
+    /// <param name="isSystem">A system may list its public CAs only for servers. Go still takes those for clients.</param>
+    public static ILookup<string, X509Certificate2> ListDistrusted(IEnumerable<byte[]> blocks, bool isSystem = false) =>
+        blocks.SelectMany(block => Uses.Where(use => Distrusts(block, use, isSystem)), static (block, use) => (Use: use, Block: block))
             .ToLookup(static one => one.Use, static one => LoadCertificate(one.Block));
 
     /// <summary>Joins the results of <see cref="ListDistrusted"/> for two files.</summary>
@@ -40,14 +42,14 @@ internal static class TrustMarks
 #endif
     }
 
-    private static bool Distrusts(byte[] block, string use)
+    private static bool Distrusts(byte[] block, string use, bool isSystem)
     {
         try
         {
             var reader = new AsnReader(block, AsnEncodingRules.BER);
             reader.ReadEncodedValue();
             var marks = reader.HasData ? reader.ReadSequence() : reader;
-            return Lists(marks, Asn1Tag.Sequence, use) == false
+            return (Lists(marks, Asn1Tag.Sequence, use) == false && !(isSystem && use == CertificateChecks.ClientUse))
                 || Lists(marks, new Asn1Tag(TagClass.ContextSpecific, 0, isConstructed: true), use) == true;
         }
         catch (AsnContentException)

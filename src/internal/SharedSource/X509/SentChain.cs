@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Diagnostics;
 using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
@@ -35,7 +36,8 @@ internal static class SentChain
             }
             catch (MissingFieldException)
             {
-                // Another runtime sends its one path. A test fails if ours does.
+                // A test fails if our own runtime gets here. The client packages have no logger at this point.
+                Trace.TraceWarning($"netcd: on .NET {Environment.Version}, only one path of a cross-signed certificate is sent.");
             }
         }
 

@@ -25,10 +25,10 @@ public sealed class BackendCommitTests
     private const int Keys = 100;
     private const int ValueBytes = 20_000;
 
-    private static readonly MemberOptions Options = new() { Name = "default", DataDirectory = "/data", ServesV3 = true };
+    private static MemberOptions Options => new() { Name = "default", DataDirectory = "/data", ServesV3 = true };
 
     /// <summary>With a cache for a quarter of the values.</summary>
-    private static readonly MemberOptions Small = Options with { Memory = new MemoryBudget(8 * MemoryBudget.MiB) };
+    private static MemberOptions Small => Options with { Memory = new MemoryBudget(8 * MemoryBudget.MiB) };
 
     private readonly MemoryFileSystem _files = new();
 

@@ -220,6 +220,20 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public async Task A_member_that_abstains_as_an_empty_voter_still_finishes_a_repair()
+    {
+        await using var cluster = await BootstrapAsync(static options => options);
+        await cluster.StopAsync("a");
+        cluster.DiskOf("a").WriteAll("/data/member/repair", "no note"u8.ToArray()); // So it must poll the voters.
+        cluster.DiskOf("a").WriteAll("/data/member/abstains", ""u8.ToArray());
+
+        var member = await cluster.TickUntilDoneAsync(cluster.RestartAsync("a"));
+        await cluster.PublishedAsync();
+
+        Assert.Equal(Value, V3ReplicationTests.Read(member, "k"));
+    }
+
+    [Fact]
     public async Task With_repair_turned_off_a_start_fails_at_damage()
     {
         await using var cluster = await BootstrapAsync(static options => options with { Repairs = false });

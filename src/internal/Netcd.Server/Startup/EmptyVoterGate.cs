@@ -85,6 +85,7 @@ internal sealed class EmptyVoterGate(
         switch (message.Type)
         {
             case MessageType.Vote or MessageType.PreVote when _abstains && _newest == (message.From, message.Previous):
+            case MessageType.PreVoteResponse when message.Reject: // It elects nobody, and a repair waits for it.
                 return true;
             case MessageType.Vote or MessageType.PreVote or MessageType.VoteResponse or MessageType.PreVoteResponse when _abstains:
                 return options.Guards.Report(Guard.EmptyVoter, refusal: false);

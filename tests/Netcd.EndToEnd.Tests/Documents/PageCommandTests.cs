@@ -55,7 +55,7 @@ public sealed class PageCommandTests
     }
 
     [Theory]
-    [InlineData("docs/kubernetes.md", "proof.py")]
+    [InlineData("docs/kubernetes.md", "proof.py", "undo.py")]
     [InlineData("docs/helm.md", "chart.py", "adoption.py")]
     public void Commands_that_need_Kubernetes_are_covered_by_its_scripts(string page, params string[] files)
     {

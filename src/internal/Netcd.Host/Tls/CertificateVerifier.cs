@@ -114,5 +114,5 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
     }
 
     private bool IsValidFor(CertificatePath path, string host) =>
-        CertificateNames.IsValidFor(path.Certificates, host, rules.MatchesCommonNameAsHost);
+        CertificateNames.IsValidFor(path.Certificates, host, rules.MatchesCommonNameAsHost, besideAddresses: true);
 }

@@ -23,7 +23,7 @@ public sealed record TlsPolicy
     /// <summary>Whether a client's address must match a name in its certificate.</summary>
     public bool VerifiesClientAddress { get; init; }
 
-    /// <summary>Whether the common name stands for the host if a certificate has no SANs. Go dropped that in 1.15.</summary>
+    /// <summary>Whether the common name stands for the host without SANs, and for a DNS name beside IP SANs. Go does neither.</summary>
     public bool MatchesCommonNameAsHost { get; init; }
 
     /// <summary>Whether the common names of a client certificate's issuers may identify a user, too, as in etcd.</summary>

@@ -14,7 +14,7 @@ public class NetcdV3Exception(StatusCode status, string message, Exception? caus
     /// <summary>The endpoint of the last attempt.</summary>
     public Uri? Endpoint { get; init; }
 
-    /// <summary>Why netcd refused a change of members and what to do, if the message does not tell; otherwise null.</summary>
+    /// <summary>Why netcd refused a change of members and what to do, if the message does not say so; otherwise null.</summary>
     public string? Reason { get; init; }
 
     /// <summary>Whether the request was a write with an unknown outcome. The client never repeats such a write.</summary>

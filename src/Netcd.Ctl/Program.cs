@@ -50,7 +50,7 @@ internal static class Program
         return await RunAsync(name, arguments, console, variables);
     }
 
-    /// <summary>A link may be named etcdctl or etcdutl. Installers also rename the files of a package that stands for etcd.</summary>
+    /// <summary>A link may be named etcdctl or etcdutl. Installers also rename the files of a drop-in package for etcd.</summary>
     private static string NameOf(string file, bool isStamped) =>
         file is "etcdctl" or "etcdutl" ? file
         : !isStamped || file.StartsWith("netcdctl", StringComparison.Ordinal) ? "netcdctl"

@@ -35,7 +35,7 @@ internal sealed class LeaderLoop(string election, ILogger logger, TimeProvider t
                 LeaderLog.CannotStandForElection(logger, election, error.Message);
             }
 
-            // Lets other candidates lead, and keeps work that fails at once from flooding the log. Jitter spreads a crowd.
+            // Lets other candidates lead, and keeps work that fails at once from flooding the log. Jitter spreads the retries.
             var delay = RetryDelay * (1 - (Random.Shared.NextDouble() / 2));
             await Task.Delay(delay, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -20,13 +20,13 @@ internal sealed class VersionScript(Simulation simulation, int minor, ulong seed
 
     private enum Story
     {
-        /// <summary>Founded at the version and used through v3 alone. Half way, it is downgraded.</summary>
+        /// <summary>Bootstrapped at the version and used through v3 alone. Half way, it is downgraded.</summary>
         Downgrade,
 
-        /// <summary>Founded at the version. Its first v2 write closes the way back.</summary>
+        /// <summary>Bootstrapped at the version. Its first v2 write blocks a rollback to etcd.</summary>
         FirstV2Write,
 
-        /// <summary>Founded at 3.4. Each member has <c>--dialect</c> from its next start on.</summary>
+        /// <summary>Bootstrapped at 3.4. Each member has <c>--dialect</c> from its next start on.</summary>
         Upgrade,
     }
 

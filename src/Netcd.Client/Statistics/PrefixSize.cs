@@ -26,6 +26,6 @@ public sealed class PrefixSize
     /// <summary>The quota of <see cref="Keys"/>; null for none.</summary>
     public long? KeysMax { get; internal init; }
 
-    /// <summary>The history that the member would compact by itself if a write needed the room.</summary>
+    /// <summary>The history that the member would compact by itself if a write needed the space.</summary>
     public long ReclaimableBytes { get; internal init; }
 }

@@ -121,7 +121,7 @@ public sealed class StatisticsClient
     /// <summary>Gets the scrub of the netcd that responds. With authentication on, only root may. An etcd responds with 404.</summary>
     public Task<ScrubReport> GetScrubAsync(CancellationToken cancellationToken = default) => ScrubAsync(HttpMethod.Get, cancellationToken);
 
-    /// <summary>Starts a pass of the scrub on the netcd that responds. <see cref="GetScrubAsync"/> tells when it has ended.</summary>
+    /// <summary>Starts a pass of the scrub on the netcd that responds. <see cref="GetScrubAsync"/> reports when it has ended.</summary>
     public Task<ScrubReport> StartScrubAsync(CancellationToken cancellationToken = default) =>
         ScrubAsync(HttpMethod.Put, cancellationToken);
 

@@ -159,7 +159,9 @@ internal sealed class V2Session : IDisposable
         Debug($"got endpoints({string.Join(',', Endpoints)}) after sync");
     }
 
-    /// <summary>Returns the ID of the member that responded, unless its URL tells. It goes first, since others may serve no v2.</summary>
+    /// <summary>
+    /// Returns the ID of the member that responded, unless its URL identifies it. It goes first, since others may serve no v2.
+    /// </summary>
     private async Task<string?> FindSelfAsync(IReadOnlyList<ClusterMember> members)
     {
         if (members.Count == 1 || members.Any(member => member.Endpoints.Contains(Client.Endpoints[0])))
@@ -178,7 +180,7 @@ internal sealed class V2Session : IDisposable
         }
     }
 
-    /// <summary>etcdctl 3.6 has only v3, so its users set no variable. An unintended v2 write would close the way back.</summary>
+    /// <summary>etcdctl 3.6 has only v3, so its users set no variable. An unintended v2 write would block a rollback to etcd.</summary>
     /// <exception cref="V2NotServedException">v3 would run the command otherwise, and the cluster is of version 3.6 or later.</exception>
     private static async Task YieldIfClusterLacksV2Async(Invocation call, NetcdClientOptions options, CancellationToken cancellationToken)
     {

@@ -124,7 +124,7 @@ internal sealed class OutputFile : IDisposable
         }
     }
 
-    /// <remarks>.NET does not tell the type of a file. But a device has no length, and cannot be truncated.</remarks>
+    /// <remarks>.NET does not report the type of a file. But a device has no length, and cannot be truncated.</remarks>
     private static bool IsRegular(FileStream file)
     {
         try

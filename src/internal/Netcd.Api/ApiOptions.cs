@@ -38,7 +38,7 @@ public sealed record ApiOptions
     /// <summary>Whether the routes that only the console needs are served.</summary>
     public bool HasConsole { get; init; }
 
-    /// <summary>Tells the console about the members; null for none.</summary>
+    /// <summary>Reports the members to the console; null for none.</summary>
     public SummaryEndpoint? Summary { get; init; }
 
     /// <summary>

@@ -114,7 +114,7 @@ public sealed class DataDirectory : IDisposable
     /// <inheritdoc cref="DataDirectoryOptions.Timed"/>
     public Action<DiskOperation, TimeSpan>? Timed => _options.Timed;
 
-    /// <summary>Whether the disk has room for a <see cref="Backend"/> that grows for a peer's sake. Thread-safe.</summary>
+    /// <summary>Whether the disk has space for a <see cref="Backend"/> that grows for a peer's sake. Thread-safe.</summary>
     public bool HasSpareRoom => DiskReserve.ForPeers.IsFreeIn(_fileSystem, _layout.Snapshots);
 
     /// <inheritdoc cref="Purger.HasSpareWal"/>

@@ -112,7 +112,7 @@ public sealed class DirectoryStartup
     /// <summary>Loads the newest usable snapshot and the log after it. If the start fails now, the directory is as it was.</summary>
     /// <remarks>Only what an etcd would rename at its start is renamed: a corrupt snapshot, and a received <c>db</c>.</remarks>
     /// <param name="requiresEtcd3">
-    /// Returns whether an entry raises the cluster version to 3, after which there is no way back to 2.3.
+    /// Returns whether an entry raises the cluster version to 3, after which there is no rollback to etcd 2.3.
     /// </param>
     /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>
     public RecoveredState Read(Func<Entry, bool> requiresEtcd3)

@@ -44,7 +44,7 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
         }
     }
 
-    /// <summary>Protects the segments with the entries after an index, while the disk has room. It does not wait for a run.</summary>
+    /// <summary>Protects the segments with the entries after an index, while the disk has free space. It does not wait for a run.</summary>
     public void KeepWalAfter(ulong index) => Volatile.Write(ref _walKeptAfter, index);
 
     public void Run()

@@ -4,7 +4,7 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk;
 
-/// <summary>Tells a WAL's own disk that came back empty from one that is not mounted.</summary>
+/// <summary>Distinguishes a WAL's own disk that came back empty from one that is not mounted.</summary>
 internal sealed class WalDisk(IFileSystem fileSystem, DataDirectoryOptions options, DirectoryLayout layout)
 {
     private const int PathBytesMax = 2 * 4096;

@@ -7,7 +7,11 @@ namespace Netcd.Platform;
 /// <summary>Runs the short work that a thread causes on that same thread, once it has left its locks (decision 83).</summary>
 /// <remarks>
 /// Waking another thread costs more than a small call, but code that completes a task often holds a lock, and must not run the
-/// continuation there. So a thread opens its queue with <see cref="Enter"/>, and works it off at the end of that scope. No item may block.
+/// continuation there. So a thread opens its queue with <see cref="Enter"/>, and works it off at the end of that scope.
+/// <para>
+/// The invariant: an item never runs within the call that posts it, and the queue is empty when its scope has ended. By then each item has
+/// run, or has gone to the pool. No item may block, since all other connections of this thread would wait for it.
+/// </para>
 /// <para>
 /// For example, a socket thread reads three gets and posts their handlers. At the end of its scope it runs the three handlers, then the
 /// connection's write loop, which they have woken, and last one send for all three responses.

@@ -43,7 +43,7 @@ internal sealed class ArchiveComponents
 
     public Archiver Archiver { get; }
 
-    /// <summary>Runs until the member has stopped, and closes the store.</summary>
+    /// <summary>Runs until the member has stopped, and closes the object store.</summary>
     public async Task RunAsync(Task published)
     {
         using (_archive)

@@ -187,7 +187,7 @@ internal sealed class DriverComponents
     /// <summary>What runs at each tick, on the leader and on followers.</summary>
     private List<Action> CreateBackgroundJobs(MembershipComponents members, V3Components v3, BackendCommitter? backend)
     {
-        var wayBack = new WayBackKeeper(
+        var rollback = new RollbackKeeper(
             _shared.Node, _shared.State.V2Store, _shared.Mixed.V2Gate, () => Snapshots.Barrier.IsSaved, _shared.Clock, _shared.Logger);
         List<Action> jobs =
         [
@@ -199,7 +199,7 @@ internal sealed class DriverComponents
             _shared.Mixed.Prober.ProbeInBackground,
             v3.Corruption.Tick,
             () => members.Promoter.Observe(_shared.Node),
-            wayBack.Tick,
+            rollback.Tick,
             _shared.Writes.Tick,
             _shared.Prefixes.Tick,
             () => _shared.Disk.Tick(backend),

@@ -16,7 +16,7 @@ public sealed record TransportOptions
     /// <summary>The version that this member reports to its peers.</summary>
     public required ReportedVersion Version { get; init; }
 
-    /// <summary>Returns the announced release if it can rise while the member runs.</summary>
+    /// <summary>Returns the announced release if it can be upgraded while the member runs.</summary>
     public Func<Version>? ReadServerVersion { get; init; }
 
     /// <summary>The release that this member reports now.</summary>

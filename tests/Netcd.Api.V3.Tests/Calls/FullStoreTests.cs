@@ -24,7 +24,7 @@ public sealed class FullStoreTests : IAsyncLifetime, IDisposable
     private const int Quota = 200_000;
     private const int ValueBytes = 20_000;
 
-    /// <summary>Longer than the members must have had room, with two polls.</summary>
+    /// <summary>Longer than the members must have had free space, with two polls.</summary>
     private const int LongTicks = 75;
 
     private readonly RecordingLog _log = new();

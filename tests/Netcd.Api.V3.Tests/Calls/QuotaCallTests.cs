@@ -21,7 +21,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
     /// <summary>4 MiB of memory for the store.</summary>
     private static readonly MemoryBudget Small = new(37 * MiB);
 
-    private RunningCluster _cluster = null!; // Founded by each test.
+    private RunningCluster _cluster = null!; // Bootstrapped by each test.
     private Member _leader = null!;
 
     private InProcessV3Api Calls => new(_leader);
@@ -43,7 +43,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
 
     [Theory]
     [InlineData(0)]
-    [InlineData(-1)] // Without a quota, only the sweep after a compaction makes room.
+    [InlineData(-1)] // Without a quota, only the sweep after a compaction frees space.
     public async Task A_rewritten_key_never_fills_members_that_compact_near_the_quota(long quotaBytes)
     {
         await FoundAsync(options => options with { Memory = Small, QuotaBytes = quotaBytes, CompactsNearQuota = true }, "a", "b", "c");

@@ -11,7 +11,7 @@ namespace Netcd.Console.Tests.V3;
 [Collection(BrowserCollection.Name)]
 public sealed class V3UndoTests(BrowserFixture browser) : IDisposable
 {
-    /// <summary>A zone without summer time, so that every local time is one moment.</summary>
+    /// <summary>A zone without summer time, so that every local time is one point in time.</summary>
     private static readonly TimeSpan Tokyo = TimeSpan.FromHours(9);
 
     private readonly TemporaryDirectory _backup = new();

@@ -248,7 +248,7 @@ public sealed class ObjectStoreTests : IDisposable
         Assert.Throws(failure, () => store.Read("a"));
     }
 
-    /// <summary>The program's proxy stands in for the store, so no name is resolved.</summary>
+    /// <summary>The program's proxy stands in for the object store, so no name is resolved.</summary>
     [Theory]
     [InlineData("PathStyleDomainForbidden", "", true)]
     [InlineData("AccessDenied", "virtual", true)]

@@ -141,7 +141,7 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
         Assert.Equal((0, "", false), await RunAsync("get /moved"));
         Assert.Equal((0, "old\n", false), await RunAsync("get /stays"));
 
-        // Now only the state key of the migration tells what v3 has had.
+        // Now only the state key of the migration shows what v3 has had.
         await RunAsync("compaction 4");
         Assert.Equal((0, "", false), await RunAsync("get /app/db/host"));
         Assert.Equal((0, "old\n", true), await RunAsync("get /stays"));

@@ -2,7 +2,7 @@ using Netcd.Platform.Linux;
 
 namespace Netcd.Disk.Tests.Files;
 
-/// <summary>The page cache has the room that the machine and all enclosing cgroups leave.</summary>
+/// <summary>The page cache has the memory that the machine and all enclosing cgroups leave.</summary>
 public sealed class PageCacheRoomTests
 {
     private static readonly Dictionary<string, string> Files = new()

@@ -13,7 +13,9 @@ using static Netcd.EndToEnd.Tests.Backup.BackupUnderTest;
 
 namespace Netcd.EndToEnd.Tests.Backup;
 
-/// <summary>Writes randomly over both APIs while members are killed, paused, cut off and replaced. Then restores random moments.</summary>
+/// <summary>
+/// Writes randomly over both APIs while members are killed, paused, cut off and replaced. Then restores random points in time.
+/// </summary>
 [Collection(ClusterCollection.Name)]
 [Trait("Runs", "Release")]
 public sealed class RestoredMomentTests(ITestOutputHelper output)
@@ -124,7 +126,7 @@ public sealed class RestoredMomentTests(ITestOutputHelper output)
         await WriteRandomlyAsync(cluster.Members);
     }
 
-    /// <summary>Waits until the members serve, and records moments with their states. Stops at a failure.</summary>
+    /// <summary>Waits until the members serve, and records points in time with their states. Stops at a failure.</summary>
     private async Task WriteRandomlyAsync(IReadOnlyList<ProcessMember> members)
     {
         await Task.WhenAll(members.Select(one => Retry.UntilAsync($"{one.Name} serves", async () => await RevisionAsync(one) > 0)));

@@ -27,7 +27,7 @@ internal sealed record ChaosOptions
     /// <summary>Whether there are v2 clients.</summary>
     public bool HasV2 => Release?.ServesV2 ?? true;
 
-    /// <summary>Whether v3 authentication is on. Beside etcds every fourth seed does without, and changes members over v2.</summary>
+    /// <summary>Whether v3 authentication is on. In a mixed cluster every fourth seed does without, and changes members over v2.</summary>
     public bool HasUsers => Etcds == 0 || Seed % 4 != 2;
 
     /// <summary>Whether clients take locks. etcd 3.4 grants one to a waiter whose lease has ended.</summary>

@@ -147,7 +147,7 @@ internal sealed class ChaosRun : IAsyncDisposable
         }
     }
 
-    /// <summary>Beside etcds, has a netcd lead before every other fault, and an etcd before the rest.</summary>
+    /// <summary>In a mixed cluster, has a netcd lead before every other fault, and an etcd before the rest.</summary>
     private async Task AlternateLeadershipAsync()
     {
         if (_options.Etcds == 0 || _options.Etcds == _options.Members)

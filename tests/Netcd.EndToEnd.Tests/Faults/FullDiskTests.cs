@@ -80,7 +80,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         Assert.False(server.HasExited, server.Log);
         await AssertKeptAsync(server, writers);
 
-        // Purging an old snapshot makes room for a few more writes.
+        // Purging an old snapshot frees space for a few more writes.
         await Poll.UntilAsync(
             "/health is false",
             async () => await server.GetAsync("/health") is { Status: 503, Body: "{\"health\":\"false\"}" or "{\"health\":\"false\"}\n" }

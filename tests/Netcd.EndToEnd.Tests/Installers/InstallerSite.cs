@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Installers;
 
-/// <summary>What an installer has: a package that stands for etcd, a CA, and nodes.</summary>
+/// <summary>What an installer has: a drop-in package for etcd, a CA, and nodes.</summary>
 /// <param name="version">The package's version: 3.5, 3.6 or 3.7.</param>
 internal sealed class InstallerSite(string version) : IDisposable
 {

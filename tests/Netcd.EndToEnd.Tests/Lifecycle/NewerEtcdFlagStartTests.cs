@@ -5,7 +5,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Lifecycle;
 
-/// <summary>The flags of etcd 3.5 and 3.6 act on a running server.</summary>
+/// <summary>The flags of etcd 3.5 and 3.6 take effect on a running server.</summary>
 public sealed class NewerEtcdFlagStartTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();

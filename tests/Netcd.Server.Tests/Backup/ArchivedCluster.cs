@@ -34,7 +34,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
     /// <summary>The backup as a reader has it.</summary>
     public ArchiveStore Store { get; }
 
-    /// <summary>Whether every call of a member to the store fails.</summary>
+    /// <summary>Whether every call of a member to the object store fails.</summary>
     public bool IsDown { get => _isDown; set => _isDown = value; }
 
     /// <summary>Gets the name of each object that a member creates. It may block or throw.</summary>
@@ -74,7 +74,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         return started;
     }
 
-    /// <summary>Leaves the member room for 4 MiB of writes that the backup lacks.</summary>
+    /// <summary>Leaves the member memory for 4 MiB of writes that the backup lacks.</summary>
     public static MemberOptions WithShortTail(MemberOptions options) => options with { Memory = new MemoryBudget(64 * MemoryBudget.MiB) };
 
     /// <summary>Writes more than <see cref="WithShortTail"/> keeps.</summary>
@@ -113,7 +113,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
 
     public async Task<string> DescribeAsync() => await Cluster.LeaderAsync() is var leader ? Describe(leader.V2Store, leader.V3.Store) : "";
 
-    /// <summary>Waits until the leader's state is the latest moment of some history.</summary>
+    /// <summary>Waits until the leader's state is the latest point in time of some timeline.</summary>
     public Task WaitForArchiveAsync() => UntilAsync(
         "the backup has the last write",
         () => Cluster.FindLeader() is { Published.IsCompleted: true, ArchiveStatus: { BehindSince: null, LastWrite: not null } } leader

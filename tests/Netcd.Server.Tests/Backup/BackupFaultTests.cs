@@ -11,7 +11,7 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Backup;
 
-/// <summary>Tests the continuous backup with a store that is damaged, slow, full or shared.</summary>
+/// <summary>Tests the continuous backup with an object store that is damaged, slow, full or shared.</summary>
 public sealed class BackupFaultTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -228,7 +228,7 @@ public sealed class BackupFaultTests : IDisposable
             "add it to --backup-key-file", Assert.Throws<ArchiveException>(() => new PointInTime { Revision = 1 }.FindIn([span])).Message,
             StringComparison.Ordinal);
 
-        // The old key alone must not pass its last moment off as the latest.
+        // The old key alone must not pass its last point in time off as the latest.
         Assert.Equal(state, run.Restore(new() { Time = run.ReadSpans()[0].Last.Time }, run.ReadSpans()));
         Assert.Throws<ArchiveException>(() => run.Restore(new(), run.ReadSpans()));
         using var both = ArchiveStore.Open(archive with { KeyFile = KeyFile("both", $"{newKey}\r\n{oldKey}\r\n") }, run.Cluster.Clock);

@@ -10,7 +10,7 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Server.Tests.Cluster;
 
-/// <summary>The series that tell of a slow member rise when it is slow, and only then.</summary>
+/// <summary>The series that indicate a slow member rise when it is slow, and only then.</summary>
 public sealed class DelayMetricsTests : IDisposable
 {
     private readonly Meter _meter = new("test");

@@ -12,7 +12,7 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
 
-/// <summary>Clusters of version 3.6 and 3.7. A netcd that answers as an etcd stands in for one, and what it is sent is checked.</summary>
+/// <summary>Clusters of version 3.6 and 3.7. A netcd that responds as an etcd stands in for one, and what it is sent is checked.</summary>
 public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
 {
     private const int TicksUntilProbed = 105;
@@ -93,7 +93,7 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
         await _cluster.RestartAsync("c");
         await _cluster.PutAsync(_cluster["a"], "/k", "v");
 
-        // Once the way back is closed, it stops nothing.
+        // Once rollback to etcd is blocked, it stops nothing.
         await _cluster.StopAsync("c");
         await ReturnAsync("a", etcd: null);
         await _cluster.PutAsync(_cluster["a"], "/k", "w");

@@ -6,7 +6,7 @@ using Netcd.TestKit.Logging;
 
 namespace Netcd.Server.Tests.Cluster;
 
-/// <summary>The cluster version under members whose packages stand for an etcd release.</summary>
+/// <summary>The cluster version under members that run drop-in packages for an etcd release.</summary>
 public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
 {
     /// <summary>More than two polls of the leader.</summary>

@@ -151,7 +151,7 @@ public sealed class V2QuotaTests
         Assert.IsType<V2WatchResult.Refused>(store.Watch(KeySpaces.Client, recursive: true, stream: false, sinceIndex: 40));
     }
 
-    /// <summary>Moves the clock for the writes that poll for room.</summary>
+    /// <summary>Moves the clock for the writes that poll for space.</summary>
     private static async Task FinishAsync(RunningMember running, Task writes)
     {
         var interval = TimeSpan.FromMilliseconds(5);

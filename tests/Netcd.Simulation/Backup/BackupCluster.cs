@@ -66,7 +66,7 @@ internal sealed class BackupCluster : ISimulatedCluster
 
     public bool IsQuiet => _run.IsQuiet;
 
-    /// <summary>A stop uploads the last writes, and the store may be slow.</summary>
+    /// <summary>A stop uploads the last writes, and the object store may be slow.</summary>
     public TimeSpan StopTimeMax => TimeSpan.FromMinutes(2);
 
     public bool TellsBackup => _run.Mistake != BackupMistake.ForgetTag;

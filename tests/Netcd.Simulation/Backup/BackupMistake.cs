@@ -1,14 +1,14 @@
 namespace Netcd.Simulation.Backup;
 
-/// <summary>A mistake that the backup could make, planted in the store, the disk, the peers or the reader.</summary>
+/// <summary>A mistake that the backup could make, planted in the object store, the disk, the peers or the reader.</summary>
 internal enum BackupMistake
 {
     None,
 
-    /// <summary>A segment counts as uploaded although the store never got it.</summary>
+    /// <summary>A segment counts as uploaded although the object store never got it.</summary>
     LoseSegment,
 
-    /// <summary>All writers use the same names, and rely on the store's conditional write.</summary>
+    /// <summary>All writers use the same names, and rely on the object store's conditional write.</summary>
     ShareNames,
 
     /// <summary>A cluster does not void the claim of its copy.</summary>
@@ -20,7 +20,7 @@ internal enum BackupMistake
     /// <summary><c>--force-new-cluster</c> keeps the tag.</summary>
     KeepTagWhenForced,
 
-    /// <summary>The members neither store the tag nor tell it each other, and so infer it from the log.</summary>
+    /// <summary>The members neither store the tag nor report it to each other, and so infer it from the log.</summary>
     ForgetTag,
 
     /// <summary>A restore takes the time of a restart, or of a wrong clock, for the time of the write.</summary>

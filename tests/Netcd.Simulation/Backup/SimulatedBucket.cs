@@ -39,7 +39,7 @@ internal sealed class SimulatedBucket(Timeline timeline, SimulationRandom random
         }
     }
 
-    /// <summary>Returns the store as one process has it.</summary>
+    /// <summary>Returns the object store as one process has it.</summary>
     /// <param name="wait">Gets the time that each call takes.</param>
     /// <param name="onUpload">Gets the name of each upload as it begins.</param>
     public IObjectStore Connect(Action<TimeSpan> wait, Action<string> onUpload) => new Connection(this, wait, onUpload);

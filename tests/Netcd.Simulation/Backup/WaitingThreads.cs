@@ -2,7 +2,7 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Simulation.Backup;
 
-/// <summary>Lets background work end only after the time that its calls of the store have taken.</summary>
+/// <summary>Lets background work end only after the time that its calls of the object store have taken.</summary>
 internal sealed class WaitingThreads(IMemberThreads process, TimeProvider time) : IMemberThreads
 {
     private TimeSpan _waited;

@@ -34,7 +34,7 @@ internal abstract class IndexBug : RepairBug
     protected abstract byte[] Change(byte[] entry);
 }
 
-/// <summary>A bit of an entry has flipped, and no checksum tells.</summary>
+/// <summary>A bit of an entry has flipped, and no checksum detects it.</summary>
 internal sealed class UncheckedIndex : IndexBug
 {
     protected override byte[] Change(byte[] entry)

@@ -37,7 +37,7 @@ internal sealed class DisasterCluster : ISimulatedCluster
 
     private readonly SimulationRandom _random;
 
-    /// <param name="voters">How many of the hosts have founded the cluster. A further one joins.</param>
+    /// <param name="voters">How many of the hosts have bootstrapped the cluster. A further one joins.</param>
     /// <param name="disks">That of each host. They are copied.</param>
     /// <param name="bucket">The backup, which is copied too; null for none.</param>
     /// <param name="hour">When the machines are turned on.</param>

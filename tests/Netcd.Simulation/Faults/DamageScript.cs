@@ -140,7 +140,7 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
 
     private static bool IsScrubbedClean(Member member) => member.Scrubber.Status is { IsRunning: false, Damage: [], Failure: null };
 
-    /// <summary>A leader may tell late what is committed. Then a fetched snapshot lies amid entries that are only acknowledged.</summary>
+    /// <summary>A leader may report late what is committed. Then a fetched snapshot lies amid entries that are only acknowledged.</summary>
     private static Message WithholdCommit(SimulatedTransport at, Message message) =>
         message.Type is MessageType.Append or MessageType.Heartbeat && at.Process.Driver?.Node is { AwaitsState: true } node
             ? message with { Commit = Math.Min(message.Commit, node.CommitIndex) }
@@ -213,7 +213,7 @@ internal sealed class DamageScript(ISimulatedCluster simulation, ulong seed)
 
     /// <param name="Host">Where it is.</param>
     /// <param name="Path">The file.</param>
-    /// <param name="LosesLog">Whether the WAL may no longer tell what the member has promised.</param>
+    /// <param name="LosesLog">Whether the WAL may no longer show what the member has promised.</param>
     /// <param name="Member">The member that was running then, if any.</param>
     private sealed record Harm(Host Host, string Path, bool LosesLog, Member? Member)
     {

@@ -19,8 +19,8 @@ public sealed class HandOverChecker(int minor)
     public int LearnersMax { get; init; } = 1;
 
     /// <summary>
-    /// Whether only what the next start reads counts: for a cluster of netcds that has used v2 at version 3.6 or later, and then opened
-    /// the way back. Otherwise so does everything that was written at such a version, since an etcd may have been sent it.
+    /// Whether only what the next start reads counts: for a cluster of netcds that has used v2 at version 3.6 or later, and then unblocked
+    /// a rollback. Otherwise so does everything that was written at such a version, since an etcd may have been sent it.
     /// </summary>
     public bool IgnoresHistory { get; init; }
 

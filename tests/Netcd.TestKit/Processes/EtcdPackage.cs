@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Netcd.TestKit.Processes;
 
-/// <summary>Copies of the programs under test that stand for an etcd release, as in its package. Deleted when disposed.</summary>
+/// <summary>Copies of the programs under test as in the drop-in package for an etcd release. Deleted when disposed.</summary>
 public sealed class EtcdPackage : IDisposable
 {
     private const string Script = """

@@ -57,7 +57,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         var ticket = Enter("10.0.0.1");
 
         Assert.True(await ticket.AdmitAsync(Preface.Http2));
-        Assert.Equal((false, 0), (ticket.IsInOverflow, _guards.CountOf(Guard.ConnectionMemory)));
+        Assert.Equal((false, 0), (ticket.IsReserved, _guards.CountOf(Guard.ConnectionMemory)));
     }
 
     [Fact]
@@ -89,13 +89,13 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     {
         Fill(Short + 1);
         var waiting = Enter("10.0.0.1");
-        Assert.True(waiting.IsInOverflow);
+        Assert.True(waiting.IsReserved);
 
         _liveBytes = Limit / 2;
         _clock.Advance(TimeSpan.FromSeconds(2));
 
-        Assert.False(waiting.IsInOverflow);
-        Assert.False(Enter("10.0.0.1").IsInOverflow);
+        Assert.False(waiting.IsReserved);
+        Assert.False(Enter("10.0.0.1").IsReserved);
     }
 
     [Theory]
@@ -136,7 +136,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         Assert.True(other.TryAdd(1000 * WatchBytes));
         var late = Enter("10.0.0.3");
         Assert.True(await late.AdmitAsync(Preface.Http2));
-        Assert.False(late.IsInOverflow);
+        Assert.False(late.IsReserved);
         Assert.DoesNotContain([leaker, other], IsClosed);
 
         leaker.Remove(leaker.StreamBytes);
@@ -185,7 +185,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         var (probe, other) = (Enter("10.0.0.1"), Enter("10.0.0.2"));
         Assert.True(await probe.AdmitAsync(Preface.Http1));
 
-        var tickets = EnterMany(ConnectionOverflow.HttpMax + 1);
+        var tickets = EnterMany(ReservedConnections.HttpMax + 1);
 
         Assert.Equal(tickets[..2], tickets.Concat([probe, other]).Where(IsClosed));
     }
@@ -198,7 +198,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
 
         var command = Enter("10.0.0.2");
         Assert.True(await command.AdmitAsync(Preface.TlsOfGrpc));
-        for (var second = 0; second < 2 * ConnectionOverflow.GrpcMax; second++)
+        for (var second = 0; second < 2 * ReservedConnections.GrpcMax; second++)
         {
             _clock.Advance(TimeSpan.FromSeconds(1));
             Assert.True(await Enter("10.0.0.1").AdmitAsync(Preface.Http2));
@@ -301,7 +301,7 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     private async Task FillGrpcOverflowAsync(string address)
     {
         Fill(Danger);
-        for (var count = 0; count <= ConnectionOverflow.GrpcMax; count++)
+        for (var count = 0; count <= ReservedConnections.GrpcMax; count++)
         {
             Assert.True(await Enter(address).AdmitAsync(Preface.Http2));
         }

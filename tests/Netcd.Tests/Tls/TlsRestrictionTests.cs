@@ -10,7 +10,7 @@ using Netcd.Tls;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>Settings that restrict TLS act as flag, variable and file key.</summary>
+/// <summary>Settings that restrict TLS take effect as flag, variable and file key.</summary>
 public sealed class TlsRestrictionTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();

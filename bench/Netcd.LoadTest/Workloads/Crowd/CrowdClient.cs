@@ -3,7 +3,7 @@ using Netcd.LoadTest.Grpc;
 
 namespace Netcd.LoadTest.Workloads.Crowd;
 
-/// <summary>One of the crowd: two leases and four watches, kept as etcd's Go client keeps them.</summary>
+/// <summary>One client of a reconnect storm: two leases and four watches, kept as etcd's Go client keeps them.</summary>
 /// <remarks>
 /// A lease is renewed a third of its TTL after the last response, and again every 500 ms while there is none. After a whole TTL it is late:
 /// Go's client would end its session, and this one goes on. If the cluster reports it lost, the client grants a new one. A broken watch

@@ -62,7 +62,7 @@ internal sealed class CrowdCluster : IDisposable
 
     private nint NewContext(string user) => NewContext(Certificates, user);
 
-    /// <summary>The crowd does not verify the members, which saves it CPU.</summary>
+    /// <summary>The clients do not verify the members, which saves them CPU.</summary>
     public static nint NewContext(ClusterCertificates certificates, string user)
     {
         const int Pem = 1, SetMode = 33, MovingWriteBuffer = 2, SetReadAhead = 41, SetGroups = 92;

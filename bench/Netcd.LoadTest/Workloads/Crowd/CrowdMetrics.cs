@@ -1,6 +1,6 @@
 namespace Netcd.LoadTest.Workloads.Crowd;
 
-/// <summary>The names of the crowd's events and metrics.</summary>
+/// <summary>The names of the reconnect storm's events and metrics.</summary>
 internal static class CrowdMetrics
 {
     public const string Passed = "passed (1 or 0)";

@@ -4,10 +4,10 @@ using Netcd.LoadTest.Workloads.V3.Store;
 
 namespace Netcd.LoadTest.Workloads.Crowd;
 
-/// <summary>One crowd on one cluster, through the events. Runs on the main thread of a process with namespaces of its own.</summary>
+/// <summary>Causes reconnect storms on one cluster. Runs on the main thread of a process with namespaces of its own.</summary>
 internal sealed class CrowdRun
 {
-    /// <summary>An event after which the crowd has not settled by then has failed.</summary>
+    /// <summary>An event after which the clients have not settled by then has failed.</summary>
     private const double SettleSecondsMax = 60;
 
     private const int Groups = 100, Shards = 1000, KeysPerShard = 100, WatchersOfAllShards = 5;
@@ -27,7 +27,7 @@ internal sealed class CrowdRun
 
     /// <param name="cluster">A new cluster.</param>
     /// <param name="names">Its name server.</param>
-    /// <param name="clientCount">The size of the crowd.</param>
+    /// <param name="clientCount">The number of clients.</param>
     /// <param name="report">Gets each metric.</param>
     public CrowdRun(CrowdCluster cluster, CrowdNameServer names, int clientCount, Action<string, double> report)
     {
@@ -40,7 +40,7 @@ internal sealed class CrowdRun
 
     private double OwnBytes => Servers.Members.Sum(static member => member.OwnMB) * 1e6;
 
-    /// <summary>Lets the crowd in, a hundred at a time, and measures it at rest. Returns false if it does not get in.</summary>
+    /// <summary>Connects the clients, a hundred at a time, and measures them at rest. Returns false if they cannot connect.</summary>
     public bool TryConnect(bool measuresWatches)
     {
         CrowdCluster.EnableAuth(_quiet);
@@ -72,7 +72,7 @@ internal sealed class CrowdRun
         return !measuresWatches || TryMeasureFurtherWatches();
     }
 
-    /// <summary>Causes an event, and waits until the crowd has settled and the quiet clients have recovered.</summary>
+    /// <summary>Causes an event, and waits until the reconnect storm has ended and the quiet clients have recovered.</summary>
     /// <returns>Whether that happened in time, without a loss or a needless election.</returns>
     public bool Pass(string name)
     {

@@ -58,7 +58,7 @@ internal sealed class CrowdWorkload(LoadTestOptions options) : BenchWorkload("cr
             ErrorCount: values.ContainsKey(CrowdMetrics.Passed) ? 0 : 1);
     }
 
-    /// <summary>Doubles or halves the crowd until the result changes, and then bisects. The limit of open files bounds it.</summary>
+    /// <summary>Doubles or halves the clients until the result changes, and then bisects. The limit of open files bounds it.</summary>
     private int FindLargest(BenchTarget target)
     {
         var files = BenchBinaries.Shell("ulimit -Hn");

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Netcd.LoadTest.Workloads.Crowd;
 
-/// <summary>The crowd uses epoll and OpenSSL directly. SslStream would cost it more CPU for a handshake than the servers spend.</summary>
+/// <summary>
+/// The clients use epoll and OpenSSL directly. SslStream would cost them more CPU for a handshake than the servers spend.
+/// </summary>
 internal static partial class Native
 {
     public const int Readable = 0x1, Writable = 0x4;

@@ -10,7 +10,7 @@ namespace Netcd.LoadTest.Workloads.Faults;
 /// <summary>
 /// Measures a quiet client alone, and beside a heavy client. That comes from h2load, so that it cannot delay the quiet client.
 /// </summary>
-/// <remarks>An empty request is a GET of v2. The flood finds the given number of keys of 1 KiB.</remarks>
+/// <remarks>An empty request is a GET of v2. The heavy client finds the given number of keys of 1 KiB.</remarks>
 internal sealed partial class FloodWorkload(
     string name, string path, byte[] request, int connectionCount, int concurrency, int keyCount = 0) : BenchWorkload(name)
 {

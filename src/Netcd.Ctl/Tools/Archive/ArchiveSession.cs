@@ -11,7 +11,7 @@ namespace Netcd.Ctl.Tools.Archive;
 /// <summary>The continuous backup that a command reads. It shows the progress on a terminal.</summary>
 internal sealed class ArchiveSession : IDisposable
 {
-    /// <summary>How long a request waits for a store that is unavailable.</summary>
+    /// <summary>How long a request waits for an object store that is unavailable.</summary>
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Invocation _call;

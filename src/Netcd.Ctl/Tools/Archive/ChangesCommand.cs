@@ -9,7 +9,7 @@ using Netcd.Store.V2.Tree;
 
 namespace Netcd.Ctl.Tools.Archive;
 
-/// <summary>The <c>archive changes</c> command. Only a replay tells what a transaction or a lease has done.</summary>
+/// <summary>The <c>archive changes</c> command. Only a replay shows what a transaction or a lease has done.</summary>
 internal static class ChangesCommand
 {
     public static Task<int> RunAsync(Invocation call)

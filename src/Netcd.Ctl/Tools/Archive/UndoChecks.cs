@@ -25,11 +25,11 @@ internal static class UndoChecks
             + "and shows no sign of being restored from it. Check --endpoints and --backup-url. If both are meant, add --other-cluster.");
 
     public static async Task RequireRoomAsync(
-        Invocation call, NetcdClient cluster, string prefix, UndoReport report, Func<UndoRoom, Task> addWrites)
+        Invocation call, NetcdClient cluster, string prefix, UndoReport report, Func<UndoSpace, Task> addWrites)
     {
         if (!call.Flags.Switch("ignore-quota"))
         {
-            var room = new UndoRoom(ArchiveCommands.IsV2(call));
+            var room = new UndoSpace(ArchiveCommands.IsV2(call));
             await room.ReadQuotasAsync(cluster, prefix, report);
             await addWrites(room);
             if (room.Shortage is { } shortage)

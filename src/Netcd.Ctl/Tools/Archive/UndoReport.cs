@@ -13,7 +13,7 @@ internal sealed class UndoReport(Invocation call)
     private long _changes;
     private long _conflicts;
     private long _tooLarge;
-    private UndoRoom? _rehearsal;
+    private UndoSpace? _rehearsal;
 
     public bool IsDryRun => _rehearsal is not null || call.Flags.Switch("dry-run");
 
@@ -31,7 +31,7 @@ internal sealed class UndoReport(Invocation call)
         Note(IsDryRun ? $"Note: {reason}" : throw new CommandException(exitCode, $"Error:  {reason}\nNothing was changed."));
 
     /// <summary>Makes a silent dry run, whose changes go to <paramref name="room"/>.</summary>
-    public async Task RehearseAsync(UndoRoom room, Func<Task> undo)
+    public async Task RehearseAsync(UndoSpace room, Func<Task> undo)
     {
         _rehearsal = room;
         await undo();

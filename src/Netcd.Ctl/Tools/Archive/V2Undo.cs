@@ -30,7 +30,7 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
 
     public static KeyPath PathOf(byte[] key) => KeySpaces.Client.Append(KeyPath.Parse(key).Span);
 
-    /// <summary>Reads which keys exist, so that later changes can be told. Returns the cluster's index.</summary>
+    /// <summary>Reads which keys exist, so that later changes can be detected. Returns the cluster's index.</summary>
     public async Task<ulong> ReadStartAsync()
     {
         (var node, _startIndex) = await ReadAsync(TopKey);

@@ -43,7 +43,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
         await using var renewer = new LeaseRenewer(client, clock);
         var leases = new UndoLeases(client, archived, renewer);
 
-        // The condition takes room, so a value that a plain put has stored may not fit.
+        // The condition takes space, so a value that a plain put has stored may not fit.
         var writer = new BatchWriter<(KeyValue? Present, KeyValue? Wanted)>(
             static change => (change.Wanted ?? change.Present)?.CalculateSize() ?? 0,
             batch => WriteWithLiveLeasesAsync(leases, batch),

@@ -21,7 +21,7 @@ internal static class PrefixDiagnosis
                 "At 100 % its writes are refused. Its owner must free room, or raise its limit in --client-limits-file.",
                 Alert.NetcdPrefixAlmostFull));
 
-    /// <summary>Asks the first netcd that can tell. An etcd and an older netcd cannot.</summary>
+    /// <summary>Asks the first netcd that reports prefixes. An etcd and an older netcd cannot.</summary>
     public static async Task<IEnumerable<Finding>> NameLargestAsync(NetcdClientOptions options, IEnumerable<MemberProbeResult> members)
     {
         foreach (var member in members.Where(static member => member.Netcd is not null))

@@ -40,7 +40,7 @@ internal static class V3Diagnosis
             var alarms = await V3Probe.SendAsync(cluster, (client, stop) => client.Maintenance.AlarmAsync(new AlarmRequest(), stop));
             findings.AddRange(alarms?.Alarms.Where(alarm => alarm.Alarm == AlarmType.Corrupt).Select(CorruptAlarmFinding) ?? []);
             if (alarms?.Alarms.FirstOrDefault(alarm => alarm.Alarm == AlarmType.Nospace) is { } full
-                && !members.Any(member => member.Probe.HasSpaceAlarm)) // etcd 3.4's health check does not tell it from other faults.
+                && !members.Any(member => member.Probe.HasSpaceAlarm)) // etcd 3.4's health check does not distinguish it from other faults.
             {
                 findings.Add(MemberDiagnosis.SpaceAlarmFinding($"{full.MemberID:x}"));
             }

@@ -9,7 +9,9 @@ using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Recovery;
 
-/// <summary>The <c>recover</c> command: compares what is left of a stopped cluster, and prints the way out. It changes nothing.</summary>
+/// <summary>
+/// The <c>recover</c> command: compares what is left of a stopped cluster, and prints how to recover it. It changes nothing.
+/// </summary>
 internal static class RecoverCommand
 {
     private const string WalDirectoryHint = "A member with a --wal-dir needs --data-dir and --wal-dir here.";
@@ -144,7 +146,7 @@ internal static class RecoverCommand
         }
     }
 
-    /// <summary>A store that fails must not hide the members' copies.</summary>
+    /// <summary>An object store that fails must not hide the members' copies.</summary>
     private static async Task<SurvivingBackup> ReadBackupAsync(Invocation call, List<SurvivingCopy> copies)
     {
         var backup = SurvivingBackup.None;

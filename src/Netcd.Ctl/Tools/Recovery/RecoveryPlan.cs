@@ -79,7 +79,7 @@ internal sealed record RecoveryPlan(
     public CopyMember? Contact => Members.Except(Missing)
         .FirstOrDefault(member => member is { IsVoter: true, ClientUrls: [_, ..] } && !Gone.Contains(member.Name));
 
-    /// <summary>The copies whose peers have since founded the cluster again, even if they have no history IDs.</summary>
+    /// <summary>The copies whose peers have since bootstrapped the cluster again, even if they have no history IDs.</summary>
     /// <remarks>In one history, that a member has run is in the logs of a majority, and in each that has committed further.</remarks>
     public IEnumerable<SurvivingCopy> LeftBehind =>
         from copy in Copies

@@ -82,7 +82,7 @@ internal sealed record SurvivingCopy(
     /// <summary>How many single values <c>db</c> has lost.</summary>
     public ulong LostValues { get; init; }
 
-    /// <summary>Whether <c>db</c> has lost more than single values, and nothing tells how much.</summary>
+    /// <summary>Whether <c>db</c> has lost more than single values, and nothing shows how much.</summary>
     public bool LosesState { get; init; }
 
     [JsonIgnore]

@@ -18,7 +18,7 @@ internal interface IMirror : IAsyncDisposable
 
     Task ApplyAsync(IReadOnlyList<SubtreeChange> changes);
 
-    /// <summary>Yields the changes of the source after the last read. Ends when only a new read can tell them.</summary>
+    /// <summary>Yields the changes of the source after the last read. Ends when only a new read can find them.</summary>
     IAsyncEnumerable<IReadOnlyList<SubtreeChange>> WatchAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the sentence for a copy that equals its source.</summary>

@@ -6,7 +6,9 @@ using Netcd.Ctl.Tools.Migration;
 
 namespace Netcd.Ctl.V3.Keys;
 
-/// <summary>Tells a key that v3 has deleted from one that it never had. After a migration, v2 keeps the old value of the former.</summary>
+/// <summary>
+/// Distinguishes a key that v3 has deleted from one that it never had. After a migration, v2 keeps the old value of the former.
+/// </summary>
 internal static class V3KeyHistory
 {
     /// <summary>An etcd sends past events within 100 ms. It may report progress before them, and its old proxy crashes if asked.</summary>

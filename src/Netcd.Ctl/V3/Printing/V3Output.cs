@@ -34,7 +34,7 @@ internal sealed class V3Output
 
     public string Format { get; }
 
-    /// <summary>Whether the program stands for etcd 3.6 or later, and so prints what that does (decision 81).</summary>
+    /// <summary>Whether the program is a drop-in for etcdctl 3.6 or later, and so prints the same (decision 81).</summary>
     public bool IsAtLeast36 { get; }
 
     public bool IsAtLeast37 { get; }

@@ -54,7 +54,7 @@ internal sealed class SimpleTokens(Member member, V3Options options)
             case ProposalResult.Failed failed when isV3User && failed != ProposalResult.NoSpace:
                 throw RpcErrors.Of(failed);
             default:
-                // With a full disk, or for a v2 user beside an etcd. Only this member accepts the token.
+                // With a full disk, or for a v2 user in a mixed cluster. Only this member accepts the token.
                 ApplyLocally(CreateRecord(letters, user.Name, user.PasswordHash, LocalMs(member.Clock.GetTimestamp()), ttl));
                 return $"{letters}.0";
         }

@@ -88,7 +88,7 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
         return member.V3.Store.FindAlarm(kind, keys) is { } error ? new V3Result.Rejected(error) : null;
     }
 
-    /// <summary>The write has had its client's turn, and must not be held again.</summary>
+    /// <summary>The write has had its client's turn, and must not be queued again.</summary>
     private ValueTask<ProposalResult> PassAlarmAsync(ProposalBody body, V3Call call) => member.V3.Quota.Margin.PassAsync(
         () => member.Proposals.ProposeRequestAsync(
             body, call.Identity, from: new() { Request = call }, options.RequestBytesMax, completeInline: false, call.CancellationToken));

@@ -10,7 +10,7 @@ namespace Netcd.Disk.Backend;
 /// <remarks>
 /// A large bucket cannot be read between two commits. But a member only appends revisions, and only a compaction removes them. So until the
 /// next compaction, every later commit has the same pairs up to this one's last, and each slice of them may come from another commit.
-/// A compaction that is scheduled may wait for minutes, or be at work. A count of the pairs then tells whether it has removed any.
+/// A compaction that is scheduled may wait for minutes, or be at work. A count of the pairs then shows whether it has removed any.
 /// </remarks>
 /// <param name="file">The file.</param>
 /// <param name="commit">The commit. The caller checks that it is still the current one after this constructor.</param>

@@ -1,6 +1,8 @@
 namespace Netcd.Disk.Files;
 
-/// <summary>The free space that an optional use of the disk leaves to the WAL and <c>db</c>. The largest gives way first.</summary>
+/// <summary>
+/// The free space that an optional use of the disk leaves to the WAL and <c>db</c>. The use with the largest reserve is dropped first.
+/// </summary>
 public readonly record struct DiskReserve(long Bytes)
 {
     /// <summary>WAL segments and old values that only a peer needs. It can get a snapshot instead.</summary>
@@ -12,7 +14,7 @@ public readonly record struct DiskReserve(long Bytes)
     /// <summary>What a spool holds already. Its upload or download fails without it.</summary>
     public static DiskReserve ForSpooled => new(128L << 20);
 
-    /// <summary>Returns how much more this use may take on a directory's disk; negative if it must give way.</summary>
+    /// <summary>Returns how much more this use may take on a directory's disk; negative if it must free space.</summary>
     public long RoomIn(IFileSystem fileSystem, string directory) => fileSystem.FreeBytes(directory) - Bytes;
 
     /// <summary>Whether this use may stay. False if the disk cannot be measured.</summary>

@@ -15,7 +15,7 @@ public sealed class SpoolFile : IDisposable
 
     internal SpoolFile(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
 
-    /// <summary>Adds an object. Returns false if the disk has no room for it.</summary>
+    /// <summary>Adds an object. Returns false if the disk has no space for it.</summary>
     public bool TryAdd(string name, ReadOnlySpan<byte> content)
     {
         var offset = _objects.Count == 0 ? 0 : _end;

@@ -9,7 +9,7 @@ using Netcd.Wire.Buckets;
 namespace Netcd.Disk.Repair;
 
 /// <summary>Rebuilds the damaged leaves of keys in the <c>db</c> of a member that does not run, one after the other.</summary>
-/// <remarks>Nothing tells which revisions a lost leaf had. But its parent has its sum, so only the right guess is taken.</remarks>
+/// <remarks>Nothing shows which revisions a lost leaf had. But its parent has its sum, so only the right guess is taken.</remarks>
 public sealed class BackendPatch
 {
     /// <summary>With more damage than this, a snapshot is the better way.</summary>

@@ -83,7 +83,7 @@ internal sealed record BackendSalvage(IReadOnlyList<BucketSource> Buckets, ulong
             : null;
     }
 
-    /// <summary>Only a root tells the users, the leases, the last compaction and the place in the log.</summary>
+    /// <summary>Only a root records the users, the leases, the last compaction and the place in the log.</summary>
     private static BackendSalvage ReadWithoutRoot(IFile file, ulong logStart, LoggedPuts puts)
     {
         var keys = new KeySalvage(new BoltReader(file, GuessMeta(file)), hasRoot: false, puts);

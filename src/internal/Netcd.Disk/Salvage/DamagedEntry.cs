@@ -12,7 +12,7 @@ internal static class DamagedEntry
     private const int V2PathField = 3;
     private const int V3KeyField = 1;
 
-    /// <summary>Returns a noun, such as <c>a v3 Put of the key "a"</c>; null if the bytes do not tell.</summary>
+    /// <summary>Returns a noun, such as <c>a v3 Put of the key "a"</c>; null if the bytes do not show what the entry was.</summary>
     public static string? Describe(IFile segment, long offset)
     {
         var frame = new FrameScanner(segment, offset, segment.Length);

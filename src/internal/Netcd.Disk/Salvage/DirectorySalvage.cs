@@ -24,7 +24,7 @@ public static class DirectorySalvage
     /// <param name="fileSystem">The file system.</param>
     /// <param name="options">The directory.</param>
     /// <param name="commitsAll">Whether to commit the whole log. A lost leader may have acknowledged its last entries.</param>
-    /// <param name="clusterOf">Returns the ID of the cluster that a member founds alone, for a log that has lost it.</param>
+    /// <param name="clusterOf">Returns the ID of the cluster that a member bootstraps alone, for a log that has lost it.</param>
     /// <param name="fold">Returns the snapshot at the end of a log.</param>
     /// <param name="approve">Gets the log as it will be, or null if none can be made, before any change. It throws to refuse.</param>
     /// <returns>The files that were rewritten or set aside, and what the directory now lacks.</returns>

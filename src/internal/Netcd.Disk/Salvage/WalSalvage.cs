@@ -46,8 +46,8 @@ internal sealed class WalSalvage
     /// <summary>Returns the log without gaps, up to an entry that <c>db</c> includes at least, and what it lacks.</summary>
     /// <param name="backendIndex">That entry.</param>
     /// <param name="sole">The only member that <c>db</c> lists. It replaces what the first records said.</param>
-    /// <param name="clusterOf">Returns the ID of the cluster that a member founds alone.</param>
-    /// <returns>Null if nothing tells whose log it is, or if too much of it is lost.</returns>
+    /// <param name="clusterOf">Returns the ID of the cluster that a member bootstraps alone.</param>
+    /// <returns>Null if nothing shows whose log it is, or if too much of it is lost.</returns>
     public (RecoveredState Log, List<SalvageLoss> Losses)? Complete(
         ulong backendIndex, (MemberId Id, byte[] Json)? sole, Func<MemberId, ClusterId> clusterOf)
     {

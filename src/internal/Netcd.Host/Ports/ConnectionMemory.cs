@@ -14,9 +14,13 @@ namespace Netcd.Host.Ports;
 /// Clients and replicated data share one heap, and a member cannot refuse what the cluster has committed. So whoever asks for more is
 /// refused well before the heap is full, and a connection is closed only if the heap fills all the same.
 /// <para>
+/// The invariant: each open connection is either admitted, and counted in <see cref="ClientBytes"/>, or one of the few
+/// <see cref="ReservedConnections"/>. Garbage alone closes no connection: only what a full collection has found alive does.
+/// </para>
+/// <para>
 /// For example, in a heap of 192 MiB with 10 MiB of data, a client leaks watches. At 95 MiB it holds three times what is left for streams,
-/// and its next watch fails. Others still connect, until 128 MiB are alive; further connections go to the overflow. If the data then grows
-/// until 144 MiB stay alive, the largest connection is closed, which is the one that leaks.
+/// and its next watch fails. Others still connect, until 128 MiB are alive; further clients get only reserved connections. If the data then
+/// grows until 144 MiB stay alive, the largest connection is closed, which is the one that leaks.
 /// </para>
 /// </remarks>
 internal sealed class ConnectionMemory(
@@ -46,7 +50,7 @@ internal sealed class ConnectionMemory(
 
     private readonly Lock _lock = new();
     private readonly LinkedList<Ticket> _admitted = [];
-    private readonly ConnectionOverflow _overflow = new(time);
+    private readonly ReservedConnections _reserved = new(time);
     private readonly LogThrottle _lines = new(time);
     private MemoryUse _use;
     private long _unmeasuredBytes; // What the connections that were just admitted may still allocate.
@@ -55,7 +59,7 @@ internal sealed class ConnectionMemory(
     private long _clientBytesAtMeasurement;
     private long _clientBytesAtCollection;
     private long? _inDangerSince;
-    private bool _wantsRoom;
+    private bool _wantsFreeMemory;
     private bool _hasRefused;
     private TaskCompletionSource? _measured;
     private ITimer? _timer;
@@ -80,7 +84,7 @@ internal sealed class ConnectionMemory(
         lock (_lock)
         {
             ticket.MoveTo(_admitted);
-            evicted = NeedsRoom() && _use.IsShort ? _overflow.Add(ticket, Preface.None) : null;
+            evicted = NeedsFreeMemory() && _use.IsShort ? _reserved.Add(ticket, Preface.None) : null;
         }
 
         Close(evicted);
@@ -115,15 +119,15 @@ internal sealed class ConnectionMemory(
         lock (_lock)
         {
             ticket.GrowTo(preface == Preface.Http1 ? SmallBytes : LargeBytes);
-            if (ticket.Node.List is null || !(ticket.IsInOverflow || NeedsRoom()))
+            if (ticket.Node.List is null || !(ticket.IsReserved || NeedsFreeMemory()))
             {
                 return null;
             }
 
-            if (ticket.IsInOverflow || _use.IsShort)
+            if (ticket.IsReserved || _use.IsShort)
             {
                 guards.Report(Guard.ConnectionMemory);
-                evicted = _overflow.Add(ticket, preface);
+                evicted = _reserved.Add(ticket, preface);
                 return null;
             }
 
@@ -142,7 +146,7 @@ internal sealed class ConnectionMemory(
         long freeBytes;
         lock (_lock)
         {
-            if (!NeedsRoom())
+            if (!NeedsFreeMemory())
             {
                 return true;
             }
@@ -170,7 +174,7 @@ internal sealed class ConnectionMemory(
     }
 
     /// <summary>Whether the clients take more than they always may. That starts the measurements.</summary>
-    private bool NeedsRoom()
+    private bool NeedsFreeMemory()
     {
         if (ClientBytes <= BytesMin)
         {
@@ -186,13 +190,13 @@ internal sealed class ConnectionMemory(
             _timer = time.CreateTimer(_ => Measure(), state: null, MeasureInterval, Timeout.InfiniteTimeSpan);
         }
 
-        _wantsRoom = true;
+        _wantsFreeMemory = true;
         return true;
     }
 
     private void Measure()
     {
-        var use = heap.Measure(ReserveBytes(), Volatile.Read(ref _wantsRoom), Volatile.Read(ref _hasRefused));
+        var use = heap.Measure(ReserveBytes(), Volatile.Read(ref _wantsFreeMemory), Volatile.Read(ref _hasRefused));
         var isCollected = use.Collection != _use.Collection;
         List<Ticket> shed = [];
         lock (_lock)
@@ -200,7 +204,7 @@ internal sealed class ConnectionMemory(
             _use = use;
             _clientBytesAtMeasurement = ClientBytes;
             _unmeasuredBytes = _unmeasuredBytes / 4 * 3;
-            _wantsRoom = false;
+            _wantsFreeMemory = false;
             _inDangerSince = use.LiveBytes > use.DangerLevel ? _inDangerSince ?? time.GetTimestamp() : null;
             if (isCollected)
             {
@@ -215,7 +219,7 @@ internal sealed class ConnectionMemory(
 
             if (use is { IsShort: false, FreeBytes: > 0 })
             {
-                _overflow.MoveAllTo(_admitted);
+                _reserved.MoveAllTo(_admitted);
             }
 
             _measured?.SetResult();
@@ -260,7 +264,7 @@ internal sealed class ConnectionMemory(
         }
     }
 
-    /// <summary>One connection. It is admitted, in the overflow, or gone.</summary>
+    /// <summary>One connection. It is admitted, among the reserved connections, or gone.</summary>
     internal sealed class Ticket(ConnectionMemory owner, ConnectionContext connection) : IConnectionMemory, IDisposable
     {
         private long _streamBytes;
@@ -274,9 +278,9 @@ internal sealed class ConnectionMemory(
 
         public long Bytes { get; private set; } = SmallBytes;
 
-        public long OverflowedAt { get; set; }
+        public long ReservedAt { get; set; }
 
-        public bool IsInOverflow => Node.List is { } list && list != owner._admitted;
+        public bool IsReserved => Node.List is { } list && list != owner._admitted;
 
         private long AdmittedBytes => Node.List == owner._admitted ? Bytes : 0;
 

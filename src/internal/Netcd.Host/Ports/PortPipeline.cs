@@ -27,8 +27,8 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
     /// <summary>Null if the port has no HTTP/2.</summary>
     public ConnectionHandler? Http2 { get; init; }
 
-    /// <summary>Serves HTTP/1.1 in the overflow. Without it, as in the gateway, each client there counts as one of gRPC.</summary>
-    public ConnectionHandler? Overflow { get; init; }
+    /// <summary>Serves HTTP/1.1 on reserved connections. Without it, as in the gateway, each of them counts as a gRPC client.</summary>
+    public ConnectionHandler? ReservedHttp { get; init; }
 
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
@@ -45,8 +45,8 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
         }
         else if (preface != Preface.None && (ticket is null || await ticket.AdmitAsync(preface)))
         {
-            // In the overflow, a client that offers both gets HTTP/1.1, which is smaller and always gets in.
-            var offersHttp2 = Http2 is not null && (preface == Preface.TlsOfGrpc || ticket is not { IsInOverflow: true });
+            // On a reserved connection, a client that offers both gets HTTP/1.1, which is smaller and always gets in.
+            var offersHttp2 = Http2 is not null && (preface == Preface.TlsOfGrpc || ticket is not { IsReserved: true });
             await Tls.ServeAsync(connection, preface, offersHttp2, async decrypted =>
                 await ServeHttpAsync(decrypted, Http2 is null ? Preface.Http1 : await PeekAsync(decrypted, FirstBytesTimeout), ticket));
         }
@@ -60,14 +60,15 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
         }
 
         var http2 = preface == Preface.Http2 ? Http2 : null;
-        var leavesByItself = http2 is null && Overflow is not null; // In the overflow, it gets one request.
+        var leavesByItself = http2 is null && ReservedHttp is not null; // A reserved HTTP/1.1 connection ends after one request.
         if (ticket is null || await ticket.AdmitAsync(leavesByItself ? Preface.Http1 : Preface.Http2))
         {
-            await (http2 ?? (ticket is { IsInOverflow: true } ? Overflow : null) ?? http).OnConnectedAsync(connection);
+            var http1 = ticket is { IsReserved: true } && ReservedHttp is { } oneRequest ? oneRequest : http;
+            await (http2 ?? http1).OnConnectedAsync(connection);
         }
         else if (http2 is not null)
         {
-            await connection.Transport.Output.WriteAsync(OverflowHandler.GoAway);
+            await connection.Transport.Output.WriteAsync(ReservedConnectionHandler.GoAway);
         }
     }
 

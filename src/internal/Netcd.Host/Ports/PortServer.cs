@@ -99,7 +99,7 @@ public sealed class PortServer(
                 : port.Kind == PortKind.Peer && AcceptsPlainPeersUntil.CanBeCanceled ? AcceptsPlainPeersUntil
                 : new CancellationToken(canceled: true),
             Http2 = http2 is null ? null : new BridgingHttp2Handler(http2, http, time),
-            Overflow = ServeHttp(new OverflowHandler(api, log)),
+            ReservedHttp = ServeHttp(new ReservedConnectionHandler(api, log)),
         };
 
         HttpConnectionHandler ServeHttp(IHttpHandler handler) =>

@@ -8,7 +8,9 @@ public enum ConnectionGuard
     StalledClient,
 }
 
-/// <summary>Is notified when a guard acts. A feature of each connection whose <see cref="ConnectionLimit"/> has one. Thread-safe.</summary>
+/// <summary>
+/// Is notified when a guard takes effect. A feature of each connection whose <see cref="ConnectionLimit"/> has one. Thread-safe.
+/// </summary>
 public interface IConnectionGuards
 {
     void OnActed(ConnectionGuard guard);

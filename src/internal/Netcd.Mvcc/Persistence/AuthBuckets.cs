@@ -47,7 +47,10 @@ internal static class AuthBuckets
             switch (bucket)
             {
                 case Settings when key.SequenceEqual(EnabledKey):
-                    state.Auth = state.Auth.With(isEnabled: true, state.Auth.Revision).With(isEnabled: value is [1], state.Auth.Revision);
+                    // etcd stores this key only once authentication has been on. Enabling first sets WasEnabled, so that a stored
+                    // "off" is written back too.
+                    var onceEnabled = state.Auth.With(isEnabled: true, state.Auth.Revision);
+                    state.Auth = onceEnabled.With(isEnabled: value is [1], state.Auth.Revision);
                     break;
                 case Settings when key.SequenceEqual(RevisionKey):
                     state.Auth = BinaryPrimitives.TryReadUInt64BigEndian(value, out var revision)

@@ -2,7 +2,9 @@ using Netcd.Mvcc.Records;
 
 namespace Netcd.Mvcc.Usage;
 
-/// <summary>Keeps the usage of chosen prefixes. The driver adds each write, and another thread counts what that cannot tell.</summary>
+/// <summary>
+/// Keeps the usage of chosen prefixes. The driver adds each write, and another thread counts what the writes do not show.
+/// </summary>
 /// <remarks>A compaction or a restore begins a new epoch, in which each prefix must be counted again.</remarks>
 public sealed class PrefixLedger
 {

@@ -10,7 +10,7 @@ namespace Netcd.Raft.ReadIndex;
 /// </remarks>
 internal sealed class EarlyReads(RaftNodeState member, ProgressTracker followers)
 {
-    /// <summary>While a member does not confirm, the oldest reads give way. They still get the usual index.</summary>
+    /// <summary>While a member does not confirm, the oldest reads are dropped first. They still get the usual index.</summary>
     private const int ReadsMax = 256;
 
     private readonly Queue<IndexRequest> _reads = [];

@@ -27,7 +27,7 @@ public sealed class ClientTable
     /// <param name="periodTicks">The ticks of an election timeout.</param>
     /// <param name="threads">Runs the queued reads.</param>
     /// <param name="time">The clock of the rate limits.</param>
-    /// <param name="logger">Logs who is held back or beyond a limit.</param>
+    /// <param name="logger">Logs whose requests are queued, or who is beyond a limit.</param>
     internal ClientTable(int periodTicks, IMemberThreads threads, TimeProvider time, ILogger logger)
     {
         (_periodTicks, _logger) = (periodTicks, logger);
@@ -74,7 +74,7 @@ public sealed class ClientTable
             .Where(static usage => usage.Requests > 0).OrderByDescending(static usage => usage.Requests),
     ];
 
-    /// <summary>Logs the client that is held back most, unless that was done recently. Driver thread.</summary>
+    /// <summary>Logs the client whose requests are queued most, unless that was done recently. Driver thread.</summary>
     internal void LogQueued((object Client, int Count) longest)
     {
         Guards?.Report(Guard.Fairness);

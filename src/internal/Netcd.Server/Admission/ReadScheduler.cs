@@ -3,7 +3,7 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Admission;
 
-/// <summary>Decides when a client's read runs, so that a flood of reads does not delay others. Thread-safe.</summary>
+/// <summary>Decides when a client's read runs, so that a heavy client does not delay others. Thread-safe.</summary>
 /// <remarks>
 /// Under contention a heavy client waits here for <see cref="PoolWorkers"/>, and not in the thread pool's queue. Its reads are queued only
 /// if they outrun a worker, which shows that the member is behind.

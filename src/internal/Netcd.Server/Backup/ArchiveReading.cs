@@ -11,7 +11,7 @@ public static class ArchiveReading
 {
     /// <summary>Returns options with which objects are read ahead, and requests to a bucket are retried.</summary>
     /// <param name="options">Where the backup is.</param>
-    /// <param name="retryTimeout">How long a request waits for a store that is unavailable.</param>
+    /// <param name="retryTimeout">How long a request waits for an object store that is unavailable.</param>
     /// <param name="pause">Blocks for a time after a failure. Several threads call it.</param>
     public static ArchiveOptions ForReading(this ArchiveOptions options, TimeSpan retryTimeout, Action<IOException, TimeSpan> pause) =>
         options with

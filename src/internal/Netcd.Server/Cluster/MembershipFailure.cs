@@ -20,7 +20,7 @@ public enum MembershipFailure
     /// <summary>The learner has not caught up with the leader.</summary>
     LearnerNotReady,
 
-    /// <summary>The cluster has no room for another learner.</summary>
+    /// <summary>The cluster has reached its limit of learners.</summary>
     TooManyLearners,
 
     /// <summary>No result in time: no leader, no quorum, or another change was pending. The change may still be applied.</summary>

@@ -16,7 +16,7 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Compatibility;
 
-/// <summary>Wires up what a member needs only beside an etcd or an older netcd. Thread-safe.</summary>
+/// <summary>Wires up what a member needs only in a cluster with an etcd or an older netcd. Thread-safe.</summary>
 internal sealed class MixedCluster
 {
     private readonly VersionChoice _versionChoice;

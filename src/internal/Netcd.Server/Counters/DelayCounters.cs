@@ -1,6 +1,6 @@
 namespace Netcd.Server.Counters;
 
-/// <summary>Counts the events that tell of a slow member. The driver thread counts, and any thread reads.</summary>
+/// <summary>Counts the events that indicate a slow member. The driver thread counts, and any thread reads.</summary>
 internal sealed class DelayCounters
 {
     private long _slowApplies;

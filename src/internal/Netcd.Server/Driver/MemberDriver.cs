@@ -83,7 +83,22 @@ internal sealed class MemberDriver(
     }
 
     /// <summary>Keeps heartbeats, renewals and reads going within a large deletion or revocation (decisions 54 and 84).</summary>
-    /// <remarks>The store is between two revisions, so nothing here may apply an entry or freeze the state.</remarks>
+    /// <remarks>
+    /// <para>
+    /// One entry can delete millions of keys, and applying it can outlast an election timeout. A leader that sent nothing for so long would
+    /// be deposed, and leases could not be renewed. So the store calls this method from within its loop over the keys, and every 5 ms the
+    /// method handles the input that cannot wait.
+    /// </para>
+    /// <para>
+    /// The invariant: the store is between two revisions, so nothing here may apply an entry or freeze the state. That is why this method
+    /// takes only the node's outgoing work, and never a <see cref="Ready"/>. Proposals stay in the inbox.
+    /// </para>
+    /// <para>
+    /// For example, the leader begins to apply entry 90, which deletes two million keys. A tick, a linearizable read and a put arrive. The
+    /// next call takes the tick and the read, and sends heartbeats that name entry 90. In a later call, all members have responded that no
+    /// client has seen entry 90 yet, so the read is served from the state of entry 89. The put is proposed after the deletion has ended.
+    /// </para>
+    /// </remarks>
     public void ServeHeartbeats()
     {
         if (!_takesInput || !applied.TryEndSlice())

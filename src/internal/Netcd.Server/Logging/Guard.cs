@@ -18,7 +18,7 @@ public enum Guard
     BackgroundPacer,
     LeaseQuorum,
 
-    /// <summary>Never acts. Its series stay for the dashboards of 0.5.0.</summary>
+    /// <summary>Never takes effect. Its series stay for the dashboards of 0.5.0.</summary>
     LeaseBacklog,
     MembershipCheck,
     MixedCluster,

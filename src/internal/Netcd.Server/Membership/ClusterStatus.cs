@@ -57,7 +57,7 @@ public sealed record ClusterStatus
     /// <summary>That of the reporting member.</summary>
     public HistoryId History { get; init; }
 
-    /// <summary>Under a NOSPACE alarm, whether the reporting member has had room for a while; otherwise null.</summary>
+    /// <summary>Under a NOSPACE alarm, whether the reporting member has had free space for a while; otherwise null.</summary>
     public bool? HasHadRoom { get; init; }
 
     /// <summary>Why the reporting member refuses v2 writes, or null.</summary>

@@ -3,7 +3,7 @@ using Netcd.Server.Compatibility.Proposing;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Decides whether the cluster has room for another learner (<c>--max-learners</c>). Thread-safe.</summary>
+/// <summary>Decides whether the cluster may have another learner (<c>--max-learners</c>). Thread-safe.</summary>
 internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership, PeerHashes peers, EtcdLearnerCheck etcds)
 {
     /// <summary>A revision with an empty hash. etcd and this netcd respond to it, and 0.1.0 up to commit b245ae1 does not.</summary>

@@ -62,7 +62,9 @@ public readonly record struct MemoryBudget(long LimitBytes)
 
     /// <summary>Returns the limit for <see cref="Mvcc.MvccSize.MemoryBytes"/>, whatever the quota.</summary>
     /// <param name="v2Bytes">The size of the v2 keys.</param>
-    /// <remarks>An eighth of the heap does not count. So v2 keys that grow to their limit leave v3 some room, and raise no alarm.</remarks>
+    /// <remarks>
+    /// An eighth of the heap does not count. So v2 keys that grow to their limit leave v3 some memory, and raise no alarm.
+    /// </remarks>
     public long V3BytesMax(long v2Bytes) =>
         Math.Max(StoreBytesMax - Math.Max((v2Bytes * V2NeedPerTwoBytes / 2) - (2 * V2BytesMin), 0), StoreBytesMin);
 

@@ -1,7 +1,7 @@
 namespace Netcd.Server.Memory;
 
 /// <summary>One measurement of the heap, with the levels at which clients are refused (decision 30).</summary>
-/// <remarks>The limit also covers the collector's tables and its room to work, so allocations fail well below it.</remarks>
+/// <remarks>The limit also covers the collector's tables and its working memory, so allocations fail well below it.</remarks>
 /// <param name="LimitBytes">What the heap may hold.</param>
 /// <param name="UsedBytes">What may be alive now.</param>
 /// <param name="LiveBytes">What the last full collection left, and is still there.</param>

@@ -217,7 +217,7 @@ public sealed class Proposer
         }
     }
 
-    /// <summary>Proposes a v2 command unless an etcd would stop at it. The first one records that the way back is closed.</summary>
+    /// <summary>Proposes a v2 command unless an etcd would stop at it. The first one records that rollback to etcd is blocked.</summary>
     private async ValueTask<ProposalResult> AdmitAsync(
         V2Command command, Requester from, bool completeInline, CancellationToken cancellationToken)
     {

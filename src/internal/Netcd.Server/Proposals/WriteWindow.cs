@@ -35,7 +35,7 @@ internal sealed class WriteWindow
     public void OnCompleted(TimeSpan inFlight) => _fastestInTick = _fastestInTick < inFlight ? _fastestInTick : inFlight;
 
     /// <param name="isContended">Whether clients compete.</param>
-    /// <param name="isHolding">Whether writes wait for room.</param>
+    /// <param name="isHolding">Whether writes wait for space.</param>
     /// <param name="inFlightCost">The cost of the writes in flight.</param>
     /// <param name="syncTime">How long a sync takes. A write also waits for the one that runs, however small the window is.</param>
     public void Tick(bool isContended, bool isHolding, long inFlightCost, TimeSpan syncTime)

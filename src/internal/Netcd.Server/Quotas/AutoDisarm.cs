@@ -12,7 +12,7 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Quotas;
 
-/// <summary>Disarms the NOSPACE alarms that netcds have raised, once all members have had room for a while.</summary>
+/// <summary>Disarms the NOSPACE alarms that netcds have raised, once all members have had free space for a while.</summary>
 /// <remarks>Every member does, since the leader may be an etcd. A second deactivation changes nothing.</remarks>
 internal sealed class AutoDisarm(
     bool isEnabled,

@@ -15,7 +15,7 @@ public sealed record MeasuredPrefix(string Prefix, long Keys, long Bytes, long H
     /// <summary>Its quota of keys, if it has one.</summary>
     public long? KeysMax { get; init; }
 
-    /// <summary>The history that the member would compact by itself if a write needed the room.</summary>
+    /// <summary>The history that the member would compact by itself if a write needed the space.</summary>
     public long ReclaimableBytes { get; init; }
 
     internal string Describe() => string.Create(

@@ -4,10 +4,10 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Quotas;
 
-/// <summary>The one rule for the puts that pass a full store or prefix: those that free room or keep a leader (decision 79).</summary>
+/// <summary>The one rule for the puts that pass a full store or prefix: those that free space or keep a leader (decision 79).</summary>
 /// <remarks>Each kind has its own allowance, so that a client that runs away cannot use up that of a more important one.</remarks>
 /// <param name="Steps">The size of its <see cref="Allowance"/>.</param>
-/// <param name="IsKnownKey">Whether the name of the key tells its purpose.</param>
+/// <param name="IsKnownKey">Whether the name of the key shows its purpose.</param>
 internal sealed record OverQuotaWrite(int Steps, bool IsKnownKey)
 {
     private const int RevisionBytesMax = 64;

@@ -51,10 +51,10 @@ internal sealed class PrefixAccount(
     /// <summary>The bytes in flight, and all writes that wait.</summary>
     public Budget Budget { get; } = new(time, threads);
 
-    /// <summary>Makes room under <c>--compact-near-quota</c>.</summary>
+    /// <summary>Frees space under <c>--compact-near-quota</c>.</summary>
     public required BackgroundJob Compacting { get; init; }
 
-    /// <summary>The revision at which this member found the prefix full. A future one while it has room.</summary>
+    /// <summary>The revision at which this member found the prefix full. A future one while it has free space.</summary>
     public long FullAt => Volatile.Read(ref _fullAt);
 
     /// <summary>The writes beyond the quota, whether refused or only logged.</summary>
@@ -88,7 +88,7 @@ internal sealed class PrefixAccount(
             : usage;
     }
 
-    /// <summary>Reserves a charge, and says whether it fits with room for so many more keys. If not, the caller releases it.</summary>
+    /// <summary>Reserves a charge, and says whether it fits with space for so many more keys. If not, the caller releases it.</summary>
     public QuotaVerdict Reserve(Reservation room, PrefixCharge charge, int spareKeys) =>
         Judge(charge, room.Hold(Budget, charge.Bytes), room.Hold(_keys, charge.Keys) + spareKeys);
 

@@ -72,7 +72,7 @@ public sealed class PrefixQuotas : IQuota<object>
         _inbox.Post(Tick);
     }
 
-    /// <summary>Reserves room for the puts of a v3 request, before any other. Returns why it must not be proposed, or null.</summary>
+    /// <summary>Reserves space for the puts of a v3 request, before any other. Returns why it must not be proposed, or null.</summary>
     internal ValueTask<ProposalResult.Failed?> ReserveV3Async(Reservation room, MvccRequest request, CancellationToken cancellationToken) =>
         _admission.ReserveAsync<object>(this, room, request, cancellationToken);
 

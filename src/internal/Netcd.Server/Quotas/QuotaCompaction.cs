@@ -10,7 +10,7 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Quotas;
 
-/// <summary>Makes room in a full v3 store or prefix by compacting the older half of the history, one at a time. Thread-safe.</summary>
+/// <summary>Frees space in a full v3 store or prefix by compacting the older half of the history, one at a time. Thread-safe.</summary>
 /// <remarks>The newer half, and at least <c>revisionsMin</c>, stay for watches that lag and for reads in pages.</remarks>
 internal sealed class QuotaCompaction(
     MvccStore store, long revisionsMin, Proposer proposals, IMemberThreads threads, TimeProvider time, ILogger logger)
@@ -18,7 +18,7 @@ internal sealed class QuotaCompaction(
     private const int RevisionField = 1;
     private const int RestTicks = 10;
 
-    /// <summary>The minimum gives way to deleted keys that are one part in this many.</summary>
+    /// <summary>The minimum is waived if deleted keys are one part in this many.</summary>
     private const int DeletedShare = 10;
 
     private readonly Lock _gate = new();
@@ -83,9 +83,9 @@ internal sealed class QuotaCompaction(
         return store.CompactedRevision > before;
     }
 
-    /// <summary>Lets the minimum give way if an owner has deleted keys to make room. It walks the keys of the prefix.</summary>
+    /// <summary>Waives the minimum if an owner has deleted keys to free space. It walks the keys of the prefix.</summary>
     /// <remarks>While writes are refused, no new revisions come that would push the deletion out of the minimum.</remarks>
-    /// <returns>Whether it gives way.</returns>
+    /// <returns>Whether the minimum is waived.</returns>
     public Task<bool> ReleaseDeletedAsync(byte[] prefix) => threads.CallAsync(() =>
     {
         var revision = store.CurrentRevision;
@@ -104,7 +104,7 @@ internal sealed class QuotaCompaction(
 
     /// <summary>Returns what compactions would free in a prefix if writes needed it. Callers take turns, since it walks the keys.</summary>
     /// <param name="prefix">The prefix.</param>
-    /// <param name="quotaBytes">Its quota, if the minimum may give way to its deleted keys.</param>
+    /// <param name="quotaBytes">Its quota, if the minimum may be waived for its deleted keys.</param>
     public Task<long> MeasureReclaimableAsync(byte[] prefix, long? quotaBytes)
     {
         lock (_gate)

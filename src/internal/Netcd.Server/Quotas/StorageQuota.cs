@@ -61,7 +61,7 @@ public sealed class StorageQuota : IQuota<long>
         _compaction = compaction;
         _releasing = new BackgroundJob("search for deleted keys", JobFailure.IsLogged, time, logger);
         _isWithinLimits = () => Fits(bytes: 0);
-        Margin = new AlarmMargin(store, proposals);
+        Margin = new AlarmAllowance(store, proposals);
         _raising = new BackgroundJob("raising NOSPACE", JobFailure.IsLogged, time, logger);
         _logging = new BackgroundJob("report of NOSPACE", JobFailure.IsLogged, time, logger);
         _isServed = options.ServesV3;
@@ -70,7 +70,7 @@ public sealed class StorageQuota : IQuota<long>
     }
 
     /// <summary>What passes the alarm.</summary>
-    public AlarmMargin Margin { get; }
+    public AlarmAllowance Margin { get; }
 
     /// <summary>The quota in effect; negative if there is none.</summary>
     public long Bytes { get; }

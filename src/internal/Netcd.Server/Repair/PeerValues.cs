@@ -14,7 +14,7 @@ internal sealed class PeerValues(ValueFetcher fetcher, IMemberThreads threads, T
     private const long BytesMax = 8 << 20;
 
     private readonly ConcurrentDictionary<RevisionId, byte[]> _copies = new(); // A revision's value never changes.
-    private readonly Lock _requestGate = new(); // One request at a time: a crowd reads the same values, and a peer serves few at once.
+    private readonly Lock _requestGate = new(); // One request at a time: clients read the same values, and a peer serves few at once.
     private volatile DamagedValue? _lastMissing;
     private long _bytes;
 

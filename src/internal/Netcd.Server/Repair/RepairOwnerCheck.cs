@@ -8,7 +8,7 @@ using Netcd.Server.Options;
 
 namespace Netcd.Server.Repair;
 
-/// <summary>Tells a wrong <c>--wal-dir</c> from damage. Both look like a log that does not fit the state.</summary>
+/// <summary>Distinguishes a wrong <c>--wal-dir</c> from damage. Both look like a log that does not fit the state.</summary>
 /// <remarks>Each method returns what is wrong and what to do, or null.</remarks>
 internal sealed class RepairOwnerCheck(Remains remains, MemberOptions options)
 {
@@ -20,7 +20,7 @@ internal sealed class RepairOwnerCheck(Remains remains, MemberOptions options)
     private readonly List<ConfChange> _changes = [.. remains.ConfChanges.Select(static entry => ConfChangeCodec.Decode(entry.Data.Span))];
     private readonly IReadOnlyList<(string Path, IReadOnlyList<MemberId> Members)> _states = remains.ListStates();
 
-    /// <summary>Checks that the log and the state are of one member, as far as the files tell.</summary>
+    /// <summary>Checks that the log and the state are of one member, as far as the files show.</summary>
     /// <param name="identity">That of the note, or else of the log; null if both are lost.</param>
     public string? CheckFiles(WalMetadata? identity) =>
         !_hasLog ? $"{_wal} holds no log. {Remedy}. If the log is lost, move the data directory away, and start with --rejoin"

@@ -20,7 +20,7 @@ internal sealed class StartRepair(
     /// <summary>For how many election timeouts it waits in silence. The peers may be starting too, and a read error may pass.</summary>
     public const int PatienceTimeouts = 10;
 
-    private const string WayOut = "If they stay damaged or are lost, empty no data directory. "
+    private const string RecoveryHint = "If they stay damaged or are lost, empty no data directory. "
         + "\"netcdctl recover\" finds the newest copy, and gives the steps.";
 
     private readonly RepairFiles _repairs = new(files, directory);
@@ -93,7 +93,7 @@ internal sealed class StartRepair(
         var urls = note is { Identity: not null } ? note.PeerUrls : RepairPeers.ListUrls(remains, options);
         var owner = new RepairOwnerCheck(remains, options);
         var history = new DirectoryReader(files, directory).History;
-        await using var survey = new StartSurvey(urls, owner, _pieces, inquiry, options)
+        await using var probe = new RepairProbe(urls, owner, _pieces, inquiry, options)
         {
             Identity = note?.Identity ?? remains.Identity,
             History = history,
@@ -102,12 +102,12 @@ internal sealed class StartRepair(
         var isNewAttempt = damage is not null && _patched.Count == 0;
         var found = new RepairFindings
         {
-            Mistake = owner.CheckFiles(survey.Identity),
+            Mistake = owner.CheckFiles(probe.Identity),
             History = history,
             IsIntact = HasPassed(damage),
             IsExhausted = isNewAttempt && _repairs.IsExhausted(time.GetUtcNow()),
             MayPass = damage is { UnreadableBytes: > 0 },
-            CanReplay = trustsLog && logStart == EntryId.Zero && survey.Identity is not null,
+            CanReplay = trustsLog && logStart == EntryId.Zero && probe.Identity is not null,
             LogStart = logStart?.Index,
             IsBegun = damage is null && remains.HasFilesAside,
             NameMismatch = owner.CheckLoggedName(),
@@ -116,11 +116,11 @@ internal sealed class StartRepair(
         if (RepairTable.Choose(found).Step == RepairStep.Wait && trustsLog && note is null && damage is not null
             && !_patched.Contains(damage.Part))
         {
-            survey.Backend = damage.Part == DamagedPart.Backend ? BackendPatch.Begin(files, directory) : null;
-            survey.Log = damage.Part == DamagedPart.Wal && tail is not null ? BeginLogPatch(remains, tail) : null;
+            probe.Backend = damage.Part == DamagedPart.Backend ? BackendPatch.Begin(files, directory) : null;
+            probe.Log = damage.Part == DamagedPart.Wal && tail is not null ? BeginLogPatch(remains, tail) : null;
         }
 
-        (var step, found) = await AwaitStepAsync(survey, found, damage, cause, cancellationToken);
+        (var step, found) = await AwaitStepAsync(probe, found, damage, cause, cancellationToken);
         if (step == RepairStep.None)
         {
             _hasPassed = true;
@@ -132,7 +132,7 @@ internal sealed class StartRepair(
             _repairs.CountAttempt(time.GetUtcNow());
         }
 
-        var self = survey.Identity!; // Every other step needs it.
+        var self = probe.Identity!; // Every other step needs it.
         _isLastTry = damage is not null && step != RepairStep.Patch;
         switch (step)
         {
@@ -142,10 +142,10 @@ internal sealed class StartRepair(
                 MemberLog.RepairReplays(logger);
                 return null;
             case RepairStep.Patch:
-                survey.Backend?.Write(_repairs.KeepDamagedPages);
-                ReplaceLog(survey.Log?.Finish(), self);
+                probe.Backend?.Write(_repairs.KeepDamagedPages);
+                ReplaceLog(probe.Log?.Finish(), self);
                 _patched.Add(damage!.Part); // Only new damage is patched.
-                MemberLog.RepairHasPatched(logger, survey.Log is null ? "db" : "the WAL");
+                MemberLog.RepairHasPatched(logger, probe.Log is null ? "db" : "the WAL");
                 return null;
             case RepairStep.FetchState when found.Peers is { } peers:
                 SetAside(new RepairNote(RepairStage.FetchState, self, peers.Urls));
@@ -169,7 +169,7 @@ internal sealed class StartRepair(
 
     /// <summary>Asks the peers until the table has a step that neither waits nor refuses.</summary>
     private async Task<(RepairStep, RepairFindings)> AwaitStepAsync(
-        StartSurvey survey, RepairFindings found, Damage? damage, string cause, CancellationToken cancellationToken)
+        RepairProbe probe, RepairFindings found, Damage? damage, string cause, CancellationToken cancellationToken)
     {
         var startedAt = time.GetTimestamp();
         var (step, reason) = RepairTable.Choose(found);
@@ -177,7 +177,7 @@ internal sealed class StartRepair(
         {
             var isOverdue = time.GetElapsedTime(startedAt) >= PatienceTimeouts * options.ElectionTimeout;
             found = found with { IsOverdue = isOverdue, MayPass = found.MayPass && !isOverdue };
-            found = await survey.AskAsync(found, cancellationToken) with { IsIntact = HasPassed(damage) };
+            found = await probe.AskAsync(found, cancellationToken) with { IsIntact = HasPassed(damage) };
             (step, reason) = RepairTable.Choose(found);
             if (step != RepairStep.Wait || (isOverdue && !options.RestartsForRepair))
             {
@@ -186,14 +186,14 @@ internal sealed class StartRepair(
 
             if (isOverdue && reason != logged)
             {
-                MemberLog.RepairWaits(logger, cause, reason, WayOut);
+                MemberLog.RepairWaits(logger, cause, reason, RecoveryHint);
                 logged = reason;
             }
 
             await Task.Delay(options.ElectionTimeout / (isOverdue ? 1 : 4), time, cancellationToken);
         }
 
-        var next = step == RepairStep.Wait ? $" Then start this one again. {WayOut}" : "";
+        var next = step == RepairStep.Wait ? $" Then start this one again. {RecoveryHint}" : "";
         return step is RepairStep.Wait or RepairStep.Refuse
             ? throw new MemberStartException($"{cause} The member cannot repair itself: {reason}.{next}") { IsRepairRefused = true }
             : (step, found);

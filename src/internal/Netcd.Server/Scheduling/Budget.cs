@@ -1,10 +1,10 @@
 namespace Netcd.Server.Scheduling;
 
-/// <summary>Counts what requests have reserved, and queues those that wait for room. Its owner has the limit. Thread-safe.</summary>
+/// <summary>Counts what requests have reserved, and queues those that do not fit yet. Its owner has the limit. Thread-safe.</summary>
 /// <remarks>Unlike a <see cref="SemaphoreSlim"/>, it needs no thread pool, so the simulator can run it.</remarks>
 public sealed class Budget(TimeProvider time, IMemberThreads threads)
 {
-    /// <summary>Room also comes without a release: from a compaction, a commit or the garbage collector.</summary>
+    /// <summary>Space is also freed without a release: from a compaction, a commit or the garbage collector.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly Lock _gate = new();

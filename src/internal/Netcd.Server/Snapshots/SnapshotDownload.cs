@@ -61,7 +61,7 @@ public sealed class SnapshotDownload
         Direct,
         Spooling,
 
-        /// <summary>There is no room for a spool file.</summary>
+        /// <summary>There is no space for a spool file.</summary>
         Unprotected,
     }
 
@@ -138,7 +138,7 @@ public sealed class SnapshotDownload
         else
         {
             ReturnSpool();
-            GiveWay();
+            StopProtectingValues();
         }
     }
 
@@ -150,11 +150,11 @@ public sealed class SnapshotDownload
             return;
         }
 
-        GiveWay();
+        StopProtectingValues();
         Drain();
     }
 
-    private void GiveWay()
+    private void StopProtectingValues()
     {
         _stage = Stage.Unprotected;
         _values = _values.Loosen();

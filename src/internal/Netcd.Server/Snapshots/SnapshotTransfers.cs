@@ -20,7 +20,7 @@ internal sealed class SnapshotTransfers(
     /// <summary>How long the log is kept for a follower to catch up after it has received its snapshot.</summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(30);
 
-    /// <summary>A compaction waits for a transfer, unless that has stalled or the disk has lacked room for this long.</summary>
+    /// <summary>A compaction waits for a transfer, unless that has stalled or the disk has lacked free space for this long.</summary>
     private static readonly TimeSpan StallTimeMax = TimeSpan.FromMinutes(1);
 
     private readonly List<Transfer> _transfers = [];

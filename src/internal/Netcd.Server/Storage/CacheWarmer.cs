@@ -14,7 +14,7 @@ internal sealed class CacheWarmer(DataDirectory directory, BackgroundPacer pacer
     private const long BytesPerMiss = 4 * MemoryBudget.MiB;
     private const long MissesMin = 64;
 
-    /// <summary>The kernel may evict what was just read, although it reports room.</summary>
+    /// <summary>The kernel may evict what was just read, although it reports free memory.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
     private readonly BackgroundJob _job = new("reading db in order", JobFailure.StopsMember, time, logger) { RetryDelay = Pause };

@@ -3,7 +3,9 @@ using Netcd.Raft;
 
 namespace Netcd.Transport.Duplicates;
 
-/// <summary>Keeps a process that was refused as a duplicate away from the peers that cannot tell, such as etcds. Thread-safe.</summary>
+/// <summary>
+/// Keeps a process that was refused as a duplicate away from the peers that cannot detect duplicates, such as etcds. Thread-safe.
+/// </summary>
 /// <remarks>It goes on dialing those that refused it, and ends when one of them admits it: the member has then moved here.</remarks>
 internal sealed class Quarantine
 {

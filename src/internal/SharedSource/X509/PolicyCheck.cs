@@ -16,7 +16,7 @@ internal static class PolicyCheck
     /// <param name="path">From the leaf up to the trusted CA, whose own extensions do not count.</param>
     public static bool Passes(IReadOnlyList<X509Certificate2> path)
     {
-        // Each counts the certificates until its constraint acts.
+        // Each counts the certificates until its constraint takes effect.
         var (untilRequired, untilNoMapping, untilNoAny) = (int.MaxValue, int.MaxValue, int.MaxValue);
         HashSet<string> valid = [AnyPolicy];
         foreach (var certificate in path.SkipLast(1).Reverse())

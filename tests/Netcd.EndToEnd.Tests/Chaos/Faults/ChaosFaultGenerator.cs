@@ -20,7 +20,9 @@ internal sealed class ChaosFaultGenerator(
     /// <summary>Changes the members of a cluster over v3; null for v2.</summary>
     public SecuredMembership? Secured { get; init; }
 
-    /// <summary>Beside etcd 3.6 or later, checks the files of killed members. The restored copies, which need v2, are left out.</summary>
+    /// <summary>
+    /// In a cluster with etcd 3.6 or later, checks the files of killed members. The restored copies, which need v2, are left out.
+    /// </summary>
     public HandOverChecker? HandOver { get; init; }
 
     /// <summary>Returns a process, disk or clock fault.</summary>

@@ -43,7 +43,7 @@ internal sealed class BusyCluster : IAsyncDisposable
     /// <summary>Whether v2 was written, so that only what an etcd's next start reads must be free of it.</summary>
     public bool HasUsedV2 { get; set; }
 
-    /// <summary>Founds a cluster, which must reach the minor version.</summary>
+    /// <summary>Bootstraps a cluster, which must reach the minor version.</summary>
     public static async Task<BusyCluster> StartAsync(IReadOnlyList<ServerProgram> programs, int minor, int? snapshotCount)
     {
         var tls = new CertificateFolder();

@@ -31,7 +31,7 @@ public sealed class ReleaseFileTests : IDisposable
         }
 
         var check = await ChildProcess.RunAsync(TestServers.Netcd.Path, ["check", .. options.Arguments()], options.Environment);
-        Assert.True(check.Status is 0 or 3, check.Output + check.Errors); // 3: a stopped etcd does not tell its release.
+        Assert.True(check.Status is 0 or 3, check.Output + check.Errors); // 3: a stopped etcd does not report its release.
         Assert.DoesNotContain("STOP", check.Output, StringComparison.Ordinal);
         await RunAsync(TestServers.Netcdctl, "verify", "--data-dir", data);
         Assert.Contains($"key-{Keys}", await RunAsync(TestServers.Netcdctl, "dump", "--data-dir", data), StringComparison.Ordinal);

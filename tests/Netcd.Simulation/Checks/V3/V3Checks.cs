@@ -52,7 +52,7 @@ internal sealed class V3Checks
             }
             catch (ValueUnavailableException) when (member.IsDamaged)
             {
-                // An error is no wrong answer. The check has found the damage as any reader would.
+                // An error is not a wrong response. The check has found the damage as any reader would.
             }
 
             Leases.Observe(host.Number, member.V3.Store.Leases, now);

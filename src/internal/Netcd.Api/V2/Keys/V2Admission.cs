@@ -39,7 +39,7 @@ internal static class V2Admission
         return true;
     }
 
-    /// <summary>Counts a request that lacks the permission, so that a flood of them has a name too.</summary>
+    /// <summary>Counts a request that lacks the permission, so that a client that sends many of them is reported too.</summary>
     public static void CountDenied(Member member, HttpExchange exchange) =>
         Identify(member, exchange, isMetered: false).Admit(exchange.Path[V2KeysEndpoint.Prefix.Length..], exchange.Path.Length);
 

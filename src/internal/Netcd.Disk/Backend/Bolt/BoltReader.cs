@@ -166,7 +166,9 @@ internal sealed class BoltReader
         return node;
     }
 
-    /// <summary>Tries each page size, as bbolt does. It is that of the machine that created the file, and only a meta page tells.</summary>
+    /// <summary>
+    /// Tries each page size, as bbolt does. It is that of the machine that created the file, and only a meta page records it.
+    /// </summary>
     private BoltMeta? FindSecondMeta()
     {
         for (var pageBytes = BoltLayout.PageBytesMin; pageBytes <= BoltLayout.PageBytesMax; pageBytes *= 2)

@@ -11,7 +11,9 @@ internal struct NodeChecksum(ReadOnlySpan<byte> node, int count)
 
     public uint Value { get; private set; } = Crc32C.Update(0, node[..BoltLayout.StartOf(count)]);
 
-    /// <summary>Returns the sum of one pair. It tells the intact pairs of a damaged leaf from the others, and has no other use.</summary>
+    /// <summary>
+    /// Returns the sum of one pair. It distinguishes the intact pairs of a damaged leaf from the others, and has no other use.
+    /// </summary>
     public static uint OfPair(ReadOnlySpan<byte> key, uint valueCrc) => Update(crc: 0, key, valueCrc);
 
     public void Add(ReadOnlySpan<byte> key, uint valueCrc) => Value = Update(Value, key, valueCrc);

@@ -112,7 +112,7 @@ public sealed class SavedIndex
 
     private bool Save(KeyTree keys, HeaderSource readHeaders, long bytesMax)
     {
-        // The room that its own deletion has made is not enough for another.
+        // The space that deleting the index has freed is not enough to save a new index.
         var neededBytes = DiskReserve.ForScratch.Bytes + (2 * _droppedBytes);
         if (_fileSystem.FreeBytes(_directory) < neededBytes)
         {

@@ -73,7 +73,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <param name="archive">The archive.</param>
     /// <param name="span">The span that has the point in time.</param>
     /// <param name="pointInTime">The point in time.</param>
-    /// <param name="near">A path on a disk with room for the v3 data.</param>
+    /// <param name="near">A path on a disk with space for the v3 data.</param>
     /// <param name="onRead">Gets the size of each object that was read.</param>
     /// <exception cref="IOException">An object cannot be read or used.</exception>
     public static ArchiveReplay Open(ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead)
@@ -150,7 +150,7 @@ public sealed class ArchiveReplay : IDisposable
     }
 
     /// <summary>
-    /// Applies the next write, unless the stores have a point in time already. Returns false then, and at the end of the span.
+    /// Applies the next write, unless the stores have reached the point in time. Returns false then, and at the end of the span.
     /// </summary>
     /// <exception cref="ArchiveException">The next write may have been made before or after that time.</exception>
     public bool MoveNext(PointInTime until)
@@ -191,7 +191,7 @@ public sealed class ArchiveReplay : IDisposable
 
     private Version? StorageVersion => _replay.State.Cluster.View is { Features.HasStorageVersion: true } view ? view.ParsedVersion : null;
 
-    /// <summary>Loads the newest base before a point in time that is whole.</summary>
+    /// <summary>Loads the newest intact base before a point in time.</summary>
     private static ArchiveReplay OpenBase(ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead)
     {
         foreach (var name in span.Bases.Skip(1).Reverse())

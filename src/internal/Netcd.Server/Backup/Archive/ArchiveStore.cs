@@ -37,7 +37,7 @@ public sealed class ArchiveStore : IDisposable
     /// <summary>The reader's time. No write can be later.</summary>
     internal long NowMs => _clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Reads the key and the settings, and does not access the store.</summary>
+    /// <summary>Reads the key and the settings, and does not access the object store.</summary>
     /// <exception cref="IOException">One of them is invalid.</exception>
     public static ArchiveStore Open(ArchiveOptions options) => Open(options, TimeProvider.System);
 

@@ -2,7 +2,7 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Server.Backup.Archive;
 
-/// <summary>Tells an entry from those that other clusters have at its place.</summary>
+/// <summary>Distinguishes an entry from those that other clusters have at its place.</summary>
 internal readonly record struct EntryMark(EntryId Id, ulong RequestId)
 {
     public ulong Index => Id.Index;

@@ -9,7 +9,7 @@ namespace Netcd.Server.Backup.Archive;
 /// <param name="Parent">The writer of the segment before it.</param>
 internal readonly record struct LogSegmentName(ChainName Chain, long Number, ulong First, ulong Last, uint Writer, uint Parent)
 {
-    /// <summary>A store lists that many names with one request.</summary>
+    /// <summary>An object store lists that many names with one request.</summary>
     public const int PerFolder = 1000;
 
     public bool IsVersion1 => Writer == 0;

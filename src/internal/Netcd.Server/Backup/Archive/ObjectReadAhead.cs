@@ -5,7 +5,7 @@ namespace Netcd.Server.Backup.Archive;
 
 /// <summary>Downloads and unpacks the next objects of a list while one reader takes them in order.</summary>
 /// <param name="archive">The archive. Half of its <see cref="ArchiveStore.ReadAheadBytes"/> are for downloads, half for content.</param>
-/// <param name="objects">The objects, with their sizes in the store.</param>
+/// <param name="objects">The objects, with their sizes in the bucket.</param>
 internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedObject> objects) : IDisposable
 {
     /// <summary>At 30 ms each, these are 2,000 requests a second. S3 allows 5,500 for a prefix.</summary>
@@ -51,7 +51,7 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
         }
     }
 
-    /// <summary>A small object may have a large content. If there is no room for that, the reader unpacks it.</summary>
+    /// <summary>A small object may have a large content. If there is no memory for that, the reader unpacks it.</summary>
     private void Prefetch(Download download)
     {
         try
@@ -87,7 +87,7 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
 
         public Lazy<byte[]> Content { get; }
 
-        /// <summary>Takes room for the content. Returns false if there is none, or the reader has passed the object.</summary>
+        /// <summary>Reserves memory for the content. Returns false if there is none, or the reader has passed the object.</summary>
         public bool TryReserve(ref long room, long bytes)
         {
             if (Interlocked.Add(ref room, -bytes) >= 0 && Interlocked.CompareExchange(ref _reservedBytes, bytes, 0) != Dropped)
@@ -99,7 +99,7 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
             return false;
         }
 
-        /// <summary>Returns the room that it has taken.</summary>
+        /// <summary>Returns the memory that it has taken.</summary>
         public long Drop() => Interlocked.Exchange(ref _reservedBytes, Dropped);
     }
 }

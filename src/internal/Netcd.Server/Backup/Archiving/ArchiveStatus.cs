@@ -18,10 +18,10 @@ public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, Dat
     /// <summary>Whether this member has found that the writer uses another directory or bucket.</summary>
     public bool IsApart { get; init; }
 
-    /// <summary>Whether this member could not write it as a leader, because its requests to the store fail.</summary>
+    /// <summary>Whether this member could not write it as a leader, because its requests to the object store fail.</summary>
     public bool IsUnreachable { get; init; }
 
-    /// <summary>The bases of any history that are in clear text, although this writer has a key.</summary>
+    /// <summary>The bases of any timeline that are in clear text, although this writer has a key.</summary>
     public int ClearBases { get; init; }
 
     /// <summary>The timelines with writes that the cluster lacks, until a person dismisses them.</summary>

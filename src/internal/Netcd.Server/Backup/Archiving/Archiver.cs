@@ -52,7 +52,7 @@ internal sealed class Archiver(
     private volatile WriteAge? _last;
     private volatile ArchiveStatus _status = new(IsWriter: false, LastWrite: null, BehindSince: null, Gaps: 0);
 
-    /// <summary>Any thread. It stays true while a call to the store hangs: what that call uploads counts as missing.</summary>
+    /// <summary>Any thread. It stays true while a call to the object store hangs: what that call uploads counts as missing.</summary>
     public ArchiveStatus Status => _status with { IsWriter = choice.IsChosen, Lag = _lag?.Read(time), LastWriteAge = _last?.Read(time) };
 
     /// <summary>What the member reports to its peers: its tag, and its claim once that is confirmed. Any thread.</summary>
@@ -73,7 +73,7 @@ internal sealed class Archiver(
         await job.ConfigureAwait(IgnoreFailure);
     }
 
-    /// <summary>Gives the last writes of a stopped member a point in time to reach the store, and warns if they have not.</summary>
+    /// <summary>Gives the last writes of a stopped member a short time to reach the object store, and warns if they have not.</summary>
     public Task WaitForStopAsync() => _stopWait ??= AwaitLastWritesAsync();
 
     private async Task AwaitLastWritesAsync()
@@ -171,7 +171,7 @@ internal sealed class Archiver(
         if (isPublished && judge.OwnIndex is null)
         {
             judge.OwnIndex = tail.Last?.Entry.Index ?? tail.Start.Index;
-            Enter(search: null); // An earlier claim would not tell this member from a copy.
+            Enter(search: null); // An earlier claim would not distinguish this member from a copy.
         }
 
         var isChosen = choice.IsChosen && judge.OwnIndex is not null;
@@ -238,7 +238,7 @@ internal sealed class Archiver(
         return hasNewTag;
     }
 
-    /// <summary>A store that refuses even the claim may be full, so the retention runs all the same.</summary>
+    /// <summary>An object store that refuses even the claim may be full, so the retention runs all the same.</summary>
     private async Task<ChainWriter?> ClaimAsync(Search search, OpenChain chain, bool mayDecide)
     {
         try
@@ -263,7 +263,7 @@ internal sealed class Archiver(
             _status = _status with { Gaps = _status.Gaps + 1 };
         }
 
-        // A claim from before the member's first write does not tell it from a copy, so it covers no later write.
+        // A claim from before the member's first write does not distinguish it from a copy, so it covers no later write.
         var isOutgrown = judge.OwnIndex is null && tail.Last?.Entry.Index > session.Writer.Claim.Latest.Index;
         if (isOutgrown || ((mayDecide || session.Writer.IsOnTrial) && session.Check.IsDue && !await CheckAsync(session, mayDecide)))
         {
@@ -283,7 +283,7 @@ internal sealed class Archiver(
             session.Upkeep.StartJob(mayStartBase: canGoOn, mayDelete: session.Checks >= ChecksBeforeDeletion);
         }
 
-        // A first base and a deletion may finish. Otherwise a store that is slower than the clients would never get either.
+        // A first base and a deletion may finish. Otherwise an object store that is slower than the clients would never get either.
         if (!canGoOn && !session.Upkeep.IsNeeded)
         {
             Enter(new Search(time));

@@ -4,7 +4,7 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Uploads the objects of one base. Disposing of it before the manifest deletes them: the store may be full.</summary>
+/// <summary>Uploads the objects of one base. Disposing of it before the manifest deletes them: the bucket may be full.</summary>
 /// <remarks>
 /// A member keeps compacted values only briefly for a reader. So after a minute or a failure, or once a compaction waits, the remaining
 /// parts go to the local disk first, and their upload may take any time.

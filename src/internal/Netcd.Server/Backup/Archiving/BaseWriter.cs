@@ -23,7 +23,7 @@ internal sealed class BaseWriter(
     /// <param name="claim">The claim of its writer.</param>
     /// <param name="nowMs">The current time.</param>
     /// <param name="cancellationToken">Abandons the base.</param>
-    /// <exception cref="IOException">The store has failed, or the member has nothing to save yet.</exception>
+    /// <exception cref="IOException">The object store has failed, or the member has nothing to save yet.</exception>
     public async Task<(BaseName Name, BaseManifest Manifest)> WriteAsync(
         OpenChain chain, WriterClaim claim, long nowMs, CancellationToken cancellationToken)
     {

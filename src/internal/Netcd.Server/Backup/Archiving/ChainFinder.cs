@@ -30,7 +30,7 @@ internal sealed class ChainFinder(
     /// <param name="mayWait">Whether it still waits for its peers: for their tags, or for the writes that it lacks.</param>
     public async Task<OpenChain?> FindAsync(bool mayWait)
     {
-        var survey = await timeline.AskPeersAsync();
+        var probe = await timeline.AskPeersAsync();
         if (!choice.MayUpload)
         {
             return null;
@@ -38,7 +38,7 @@ internal sealed class ChainFinder(
 
         if (timeline.Tag is not { } tag)
         {
-            await ChooseTimelineAsync(survey, mayWait);
+            await ChooseTimelineAsync(probe, mayWait);
             return null;
         }
 
@@ -63,7 +63,7 @@ internal sealed class ChainFinder(
             }
 
             // Once a majority has the tag, no later leader begins a second timeline.
-            if (!survey.IsSpread && mayWait)
+            if (!probe.IsSpread && mayWait)
             {
                 return null;
             }
@@ -86,7 +86,7 @@ internal sealed class ChainFinder(
             return Start(tag, last, end, claims);
         }
 
-        // A base that was under way when someone emptied the store lacks parts, or the segments after it.
+        // A base that was under way when someone emptied the bucket lacks parts, or the segments after it.
         if (chain.Base is ({ } name, { Writer: not 0 and var writer }) && !claims.Exists(claim => claim.Writer == writer))
         {
             end = end with { Fault = new ArchiveException($"Objects were deleted while {name.ManifestName} was written.") };
@@ -107,8 +107,8 @@ internal sealed class ChainFinder(
     }
 
     /// <summary>
-    /// Takes a timeline that no peer could tell, as beside etcd or netcd 0.2.0: one that this directory has a record of, or that has an
-    /// entry from this member's own time in the cluster.
+    /// Takes a timeline that no peer could report, as in a cluster with etcd or netcd 0.2.0: one that this directory has a record
+    /// of, or that has an entry from this member's own time in the cluster.
     /// </summary>
     /// <returns>The timelines that it has skipped, and whether their last entry is in its log.</returns>
     public async Task<List<(string TimelineId, bool? IsInLog)>> AdoptAsync()
@@ -137,7 +137,7 @@ internal sealed class ChainFinder(
     private static EntryMark NewestOf(List<WriterClaim> claims) =>
         WriterClaim.Valid(claims).Select(static claim => claim.Latest).DefaultIfEmpty().MaxBy(static mark => mark.Index);
 
-    private async Task ChooseTimelineAsync(TimelineSurvey survey, bool mayWait)
+    private async Task ChooseTimelineAsync(TimelineProbe probe, bool mayWait)
     {
         if (!await judge.CatchUpAsync())
         {
@@ -146,7 +146,7 @@ internal sealed class ChainFinder(
 
         // A peer may yet upload an entry that proves one of them.
         var others = await AdoptAsync();
-        if (timeline.Tag is not null || (mayWait && (!survey.HasQuorum || others.Exists(static other => other.IsInLog != false))))
+        if (timeline.Tag is not null || (mayWait && (!probe.HasQuorum || others.Exists(static other => other.IsInLog != false))))
         {
             return;
         }

@@ -70,7 +70,7 @@ internal sealed class ChainUpkeep : IDisposable
             return;
         }
 
-        // The retention goes first, since a base may fail because the store is full. Only the first base of a chain is more urgent.
+        // The retention goes first, since a base may fail because the bucket is full. Only the first base of a chain is more urgent.
         var nowMs = _archive.NowMs;
         var isRetentionDue = mayDelete && _retention.IsDue;
         if (mayStartBase && IsBaseDue(nowMs) && (!isRetentionDue || (Chain.Base is null && !HasFailed)))

@@ -9,7 +9,7 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Makes this member's claims, and judges those of others. It tells a cluster from a copy of its volumes.</summary>
+/// <summary>Makes this member's claims, and judges those of others. It distinguishes a cluster from a copy of its volumes.</summary>
 /// <remarks>
 /// A copy has the tag too. But each start writes an entry, so the claim of a copy names an entry that the original lacks. The original
 /// voids such a claim, and the copy then begins a timeline of its own. Until the original has had time for that, the claim is on trial,
@@ -50,7 +50,7 @@ internal sealed class ClaimJudge(
     public void EndTrial(ChainWriter writer)
     {
         writer.IsOnTrial = false;
-        timeline.IsConfirmed |= writer.Claim.Latest.Index >= OwnIndex; // An original cannot tell an earlier claim from its own.
+        timeline.IsConfirmed |= writer.Claim.Latest.Index >= OwnIndex; // An original cannot distinguish an earlier claim from its own.
     }
 
     /// <summary>Records that the cluster has stopped, so that its next start needs no trial.</summary>

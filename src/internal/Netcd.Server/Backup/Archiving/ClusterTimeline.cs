@@ -6,8 +6,10 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>The timeline that this member's cluster writes. The member keeps its tag on disk, and the members tell it each other.</summary>
-/// <remarks>A forced or restored cluster has no tag, and no peer that could tell it the original's.</remarks>
+/// <summary>
+/// The timeline that this member's cluster writes. The member keeps its tag on disk, and the members report the tag to each other.
+/// </summary>
+/// <remarks>A forced or restored cluster has no tag, and no peer that could report the original's tag.</remarks>
 internal sealed class ClusterTimeline(
     BackupTimelineMarkers markers, ClusterMembership membership, PeerStatusReader statuses, IMemberThreads threads,
     CancellationToken stopping)
@@ -55,7 +57,7 @@ internal sealed class ClusterTimeline(
     }
 
     /// <summary>Asks all peers, records their settings, and takes the newest of their tags.</summary>
-    public async Task<TimelineSurvey> AskPeersAsync()
+    public async Task<TimelineProbe> AskPeersAsync()
     {
         var cluster = membership.Current;
         var peers = cluster.Members.Remove(membership.Id).Values.ToList();
@@ -84,7 +86,7 @@ internal sealed class ClusterTimeline(
         var writer = writing.Value?.Writer ?? 0;
         IsConfirmed |= writer != 0;
         responses[membership.Id] = (tag, 0);
-        var survey = TimelineSurvey.Of(cluster.Members.Count, responses.Values, tag, writer);
-        return survey with { SavedIndex = savedIndexes.GetValueOrDefault(writing.Key) };
+        var probe = TimelineProbe.Of(cluster.Members.Count, responses.Values, tag, writer);
+        return probe with { SavedIndex = savedIndexes.GetValueOrDefault(writing.Key) };
     }
 }

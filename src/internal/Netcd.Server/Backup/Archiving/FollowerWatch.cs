@@ -32,7 +32,7 @@ internal sealed class FollowerWatch(
     /// <summary>Whether the writer's objects do not appear in what this member's <c>--backup-url</c> names.</summary>
     public bool IsApart { get; private set; }
 
-    /// <summary>Whether the last look at the store, or an upload since, has failed.</summary>
+    /// <summary>Whether the last look at the bucket, or an upload since, has failed.</summary>
     public bool IsUnreachable { get; private set; }
 
     /// <summary>The time that a new writer gets to go on by itself.</summary>
@@ -111,7 +111,7 @@ internal sealed class FollowerWatch(
             return;
         }
 
-        // A store that was emptied lacks the claim too, until the writer notices.
+        // A bucket that was emptied lacks the claim too, until the writer notices.
         _unseenSince ??= time.GetTimestamp();
         _look.Set(options.CheckInterval);
         if (!IsApart && time.GetElapsedTime(_unseenSince.Value) >= 2 * options.CheckInterval)

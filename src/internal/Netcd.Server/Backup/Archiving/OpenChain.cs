@@ -7,7 +7,7 @@ internal sealed class OpenChain(ChainName name, long historyStartMs, ChainHead h
 {
     public ChainName Name => name;
 
-    /// <summary>When the first chain of its history began, in Unix time.</summary>
+    /// <summary>When the first chain of its timeline began, in Unix time.</summary>
     public long HistoryStartMs => historyStartMs;
 
     public ChainHead Head { get; set; } = head;
@@ -21,6 +21,6 @@ internal sealed class OpenChain(ChainName name, long historyStartMs, ChainHead h
     /// <summary>Its newest base; null until the first is complete.</summary>
     public (BaseName Name, BaseManifest Manifest)? Base { get; set; }
 
-    /// <summary>The end of the history's last chain, and why it could not go on. Null for the first, and after a change of key.</summary>
+    /// <summary>The end of the timeline's last chain, and why it could not go on. Null for the first, and after a change of key.</summary>
     public (ArchivePoint From, string Reason)? Gap { get; init; }
 }

@@ -2,7 +2,7 @@ using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>The newest chain of a timeline, as the store has it.</summary>
+/// <summary>The newest chain of a timeline, as the bucket has it.</summary>
 /// <param name="Name">The chain.</param>
 /// <param name="Chain">Its end and its newest base; null if no base of it can be read, as after a change of key.</param>
 /// <param name="Fault">Why it cannot be continued; null if it can.</param>

@@ -4,7 +4,7 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Compatibility.Peers;
 
-/// <summary>What this member knows about the program of another, at one moment.</summary>
+/// <summary>What this member knows about the program of another, at one point in time.</summary>
 internal readonly record struct KnownPeer(MemberRecord Record)
 {
     /// <summary>After this many failed probes on one connection, a peer is taken for one that will not say what it is.</summary>

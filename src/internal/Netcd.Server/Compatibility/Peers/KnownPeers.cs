@@ -3,7 +3,7 @@ using Netcd.Server.Cluster;
 
 namespace Netcd.Server.Compatibility.Peers;
 
-/// <summary>What this member knows about all others, at one moment. The gates and filters decide by it.</summary>
+/// <summary>What this member knows about all others, at one point in time. The gates and filters decide by it.</summary>
 /// <param name="Cluster">The membership.</param>
 /// <param name="Self">This member.</param>
 /// <param name="Others">The other members.</param>

@@ -17,8 +17,10 @@ internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster,
     /// <summary>Whether it panics at a v2 entry.</summary>
     public bool LacksV2 => IsEtcd3 && EtcdFeatures.Of(Release).LacksV2;
 
-    /// <summary>Whether it is a netcd 0.1.0, which knows neither the record of the way back nor a limit of learners.</summary>
-    public bool IsOlderNetcd => Status is { KnowsWayBack: false };
+    /// <summary>
+    /// Whether it is a netcd 0.1.0, which knows neither the record that blocks a rollback to etcd nor a limit of learners.
+    /// </summary>
+    public bool IsOlderNetcd => Status is { KnowsRollback: false };
 
     public V3Support Support => Status switch
     {
@@ -38,7 +40,7 @@ internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster,
             return null;
         }
 
-        // Only a response tells an etcd from a netcd. A timeout tells nothing.
+        // Only a response distinguishes an etcd from a netcd. A timeout proves nothing.
         var program = new PeerProgram(member.Id, release, version.Cluster, Status: null);
         return release.Major < 3 ? program
             : await PeerStatusReader.FetchAsync(member, inquiry, timeout, cancellationToken) is { } status

@@ -19,7 +19,7 @@ internal sealed class V2Gate(
     public bool IsWayBackClosed => membership.Current.Features.LacksV2 && V2WayBack.IsClosed(store);
 
     /// <summary>Why no v2 entry may be proposed, as far as is known; null if one may.</summary>
-    /// <remarks>Once the way back is closed, a member that is down stops nothing: senders withhold the entries from an etcd.</remarks>
+    /// <remarks>Once rollback to etcd is blocked, a member that is down stops nothing: senders withhold the entries from an etcd.</remarks>
     public string? Refusal =>
         !IsActive || membership.IsAlone ? null
         : etcds.WithoutV2 is { } etcd ? NotCapable($"member {etcd.Id} is etcd {etcd.Release}, which has no v2 API")

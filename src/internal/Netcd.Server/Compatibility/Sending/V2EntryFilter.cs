@@ -25,12 +25,12 @@ internal sealed class V2EntryFilter(
     private readonly HashSet<MemberId> _excluded = []; // Raft retries at each heartbeat, and one log line is enough.
 
     /// <summary>Whether there is anything to check.</summary>
-    public bool IsActive => gate.IsActive || IsBeingFounded;
+    public bool IsActive => gate.IsActive || IsBootstrapping;
 
     /// <summary>
     /// Whether an initial member of any release may still start, after the others have published themselves with v2 puts.
     /// </summary>
-    private bool IsBeingFounded => versionChoice.Current.Features.HasV3Api && !EtcdFeatures.Of(versionChoice.Cluster).IsDecided;
+    private bool IsBootstrapping => versionChoice.Current.Features.HasV3Api && !EtcdFeatures.Of(versionChoice.Cluster).IsDecided;
 
     /// <summary>Whether an entry is one for v2 that a release does not apply. Null stands for any release.</summary>
     private static bool IsFatal(Entry entry, PeerProgram? etcd)

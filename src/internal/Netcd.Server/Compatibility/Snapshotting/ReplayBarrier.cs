@@ -22,7 +22,7 @@ internal sealed class ReplayBarrier(AppliedState state)
     {
         get
         {
-            // While the way back is closed, no etcd can use the directory anyway.
+            // While rollback to etcd is blocked, no etcd can use the directory anyway.
             if (_lastV2Index > _index && _view.Features.LacksV2 && !V2WayBack.IsClosed(state.V2Store))
             {
                 _index = _lastV2Index;

@@ -25,7 +25,7 @@ public static class V2WayBack
     private static readonly KeyPath Users = KeySpaces.Auth.Append("users"u8);
     private static readonly KeyPath Roles = KeySpaces.Auth.Append("roles"u8);
 
-    /// <summary>Whether the way back is closed, if the cluster version is 3.6 or later.</summary>
+    /// <summary>Whether rollback to etcd is blocked, if the cluster version is 3.6 or later.</summary>
     public static bool IsClosed(V2StoreReader store) => IsRecorded(store) || HasData(store);
 
     /// <summary>Whether the store has what etcd 3.6 refuses and 3.7 drops: keys, directories, users or roles.</summary>

@@ -59,7 +59,7 @@ internal sealed class V2AuthCommands(Proposer proposals, V2AuthRecords records)
     /// </summary>
     private async Task EnsureDirectoriesAsync()
     {
-        if (_hasDirectories && records.HasDirectories) // They are dropped if the way back to etcd opens and closes again.
+        if (_hasDirectories && records.HasDirectories) // They are dropped if rollback is unblocked and blocked again.
         {
             return;
         }

@@ -13,15 +13,16 @@ internal sealed class LeaseForwarder(RaftProgress progress, ClusterMembership me
 
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(2);
 
-    private long _leaderWithoutBatches = -1; // As a count of leader changes.
+    /// <summary>The count of leader changes when a leader last failed to renew a whole batch. The next leader is tried anew.</summary>
+    private long _leaderChangesAtFailedBatch = -1;
 
     /// <summary>False once the present leader has turned out to be an etcd, or a netcd before 0.4.0.</summary>
-    public bool SendsBatches => Volatile.Read(ref _leaderWithoutBatches) != progress.LeaderChanges;
+    public bool SendsBatches => Volatile.Read(ref _leaderChangesAtFailedBatch) != progress.LeaderChanges;
 
     /// <summary>Renews leases. Several at once fail unless <see cref="SendsBatches"/> holds.</summary>
     public async Task<LeaseTtl[]?> RenewAsync(RenewRequest request, CancellationToken cancellationToken)
     {
-        var leader = progress.LeaderChanges;
+        var leaderChanges = progress.LeaderChanges; // Read first, so that a leader elected meanwhile is not blamed.
         var message = LeaseMessages.WriteRenewRequest(request with { Sender = (membership.Id, progress.Term) });
         if (await SendAsync(RenewalPath, message, cancellationToken) is not { } response)
         {
@@ -34,7 +35,7 @@ internal sealed class LeaseForwarder(RaftProgress progress, ClusterMembership me
             return renewed;
         }
 
-        Volatile.Write(ref _leaderWithoutBatches, leader);
+        Volatile.Write(ref _leaderChangesAtFailedBatch, leaderChanges);
         return null;
     }
 

@@ -28,7 +28,7 @@ internal sealed class V3ChaosClient(
     /// <summary>The user that compacts.</summary>
     public required ChaosLogin Root { get; init; }
 
-    /// <summary>True beside etcds: one that was paused as the leader revokes leases early.</summary>
+    /// <summary>True in a mixed cluster: an etcd that was paused as the leader revokes leases early.</summary>
     public required bool MayLoseLeasesEarly { get; init; }
 
     /// <summary>Runs until canceled, starting at most one operation per <paramref name="interval"/>.</summary>

@@ -7,7 +7,7 @@ namespace Netcd.Server.Backup.Archiving;
 /// <param name="HasQuorum">Whether a majority has responded.</param>
 /// <param name="IsSpread">Whether a majority has this member's tag.</param>
 /// <param name="Writer">The claim with which a confirmed peer writes the timeline now; 0 if none does.</param>
-internal sealed record TimelineSurvey(bool HasQuorum, bool IsSpread, uint Writer)
+internal sealed record TimelineProbe(bool HasQuorum, bool IsSpread, uint Writer)
 {
     /// <summary>The last entry that this peer has uploaded; 0 if it does not say.</summary>
     public ulong SavedIndex { get; init; }
@@ -16,11 +16,11 @@ internal sealed record TimelineSurvey(bool HasQuorum, bool IsSpread, uint Writer
     /// <param name="responses">This member's and those of its peers; null for one that cannot carry a tag.</param>
     /// <param name="tag">This member's tag.</param>
     /// <param name="writer">The claim of a confirmed peer, or 0.</param>
-    public static TimelineSurvey Of(
+    public static TimelineProbe Of(
         int members, IReadOnlyCollection<(TimelineTag? Tag, uint Writer)?> responses, TimelineTag? tag, uint writer)
     {
         var tags = responses.OfType<(TimelineTag? Tag, uint Writer)>().Select(static response => response.Tag).ToList();
         var majority = Majority.Of(members - (responses.Count - tags.Count));
-        return new TimelineSurvey(tags.Count >= majority, tags.Count(other => other == tag) >= majority, writer);
+        return new TimelineProbe(tags.Count >= majority, tags.Count(other => other == tag) >= majority, writer);
     }
 }

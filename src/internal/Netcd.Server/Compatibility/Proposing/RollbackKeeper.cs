@@ -8,17 +8,19 @@ using Netcd.Store.V2;
 
 namespace Netcd.Server.Compatibility.Proposing;
 
-/// <summary>Logs when the way back to etcd closes and opens. As leader, opens it once v2 is out of use. Driver thread only.</summary>
+/// <summary>
+/// Logs when v2 data blocks a rollback to etcd, and when that ends. As leader, unblocks it once v2 is out of use. Driver thread only.
+/// </summary>
 /// <param name="node">The Raft node.</param>
 /// <param name="store">The v2 store.</param>
 /// <param name="gate">Knows whether a v2 entry may be proposed.</param>
 /// <param name="isBarrierSaved">Whether a snapshot covers every entry that an etcd must not replay.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Logs for the operator.</param>
-internal sealed class WayBackKeeper(
+internal sealed class RollbackKeeper(
     RaftNode node, V2StoreReader store, V2Gate gate, Func<bool> isBarrierSaved, TimeProvider time, ILogger logger)
 {
-    /// <summary>Opening costs a snapshot on every member, so a store that is empty for a moment stays in use.</summary>
+    /// <summary>Unblocking costs a snapshot on every member, so a store that is empty for a moment stays in use.</summary>
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
 
     private bool _hasLoggedClosure;

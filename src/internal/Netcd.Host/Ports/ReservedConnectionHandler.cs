@@ -6,7 +6,7 @@ using Netcd.Http.Responses;
 namespace Netcd.Host.Ports;
 
 /// <summary>Serves one request on a connection for which there is no lasting memory. A watch gets the reason instead.</summary>
-internal sealed class OverflowHandler(IHttpHandler api, IRejectedConnectionListener rejections) : IHttpHandler
+internal sealed class ReservedConnectionHandler(IHttpHandler api, IRejectedConnectionListener rejections) : IHttpHandler
 {
     private static readonly byte[] Reason = Encoding.ASCII.GetBytes(ConnectionMemory.Reason);
 

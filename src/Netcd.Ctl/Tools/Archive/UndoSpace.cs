@@ -7,7 +7,7 @@ using Netcd.Store.V2.Tree;
 namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>Adds up the writes of an undo against the quotas of the store and of the prefixes, before the first is made.</summary>
-internal sealed class UndoRoom(bool isV2)
+internal sealed class UndoSpace(bool isV2)
 {
     /// <summary>The most that a v3 record takes beside its key and value.</summary>
     private const long RecordBytes = 72;

@@ -4,12 +4,15 @@ using Ticket = Netcd.Host.Ports.ConnectionMemory.Ticket;
 
 namespace Netcd.Host.Ports;
 
-/// <summary>The way in while memory is short: a few connections, served until newer ones need their place. Not thread-safe.</summary>
+/// <summary>
+/// The few connections that are still accepted while memory is short, so that operators and probes get in. Each is served until a newer one
+/// needs its place. Not thread-safe.
+/// </summary>
 /// <remarks>
 /// A command or a probe leaves by itself. A gRPC client that stays is evicted, and would come back at once and evict the next. So its
 /// address may then only replace its like, after a second. Otherwise it is refused, which makes it back off.
 /// </remarks>
-internal sealed class ConnectionOverflow(TimeProvider time)
+internal sealed class ReservedConnections(TimeProvider time)
 {
     /// <summary>As many again may not have sent anything yet.</summary>
     public const int HttpMax = 128;
@@ -38,7 +41,7 @@ internal sealed class ConnectionOverflow(TimeProvider time)
             : isGrpc ? ChooseAmongGrpc(ticket)
             : list.GroupBy(AddressOf).MaxBy(static ofOneAddress => ofOneAddress.Count())?.First();
         ticket.MoveTo(list);
-        ticket.OverflowedAt = time.GetTimestamp();
+        ticket.ReservedAt = time.GetTimestamp();
         evicted?.MoveTo(list: null);
         return evicted;
     }
@@ -61,7 +64,7 @@ internal sealed class ConnectionOverflow(TimeProvider time)
         var staying = _grpc.FirstOrDefault(one => _evictedAddresses.Contains(AddressOf(one)));
         if (_evictedAddresses.Contains(AddressOf(newcomer)))
         {
-            return staying is not null && time.GetElapsedTime(staying.OverflowedAt) >= StayMin ? staying : newcomer;
+            return staying is not null && time.GetElapsedTime(staying.ReservedAt) >= StayMin ? staying : newcomer;
         }
 
         if (_evictedAddresses.Count == AddressesMax)

@@ -12,7 +12,7 @@ namespace Netcd.Server.Repair;
 
 /// <summary>Asks the peers of a member that cannot start, collects the pieces of a patch, and serves its own meanwhile.</summary>
 /// <remarks>A peer need not be intact, or able to start. So members heal each other even if all are damaged.</remarks>
-internal sealed class StartSurvey(
+internal sealed class RepairProbe(
     IReadOnlyList<string> urls, RepairOwnerCheck owner, IntactPieces own, IClusterInquiry inquiry, MemberOptions options) : IAsyncDisposable
 {
     private IAsyncDisposable? _serving;

@@ -2,7 +2,7 @@ using Netcd.Server.Backup.Archiving;
 
 namespace Netcd.Server.Tests.Backup;
 
-public sealed class TimelineSurveyTests
+public sealed class TimelineProbeTests
 {
     private static readonly TimelineTag Own = new(History: 1, Term: 2, Index: 3);
 
@@ -23,6 +23,6 @@ public sealed class TimelineSurveyTests
         var responses = members.Where(static member => member != '-')
             .Select(static member => member == 'e' ? default((TimelineTag?, uint)?) : (member == 't' ? Own : null, 0)).ToList();
 
-        Assert.Equal(new TimelineSurvey(hasQuorum, isSpread, Writer: 0), TimelineSurvey.Of(members.Length, responses, Own, writer: 0));
+        Assert.Equal(new TimelineProbe(hasQuorum, isSpread, Writer: 0), TimelineProbe.Of(members.Length, responses, Own, writer: 0));
     }
 }

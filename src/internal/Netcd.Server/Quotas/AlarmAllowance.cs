@@ -23,7 +23,7 @@ namespace Netcd.Server.Quotas;
 /// <see cref="AutoDisarm"/> ends the alarm in 55. Ten ticks later, <see cref="Tick"/> forgets the start.
 /// </para>
 /// </remarks>
-public sealed class AlarmMargin
+public sealed class AlarmAllowance
 {
     /// <summary>An alarm that is absent for so long has ended, and is not just lifted for a write.</summary>
     private const int EndTicks = 10;
@@ -34,12 +34,12 @@ public sealed class AlarmMargin
     private volatile FullStore? _full;
     private volatile int _ticksWithoutAlarm = EndTicks;
 
-    internal AlarmMargin(MvccReader store, Proposer proposals) => (_store, _proposals) = (store, proposals);
+    internal AlarmAllowance(MvccReader store, Proposer proposals) => (_store, _proposals) = (store, proposals);
 
     /// <summary>Whether an alarm that is absent now may only be lifted for a write.</summary>
     internal bool WasAlarmJustActive => _ticksWithoutAlarm < EndTicks;
 
-    /// <summary>Set once all members have room. A write then leaves the alarm lifted, or it would undo a disarm in flight.</summary>
+    /// <summary>Set once all members have free space. A write then leaves the alarm lifted, or it would undo a disarm in flight.</summary>
     internal bool IsAlarmEnding { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Whether a write is of a kind that passes the active alarms.</summary>
@@ -120,7 +120,7 @@ public sealed class AlarmMargin
 
     private int CountSteps(MvccRequest request, FullStore full, TxnRequest? parent) => request switch
     {
-        // As in etcd, a plain put tells whether the store is full.
+        // As in etcd, a plain put shows whether the store is full.
         PutRequest put => OverQuotaWrite.Find(put, parent, _store, full.Revision) is { } kind
             && (kind.IsKnownKey || OverQuotaWrite.IsGuarded(put, parent))
             ? kind.Steps

@@ -23,9 +23,9 @@ aarch64) target=linux-arm64 ;;
 esac
 export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
 
-run_tests() { # check, the property of eng/tests.proj that selects projects, filter
+run_tests() { # check, project or solution, filter
     # A shell has its background jobs ignore Ctrl-C, and all that they start.
-    env --default-signal=INT dotnet test eng/tests.proj --configuration Release --no-build "-p:$2=true" --filter "$3" \
+    env --default-signal=INT dotnet test "$2" --configuration Release --no-build --filter "$3" \
         --logger trx --results-directory "$logs/$1" && /usr/bin/python3 eng/sum-test-results.py "$logs/$1"
 }
 
@@ -37,20 +37,23 @@ run_check() {
         ;;
     packages)
         others=(SoakTests Cluster.Releases. EndToEnd.Tests.Alerts. EndToEnd.Tests.Backup. Disaster) # They have their own checks.
-        run_tests packages ForRelease "Runs=Release$(printf '&FullyQualifiedName!~%s' "${others[@]}")"
+        run_tests packages netcd.slnx "Tier=Release$(printf '&FullyQualifiedName!~%s' "${others[@]}")"
         ;;
-    random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'FullyQualifiedName~Netcd' ;;
-    disasters) run_tests disasters ForRelease 'FullyQualifiedName~Disaster' ;;
-    soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
+    random)
+        others=(EndToEnd Ctl Conformance.V2 Conformance.V3 Console Client.V3 Packages) # Their tests start servers.
+        NETCD_INPUTS_PERCENT=100 run_tests random netcd.slnx "Tier!=Release$(printf '&FullyQualifiedName!~Netcd.%s.Tests.' "${others[@]}")"
+        ;;
+    disasters) run_tests disasters netcd.slnx 'FullyQualifiedName~Disaster' ;;
+    soak) run_tests soak tests/Netcd.EndToEnd.Tests 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
     chaos) eng/chaos.sh --seed 141 --seconds 300 && eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
     upgrade) for release in b245ae1 c0695c13 6acc161d e55fc8d4 6f586e13; do eng/upgrade-check.sh "$release" || return; done ;;
     client-runtimes | load-search | operator-search) "eng/$1.sh" "$NETCD_PROGRAM" ;;
     backup)
         [ -x artifacts/seaweedfs/bin/weed ] ||
             micromamba create --yes --quiet --prefix "$PWD/artifacts/seaweedfs" --override-channels --channel conda-forge seaweedfs
-        run_tests backup ForRelease 'FullyQualifiedName~EndToEnd.Tests.Backup.' && eng/kubernetes.sh backup
+        run_tests backup tests/Netcd.EndToEnd.Tests 'FullyQualifiedName~EndToEnd.Tests.Backup.' && eng/kubernetes.sh backup
         ;;
-    alerts) run_tests alerts ForRelease 'FullyQualifiedName~EndToEnd.Tests.Alerts.' ;;
+    alerts) run_tests alerts tests/Netcd.EndToEnd.Tests 'FullyQualifiedName~EndToEnd.Tests.Alerts.' ;;
     kubernetes-soak) eng/kubernetes.sh soak ;;
     burst | tenants | full | node | compose) eng/kubernetes.sh "$1" ;;
     *) "eng/$1.sh" ;;

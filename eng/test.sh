@@ -35,13 +35,14 @@ run_tests() { # niceness, options of dotnet test
 status=0
 if [ "${1:-}" = --quick ]; then
     shift
-    dotnet restore netcd.slnx --verbosity quiet
-    compile dotnet build eng/tests.proj --configuration Release --no-restore --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
-    step built
-    export NETCD_INPUTS_PERCENT=10
-    run_tests 0 -maxcpucount:3 -p:Quick=true "$@" || status=$?
+    env --default-signal=INT dotnet test netcd.slnx --configuration Release -p:Tier=Unit -p:RunAnalyzers=false \
+        --logger trx --results-directory "$results" "$@" || status=$?
     step finished
-    eng/sum-quick-results.sh "$results" || status=1
+    awk -F '"' '/<Counters total=/ { passed += $6; failed += $4 - $6; skipped += $2 - $4 }
+        END {
+            printf "total: %d passed, %d failed%s\n", passed, failed, skipped ? ", " skipped " skipped" : ""
+            exit failed || !passed
+        }' "$results"/*.trx || status=1
 else
     # Without Azurite, the tests that need it fail and say so.
     { env --default-signal=INT eng/install-test-tools.sh && { eng/azurite.sh || true; }; } &
@@ -53,14 +54,13 @@ else
     wait "$tools"
     wait "$etcd35" || true # Without it, the tests that need it fail and say so.
     step built
-    export NETCD_INPUTS_PERCENT="${NETCD_INPUTS_PERCENT:-10}"
     case "$(uname -m)" in
     aarch64) target=linux-arm64 ;;
     *) target=linux-x64 ;;
     esac
     # Tests that only calculate take what processor time the others leave, from here to the end. A node of MSBuild that was there
     # before would not be nice.
-    MSBUILDDISABLENODEREUSE=1 run_tests 5 -maxcpucount:2 -p:Calculating=true --filter 'Runs!=Release' "$@" &
+    MSBUILDDISABLENODEREUSE=1 run_tests 5 -maxcpucount:2 -p:Calculating=true "$@" &
     calculating=$!
     env --default-signal=INT eng/debian-root.sh &
     root=$!
@@ -74,7 +74,7 @@ else
     step packaged
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
     # This limits the clusters: four test hosts run at once, each with at most one test per core.
-    run_tests 0 -maxcpucount:4 -p:Calculating=false --filter 'Runs!=Release' "$@" || status=$?
+    run_tests 0 -maxcpucount:4 -p:Calculating=false "$@" || status=$?
     step "tested the servers"
     wait "$calculating" || status=$?
     wait "$linting" || { status=$?; echo "test: formatting or linting failed; see above"; }

@@ -7,7 +7,7 @@ public sealed class FreshMachineTests
 {
     /// <summary>Native AOT takes clang if there is one, and otherwise gcc.</summary>
     [Fact]
-    [Trait("Needs", "tools")]
+    [Trait("Tier", "Integration")]
     public async Task Every_installed_C_compiler_accepts_the_processor_check()
     {
         var source = Path.Combine(Repository.Root, "src", "Netcd", "Processor", "RequiredInstructions.c");

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Netcd.Architecture.Tests;
 
 /// <summary>Runs <c>eng/lint.sh</c> on small trees, to show that each check can fail and that skipped files do not.</summary>
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class LintTests : IDisposable
 {
     private const string UnquotedShell = "#!/bin/sh\nrm $1\n";

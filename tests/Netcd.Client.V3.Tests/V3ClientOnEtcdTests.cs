@@ -15,26 +15,20 @@ public static class V3ClientOnEtcdTests
     public sealed class Definition : ICollectionFixture<Shared>;
 
     [Collection(Name)]
-    [Trait("Takes", "Long")]
     public sealed class Protocol(Shared server) : V3ClientContract(server);
 
     [Collection(Name)]
-    [Trait("Takes", "Long")]
     public sealed class Keys(Shared server) : V3KeysContract(server);
 
     [Collection(Name)]
-    [Trait("Takes", "Long")]
     public sealed class Locks(Shared server) : V3LockContract(server);
 
     [Collection(Name)]
-    [Trait("Takes", "Long")]
     public sealed class Namespaces(Shared server) : V3NamespaceContract(server);
 
     [Collection(Name)]
-    [Trait("Takes", "Long")]
     public sealed class Ttls(Shared server) : V3TtlContract(server);
 
     [Collection(Name)]
-    [Trait("Takes", "Long")]
     public sealed class Cluster() : V3ClusterContract(Program);
 }

@@ -30,6 +30,5 @@ public static class V3ClientOnNetcdTests
     public sealed class Ttls(Shared server) : V3TtlContract(server);
 
     [Collection(Name)]
-    [Trait("Takes", "Long")]
     public sealed class Cluster() : V3ClusterContract(Program);
 }

@@ -192,7 +192,6 @@ public abstract class V3LockContract(SharedV3Server server) : V3ClientOnServer(s
     }
 
     [Theory]
-    [Trait("Takes", "Long")]
     [InlineData("lock", "")]
     [InlineData("elect", "go")]
     public async Task Go_contenders_share_the_queue(string command, string value)

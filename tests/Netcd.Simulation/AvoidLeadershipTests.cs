@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Netcd.Simulation;
 
 /// <summary>Three members under load, of which only the last is to lead.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class AvoidLeadershipTests(ITestOutputHelper output)
 {
     private static readonly int Clusters = LongRun.Inputs(inFull: 12, inLongRun: 250);

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace Netcd.Simulation;
 
 /// <summary>One fault at the leader of a healthy cluster, under load and with all invariants checked.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class EarlyElectionTests(ITestOutputHelper output)
 {
     private static readonly int Clusters = LongRun.Inputs(inFull: 25, inLongRun: 250);

@@ -8,7 +8,7 @@ namespace Netcd.Simulation;
 /// <summary>
 /// Verifies that the simulator detects each planted bug through the intended check, and that the same run passes without the bug.
 /// </summary>
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class PlantedBugTests(ITestOutputHelper output)
 {
     private const ulong SeedsMax = 400;

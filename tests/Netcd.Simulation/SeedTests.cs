@@ -21,7 +21,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public void The_seeds_of_this_commit_pass()
     {
         var first = SeedList.FirstOfCommit;
@@ -37,12 +37,12 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public void Members_repair_their_damaged_files() =>
         RunWithDamage(SeedList.FirstOfCommit, LongRun.Inputs(SeedsInFull / 20, SeedsInLongRun / 10));
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public void Runs_with_damage_reach_repairs_and_saved_indexes()
     {
         var sum = RunWithDamage(first: 1, count: 4);
@@ -52,7 +52,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public void A_seed_always_produces_the_same_run()
     {
         for (ulong seed = 1; seed <= (ulong)Math.Max(5, LongRun.Inputs(inFull: 20, inLongRun: 20)); seed++)

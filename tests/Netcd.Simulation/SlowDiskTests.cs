@@ -10,7 +10,7 @@ using Xunit.Abstractions;
 namespace Netcd.Simulation;
 
 /// <summary>Slow disks in a healthy cluster, under load and with all invariants checked.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class SlowDiskTests(ITestOutputHelper output)
 {
     private static readonly int Clusters = LongRun.Inputs(inFull: 12, inLongRun: 250);

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Netcd.TestKit;
 
 /// <summary>
-/// Scales tests. <c>NETCD_LONG=1</c> makes them much larger. <c>NETCD_INPUTS_PERCENT</c>, which <c>eng/test.sh</c> sets, draws only a part
-/// of the random inputs.
+/// Scales tests. <c>NETCD_LONG=1</c> makes them much larger. <c>NETCD_INPUTS_PERCENT</c>, which <c>tests/Directory.Build.props</c> sets,
+/// draws only a part of the random inputs.
 /// </summary>
 public static class LongRun
 {

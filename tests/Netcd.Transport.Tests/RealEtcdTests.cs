@@ -9,7 +9,7 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Transport.Tests;
 
 /// <summary>Tests this transport against Debian's etcd 3.4.23: in one cluster with it, and by comparing their responses.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed partial class RealEtcdTests
 {
     [Fact]

@@ -14,7 +14,7 @@ namespace Netcd.Transport.Tests;
 /// <summary>
 /// A member logs that a peer rejected its certificate, although the rejection arrives after its own handshake has completed.
 /// </summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class RefusedCertificateTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();

@@ -6,7 +6,7 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Api.Tests.Auth;
 
 /// <summary>Tests every kind of request with every kind of user. A forbidden request must be denied and reveal nothing.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class V2PermissionMatrixTests
 {
     private const string Root = "root:pw";

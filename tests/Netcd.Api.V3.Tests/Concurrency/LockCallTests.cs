@@ -12,7 +12,7 @@ public sealed class LockCallTests : ContenderTestBase
     private const string Denied = "Unknown etcdserver: permission denied";
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public async Task A_thousand_waiters_are_served_in_order()
     {
         var leases = Enumerable.Range(1, 1001).ToArray();

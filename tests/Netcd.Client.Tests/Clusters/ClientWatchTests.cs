@@ -3,7 +3,7 @@ using Netcd.Client.Watching;
 namespace Netcd.Client.Tests.Clusters;
 
 /// <summary>Tests a client watch on a real cluster through every kind of failure.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class ClientWatchTests
 {
     private const int HistoryCapacity = 1000;

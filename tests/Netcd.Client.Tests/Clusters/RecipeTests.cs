@@ -8,7 +8,7 @@ using Netcd.TestKit.Clusters;
 namespace Netcd.Client.Tests.Clusters;
 
 /// <summary>Tests the recipes (lock, election, queue, service registration) on real clusters.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class RecipeTests
 {
     [Theory]

@@ -8,7 +8,6 @@ namespace Netcd.Conformance.V3.Tests.Clients;
 /// <summary>
 /// Replays the requests of the APISIX gateway: JSON on a keep-alive connection, and a watch that is read chunk by chunk on another.
 /// </summary>
-[Trait("Takes", "Long")]
 public sealed class ApisixTests
 {
     private static readonly string Route = Base64("/apisix/routes/1");

@@ -11,7 +11,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Clients;
 
 /// <summary>Tests compatibility with the dotnet-etcd client package.</summary>
-[Trait("Takes", "Long")]
 public sealed class DotnetEtcdTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);

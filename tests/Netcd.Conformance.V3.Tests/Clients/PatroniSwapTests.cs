@@ -7,7 +7,7 @@ namespace Netcd.Conformance.V3.Tests.Clients;
 
 /// <summary>Swaps an etcd with users under a Patroni that lists the members without a login, as the check advises.</summary>
 [SupportedOSPlatform("linux")]
-[Trait("Takes", "Long")]
+[Trait("Tier", "System")]
 public sealed partial class PatroniSwapTests
 {
     private static readonly ServerProgram Netcd = ServerProgram.Netcd(typeof(PatroniSwapTests).Assembly);

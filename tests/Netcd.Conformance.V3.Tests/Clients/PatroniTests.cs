@@ -9,7 +9,7 @@ namespace Netcd.Conformance.V3.Tests.Clients;
 
 /// <summary>Tests Patroni's <c>etcd3</c> backend against a three-member netcd cluster, also as a user with one prefix.</summary>
 [SupportedOSPlatform("linux")]
-[Trait("Takes", "Long")]
+[Trait("Tier", "System")]
 public sealed class PatroniTests : IAsyncLifetime, IDisposable
 {
     private const string Setting = "maximum_lag_on_failover";

@@ -5,7 +5,6 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Conformance.V3.Tests.Clients;
 
-[Trait("Takes", "Long")]
 public sealed class PythonEtcd3Tests
 {
     [Fact]

@@ -11,8 +11,6 @@ using static Netcd.Conformance.V3.Tests.Users.AuthRequests;
 namespace Netcd.Conformance.V3.Tests.Cluster;
 
 /// <summary>Sends drawn requests of users with large roles through both members of a mixed cluster, and compares what they have.</summary>
-[Trait("Needs", "etcd")]
-[Trait("Takes", "Long")]
 public sealed class MixedApplyTests
 {
     private static readonly string[] Names = ["u", "v"];
@@ -21,12 +19,12 @@ public sealed class MixedApplyTests
     public Task Netcd_and_etcd_35_apply_each_entry_alike() => RunAsync(ServerProgram.Etcd35, seed: 1, rounds: 2);
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public Task They_do_so_with_new_requests() => RunAsync(ServerProgram.Etcd35, FuzzSeed.Value, rounds: 20);
 
     /// <summary>The seed is fixed: this etcd's Go sorts otherwise if a third of a role's permissions start at one key.</summary>
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public Task Netcd_and_etcd_34_apply_each_entry_alike() => RunAsync(ServerProgram.Etcd, seed: 1, rounds: 8);
 
     private static async Task RunAsync(ServerProgram program, int seed, int rounds)

@@ -6,7 +6,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Cluster;
 
 /// <summary>Tests that every member of a three-member cluster serves v3 clients the same way.</summary>
-[Trait("Takes", "Long")]
 public sealed class V3ClusterTests : IAsyncLifetime, IDisposable
 {
     private const long Lease = 7;

@@ -7,7 +7,6 @@ using static Netcd.TestKit.Clusters.V3Gateway;
 namespace Netcd.Conformance.V3.Tests.Concurrency;
 
 /// <summary>Plays one script of locks and elections to etcd 3.5 and netcd, waits included.</summary>
-[Trait("Takes", "Long")]
 public sealed class RecipeComparisonTests
 {
     [Fact]

@@ -4,7 +4,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Connections;
 
 /// <summary>Tests idle gRPC connections.</summary>
-[Trait("Takes", "Long")]
 public sealed class IdleConnectionTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -5,7 +5,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Etcdctl;
 
 /// <summary>Tests that etcdctl 3.5 manages and uses users of netcd as it does those of etcd 3.5.</summary>
-[Trait("Takes", "Long")]
 public sealed partial class Etcdctl35AuthTests
 {
     private static readonly (int Status, string Command)[] Session =

@@ -5,7 +5,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Etcdctl;
 
 /// <summary>Tests that Debian's etcdctl prints the same for netcd as for etcd.</summary>
-[Trait("Takes", "Long")]
 public sealed partial class V3EtcdctlTests : EtcdComparisonTestBase
 {
     [Fact]

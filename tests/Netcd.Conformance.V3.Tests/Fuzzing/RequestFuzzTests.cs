@@ -13,7 +13,6 @@ using Xunit.Abstractions;
 namespace Netcd.Conformance.V3.Tests.Fuzzing;
 
 /// <summary>Sends mutated requests of every gRPC, JSON and v2 method to a real member with 128 MiB of heap.</summary>
-[Trait("Takes", "Long")]
 public sealed class RequestFuzzTests : IDisposable
 {
     private static readonly int Rounds = LongRun.Choose(inCi: 30, inLongRun: 600);

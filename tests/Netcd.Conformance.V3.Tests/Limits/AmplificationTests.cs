@@ -7,7 +7,6 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Conformance.V3.Tests.Limits;
 
 /// <summary>Requests that decode to many times their size, eight at once, at a member with 100 MiB of heap.</summary>
-[Trait("Takes", "Long")]
 public sealed class AmplificationTests
 {
     private const string Txn = "/etcdserverpb.KV/Txn";

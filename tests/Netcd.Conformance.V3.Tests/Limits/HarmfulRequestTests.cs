@@ -9,7 +9,6 @@ namespace Netcd.Conformance.V3.Tests.Limits;
 /// Tests requests that crash etcd 3.4.23. Once in the log, they would crash it on every start, even an etcd that takes over netcd's
 /// data directory.
 /// </summary>
-[Trait("Takes", "Long")]
 public sealed class HarmfulRequestTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -8,7 +8,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Limits;
 
 /// <summary>A real member under <c>DOTNET_GCHeapHardLimit</c>, in the form that the manual gives.</summary>
-[Trait("Takes", "Long")]
 public sealed partial class HeapLimitTests : IDisposable
 {
     private const string Limit64MiB = "4000000";

@@ -8,7 +8,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Limits;
 
 /// <summary>A call that cannot be executed gets a status with the reason, and leaves no log entry.</summary>
-[Trait("Takes", "Long")]
 public sealed class MalformedCallTests : IAsyncLifetime, IDisposable
 {
     private const string Put = "/etcdserverpb.KV/Put";

@@ -11,7 +11,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Limits;
 
 /// <summary>A member with 100 MiB of heap, and clients that ask for several times as much before any of them reads.</summary>
-[Trait("Takes", "Long")]
 public sealed class ManyReadersTests : IAsyncLifetime, IDisposable
 {
     private const int Readers = 120;

@@ -5,7 +5,6 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Conformance.V3.Tests.Limits;
 
-[Trait("Takes", "Long")]
 public sealed class QuotaTests : IDisposable
 {
     private const string NoSpace = "ResourceExhausted etcdserver: mvcc: database space exceeded";

@@ -6,7 +6,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Persistence;
 
 /// <summary>Tests that a real etcd can take over netcd's data directory, with the same keys, and then behaves as netcd does.</summary>
-[Trait("Takes", "Long")]
 public sealed class TakeOverTests : IDisposable
 {
     private const int RequestsBefore = 150;

@@ -7,7 +7,6 @@ using static Netcd.Conformance.V3.Tests.Rights.V3Accounts;
 namespace Netcd.Conformance.V3.Tests.Rights;
 
 /// <summary>Tests that no route outside the v3 API bypasses v3 authentication.</summary>
-[Trait("Takes", "Long")]
 public sealed class BackDoorTests : IDisposable
 {
     private const string V2Root = "root:v2-secret";

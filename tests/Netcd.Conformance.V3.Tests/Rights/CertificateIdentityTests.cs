@@ -10,7 +10,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Rights;
 
 /// <summary>Tests the name in a client certificate as a v3 user, against etcd 3.5.</summary>
-[Trait("Takes", "Long")]
 public sealed class CertificateIdentityTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();

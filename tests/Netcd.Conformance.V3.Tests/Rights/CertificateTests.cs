@@ -9,7 +9,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Rights;
 
 /// <summary>Tests gRPC over TLS with client certificates, and its audit log entries.</summary>
-[Trait("Takes", "Long")]
 public sealed partial class CertificateTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();

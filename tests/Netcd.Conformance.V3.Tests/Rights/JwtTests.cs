@@ -11,7 +11,6 @@ using static Netcd.Conformance.V3.Tests.Rights.V3Accounts;
 namespace Netcd.Conformance.V3.Tests.Rights;
 
 /// <summary>Tests JSON Web Tokens against etcd 3.5 with the same keys.</summary>
-[Trait("Takes", "Long")]
 public sealed class JwtTests : IDisposable
 {
     private const string Invalid = "16 etcdserver: invalid auth token";

@@ -8,7 +8,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Rights;
 
 /// <summary>Tests that the v2 root user is also root for the v3 API, however the password is presented.</summary>
-[Trait("Takes", "Long")]
 public sealed class RootLoginTests : IDisposable
 {
     private const string AuthFailed = "authentication failed, invalid user ID or password";

@@ -6,7 +6,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Rights;
 
 /// <summary>Tests which v3 calls are denied to anonymous clients while v2 authentication is enabled.</summary>
-[Trait("Takes", "Long")]
 public sealed class RootPermissionTests : IDisposable
 {
     private const string Denied = "PermissionDenied etcdserver: permission denied";

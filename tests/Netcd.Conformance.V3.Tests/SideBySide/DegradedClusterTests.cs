@@ -9,7 +9,6 @@ namespace Netcd.Conformance.V3.Tests.SideBySide;
 /// <summary>
 /// Tests the errors of etcd and netcd in a degraded cluster. One pair of servers runs all scenarios, to save startup time.
 /// </summary>
-[Trait("Takes", "Long")]
 public sealed class DegradedClusterTests() : EtcdComparisonTestBase("--strict-reconfig-check=false")
 {
     private static readonly ByteString Key = ByteString.CopyFromUtf8("k");

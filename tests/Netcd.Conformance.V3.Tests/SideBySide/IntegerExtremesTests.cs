@@ -5,7 +5,6 @@ using Netcd.Api.V3.Messages;
 namespace Netcd.Conformance.V3.Tests.SideBySide;
 
 /// <summary>Sends the extremes of every 64-bit field of every request to etcd and netcd.</summary>
-[Trait("Takes", "Long")]
 public sealed class IntegerExtremesTests : EtcdComparisonTestBase
 {
     private static readonly long[] Extremes =

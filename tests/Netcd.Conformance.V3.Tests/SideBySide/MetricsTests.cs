@@ -6,7 +6,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.SideBySide;
 
 /// <summary>Compares the metrics of etcd and netcd after the same requests.</summary>
-[Trait("Takes", "Long")]
 public sealed class MetricsTests : IDisposable
 {
     /// <summary>New in etcd 3.5.</summary>

@@ -6,7 +6,6 @@ using Netcd.Api.V3.Messages;
 namespace Netcd.Conformance.V3.Tests.SideBySide;
 
 /// <summary>Sends the same requests to a real etcd and to netcd, over gRPC and as JSON.</summary>
-[Trait("Takes", "Long")]
 public sealed partial class V3SideBySideTests : EtcdComparisonTestBase
 {
     private const int RequestsPerRun = 600;

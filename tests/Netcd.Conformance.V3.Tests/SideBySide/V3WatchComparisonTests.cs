@@ -6,7 +6,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.SideBySide;
 
 /// <summary>Runs the same watches and writes against a real etcd and netcd.</summary>
-[Trait("Takes", "Long")]
 public sealed partial class V3WatchComparisonTests
 {
     private const string FastProgressFlag = "--experimental-watch-progress-notify-interval=100ms";

@@ -4,7 +4,6 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Conformance.V3.Tests.SideBySide;
 
-[Trait("Takes", "Long")]
 public sealed class WithoutGatewayTests
 {
     private const string Flag = "--enable-grpc-gateway=false";

@@ -18,7 +18,6 @@ namespace Netcd.Conformance.V3.Tests.Users;
 /// <item>A user that is added with a hash alone has that password. In etcd, its password is empty.</item>
 /// </list>
 /// </remarks>
-[Trait("Takes", "Long")]
 public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
     private static readonly string[] Denials = ["permission denied", "user name is empty", "invalid auth token"];

@@ -8,7 +8,6 @@ using static Netcd.Conformance.V3.Tests.Users.AuthRequests;
 namespace Netcd.Conformance.V3.Tests.Users;
 
 /// <summary>Tries each method on each transport as each kind of caller.</summary>
-[Trait("Takes", "Long")]
 public sealed partial class V3PermissionMatrixTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

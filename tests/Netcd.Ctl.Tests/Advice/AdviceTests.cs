@@ -3,7 +3,7 @@ using static Netcd.Ctl.Tests.Advice.AdvisedCluster;
 namespace Netcd.Ctl.Tests.Advice;
 
 /// <summary>Provokes a message, does what it says, and finds the keys and the users. <c>Advice.txt</c> lists the messages.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public abstract class AdviceTests(AdviceSetup setup) : IDisposable
 {
     private readonly AdvisedCluster _cluster = new(setup);
@@ -245,8 +245,8 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
 
 public sealed class CertificateRootAdviceTests() : AdviceTests(AdviceSetup.CertificateRoot);
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class FlagsAdviceTests() : AdviceTests(AdviceSetup.Flags);
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class SettingsFileAdviceTests() : AdviceTests(AdviceSetup.SettingsFile);

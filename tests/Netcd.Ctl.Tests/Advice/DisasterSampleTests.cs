@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Netcd.Ctl.Tests.Advice;
 
 /// <summary>Follows <c>recover</c> on real processes, after a fixed draw of the simulator's disasters with up to three members.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class DisasterSampleTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly Disaster[] Drawn =
@@ -25,7 +25,7 @@ public sealed class DisasterSampleTests(ITestOutputHelper output) : IDisposable
     public Task Recover_brings_back_real_members_after_a_drawn_disaster() => RunAsync(Drawn[0]);
 
     [Theory]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     [MemberData(nameof(Draws))]
     public Task Recover_brings_back_real_members_after_more_disasters(int draw) => RunAsync(Drawn[draw]);
 

@@ -8,7 +8,7 @@ using static Netcd.Ctl.Tests.BothApisFixture;
 namespace Netcd.Ctl.Tests.Advice;
 
 /// <summary>Follows the advice to delete or change keys and roles, which is the same however a member was set up.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class KeyAdviceTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

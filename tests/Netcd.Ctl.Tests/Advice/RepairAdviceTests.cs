@@ -7,7 +7,7 @@ using static Netcd.Ctl.Tests.Advice.AdvisedCluster;
 namespace Netcd.Ctl.Tests.Advice;
 
 /// <summary>Follows the advice of repair and of <c>recover</c>.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
 {
     private static readonly string[] Three = ["n1", "n2", "n3"];
@@ -57,7 +57,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task A_member_whose_peers_have_founded_the_cluster_again_keeps_its_data_or_joins_empty()
     {
         await _cluster.BootstrapAsync(Three, "--backup-url=");
@@ -140,7 +140,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task Recover_keeps_a_standby_a_learner()
     {
         await _cluster.BootstrapAsync(Three, "--standby-learners=true");
@@ -167,7 +167,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task Recover_asks_before_it_restores_a_newer_db_whose_log_has_lost_its_head()
     {
         string[] both = ["n1", "n2"];
@@ -198,7 +198,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task Recover_advises_a_start_first_if_the_members_can_mend_each_other()
     {
         await FillAndKillAsync(Three);
@@ -216,7 +216,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task After_a_fork_recover_goes_on_with_the_side_that_the_operator_names()
     {
         var recover = await ForkAsync(otherWrites: 1);
@@ -230,7 +230,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task The_copy_that_recover_says_to_keep_has_the_writes_that_a_start_overwrites()
     {
         var recover = await ForkAsync(otherWrites: 80, "--snapshot-count=30", "--snapshot-catchup-entries=5");
@@ -247,7 +247,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task A_history_that_an_empty_start_has_left_behind_is_recovered_and_the_other_dismissed()
     {
         const string Warning = "may have writes that this cluster lacks";
@@ -319,8 +319,8 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
 
 public sealed class CertificateRootRepairAdviceTests() : RepairAdviceTests(AdviceSetup.CertificateRoot);
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class FlagsRepairAdviceTests() : RepairAdviceTests(AdviceSetup.Flags);
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class SettingsFileRepairAdviceTests() : RepairAdviceTests(AdviceSetup.SettingsFile);

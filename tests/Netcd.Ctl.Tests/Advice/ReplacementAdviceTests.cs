@@ -9,7 +9,7 @@ using static Netcd.Ctl.Tests.Advice.AdvisedCluster;
 namespace Netcd.Ctl.Tests.Advice;
 
 /// <summary>Follows the advice to replace one member of three.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public abstract class ReplacementAdviceTests(AdviceSetup setup) : IDisposable
 {
     private static readonly string[] Three = ["n1", "n2", "n3"];
@@ -152,11 +152,11 @@ public abstract class ReplacementAdviceTests(AdviceSetup setup) : IDisposable
     }
 }
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class CertificateRootReplacementAdviceTests() : ReplacementAdviceTests(AdviceSetup.CertificateRoot);
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class FlagsReplacementAdviceTests() : ReplacementAdviceTests(AdviceSetup.Flags);
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class SettingsFileReplacementAdviceTests() : ReplacementAdviceTests(AdviceSetup.SettingsFile);

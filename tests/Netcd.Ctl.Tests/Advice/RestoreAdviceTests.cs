@@ -15,7 +15,7 @@ using static Netcd.Ctl.Tests.Advice.AdvisedCluster;
 namespace Netcd.Ctl.Tests.Advice;
 
 /// <summary>Follows the advice for the files of a member without peers.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
 {
     private readonly AdvisedCluster _cluster = new(setup);
@@ -288,11 +288,11 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
     }
 }
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class CertificateRootRestoreAdviceTests() : RestoreAdviceTests(AdviceSetup.CertificateRoot);
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class FlagsRestoreAdviceTests() : RestoreAdviceTests(AdviceSetup.Flags);
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class SettingsFileRestoreAdviceTests() : RestoreAdviceTests(AdviceSetup.SettingsFile);

@@ -129,7 +129,7 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "etcd")]
+    [Trait("Tier", "Integration")]
     public async Task One_netcd_among_etcds_keeps_a_backup_that_etcd_restores()
     {
         _backup = ["--backup-url", _directory.Child("backup")];
@@ -332,7 +332,7 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "etcd")]
+    [Trait("Tier", "Integration")]
     public async Task An_undo_brings_a_cluster_up_to_date_that_was_restored_from_a_snapshot_file()
     {
         _backup = ["--backup-url", _directory.Child("backup")];

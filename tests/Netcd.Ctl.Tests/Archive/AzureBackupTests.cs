@@ -10,7 +10,7 @@ using TestMember = Netcd.Ctl.Tests.BothApisFixture.TestMember;
 namespace Netcd.Ctl.Tests.Archive;
 
 /// <remarks>Within this process, every store has a key or a signature: an identity is tested only on <see cref="EntraMock"/>.</remarks>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class AzureBackupTests(AzuriteFixture azurite) : IClassFixture<AzuriteFixture>, IDisposable
 {
     private const string Url = $"azblob://{AzuriteFixture.Container}";

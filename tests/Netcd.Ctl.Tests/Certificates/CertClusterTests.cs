@@ -26,7 +26,7 @@ public sealed class CertClusterTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "etcd")]
+    [Trait("Tier", "Integration")]
     public async Task Netcd_and_two_etcds_form_a_cluster_with_mutual_TLS_and_serve_renewed_certificates()
     {
         (string Name, string Folder, string Program, int Port)[] members =

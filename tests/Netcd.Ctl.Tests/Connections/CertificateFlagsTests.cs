@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Connections;
 
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class CertificateFlagsTests
 {
     [Fact]

@@ -49,7 +49,7 @@ public sealed class FailureTests
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public async Task A_write_succeeds_when_the_first_host_is_unreachable()
     {
         using var lost = await BlackHoleHost.StartAsync();
@@ -65,7 +65,7 @@ public sealed class FailureTests
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public async Task A_member_is_reachable_over_a_Unix_socket()
     {
         using var directory = new TemporaryDirectory();

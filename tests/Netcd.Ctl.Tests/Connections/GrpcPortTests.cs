@@ -6,7 +6,7 @@ namespace Netcd.Ctl.Tests.Connections;
 public sealed class GrpcPortTests
 {
     [Theory]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     [InlineData("netcd")]
     [InlineData("etcd")]
     public async Task A_member_with_a_port_for_HTTP_is_healthy_and_serves_both_APIs(string server)

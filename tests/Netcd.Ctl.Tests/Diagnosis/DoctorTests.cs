@@ -12,7 +12,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Diagnosis;
 
 /// <summary>Tests that <c>doctor</c> diagnoses a cluster's problems and suggests fixes.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class DoctorTests
 {
     private const int ExitHealthy = 0;

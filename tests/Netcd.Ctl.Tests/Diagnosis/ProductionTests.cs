@@ -32,7 +32,7 @@ public sealed class ProductionTests
         static finding => Assert.StartsWith("Fault Production: not checked at a, b, c: ", $"{finding.Level} {finding.Text}"));
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public async Task A_member_with_the_defaults_meets_no_item_and_is_healthy_without_the_flag()
     {
         using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(Server, members: 1));
@@ -48,7 +48,7 @@ public sealed class ProductionTests
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public async Task A_member_that_follows_the_advice_meets_each_item_but_the_voters()
     {
         using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(Server, members: 1) with
@@ -72,7 +72,7 @@ public sealed class ProductionTests
     [InlineData(true, false, "ok")]
     [InlineData(false, false, "fault")] // The system's CAs would count.
     [InlineData(true, true, "fault")]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public async Task Peers_are_fine_only_with_a_CA_and_TLS_at_every_listener(bool hasCa, bool hasPlainListener, string level)
     {
         using var files = new CertificateFolder();
@@ -92,7 +92,7 @@ public sealed class ProductionTests
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public async Task V2_authentication_is_fine_only_once_the_guest_has_lost_its_rights()
     {
         using var cluster = await ProcessCluster.StartAsync(

@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Diagnosis;
 
 /// <summary>What a real member and the tools report about its build and its open v3 API.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class SelfReportTests : IDisposable
 {
     private const string Warning =

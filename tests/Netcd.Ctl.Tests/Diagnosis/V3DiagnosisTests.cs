@@ -11,7 +11,7 @@ using static Netcd.Ctl.Tests.BothApisFixture;
 namespace Netcd.Ctl.Tests.Diagnosis;
 
 /// <summary>Tests what <c>doctor</c>, <c>top</c>, <c>bench</c> and <c>du</c> report about v3, at a netcd and an etcd.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<BothApisFixture>, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -9,7 +9,7 @@ namespace Netcd.Ctl.Tests.Differential;
 
 /// <summary>Tests that the v3 commands have the output and exit code of etcdctl 3.5 and etcdutl, against both etcd and netcd.</summary>
 /// <remarks>Each program runs the writes on its own new cluster. Both have the same ports, and so the same IDs.</remarks>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed partial class SameAsEtcdctl35Tests
 {
     [Theory]

@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Differential;
 
 /// <summary>Tests that netcdctl has the same output and exit code as etcdctl for each call, against both etcd and netcd.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class SameAsEtcdctlTests
 {
     public static TheoryData<string> Files => [.. CallFile.Names];
@@ -15,7 +15,7 @@ public sealed class SameAsEtcdctlTests
         CompareAsync(file, ServerProgram.Netcd(typeof(SameAsEtcdctlTests).Assembly));
 
     [Theory, MemberData(nameof(Files))]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public Task They_do_against_etcd_too(string file) => CompareAsync(file, ServerProgram.Etcd);
 
     [Fact]

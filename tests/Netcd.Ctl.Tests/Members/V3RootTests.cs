@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Members;
 
 /// <summary>Tests the commands that v3 authentication reserves for its root.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class V3RootTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -11,7 +11,7 @@ using static Netcd.Ctl.Tests.BothApisFixture;
 namespace Netcd.Ctl.Tests.Migration;
 
 /// <summary>Tests <c>migrate</c> within a netcd, and from it to an etcd without v2.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothApisFixture>
 {
     private static readonly WriteOptions ForAnHour = new() { TimeToLive = TimeSpan.FromHours(1) };

@@ -7,7 +7,7 @@ namespace Netcd.Ctl.Tests.Migration;
 
 /// <summary>Runs the manual's commands that move a Patroni cluster from <c>etcd</c> to <c>etcd3</c>. Requires root.</summary>
 [SupportedOSPlatform("linux")]
-[Trait("Takes", "Long")]
+[Trait("Tier", "System")]
 public sealed class PatroniMigrationTests : IDisposable
 {
     private const string SettingsInManual = "/etc/patroni/config.yml";

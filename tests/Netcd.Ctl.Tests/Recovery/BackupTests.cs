@@ -5,7 +5,7 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>Tests that <c>backup</c> copies a running member's data directory, and that etcd and netcd start from the copy.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class BackupTests
 {
     [Theory]

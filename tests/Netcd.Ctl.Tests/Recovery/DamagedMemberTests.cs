@@ -24,7 +24,7 @@ public sealed class DamagedMemberTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    [Trait("Needs", "etcd")]
+    [Trait("Tier", "Integration")]
     public async Task Scrub_names_the_damaged_key_and_both_printed_remedies_bring_it_back()
     {
         var backup = _directory.Child("backup");
@@ -66,7 +66,7 @@ public sealed class DamagedMemberTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "etcd")]
+    [Trait("Tier", "Integration")]
     public async Task A_member_with_peers_is_salvaged_only_if_they_are_given_up()
     {
         using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))
@@ -97,7 +97,7 @@ public sealed class DamagedMemberTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "etcd")]
+    [Trait("Tier", "Integration")]
     public async Task No_tool_reads_a_directory_amid_a_repair_and_etcd_opens_what_the_printed_remedy_saves()
     {
         using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))
@@ -143,7 +143,7 @@ public sealed class DamagedMemberTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "etcd")]
+    [Trait("Tier", "Integration")]
     public async Task No_tool_reads_a_db_amid_a_repair()
     {
         using (var etcd = await TestMember.StartAsync(ServerProgram.Etcd35, Data))

@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>etcd's recovery without a snapshot: <c>etcdctl snapshot restore</c> of a copy of <c>member/snap/db</c>.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class DbCopyTests : IDisposable
 {
     private const string Warning = "the newest v3 writes may be missing";

@@ -11,7 +11,7 @@ using static Netcd.Ctl.Tests.BothApisFixture;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>Tests that a copy of an etcd's directory has its v3 data, and what a restore does to revisions.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class EtcdBackupTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

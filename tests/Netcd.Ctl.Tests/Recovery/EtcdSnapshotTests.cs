@@ -10,7 +10,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>Tests the offline commands on snapshot files of etcd 3.4, 3.5 and 3.6, against the real etcdutl and etcd.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class EtcdSnapshotTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>A member started from a backup or a restore has exactly the state of the original.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class ExactBackupTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

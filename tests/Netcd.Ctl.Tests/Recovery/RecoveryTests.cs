@@ -154,7 +154,7 @@ public sealed class RecoveryTests : IDisposable
     [InlineData("verify", false, false, false)]
     [InlineData("dump", true, false, true)]
     [InlineData("dump", true, true, false)] // The output itself shows the progress.
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public async Task Progress_for_a_large_file_is_shown_on_a_terminal(
         string command, bool stderrIsTerminal, bool stdoutIsTerminal, bool isShown)
     {
@@ -189,7 +189,7 @@ public sealed class RecoveryTests : IDisposable
     [InlineData("verify", "member/wal/0000000000000000-0000000000000000.wal")]
     [InlineData("dump", "member")]
     [InlineData("backup --backup-dir copy", "member")]
-    [Trait("Takes", "Long")] // Starts processes.
+    [Trait("Tier", "System")]
     public async Task A_permission_error_is_reported_as_such(string command, string unreadable)
     {
         var path = Path.Combine(DataDirectory, unreadable);

@@ -6,7 +6,7 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>Tests that <c>restore</c> creates a new multi-member cluster that starts with the old cluster's keys.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class RestoreCommandTests
 {
     [Theory]

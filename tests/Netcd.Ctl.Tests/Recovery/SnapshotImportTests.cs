@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>Tests that <c>import --snap</c> writes the keys of a snapshot from any etcd version to a cluster.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class SnapshotImportTests
 {
     private const string Store =

@@ -6,7 +6,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>Tests that every way of restoring keeps the v3 keys, and that netcd and etcd start with them.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class V3RestoreTests(V3BackupFixture member) : IClassFixture<V3BackupFixture>, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -7,7 +7,7 @@ using static Netcd.Ctl.Tests.Recovery.V3UsersFixture;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>Tests that v3 users survive every way of restarting and restoring, and that etcd enforces them as well.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class V3UsersRestoreTests(V3UsersFixture member) : IClassFixture<V3UsersFixture>, IDisposable
 {
     private const int AuthRevision = 7;

@@ -7,7 +7,7 @@ using static Netcd.Ctl.Tests.BothApisFixture;
 namespace Netcd.Ctl.Tests.Subtrees;
 
 /// <summary>Tests that a copy is exact, or the command says that it is not.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<BothApisFixture>, IDisposable
 {
     private static readonly WriteOptions ForAnHour = new() { TimeToLive = TimeSpan.FromHours(1) };

@@ -6,7 +6,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Subtrees;
 
 /// <summary>Tests <c>export</c>, <c>import</c>, <c>copy</c> and <c>ls --tree</c> against a server.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -6,7 +6,7 @@ using static Netcd.Ctl.Tests.BothApisFixture;
 namespace Netcd.Ctl.Tests.Subtrees;
 
 /// <summary>Tests <c>export</c>, <c>import</c>, <c>copy</c> and <c>edit</c> with v3 keys, and their notes about the other API.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<BothApisFixture>, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

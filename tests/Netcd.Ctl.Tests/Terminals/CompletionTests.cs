@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Terminals;
 
 /// <summary>Runs the scripts that <c>completion</c> prints in their shells.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class CompletionTests
 {
     /// <summary>The text typed after the program name, and all expected completions.</summary>

@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Terminals;
 
 /// <summary>Tests netcdctl in scripts: pipes, redirections, and what other processes can see of it.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class PipeTests : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Terminals;
 
 /// <summary>Tests the behavior that netcdctl has on a terminal but not in a pipe.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class TerminalTests : IAsyncLifetime, IDisposable
 {
     private const string Escape = "\u001b[";

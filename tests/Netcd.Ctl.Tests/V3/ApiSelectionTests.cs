@@ -120,7 +120,7 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     [Theory]
     [InlineData("netcd")]
     [InlineData("etcd")]
-    [Trait("Needs", "etcd")]
+    [Trait("Tier", "Integration")]
     public async Task A_key_that_v3_has_deleted_is_not_printed_from_v2(string program)
     {
         using var directory = new TemporaryDirectory();

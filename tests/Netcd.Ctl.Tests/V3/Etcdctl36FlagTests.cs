@@ -8,7 +8,7 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Ctl.Tests.V3;
 
 /// <summary>Tests the flags and commands that etcdctl and etcdutl added in 3.6 and 3.7, and that work in any cluster.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class Etcdctl36FlagTests(V3CtlServer server) : IClassFixture<V3CtlServer>
 {
     [Fact]

@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.V3;
 
 /// <summary>Runs the commands of Kubernetes' pages on operating etcd, through links as in the image.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class KubernetesManualTests
 {
     [Fact]

@@ -5,8 +5,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.V3;
 
 /// <summary>Commands whose member loses its quorum, or restarts.</summary>
-[Trait("Takes", "Long")]
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class LostMemberTests(V3CtlServer destination) : IClassFixture<V3CtlServer>
 {
     private static readonly ServerProgram Program = ServerProgram.Netcd(typeof(LostMemberTests).Assembly);

@@ -10,7 +10,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.V3;
 
 /// <summary>Tests what the differential test cannot compare: commands that run until a signal, start programs or take long.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServer>
 {
     [Fact]

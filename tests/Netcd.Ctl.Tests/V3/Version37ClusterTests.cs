@@ -5,7 +5,7 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Ctl.Tests.V3;
 
 /// <summary>Tests what clients and tools see of a netcd at cluster version 3.7. The responses are those of etcd 3.7.1.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class Version37ClusterTests : IDisposable
 {
     private static readonly ServerProgram Program = ServerProgram.Netcd(typeof(Version37ClusterTests).Assembly);

@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Watching;
 
 /// <summary>Tests what <c>exec-watch</c> does when its program is still running at the next change.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class ExecWatchTests : IDisposable
 {
     private static readonly ServerProgram Server = ServerProgram.Netcd(typeof(ExecWatchTests).Assembly);

@@ -6,7 +6,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Watching;
 
 /// <summary>Tests that under any fault, <c>watch --forever</c> prints each change exactly once and in order, or reports the gap.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class WatchFaultTests
 {
     private const int HistoryCapacity = 1000; // The size of a server's event history.

@@ -6,6 +6,7 @@ using Netcd.TestKit.Files;
 namespace Netcd.Disk.Tests.Crashes;
 
 /// <summary>Injects an I/O error or a power failure at every disk operation, and checks that nothing acknowledged is lost.</summary>
+[Trait("Tier", "Integration")]
 public class CrashRecoveryTests
 {
     private const int TearsPerOperation = 6;

@@ -11,6 +11,7 @@ namespace Netcd.Disk.Tests.Crashes;
 /// <summary>
 /// Fuzzes the files of a data directory with several mutations at once. Recovery must terminate, with unchanged entries or an error.
 /// </summary>
+[Trait("Tier", "Integration")]
 public class DataDirectoryFuzzTests
 {
     private static readonly int InputCount = LongRun.Inputs(inFull: 50_000, inLongRun: 1_000_000);

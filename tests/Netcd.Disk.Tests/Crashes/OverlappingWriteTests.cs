@@ -6,6 +6,7 @@ using Netcd.TestKit.Files;
 namespace Netcd.Disk.Tests.Crashes;
 
 /// <summary>A member writes while it syncs, so several writes can be torn. Sync marks distinguish that from corruption.</summary>
+[Trait("Tier", "Integration")]
 public class OverlappingWriteTests
 {
     private const int SectorBytes = 512;

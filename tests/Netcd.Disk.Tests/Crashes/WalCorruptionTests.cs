@@ -6,6 +6,7 @@ using Netcd.TestKit.Files;
 namespace Netcd.Disk.Tests.Crashes;
 
 /// <summary>Tests corruption of a synced WAL: either everything is recovered, or an error gives the location.</summary>
+[Trait("Tier", "Integration")]
 public class WalCorruptionTests
 {
     private static readonly List<Entry> Entries =

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(output), IDisposable
 {
     private readonly MountedDisk _store = new(megabytes: 64);

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class CapacityAlertTests(ITestOutputHelper output) : AlertDrill(output)
 {
     [Fact]

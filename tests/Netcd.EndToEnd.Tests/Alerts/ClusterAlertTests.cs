@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class ClusterAlertTests(ITestOutputHelper output) : AlertDrill(output)
 {
     [Fact]

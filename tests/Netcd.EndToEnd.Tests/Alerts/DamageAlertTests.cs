@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class DamageAlertTests(ITestOutputHelper output) : AlertDrill(output)
 {
     private static readonly string Precious = string.Concat(Enumerable.Repeat("precious ", 100));

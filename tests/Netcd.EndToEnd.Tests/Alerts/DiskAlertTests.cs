@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class DiskAlertTests(ITestOutputHelper output) : AlertDrill(output)
 {
     private const string Db = "member/snap/db";

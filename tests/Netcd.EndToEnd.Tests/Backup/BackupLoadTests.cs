@@ -13,7 +13,7 @@ using static Netcd.EndToEnd.Tests.Backup.BackupUnderTest;
 namespace Netcd.EndToEnd.Tests.Backup;
 
 [Collection(ClusterCollection.Name)]
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class BackupLoadTests(ITestOutputHelper output)
 {
     [Fact]

@@ -17,7 +17,7 @@ namespace Netcd.EndToEnd.Tests.Backup;
 /// Writes randomly over both APIs while members are killed, paused, cut off and replaced. Then restores random points in time.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class RestoredMomentTests(ITestOutputHelper output)
 {
     private static readonly string[] Faults = ["kill", "stop", "kill all", "stop all", "pause", "cut off", "cut off", "replace"];

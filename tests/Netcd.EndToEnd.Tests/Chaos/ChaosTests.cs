@@ -7,6 +7,7 @@ namespace Netcd.EndToEnd.Tests.Chaos;
 /// Verifies what clients observe while members are killed, paused, partitioned and replaced, and disks and clocks fail.
 /// <c>eng/chaos.sh</c> runs this test with other parameters.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class ChaosTests(ITestOutputHelper output)
 {
     // Seed, member count, etcd count. CI always injects the same faults. The long run uses random seeds.

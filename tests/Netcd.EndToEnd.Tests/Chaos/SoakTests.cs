@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace Netcd.EndToEnd.Tests.Chaos;
 
 /// <summary>A chaos run whose faults are followed by a long, steady load: NETCD_SOAK_SECONDS, or 20 minutes in the long run.</summary>
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class SoakTests(ITestOutputHelper output)
 {
     [Fact]

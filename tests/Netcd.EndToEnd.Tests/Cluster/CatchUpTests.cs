@@ -20,6 +20,7 @@ public sealed class CatchUpTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_follower_whose_disk_fills_during_the_snapshot_answers_probes_until_there_is_space()
     {
         using var small = new MountedDisk(megabytes: 16);

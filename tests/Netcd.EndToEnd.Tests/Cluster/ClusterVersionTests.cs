@@ -33,7 +33,6 @@ public sealed class ClusterVersionTests
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
     public async Task A_cluster_rises_when_its_only_etcd_is_upgraded()
     {
         await using var cluster = await ProcessCluster.StartAsync(

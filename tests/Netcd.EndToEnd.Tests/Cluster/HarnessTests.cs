@@ -7,6 +7,7 @@ namespace Netcd.EndToEnd.Tests.Cluster;
 
 /// <summary>The faults and options of <see cref="ProcessCluster"/> have an effect, or tests with them would prove nothing.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class HarnessTests
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Netcd.EndToEnd.Tests.Cluster;
 
 /// <summary>Runs each member in its own network namespace, as if on separate machines.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class NamespaceTests(ITestOutputHelper output)
 {
     private const int Members = 3;

@@ -5,6 +5,7 @@ namespace Netcd.EndToEnd.Tests.Cluster;
 
 /// <summary>Pods share a port and differ by name, so <c>pods.sh</c> runs them in namespaces of its own. Needs root.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class StatefulSetTests
 {
     [Fact]
@@ -14,15 +15,15 @@ public sealed class StatefulSetTests
     public Task Copied_volumes_wait_and_become_a_cluster_whose_survivor_can_restart() => RunAsync("copy_and_survive");
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public Task TLS_is_turned_on_beside_a_member_that_is_no_pod_and_stays_on() => RunAsync("keep_tls_on");
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public Task Pods_without_data_found_a_cluster_from_a_snapshot_and_from_its_backup() => RunAsync("found_from_copies");
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public Task Pods_that_doubt_the_other_volumes_go_on_as_they_advise() => RunAsync("settle_doubts");
 
     private static async Task RunAsync(string scenario)

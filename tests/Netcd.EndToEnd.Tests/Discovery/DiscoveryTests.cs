@@ -39,6 +39,7 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Debians_discovery_service_keeps_its_registry_in_netcd()
     {
         using var machine = new IsolatedMachine();

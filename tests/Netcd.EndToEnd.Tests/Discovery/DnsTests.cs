@@ -8,6 +8,7 @@ namespace Netcd.EndToEnd.Tests.Discovery;
 /// netcd and etcd members, a proxy and a gateway discover a cluster through SRV records on a real DNS server, and use TLS.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class DnsTests
 {
     private static readonly string[] Hosts = ["n1.example.com", "n2.example.com", "n3.example.com", "127.0.0.1"];

@@ -16,10 +16,11 @@ public sealed class PageCommandTests
 
     /// <summary>The netcd under test stands in for <c>eng/run.sh</c>, which would build another.</summary>
     [Theory, MemberData(nameof(Pages))]
+    [Trait("Tier", "System")]
     public Task The_commands_of_a_page_work_as_pasted(string page) => RunAsync(page, runScript: TestServers.Netcd.Path);
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public Task The_README_builds_and_runs_netcd() => RunAsync("README.md", Path.Combine(DocPage.Repository, "eng", "run.sh"));
 
     [Fact]

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Netcd.EndToEnd.Tests.Faults;
 
 /// <summary>A real file system fills up under load.</summary>
+[Trait("Tier", "System")]
 public sealed class FullDiskTests(ITestOutputHelper output)
 {
     private const int Writers = 16;

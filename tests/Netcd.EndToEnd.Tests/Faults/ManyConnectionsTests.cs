@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Netcd.EndToEnd.Tests.Faults;
 
 /// <summary>Thousands of idle or stalled clients: memory stays bounded and other clients are still served.</summary>
+[Trait("Tier", "System")]
 public sealed class ManyConnectionsTests(ITestOutputHelper output)
 {
     private const int Clients = 10_000;

@@ -3,7 +3,6 @@ using Netcd.TestKit.Clusters;
 namespace Netcd.EndToEnd.Tests.Installers;
 
 /// <summary>What etcd-operator sets and calls. It grows a cluster from one member, and adds each learner before its pod exists.</summary>
-[Trait("Takes", "Long")]
 public sealed class EtcdOperatorTests
 {
     /// <summary>A standby stays a learner, so the test sees what the operator may see of one.</summary>

@@ -7,7 +7,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Installers;
 
 /// <summary>What Kubespray sets, runs and parses. It gives all settings as variables, and uses only etcdctl and <c>/health</c>.</summary>
-[Trait("Takes", "Long")]
 public sealed class KubesprayTests
 {
     private const StringSplitOptions Trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
@@ -98,7 +97,7 @@ public sealed class KubesprayTests
     }
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task Health_tells_a_lost_member_from_a_lost_quorum_and_the_survivor_is_restored_from_its_own_snapshot()
     {
         using var site = new InstallerSite("3.6");

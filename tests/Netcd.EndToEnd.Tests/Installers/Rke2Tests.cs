@@ -7,7 +7,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Installers;
 
 /// <summary>What RKE2 sets, calls and opens. It keeps files of its own in the data directory, and reads that with etcd's library.</summary>
-[Trait("Takes", "Long")]
 public sealed class Rke2Tests
 {
     private const string Probe = "/health?serializable=true";
@@ -38,7 +37,7 @@ public sealed class Rke2Tests
 
     /// <summary>Older releases start a whole etcd on the copy.</summary>
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task Etcd_serves_a_copy_of_a_running_directory_and_a_reset_takes_what_etcd_has_restored()
     {
         using var site = new InstallerSite("3.5") { HasHttpPort = true };
@@ -63,7 +62,7 @@ public sealed class Rke2Tests
     }
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public async Task A_learner_joins_the_probe_needs_no_quorum_and_a_reset_leaves_one_member_with_a_new_name()
     {
         using var site = new InstallerSite("3.6") { HasHttpPort = true };

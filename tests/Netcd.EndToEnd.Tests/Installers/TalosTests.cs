@@ -3,7 +3,6 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Installers;
 
 /// <summary>What Talos sets and calls. It gives the initial cluster only to a member whose data directory is empty.</summary>
-[Trait("Takes", "Long")]
 public sealed class TalosTests
 {
     [Fact]

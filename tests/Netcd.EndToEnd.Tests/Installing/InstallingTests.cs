@@ -7,6 +7,7 @@ namespace Netcd.EndToEnd.Tests.Installing;
 /// Runs the commands of <c>docs/install.md</c>, <c>docs/upgrade.md</c> and <c>docs/migration.md</c> on fresh machines: a Debian booted
 /// with systemd, and a container. Needs root.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class InstallingTests
 {
     private const string OnBootedDebian = "exec sh $1/booted-debian.sh $2 $3 $4";
@@ -15,13 +16,13 @@ public sealed class InstallingTests
     public Task The_Debian_package_installs_as_documented() => RunAsync(OnBootedDebian, "debian-package.sh");
 
     [Theory]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     [InlineData("from-etcd.sh")]
     [InlineData("other-linux.sh")]
     public Task The_documented_steps_work_on_a_fresh_Debian(string script) => RunAsync(OnBootedDebian, script);
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public Task The_documented_steps_work_in_a_container() =>
         RunAsync("exec unshare --mount --net --pid --fork --kill-child --mount-proc bash $1/$4 $2 $3 $1", "container.sh");
 

@@ -4,6 +4,7 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.EndToEnd.Tests.Installing;
 
 /// <summary>Replaces the binary of a running server with a new version.</summary>
+[Trait("Tier", "System")]
 public sealed class NewVersionTests
 {
     [Theory]

@@ -2,7 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Installing;
 
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class OldProcessorTests
 {
     [Theory]

@@ -8,12 +8,13 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Installing;
 
 /// <summary>Unpacks the tarballs and images of <c>eng/package.sh</c>.</summary>
+[Trait("Tier", "System")]
 public sealed partial class PackageFileTests
 {
     private static readonly string Packages = ServerProgram.InRepository("artifacts/packages");
 
     [Theory]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     [InlineData(5)]
     [InlineData(6)]
     [InlineData(7)]
@@ -75,13 +76,13 @@ public sealed partial class PackageFileTests
         CheckManualAsync("netcd-*-linux-x64.tar.gz", "netcd-*-linux-arm64.tar.gz");
 
     [Fact]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     public Task A_tarball_that_stands_for_etcd_has_that_manual_too() =>
         CheckManualAsync("etcd-v3.6.*-linux-amd64.tar.gz", "etcd-v3.6.*-linux-arm64.tar.gz");
 
     /// <summary><c>docker cp</c> copies a link as a link.</summary>
     [Theory]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     [InlineData("3.5.33")]
     [InlineData("3.6.14")]
     [InlineData("3.7.1")]

@@ -165,7 +165,6 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
     public async Task Etcds_grpc_proxy_works_in_front_of_netcd()
     {
         using var server = await ServerProcess.StartAsync(TestServers.Netcd, Options("a"));

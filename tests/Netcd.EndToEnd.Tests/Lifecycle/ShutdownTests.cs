@@ -40,6 +40,7 @@ public sealed class ShutdownTests
     [Theory]
     [InlineData(UnixSignal.Terminate)]
     [InlineData(UnixSignal.Interrupt)]
+    [Trait("Tier", "System")]
     public async Task A_signal_stops_process_1_of_a_container(UnixSignal signal)
     {
         using var directory = new TemporaryDirectory();

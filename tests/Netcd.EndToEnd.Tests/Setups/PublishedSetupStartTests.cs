@@ -7,6 +7,7 @@ namespace Netcd.EndToEnd.Tests.Setups;
 /// Setups copied from etcd's guides, packages and charts start netcd unchanged. Each runs on an isolated machine with the addresses,
 /// host names and paths that it uses.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class PublishedSetupStartTests
 {
     public static TheoryData<string> Setups => [.. PublishedSetup.Names];

@@ -17,7 +17,6 @@ public sealed class SwapCheckTests : IDisposable
     public Task A_running_cluster_of_etcd_34_is_checked() => CheckClusterAsync(TestServers.Etcd, "3.4");
 
     [Fact]
-    [Trait("Takes", "Long")]
     public Task A_running_cluster_of_etcd_35_is_checked() => CheckClusterAsync(ServerProgram.Etcd35, "3.5");
 
     [Fact]

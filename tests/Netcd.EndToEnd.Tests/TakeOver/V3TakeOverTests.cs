@@ -51,7 +51,6 @@ public sealed class V3TakeOverTests
     }
 
     [Theory]
-    [Trait("Takes", "Long")]
     [InlineData("etcd-3.4.23-v3-kill9", false)]
     [InlineData("etcd-3.4.23-v3-defrag", false)]
     [InlineData("etcd-3.5.30-v3-kill9", true)]

@@ -42,6 +42,7 @@ public sealed class AutoTlsTests
 
     /// <summary>In its own user namespace the process has an ID that passwd does not list, and can still read its files.</summary>
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_user_without_a_home_serves_TLS()
     {
         using var folder = new TemporaryDirectory();

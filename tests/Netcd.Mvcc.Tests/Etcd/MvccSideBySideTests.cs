@@ -12,7 +12,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Mvcc.Tests.Etcd;
 
 /// <summary>Compares the MVCC store with a real etcd: the same requests, etcd's WAL, and the backend file in both directions.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class MvccSideBySideTests
 {
     private const int RequestsPerRun = 500;

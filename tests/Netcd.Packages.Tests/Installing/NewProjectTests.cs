@@ -4,7 +4,7 @@ using Netcd.Testing;
 namespace Netcd.Packages.Tests.Installing;
 
 /// <summary>The commands at the top of <c>docs/dotnet.md</c> work as pasted, outside this repository.</summary>
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed partial class NewProjectTests
 {
     private static readonly string Page = File.ReadAllText(Path.Combine(BuiltPackages.Repository, "docs", "dotnet.md"));

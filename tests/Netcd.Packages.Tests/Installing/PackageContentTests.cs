@@ -3,7 +3,7 @@ using System.IO.Compression;
 namespace Netcd.Packages.Tests.Installing;
 
 /// <summary>Checks each package's metadata, documentation and debug symbols.</summary>
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class PackageContentTests
 {
     [Theory]

@@ -6,7 +6,7 @@ namespace Netcd.Packages.Tests.Installing;
 /// <summary>
 /// Each package works once installed: the samples run outside this repository against the packages that <c>eng/package.sh</c> built.
 /// </summary>
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class PackageSampleTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Packages.Tests.Installing;
 
 /// <summary>Rebuilding a commit in any directory produces identical packages, so that a package can be verified.</summary>
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class ReproducibleBuildTests
 {
     private const string Package = "Netcd.Embedded"; // Contains the assemblies of nearly all projects.

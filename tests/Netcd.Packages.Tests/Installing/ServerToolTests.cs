@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Packages.Tests.Installing;
 
 /// <summary>Installs the server as a .NET tool, from the packages that <c>eng/package.sh</c> built.</summary>
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class ServerToolTests
 {
     [Fact]

@@ -22,7 +22,7 @@ public sealed class AutoCompactionTests
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public async Task All_but_the_newest_revisions_are_compacted_on_all_members()
     {
         await using var cluster = await V3ReplicationTests.BootstrapAsync(new CompactionRule(Period: default, Revisions: 2), "a", "b", "c");

@@ -14,7 +14,7 @@ namespace Netcd.Server.Tests.Faults;
 /// Truncates, corrupts or zeroes one file of a member. The member must either start with a prefix of the writes, or name the damaged
 /// file and say what to do.
 /// </summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public class DamagedFileTests
 {
     private const int BoundaryBytes = 24;

@@ -7,7 +7,7 @@ using Netcd.TestKit.Files;
 namespace Netcd.Server.Tests.Faults;
 
 /// <summary>Fails each disk operation of a member in turn, then crashes and restarts the member.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public class FailingOperationTests
 {
     [Theory]

@@ -7,7 +7,7 @@ using Netcd.TestKit.Files;
 namespace Netcd.Server.Tests.Faults;
 
 /// <summary>Fails each disk read in turn. The member must report the location and what to do, and lose nothing.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public class FailingReadTests
 {
     public static TheoryData<Dialect, bool, bool, DiskError> Starts => new()

@@ -15,7 +15,7 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     public void A_claim_that_is_released_twice_is_one_object() => Run(seed: 164951442000002, BackupMistake.None);
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public void The_backup_keeps_its_invariants()
     {
         for (var i = 0; i < Math.Max(10, LongRun.Inputs(inFull: 30, inLongRun: 3000)); i++)
@@ -25,7 +25,7 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public void The_runs_reach_every_fault_and_restore_points_in_time()
     {
         var runs = new List<BackupStatistics>();
@@ -66,7 +66,7 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
         Assert.Equal(Run(seed: 1, BackupMistake.None).Trace, Run(seed: 1, BackupMistake.None).Trace);
 
     [Theory]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     [InlineData(nameof(BackupMistake.LoseSegment), nameof(Rule.WritesRestoreFromOneTimeline))]
     [InlineData(nameof(BackupMistake.ShareNames), nameof(Rule.NoObjectOverwritten))]
     [InlineData(nameof(BackupMistake.SpareCopies), nameof(Rule.TimelinesHaveOneCluster))]

@@ -16,7 +16,7 @@ public sealed class DisasterTests(ITestOutputHelper output)
         Search([.. Shuffle(SeedList.FirstOfCommit).Take(LongRun.Inputs(inFull: 300, inLongRun: 3000))]);
 
     [Theory]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     [MemberData(nameof(Parts))]
     public void The_plan_brings_the_cluster_back_after_every_disaster(int part) =>
         Search([.. ByState(Shuffle(seed: 1)).Where((_, position) => position % PartCount == part).SelectMany(static orders => orders)]);
@@ -29,7 +29,7 @@ public sealed class DisasterTests(ITestOutputHelper output)
     public void A_db_without_a_WAL_is_proposed_before_a_stale_member_with_fewer_keys() => SearchAftermaths(first: 252, count: 1);
 
     [Theory]
-    [Trait("Runs", "Release")]
+    [Trait("Tier", "Release")]
     [MemberData(nameof(Parts))]
     public void No_write_is_lost_in_the_aftermath_of_many_disasters(int part) => SearchAftermaths(first: 1 + (25 * part), count: 25);
 

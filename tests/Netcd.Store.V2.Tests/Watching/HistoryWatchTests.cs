@@ -90,7 +90,7 @@ public class HistoryWatchTests
     }
 
     [Fact]
-    [Trait("Takes", "Long")]
+    [Trait("Tier", "Integration")]
     public void An_event_larger_than_the_history_limit_is_kept_alone()
     {
         Write(count: 3);

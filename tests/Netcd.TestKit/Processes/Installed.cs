@@ -3,7 +3,7 @@ namespace Netcd.TestKit.Processes;
 /// <summary>Finds the programs that tests run besides the SDK's.</summary>
 public static class Installed
 {
-    /// <summary>What every Linux has, and so a quick test may use.</summary>
+    /// <summary>What every Linux has, and so a unit test may use.</summary>
     private static readonly string[] Basic = ["bash", "cp", "mkfifo", "setpriv"];
 
     /// <summary>Looks at <c>NETCD_TOOL_NAME</c>, then in Debian's folders, whose versions the tests expect, and then in PATH.</summary>
@@ -23,12 +23,12 @@ public static class Installed
                 ?? throw new FileNotFoundException($"{name} is not installed: run eng/install-test-tools.sh, or set {variable}.", name);
     }
 
-    /// <summary>Makes a test that lacks its trait fail in the quick run, also on a machine that has the program.</summary>
+    /// <summary>Makes a test that lacks its trait fail in the unit tier, also on a machine that has the program.</summary>
     public static void ThrowIfOnlySdk(string name)
     {
         if (Environment.GetEnvironmentVariable("NETCD_ONLY_SDK") == "1")
         {
-            throw new InvalidOperationException($"A quick test runs {name}. Mark it with [Trait(\"Needs\", \"etcd\")], or \"tools\".");
+            throw new InvalidOperationException($"A unit test runs {name}. Mark it with [Trait(\"Tier\", \"Integration\")].");
         }
     }
 }

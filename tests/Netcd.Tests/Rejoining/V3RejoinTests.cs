@@ -11,7 +11,7 @@ using Netcd.Tls;
 namespace Netcd.Tests.Rejoining;
 
 /// <summary>Tests --rejoin's client at an etcd that serves no v2 API, as 3.6 and 3.7 do.</summary>
-[Trait("Takes", "Long")]
+[Trait("Tier", "Integration")]
 public sealed class V3RejoinTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

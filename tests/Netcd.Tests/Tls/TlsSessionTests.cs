@@ -177,7 +177,7 @@ public sealed class TlsSessionTests : IDisposable
     [InlineData("-addtrust", "emailProtection", false)]
     [InlineData("-addreject", "serverAuth", true)]
     [InlineData("-addtrust", "clientAuth", true)]
-    [Trait("Needs", "tools")]
+    [Trait("Tier", "Integration")]
     public async Task The_marks_of_a_CA_count_even_below_a_trusted_root(string mark, string use, bool isServed)
     {
         using var marked = new TestAuthority("marked", _tls.Path, _tls.Authority);

@@ -7,7 +7,7 @@ namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
 /// <summary>The last release is built from the history.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class LastReleaseTests
 {
     private const int LargeValues = 24;

@@ -5,7 +5,7 @@ namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
 /// <summary>NOSPACE in a cluster of two netcds and an etcd that leads.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class MixedAlarmTests
 {
     private static readonly string Put = $$"""{"key":"aw==","value":"{{V3Gateway.Base64(new string('x', 100_000))}}"}""";

@@ -5,7 +5,6 @@ namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
 /// <summary>Only the member that gets a call checks its role, so the others need not know the flag.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Takes", "Long")]
 public sealed class MixedCallRoleTests
 {
     private const string Login = """{"name":"app","password":"app"}""";

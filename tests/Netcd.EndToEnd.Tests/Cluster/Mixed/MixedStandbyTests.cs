@@ -7,7 +7,6 @@ namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
 /// <summary>Learners and hashes in a cluster of an etcd and a netcd with v3 keys.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Takes", "Long")]
 public sealed class MixedStandbyTests
 {
     private const string Root = """{"name":"root","password":"secret"}""";

@@ -8,7 +8,6 @@ namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
 /// <summary>What netcd proposes means the same to every member, however the client has encoded it.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Takes", "Long")]
 public sealed class OddEncodingTests
 {
     [Fact]

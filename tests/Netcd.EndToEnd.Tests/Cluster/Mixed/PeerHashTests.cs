@@ -16,7 +16,6 @@ public sealed class PeerHashTests
     ];
 
     [Fact]
-    [Trait("Takes", "Long")]
     public async Task The_peer_port_responds_as_that_of_etcd_3_5_before_and_after_compactions()
     {
         await using var etcd = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(ServerProgram.Etcd35, members: 1));
@@ -59,7 +58,6 @@ public sealed class PeerHashTests
 
     /// <summary>The etcd that is asked rejects a transaction with a future range, while the other members apply its put.</summary>
     [Fact]
-    [Trait("Takes", "Long")]
     public async Task A_real_drift_is_reported_unasked_and_an_etcd_leader_raises_the_alarm_only_then()
     {
         var checking = TestServers.Etcd with { Arguments = [.. TestServers.Etcd.Arguments, "--experimental-corrupt-check-time=300ms"] };

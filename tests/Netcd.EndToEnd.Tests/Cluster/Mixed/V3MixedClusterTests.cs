@@ -7,7 +7,6 @@ namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
 /// <summary>etcd and netcd in one cluster with v3 data and authentication.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Takes", "Long")]
 public sealed class V3MixedClusterTests
 {
     [Theory]

@@ -7,7 +7,6 @@ namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
 /// <summary>Replaces the members of a cluster with v3 data, one by one and under writes.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Takes", "Long")]
 public sealed class V3ReplacementTests
 {
     private const int WritesBetweenSteps = 20;

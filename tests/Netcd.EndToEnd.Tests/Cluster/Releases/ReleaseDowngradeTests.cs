@@ -4,7 +4,7 @@ namespace Netcd.EndToEnd.Tests.Cluster.Releases;
 
 /// <summary>Takes a cluster down by one minor version, and up again. Without a release that can, netcdctl stands in for etcdctl.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class ReleaseDowngradeTests
 {
     // With --enable-v2, etcd 3.5 writes a v2 entry for each /health, at which 3.6 panics.

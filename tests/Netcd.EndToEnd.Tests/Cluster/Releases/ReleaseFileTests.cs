@@ -7,7 +7,7 @@ using static Netcd.EndToEnd.Tests.Cluster.Releases.TestReleases;
 namespace Netcd.EndToEnd.Tests.Cluster.Releases;
 
 /// <summary>The stopped directories and snapshot files of any etcd release open in the server and in each tool.</summary>
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class ReleaseFileTests : IDisposable
 {
     private const int Keys = 30;

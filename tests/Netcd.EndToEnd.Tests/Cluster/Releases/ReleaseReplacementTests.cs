@@ -6,7 +6,7 @@ namespace Netcd.EndToEnd.Tests.Cluster.Releases;
 
 /// <summary>Replaces the members of a running cluster of any etcd release, there and back.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Runs", "Release")]
+[Trait("Tier", "Release")]
 public sealed class ReleaseReplacementTests
 {
     private const int SnapshotCount = 50;

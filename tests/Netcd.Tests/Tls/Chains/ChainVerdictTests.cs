@@ -14,7 +14,7 @@ using Netcd.Transport.Outbound;
 namespace Netcd.Tests.Tls.Chains;
 
 /// <summary>Compares the verdicts on generated chains with those of a real etcd 3.5.</summary>
-[Trait("Needs", "etcd")]
+[Trait("Tier", "Integration")]
 public sealed class ChainVerdictTests : IDisposable
 {
     private const int ChainsPerServer = 50;

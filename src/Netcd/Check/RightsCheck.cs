@@ -17,8 +17,9 @@ internal sealed class RightsCheck(ImmutableArray<string> openCalls, Version? rel
 
     private static readonly (string Call, FirstPatches Since, string Change)[] Calls =
     [
-        ("MemberList", CallsChecked, $"{Login}. Patroni 3.0 lists the members without one, and would demote its primary"),
-        ("LeaseKeepAlive", CallsChecked, $"{Login} and WRITE on the keys of the lease. Patroni 3.0 does not log in again for it"),
+        ("MemberList", CallsChecked, $"{Login}. Patroni before 4.1.1 lists the members without one, and would demote its primary"),
+        ("LeaseKeepAlive", CallsChecked,
+            $"{Login} and WRITE on the keys of the lease. Patroni before 4.1.1 does not log in again for it"),
         ("LeaseGrant", CallsChecked, Login),
         ("LeaseTimeToLive", CallsChecked, $"{Login}, and READ on the keys that it lists"),
         ("LeaseLeases", CallsChecked, $"{Login} and READ on the keys of all leases"),

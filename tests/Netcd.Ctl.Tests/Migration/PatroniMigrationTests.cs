@@ -39,7 +39,7 @@ public sealed class PatroniMigrationTests : IDisposable
         Assert.Equal(HttpStatusCode.OK, (await _nodes[0].SendAsync(HttpMethod.Patch, "config", """{"retry_timeout":11}""")).Status);
         var before = await Task.WhenAll(_nodes.Select(StartTimeAsync));
 
-        var commands = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "v2-to-v3.md"))
+        var commands = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "patroni.md"))
             .Where(line => line.StartsWith("$ ", StringComparison.Ordinal))
             .Select(line => line[2..].Split('#')[0].Trim().Replace("demo", Patroni.Cluster, StringComparison.Ordinal));
         foreach (var command in commands)

@@ -35,6 +35,7 @@ internal sealed partial record CommandSubstitute(string Command, string Replacem
             "It fills 2.5 GB of memory."),
         new("bench/figures.py", "check_program bench/figures.py", "It measures for an hour."),
         new("bench/undo_namespace.py", "check_program bench/undo_namespace.py", "It writes several GB."),
+        new("bench/patroni_demotions.py", "check_program bench/patroni_demotions.py", "It measures for half an hour."),
         new("bench/kubernetes.sh", "check_script bench/kubernetes.sh", "It downloads Kubernetes and measures for minutes."),
         new("dotnet run --project tests/Netcd.Simulation -c Release", "simulate_once", "One seed will do."),
         new("prometheus", "check_prometheus", "It runs until Ctrl-C, and asks the members of a cluster that is not here."),

@@ -22,6 +22,13 @@ public sealed class PackageSampleTests
         "Mail is at: http://10.0.0.1:8080, http://10.0.0.2:8080\nMail is at: http://10.0.0.2:8080\nMail is at: \n");
 
     [Fact]
+    public Task The_HTTP_service_discovery_sample_prints_what_its_page_shows()
+    {
+        var page = File.ReadAllText(Path.Combine(BuiltPackages.Repository, "docs", "dotnet-service-discovery.md"));
+        return RunInClusterAsync("http-service-discovery.cs", expected: page.Split("```text\n")[1].Split("```")[0]);
+    }
+
+    [Fact]
     public Task The_leader_worker_sample_runs() => RunInClusterAsync("leader-worker.cs", "Report 3 of leader ");
 
     [Fact]

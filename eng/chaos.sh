@@ -44,5 +44,5 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 eng/install-test-tools.sh
 eng/etcd35.sh
 dotnet build tests/Netcd.EndToEnd.Tests --configuration Release --verbosity quiet
-exec dotnet test tests/Netcd.EndToEnd.Tests --configuration Release --no-build --filter FullyQualifiedName~ChaosTests \
+exec dotnet test tests/Netcd.EndToEnd.Tests --configuration Release --no-build --filter FullyQualifiedName~ChaosTests.The_client_history \
     --logger 'console;verbosity=detailed'

@@ -17,12 +17,15 @@ public sealed class CorpusTests
 
     [Theory]
     [InlineData("22-auth-set-up.txt")]
-    [InlineData("23-auth-enforced.txt")]
     public async Task Responses_over_TLS_match_etcd(string file)
     {
         using var certificates = new PairCertificates(requireClientCerts: false);
         await RunCorpusAsync(CorpusFile.Load(file), certificates);
     }
+
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task Denials_over_TLS_match_etcd() => Responses_over_TLS_match_etcd("23-auth-enforced.txt");
 
     [Fact]
     public void The_corpus_has_at_least_400_requests()

@@ -22,19 +22,11 @@ public sealed class SeedTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Tier", "Integration")]
-    public void The_seeds_of_this_commit_pass()
-    {
-        var first = SeedList.FirstOfCommit;
-        output.WriteLine($"seeds from {first} on");
-        var total = SeedSweep.Run(
-            new SimulationOptions { Seed = first },
-            LongRun.Inputs(SeedsInFull, SeedsInLongRun),
-            TimeSpan.MaxValue,
-            parallel: 1,
-            sum => output.WriteLine(sum.ToString()));
+    public void The_first_seeds_of_this_commit_pass() => RunSeedsOfCommit(count: 50);
 
-        output.WriteLine(total.ToString());
-    }
+    [Fact]
+    [Trait("Tier", "Release")]
+    public void The_seeds_of_this_commit_pass() => RunSeedsOfCommit(LongRun.Inputs(SeedsInFull, SeedsInLongRun));
 
     [Fact]
     [Trait("Tier", "Integration")]
@@ -61,6 +53,20 @@ public sealed class SeedTests(ITestOutputHelper output)
 
             Assert.Equal(SeedRun.Run(options).TraceHash, SeedRun.Run(options).TraceHash);
         }
+    }
+
+    private void RunSeedsOfCommit(int count)
+    {
+        var first = SeedList.FirstOfCommit;
+        output.WriteLine($"seeds from {first} on");
+        var total = SeedSweep.Run(
+            new SimulationOptions { Seed = first },
+            count,
+            TimeSpan.MaxValue,
+            parallel: 1,
+            sum => output.WriteLine(sum.ToString()));
+
+        output.WriteLine(total.ToString());
     }
 
     private static RunStatistics RunWithDamage(ulong first, int count) =>

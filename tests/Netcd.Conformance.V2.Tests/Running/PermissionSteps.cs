@@ -32,6 +32,10 @@ internal static class PermissionSteps
         ];
     }
 
+    /// <summary>Returns the steps of one known user who may read and write.</summary>
+    public static IEnumerable<CorpusStep> Of(string name) =>
+        [Certificate(Root), .. SetUp(), .. StepsWithCertificate(name, mayRead: true, mayWrite: true)];
+
     private static IEnumerable<CorpusStep> SetUp() =>
     [
         .. CreateExistingKeys(),

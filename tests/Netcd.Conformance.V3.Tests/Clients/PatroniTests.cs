@@ -35,7 +35,6 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(false)]
     [InlineData(true)]
     public async Task PostgreSQL_keeps_its_leader_through_a_netcd_failover_and_switches_over_on_request(bool hasAuth)
     {
@@ -62,6 +61,11 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
         Assert.True(response.Status == HttpStatusCode.OK, $"{response}\n{Logs()}");
         Assert.Equal($"{replica.Name}\n", await ReadAsync(killed, "leader"));
     }
+
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task It_does_so_without_users_too() =>
+        PostgreSQL_keeps_its_leader_through_a_netcd_failover_and_switches_over_on_request(hasAuth: false);
 
     private async Task<(Patroni Leader, Patroni Replica)> WaitForRolesAsync()
     {

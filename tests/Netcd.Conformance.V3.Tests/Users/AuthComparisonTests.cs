@@ -28,7 +28,7 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
     private V3Caller _netcd = null!;
     private bool _comparesDenials;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, LongRun.Choose(inCi: 2, inLongRun: 40))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, LongRun.Choose(inCi: 1, inLongRun: 40))];
 
     public async Task InitializeAsync()
     {
@@ -83,6 +83,10 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
         output.WriteLine($"Key requests of users: {allowed} allowed, {denied} denied.");
         Assert.True(allowed > 10 && denied > 10, "The steps do not exercise permissions.");
     }
+
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task They_do_so_with_a_second_seed() => Both_respond_identically_to_random_users_roles_and_requests(seed: 2);
 
     [Fact]
     public async Task Both_send_the_same_events_to_a_user()

@@ -14,11 +14,8 @@ public sealed partial class SameAsEtcdctl35Tests
 {
     [Theory]
     [InlineData("command-line", "none")]
-    [InlineData("keys", "etcd")]
     [InlineData("keys", "netcd")]
-    [InlineData("maintenance", "etcd")]
     [InlineData("maintenance", "netcd")]
-    [InlineData("users", "etcd")]
     [InlineData("users", "netcd")]
     public async Task Calls_give_the_same_output_errors_and_exit_code(string file, string server)
     {
@@ -86,6 +83,13 @@ public sealed partial class SameAsEtcdctl35Tests
 
         Assert.True(mismatches.Count == 0, string.Join('\n', mismatches));
     }
+
+    [Theory]
+    [InlineData("keys", "etcd")]
+    [InlineData("maintenance", "etcd")]
+    [InlineData("users", "etcd")]
+    [Trait("Tier", "Release")]
+    public Task They_do_against_etcd_too(string file, string server) => Calls_give_the_same_output_errors_and_exit_code(file, server);
 
     /// <summary>Debian builds etcdctl 3.5 with a newer table library than etcd's releases have. Its 3.4 draws tables as they do.</summary>
     [Fact]

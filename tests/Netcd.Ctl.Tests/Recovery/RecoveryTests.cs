@@ -152,8 +152,6 @@ public sealed class RecoveryTests : IDisposable
     [Theory]
     [InlineData("verify", true, true, true)]
     [InlineData("verify", false, false, false)]
-    [InlineData("dump", true, false, true)]
-    [InlineData("dump", true, true, false)] // The output itself shows the progress.
     [Trait("Tier", "Integration")]
     public async Task Progress_for_a_large_file_is_shown_on_a_terminal(
         string command, bool stderrIsTerminal, bool stdoutIsTerminal, bool isShown)
@@ -170,6 +168,13 @@ public sealed class RecoveryTests : IDisposable
         Assert.Equal(isShown, errors.ToString().Contains("\r0000000000000002-0000000000000155.wal: ", StringComparison.Ordinal));
         Assert.Equal(isShown, errors.ToString().EndsWith(" %\r\u001b[K", StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData("dump", true, false, true)]
+    [InlineData("dump", true, true, false)]
+    [Trait("Tier", "Release")]
+    public Task A_dump_shows_progress_unless_its_output_does(string command, bool stderrIsTerminal, bool stdoutIsTerminal, bool isShown) =>
+        Progress_for_a_large_file_is_shown_on_a_terminal(command, stderrIsTerminal, stdoutIsTerminal, isShown);
 
     [Theory]
     [InlineData("verify")]

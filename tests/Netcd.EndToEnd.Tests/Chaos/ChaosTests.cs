@@ -11,7 +11,7 @@ namespace Netcd.EndToEnd.Tests.Chaos;
 public sealed class ChaosTests(ITestOutputHelper output)
 {
     // Seed, member count, etcd count. CI always injects the same faults. The long run uses random seeds.
-    private static readonly (int Seed, int Members, int Etcds)[] InCi = [(399, 3, 0), (2, 3, 1)]; // 399: power cut, restore, damage.
+    private static readonly (int Seed, int Members, int Etcds)[] InCi = [(399, 3, 0)]; // 399: power cut, restore, damage.
 
     private static readonly (int Members, int Etcds)[] InLongRun = [(3, 0), (5, 0), (3, 1), (3, 2), (5, 2)];
 
@@ -38,4 +38,8 @@ public sealed class ChaosTests(ITestOutputHelper output)
     [MemberData(nameof(Runs), DisableDiscoveryEnumeration = true)]
     public Task The_client_history_is_consistent_under_faults(int seed, int members, int etcds) =>
         ChaosRun.RunAsync(new ChaosOptions { Seed = seed, Members = members, Etcds = etcds }, output.WriteLine);
+
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task It_is_in_a_mixed_cluster_too() => The_client_history_is_consistent_under_faults(seed: 2, members: 3, etcds: 1);
 }

@@ -9,10 +9,8 @@ public sealed class AuthTests
 {
     private const string Root = "root:root-pw";
 
-    public static TheoryData<int> EtcdCounts => [0, 1, 2];
-
     [Theory]
-    [MemberData(nameof(EtcdCounts))]
+    [InlineData(1)]
     public async Task An_auth_change_through_one_member_applies_on_all_after_a_quorum_read(int etcdCount)
     {
         var programs = Enumerable.Range(0, 3).Select(i => i < etcdCount ? TestServers.Etcd : TestServers.Netcd);
@@ -31,6 +29,13 @@ public sealed class AuthTests
             await ChangeUserAsync(changedVia, others, $"u:pw{i + 1}");
         }
     }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    [Trait("Tier", "Release")]
+    public Task It_does_so_with_no_etcd_and_with_two(int etcdCount) =>
+        An_auth_change_through_one_member_applies_on_all_after_a_quorum_read(etcdCount);
 
     [Fact]
     public async Task A_lagging_member_rejects_changes_that_use_a_replaced_password()

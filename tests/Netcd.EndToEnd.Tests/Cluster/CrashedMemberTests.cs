@@ -13,12 +13,10 @@ public sealed class CrashedMemberTests(ITestOutputHelper output)
 
     private static readonly int Rounds = LongRun.Choose(inCi: 1, inLongRun: 10);
 
-    public static TheoryData<int> Sizes => [3, 5];
-
     public static TheoryData<int> SizesForPauses => LongRun.IsOn ? [3, 5] : [3];
 
     [Theory]
-    [MemberData(nameof(Sizes))]
+    [InlineData(3)]
     public async Task The_leader_and_each_follower_is_killed_and_restarted(int members) =>
         await RunAsync(members, async (cluster, load, victim) =>
         {
@@ -26,6 +24,10 @@ public sealed class CrashedMemberTests(ITestOutputHelper output)
             await load.WaitForWritesAsync(WritesBetweenFaults);
             await victim.RestartAsync();
         });
+
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task Each_of_five_members_is_killed_and_restarted() => The_leader_and_each_follower_is_killed_and_restarted(members: 5);
 
     [Theory]
     [MemberData(nameof(SizesForPauses))]

@@ -12,12 +12,18 @@ namespace Netcd.EndToEnd.Tests.Documents;
 [Collection(ClusterCollection.Name)]
 public sealed class PageCommandTests
 {
-    public static TheoryData<string> Pages => [.. DocPage.Names];
+    private const string SimulatorPage = "tests/Netcd.Simulation/README.md";
+
+    public static TheoryData<string> Pages => [.. DocPage.Names.Where(name => name != SimulatorPage)];
 
     /// <summary>The netcd under test stands in for <c>eng/run.sh</c>, which would build another.</summary>
     [Theory, MemberData(nameof(Pages))]
     [Trait("Tier", "System")]
     public Task The_commands_of_a_page_work_as_pasted(string page) => RunAsync(page, runScript: TestServers.Netcd.Path);
+
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task The_commands_of_the_simulator_work_as_pasted() => The_commands_of_a_page_work_as_pasted(SimulatorPage);
 
     [Fact]
     [Trait("Tier", "Release")]

@@ -12,7 +12,14 @@ public sealed class PublishedSetupStartTests
 {
     public static TheoryData<string> Setups => [.. PublishedSetup.Names];
 
-    [Theory, MemberData(nameof(Setups))]
+    [Theory]
+    [InlineData("auto-tls.yml")]
+    [InlineData("k3s.yml")]
+    [InlineData("kubeadm-external.yml")]
+    [InlineData("kubernetes-by-ansible.env")]
+    [InlineData("kubernetes-ipv6.yml")]
+    [InlineData("kubernetes-the-hard-way.service")]
+    [InlineData("three-containers.compose.yml")]
     public async Task The_setup_starts_unchanged_and_serves_a_key(string name)
     {
         var setup = PublishedSetup.Read(name);
@@ -32,6 +39,10 @@ public sealed class PublishedSetupStartTests
 
         Assert.True(run.Status == 0 && run.Output.Contains("served: ", StringComparison.Ordinal), run.Output + run.Errors);
     }
+
+    [Theory, MemberData(nameof(Setups))]
+    [Trait("Tier", "Release")]
+    public Task Every_setup_does_so(string name) => The_setup_starts_unchanged_and_serves_a_key(name);
 
     private static string AddressOf(string host, int number) => IPAddress.TryParse(host, out _) ? host : $"10.254.0.{number + 1}";
 }

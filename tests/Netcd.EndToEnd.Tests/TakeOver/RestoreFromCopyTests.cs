@@ -32,7 +32,12 @@ public sealed class RestoreFromCopyTests
     }
 
     [Theory]
-    [MemberData(nameof(Copies))]
+    [InlineData("etcd 3.4", false, false, true)]
+    [InlineData("etcd 3.4", true, true, false)]
+    [InlineData("netcd 3.4", false, true, true)]
+    [InlineData("netcd 3.4", true, false, false)]
+    [InlineData("netcd 2.3", false, true, false)]
+    [InlineData("netcd 2.3", true, false, true)]
     public async Task A_copy_restores_as_a_single_member_cluster(string source, bool isBackup, bool hasSnapshot, bool isMoved)
     {
         using var directory = new TemporaryDirectory();
@@ -69,6 +74,11 @@ public sealed class RestoreFromCopyTests
         var targetOptions = isMoved ? new ServerOptions { DataDir = "" } : options;
         await AssertRestoresAsync(targetOptions with { DataDir = directory.Child("copy") }, keys, is23: source == "netcd 2.3");
     }
+
+    [Theory, MemberData(nameof(Copies))]
+    [Trait("Tier", "Release")]
+    public Task Every_kind_of_copy_does_so(string source, bool isBackup, bool hasSnapshot, bool isMoved) =>
+        A_copy_restores_as_a_single_member_cluster(source, isBackup, hasSnapshot, isMoved);
 
     [Theory]
     [InlineData("etcd-2.3.8-single", false)]

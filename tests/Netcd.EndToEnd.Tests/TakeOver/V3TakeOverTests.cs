@@ -12,15 +12,9 @@ namespace Netcd.EndToEnd.Tests.TakeOver;
 public sealed class V3TakeOverTests
 {
     [Theory]
-    [InlineData("etcd-3.4.23-v3", "3.4.0")]
-    [InlineData("etcd-3.4.23-v3-defrag", "3.4.0")]
     [InlineData("etcd-3.4.23-v3-kill9", "3.4.0")]
-    [InlineData("etcd-3.5.30-v3", "3.5.0")]
-    [InlineData("etcd-3.5.30-v3-defrag", "3.5.0")]
     [InlineData("etcd-3.5.30-v3-kill9", "3.5.0")]
     [InlineData("etcd-3.5.30-v3-restored", "3.4.0")]
-    [InlineData("etcd-3.6.4-v3", "3.6.0")]
-    [InlineData("etcd-3.6.4-v3-defrag", "3.6.0")]
     [InlineData("etcd-3.6.4-v3-kill9", "3.6.0")]
     [InlineData("etcd-3.7.1-v3", "3.7.0")]
     public async Task Netcd_responds_as_the_etcd_did_also_after_a_kill_and_from_its_own_checkpoint(string name, string clusterVersion)
@@ -49,6 +43,17 @@ public sealed class V3TakeOverTests
             await (start == 0 ? server.KillAsync() : server.StopAsync());
         }
     }
+
+    [Theory]
+    [InlineData("etcd-3.4.23-v3", "3.4.0")]
+    [InlineData("etcd-3.4.23-v3-defrag", "3.4.0")]
+    [InlineData("etcd-3.5.30-v3", "3.5.0")]
+    [InlineData("etcd-3.5.30-v3-defrag", "3.5.0")]
+    [InlineData("etcd-3.6.4-v3", "3.6.0")]
+    [InlineData("etcd-3.6.4-v3-defrag", "3.6.0")]
+    [Trait("Tier", "Release")]
+    public Task It_does_so_after_a_clean_stop_or_a_defragmentation(string name, string clusterVersion) =>
+        Netcd_responds_as_the_etcd_did_also_after_a_kill_and_from_its_own_checkpoint(name, clusterVersion);
 
     [Theory]
     [InlineData("etcd-3.4.23-v3-kill9", false)]

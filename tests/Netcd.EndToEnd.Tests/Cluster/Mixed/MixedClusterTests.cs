@@ -87,7 +87,7 @@ public sealed class MixedClusterTests(ITestOutputHelper output)
     }
 
     [Theory]
-    [MemberData(nameof(EtcdCounts))]
+    [InlineData(1)]
     public async Task Etcd_and_netcd_catch_up_from_each_others_snapshots(int etcdCount)
     {
         await using var cluster = await ProcessCluster.StartAsync(SnapshotCatchUp.Options(Options(etcdCount).Programs));
@@ -95,6 +95,10 @@ public sealed class MixedClusterTests(ITestOutputHelper output)
 
         await SnapshotCatchUp.AssertCatchesUpAsync(cluster, alone);
     }
+
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task They_catch_up_with_two_etcds_too() => Etcd_and_netcd_catch_up_from_each_others_snapshots(etcdCount: 2);
 
     // The etcd members come first.
     private static ProcessClusterOptions Options(int etcdCount) => new()

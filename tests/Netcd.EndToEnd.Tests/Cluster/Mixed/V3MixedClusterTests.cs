@@ -10,7 +10,6 @@ namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 public sealed class V3MixedClusterTests
 {
     [Theory]
-    [InlineData("3.4")]
     [InlineData("3.5")]
     public async Task Netcd_joins_empty_and_shares_tokens_and_leases_as_follower_and_leader(string version)
     {
@@ -41,8 +40,11 @@ public sealed class V3MixedClusterTests
         Assert.Equal(400, withoutPassword.Status);
     }
 
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task Netcd_joins_etcd_34_too() => Netcd_joins_empty_and_shares_tokens_and_leases_as_follower_and_leader("3.4");
+
     [Theory]
-    [InlineData("3.4")]
     [InlineData("3.5")]
     public async Task Snapshots_carry_keys_and_users_in_both_directions(string version)
     {
@@ -64,6 +66,10 @@ public sealed class V3MixedClusterTests
         await SnapshotCatchUp.AssertCatchesUpAsync(cluster, cluster.Members[1]);
         await cluster.AssertIdenticalAsync(version);
     }
+
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task Snapshots_of_etcd_34_do_so_too() => Snapshots_carry_keys_and_users_in_both_directions("3.4");
 
     /// <summary>etcd 3.4.23 applies what later releases reject.</summary>
     [Fact]

@@ -12,7 +12,6 @@ public sealed class V3ReplacementTests
     private const int WritesBetweenSteps = 20;
 
     [Theory]
-    [InlineData("3.4")]
     [InlineData("3.5")]
     public async Task Netcd_replaces_each_etcd_in_place_and_is_replaced_again(string version)
     {
@@ -46,6 +45,10 @@ public sealed class V3ReplacementTests
 
         await writer.AssertNothingLostAsync(await cluster.Members[0].AsAsync("root"));
     }
+
+    [Fact]
+    [Trait("Tier", "Release")]
+    public Task Netcd_replaces_etcd_34_too() => Netcd_replaces_each_etcd_in_place_and_is_replaced_again("3.4");
 
     /// <summary><c>eng/upgrade-check.sh</c> names a released netcd, to which it also rolls back. Otherwise one build restarts.</summary>
     [Fact]

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Clients;
 using Netcd.TestKit.Fixtures;
@@ -97,7 +98,8 @@ public abstract class ReleaseFixtureTests(string name) : IDisposable
 
         if (hasV2)
         {
-            var listed = JsonNode.Parse((await server.GetAsync("/v2/keys/?recursive=true&sorted=true")).Body);
+            var body = (await server.GetAsync("/v2/keys/?recursive=true&sorted=true")).Body; // One character for each byte.
+            var listed = JsonNode.Parse(Encoding.Latin1.GetBytes(body));
             AssertSame(WithoutTtls(expected["v2"]), WithoutTtls(listed?["node"]));
         }
     }

@@ -13,6 +13,9 @@ internal sealed class ResponseComparer(bool raftIndexDrifts)
 
     private ulong _raftIndex;
 
+    /// <summary>How far apart in time the servers may have handled the same request: the duration of the slowest so far.</summary>
+    public TimeSpan Skew { get; set; }
+
     /// <summary>Returns one description per difference. If <paramref name="sorted"/> is set, the order of listed nodes matters.</summary>
     public IEnumerable<string> Differences(ObservedResponse reference, ObservedResponse subject, bool sorted)
     {
@@ -44,8 +47,8 @@ internal sealed class ResponseComparer(bool raftIndexDrifts)
         const string Release = "{\"etcdserver\":\"";
         subject = subject with { Body = subject.Body.Replace($"{Release}3.5.33", $"{Release}3.4.23", StringComparison.Ordinal) };
         var body = sorted
-            ? TimeTolerantComparer.Difference(reference.Body, subject.Body)
-            : TimeTolerantComparer.Difference(NodeOrder.Sort(reference.Body), NodeOrder.Sort(subject.Body));
+            ? TimeTolerantComparer.Difference(reference.Body, subject.Body, Skew)
+            : TimeTolerantComparer.Difference(NodeOrder.Sort(reference.Body), NodeOrder.Sort(subject.Body), Skew);
         if (body is not null)
         {
             yield return $"body ({body})";

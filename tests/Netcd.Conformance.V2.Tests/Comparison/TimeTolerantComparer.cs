@@ -11,7 +11,7 @@ internal static partial class TimeTolerantComparer
     public static bool ContainsTimes(string body) => TimeField().IsMatch(body);
 
     /// <summary>Returns what differs, or null if the bodies match.</summary>
-    public static string? Difference(string reference, string subject)
+    public static string? Difference(string reference, string subject, TimeSpan skew)
     {
         var expected = TimeField().Matches(reference);
         var actual = TimeField().Matches(subject);
@@ -21,14 +21,14 @@ internal static partial class TimeTolerantComparer
         }
 
         return expected.Zip(actual)
-            .Select(pair => Difference(pair.First.Groups[1].Value, pair.First.Groups[2].Value, pair.Second.Groups[2].Value))
+            .Select(pair => Difference(pair.First.Groups[1].Value, pair.First.Groups[2].Value, pair.Second.Groups[2].Value, skew))
             .FirstOrDefault(difference => difference is not null);
     }
 
-    private static string? Difference(string field, string reference, string subject) => field switch
+    private static string? Difference(string field, string reference, string subject, TimeSpan skew) => field switch
     {
-        "ttl" => Math.Abs(Number(reference) - Number(subject)) <= 1 ? null : "ttl",
-        "expiration" => UtcTime().IsMatch(subject) && AreNear(reference, subject) ? null : "expiration",
+        "ttl" => Math.Abs(Number(reference) - Number(subject)) <= 1 + (int)(2 * skew.TotalSeconds) ? null : "ttl", // Written, and read.
+        "expiration" => UtcTime().IsMatch(subject) && AreNear(reference, subject, skew) ? null : "expiration",
         "startTime" => ZonedTime().IsMatch(subject) ? null : "startTime",
         "uptime" => Duration().IsMatch(subject) ? null : "uptime",
         _ => throw new InvalidOperationException($"Unknown field {field}."),
@@ -36,8 +36,8 @@ internal static partial class TimeTolerantComparer
 
     private static decimal Number(string text) => decimal.Parse(text, CultureInfo.InvariantCulture);
 
-    private static bool AreNear(string reference, string subject) =>
-        (Time(reference) - Time(subject)).Duration() < ClockTolerance;
+    private static bool AreNear(string reference, string subject, TimeSpan skew) =>
+        (Time(reference) - Time(subject)).Duration() < ClockTolerance + skew;
 
     private static DateTimeOffset Time(string quoted) =>
         DateTimeOffset.Parse(quoted.Trim('"'), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Netcd.Conformance.V2.Tests.Comparison;
@@ -102,7 +103,13 @@ internal sealed class CorpusRun : IDisposable
 
     private async Task CompareAsync(CorpusStep step, string description, Func<ConformanceClient, Task<ObservedResponse>> act)
     {
+        var clock = Stopwatch.StartNew();
         var responses = await Task.WhenAll(CatchTimeoutAsync(act(_reference)), CatchTimeoutAsync(act(_subject)));
+        if (step is CorpusStep.Exchange && clock.Elapsed > _comparer.Skew)
+        {
+            _comparer.Skew = clock.Elapsed;
+        }
+
         if (responses[0].Headers.FirstOrDefault(header => header.Name == "X-Etcd-Index").Value is { } index and not "0")
         {
             LastIndex = ulong.Parse(index, CultureInfo.InvariantCulture);

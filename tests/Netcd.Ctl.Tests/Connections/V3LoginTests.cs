@@ -55,15 +55,24 @@ public sealed class V3LoginTests(V3LoginTests.Member member) : IClassFixture<V3L
         Assert.Contains("v3 refuses user root", wrong.Output, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("--command-timeout 2s get k --prefix", "--cert and --key")]
-    [InlineData("get k", "--cert-file and --key-file")]
-    public async Task A_missing_certificate_is_named(string line, string flags)
+    [Fact]
+    public async Task A_v2_command_names_a_missing_certificate()
     {
-        var result = await member.RunSecureAsync(line);
+        var result = await member.RunSecureAsync("get k");
 
-        Assert.Matches($"wants a client certificate.*{flags}", result.Errors);
+        Assert.Matches("wants a client certificate.*--cert-file and --key-file", result.Errors);
         Assert.DoesNotContain("require TLS", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_v3_command_names_a_missing_certificate_while_it_retries()
+    {
+        using var process = member.StartSecure("--command-timeout 1h get k --prefix");
+
+        await Poll.UntilLoggedAsync("--cert and --key", () => process.Errors);
+
+        Assert.Matches("wants a client certificate.*--cert and --key", process.Errors);
+        Assert.DoesNotContain("require TLS", process.Errors, StringComparison.Ordinal);
     }
 
     public sealed class Member : IAsyncLifetime, IDisposable
@@ -103,6 +112,9 @@ public sealed class V3LoginTests(V3LoginTests.Member member) : IClassFixture<V3L
 
         internal Task<CtlResult> RunSecureAsync(string line) =>
             Netcdctl.RunAtAsync(_server.Options.SecureClientUrl, ["--cacert", _files.Authority.File, .. line.Split(' ')]);
+
+        internal ChildProcess StartSecure(string line) =>
+            NetcdctlProcess.Start(["--endpoints", _server.Options.SecureClientUrl, "--cacert", _files.Authority.File, .. line.Split(' ')]);
 
         internal async Task<string> WriteAsync(string name, string text)
         {

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Client;
 using Netcd.Client.Auth;
 using Netcd.Client.Keys;
 using Netcd.Client.V3;
@@ -100,8 +101,7 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
     {
         await Keys.SetAsync("/ttl/stays", "1");
         using var migration = await FollowAsync("migrate", "/ttl");
-        await Keys.SetAsync("/ttl/refreshed", "1", new WriteOptions { TimeToLive = TimeSpan.FromSeconds(4) });
-        await Keys.RefreshAsync("/ttl/refreshed", TimeSpan.FromHours(1), new WriteOptions());
+        await Poll.UntilAsync("a key is refreshed before it expires", SetAndRefreshAsync, () => migration.Errors);
         await Keys.SetAsync("/ttl/short", "1", new WriteOptions { TimeToLive = TimeSpan.FromSeconds(1) });
 
         await Poll.UntilAsync(
@@ -110,6 +110,19 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
                 && (await Source.V3.Leases.TimeToLiveAsync(new() { ID = key.Lease })).TTL > 3000 ? key : null,
             () => migration.Errors);
         await Source.WaitForAsync("/ttl/", "refreshed=1* stays=1");
+
+        async Task<object?> SetAndRefreshAsync()
+        {
+            await Keys.SetAsync("/ttl/refreshed", "1", new WriteOptions { TimeToLive = TimeSpan.FromSeconds(2) });
+            try
+            {
+                return await Keys.RefreshAsync("/ttl/refreshed", TimeSpan.FromHours(1), new WriteOptions());
+            }
+            catch (NetcdException expired) when (expired.ErrorCode == NetcdErrorCode.KeyNotFound)
+            {
+                return null;
+            }
+        }
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Alerts;
@@ -56,6 +55,13 @@ public sealed class RestoredMomentTests(ITestOutputHelper output)
         return $"{(await V3KeysAsync(member))?.ToJsonString()}\n{v2["node"]?["nodes"]?.ToJsonString()}";
     }
 
+    /// <summary>Returns the sum of the v2 index and the v3 revision, which each write raises by one.</summary>
+    private static async Task<long> CountChangesAsync(ProcessMember member)
+    {
+        var v2 = await member.SendAsync(RawRequest.WithForm("GET", "/v2/keys/?quorum=true", ""));
+        return v2.Status == 200 ? (long)v2.EtcdIndex + await RevisionAsync(member) : throw new IOException(v2.Body);
+    }
+
     private async Task RunAsync(BackupUnderTest backup)
     {
         output.WriteLine($"NETCD_BACKUP_SEED={Seed}");
@@ -65,7 +71,7 @@ public sealed class RestoredMomentTests(ITestOutputHelper output)
             try
             {
                 await backup.WaitUntilCurrentAsync(first);
-                for (var clock = Stopwatch.StartNew(); clock.Elapsed.TotalSeconds < Setting("NETCD_BACKUP_SECONDS", 120);)
+                for (var faults = Setting("NETCD_BACKUP_FAULTS", 40); faults > 0; faults--)
                 {
                     await InjectAndHealAsync(cluster, backup, Pick(Faults));
                 }
@@ -130,18 +136,23 @@ public sealed class RestoredMomentTests(ITestOutputHelper output)
     private async Task WriteRandomlyAsync(IReadOnlyList<ProcessMember> members)
     {
         await Task.WhenAll(members.Select(one => Retry.UntilAsync($"{one.Name} serves", async () => await RevisionAsync(one) > 0)));
-        var isWhole = await Retry.AttemptAsync(async () =>
+        await Retry.AttemptAsync(async () =>
         {
             for (var writes = _random.Next(5, 60); writes > 0; writes--)
             {
                 var (member, key) = (Pick(members), $"k{_random.Next(20)}");
+                var changes = await CountChangesAsync(member);
                 if (await (_random.Next(10) < 3 ? WriteV2Async(member, key) : WriteV3Async(member, key)) is { } flag)
                 {
-                    _moments.Add((flag, await ReadStateAsync(member)));
+                    // A write that has failed earlier may be applied at any time. The state would then not be that of this write.
+                    var state = await ReadStateAsync(member);
+                    if (await CountChangesAsync(member) == changes + 1)
+                    {
+                        _moments.Add((flag, state));
+                    }
                 }
             }
         });
-        await Task.Delay(isWhole ? 0 : 10_000); // A write that has failed may be applied until the cluster gives it up.
     }
 
     private async Task<string?> WriteV2Async(ProcessMember member, string key)

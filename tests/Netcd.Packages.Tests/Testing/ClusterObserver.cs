@@ -1,6 +1,5 @@
 using System.Globalization;
 using Netcd.Testing;
-using Netcd.TestKit.Processes;
 
 namespace Netcd.Packages.Tests.Testing;
 
@@ -20,15 +19,4 @@ internal static class ClusterObserver
         using var http = new HttpClient();
         return await http.GetStringAsync(new Uri(endpoint, "/metrics"));
     }
-
-    /// <summary>Advances the cluster's clock in steps until a condition holds.</summary>
-    public static Task AdvanceUntilAsync(NetcdTestCluster cluster, TimeSpan step, string what, Func<Task<bool>> condition) =>
-        Poll.UntilAsync(
-            what,
-            async () =>
-            {
-                await cluster.AdvanceAsync(step);
-                return await condition() ? what : null;
-            },
-            explain: () => "");
 }

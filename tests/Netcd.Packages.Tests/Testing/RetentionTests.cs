@@ -2,6 +2,7 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Testing;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.Packages.Tests.Testing;
 
@@ -47,8 +48,15 @@ public sealed class RetentionTests
             new NetcdTestClusterOptions { RetentionPeriod = TimeSpan.FromMinutes(minutes), RetentionRevisions = revisions });
         await PutAsync(cluster, times: 4);
 
-        await ClusterObserver.AdvanceUntilAsync(
-            cluster, TimeSpan.FromHours(1), "old revisions are compacted", async () => await CompactedRevisionAsync(cluster) == compacted);
+        // The member notes its revision in the first turn of its loop after the clock has moved. Two grants take at least two turns.
+        await cluster.AdvanceAsync(TimeSpan.FromHours(1));
+        var leases = cluster.CreateV3Client().Leases;
+        await leases.GrantAsync(new LeaseGrantRequest { TTL = 60 });
+        await leases.GrantAsync(new LeaseGrantRequest { TTL = 60 });
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(minutes));
+
+        await Poll.UntilAsync(
+            "old revisions are compacted", async () => await CompactedRevisionAsync(cluster) == compacted ? "" : null, explain: () => "");
     }
 
     private static Task<long> CompactedRevisionAsync(NetcdTestCluster cluster) =>

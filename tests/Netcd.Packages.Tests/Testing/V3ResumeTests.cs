@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Grpc.Core;
 using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Watching;
@@ -13,15 +14,19 @@ public sealed class V3ResumeTests
     public async Task An_idle_watch_survives_a_compaction_of_other_keys_and_a_restart()
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
-        var watch = cluster.V3Client.WatchAsync("quiet").GetAsyncEnumerator(); // Ends with the client.
+        var clock = new ProgressClock();
+        var client = cluster.CreateV3Client(options => options with { Time = clock, RequestTimeout = Poll.Deadline });
+        var watch = client.WatchAsync("quiet").GetAsyncEnumerator(); // Ends with the client.
         await watch.MoveNextAsync();
         await cluster.V3Client.PutAsync("busy", "1");
         var revision = await cluster.V3Client.PutAsync("busy", "2");
         var next = watch.MoveNextAsync().AsTask();
 
-        var sent = await SentAsync(cluster);
-        await ClusterObserver.AdvanceUntilAsync(
-            cluster, TimeSpan.FromSeconds(5), "the watch has had three progress reports", async () => await SentAsync(cluster) >= sent + 3);
+        for (var reports = 0; reports < 3; reports++)
+        {
+            await clock.EndPauseAsync(); // The next pause begins once the watch has read the member's report.
+        }
+
         await cluster.V3Client.Keys.CompactAsync(new CompactionRequest { Revision = revision });
         await cluster.Members[0].StopAsync();
         await cluster.Members[0].StartAsync();
@@ -74,8 +79,21 @@ public sealed class V3ResumeTests
         Assert.Equal(survives, session.IsAlive);
     }
 
-    private static Task<long> SentAsync(NetcdTestCluster cluster) =>
-        ClusterObserver.MetricAsync(cluster, "grpc_server_msg_sent_total{grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\"");
+    /// <summary>The system's clock, except that only the test ends the pause before a watch's progress request.</summary>
+    private sealed class ProgressClock : TimeProvider
+    {
+        private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+
+        private readonly Channel<Action> _pauses = Channel.CreateUnbounded<Action>();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var isPause = dueTime == Pause && _pauses.Writer.TryWrite(() => callback(state));
+            return base.CreateTimer(callback, state, isPause ? Timeout.InfiniteTimeSpan : dueTime, period);
+        }
+
+        public async Task EndPauseAsync() => (await _pauses.Reader.ReadAsync().AsTask().WaitAsync(Poll.Deadline))();
+    }
 
     /// <summary>Responds to a renewal with an error, if there is one.</summary>
     private sealed class RenewalHandler(HttpMessageHandler next, Func<HttpResponseMessage?> error) : DelegatingHandler(next)

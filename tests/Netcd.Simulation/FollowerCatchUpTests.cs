@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Netcd.Simulation;
 
 /// <summary>A follower of a busy cluster is away for some seconds. No other fault is injected, and all invariants are checked.</summary>
+[Trait("Tier", "Integration")]
 public sealed class FollowerCatchUpTests(ITestOutputHelper output)
 {
     private const int Clusters = 2;

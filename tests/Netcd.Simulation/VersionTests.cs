@@ -4,6 +4,7 @@ using Netcd.TestKit;
 namespace Netcd.Simulation;
 
 /// <summary>Runs clusters at version 3.6 and 3.7: upgrades, downgrades and the first v2 write, under all faults.</summary>
+[Trait("Tier", "Integration")]
 public sealed class VersionTests
 {
     private const int SeedsMin = 3;

@@ -128,6 +128,7 @@ public sealed class ClientLimitCallTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Integration")]
     public async Task A_response_of_many_chunks_is_whole_under_contention()
     {
         var value = ByteString.CopyFrom(new byte[200_000]);

@@ -15,6 +15,7 @@ using TestMember = Netcd.Ctl.Tests.BothApisFixture.TestMember;
 namespace Netcd.Ctl.Tests.Archive;
 
 /// <summary>Tests the continuous backup with real servers.</summary>
+[Trait("Tier", "Integration")]
 public sealed class ArchiveCommandTests : IDisposable
 {
     private static readonly ServerProgram NetcdProgram = ServerProgram.Netcd(typeof(ArchiveCommandTests).Assembly);
@@ -129,7 +130,6 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Integration")]
     public async Task One_netcd_among_etcds_keeps_a_backup_that_etcd_restores()
     {
         _backup = ["--backup-url", _directory.Child("backup")];
@@ -332,7 +332,6 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Integration")]
     public async Task An_undo_brings_a_cluster_up_to_date_that_was_restored_from_a_snapshot_file()
     {
         _backup = ["--backup-url", _directory.Child("backup")];

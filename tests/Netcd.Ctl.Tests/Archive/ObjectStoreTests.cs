@@ -9,6 +9,7 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Ctl.Tests.Archive;
 
+[Trait("Tier", "Integration")]
 public sealed class ObjectStoreTests : IDisposable
 {
     /// <summary>The SHA-1 of <c>test</c>, which names the cached token of that session.</summary>

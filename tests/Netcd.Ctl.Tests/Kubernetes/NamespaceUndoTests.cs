@@ -11,6 +11,7 @@ using TestMember = Netcd.Ctl.Tests.BothApisFixture.TestMember;
 namespace Netcd.Ctl.Tests.Kubernetes;
 
 /// <summary>Tests <c>undo --namespace</c> on a real member. <c>eng/kubernetes.sh</c> runs it under real controllers.</summary>
+[Trait("Tier", "Integration")]
 public sealed class NamespaceUndoTests : IDisposable
 {
     private const string Prefix = "/registry/";

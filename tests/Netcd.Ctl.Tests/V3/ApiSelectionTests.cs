@@ -13,6 +13,7 @@ using Netcd.TestKit.Time;
 namespace Netcd.Ctl.Tests.V3;
 
 /// <summary>Tests which API a command line goes to, and what the two command tables share.</summary>
+[Trait("Tier", "Integration")]
 public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlServer>
 {
     private const string Hide = ". Set ETCDCTL_API=2 to hide this.\n";
@@ -120,7 +121,6 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     [Theory]
     [InlineData("netcd")]
     [InlineData("etcd")]
-    [Trait("Tier", "Integration")]
     public async Task A_key_that_v3_has_deleted_is_not_printed_from_v2(string program)
     {
         using var directory = new TemporaryDirectory();

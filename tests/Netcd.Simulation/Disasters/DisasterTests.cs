@@ -3,6 +3,7 @@ using Xunit.Abstractions;
 
 namespace Netcd.Simulation.Disasters;
 
+[Trait("Tier", "Integration")]
 public sealed class DisasterTests(ITestOutputHelper output)
 {
     private const int PartCount = 40;

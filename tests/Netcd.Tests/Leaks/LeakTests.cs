@@ -20,6 +20,7 @@ namespace Netcd.Tests.Leaks;
 /// </remarks>
 [Collection(nameof(LeakTests))]
 [CollectionDefinition(nameof(LeakTests), DisableParallelization = true)]
+[Trait("Tier", "Integration")]
 public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
 {
     /// <summary>How many calls of a kind are open at once. A leak of one path shows this many times in a round.</summary>

@@ -39,6 +39,8 @@ public sealed class MvccStore : MvccReader
     /// <summary>The usage of chosen prefixes.</summary>
     public PrefixLedger Prefixes { get; }
 
+    public LockWithdrawals Withdrawals { get; } = new();
+
     /// <summary>Whether a snapshot has the checkpointed TTLs of leases. Otherwise they last until a restart, as in etcd.</summary>
     public Func<bool> PersistsLeaseCheckpoints { get; set; } = static () => false;
 
@@ -167,6 +169,11 @@ public sealed class MvccStore : MvccReader
             TxnRequest txn => ApplyTxn(txn, hasWaiter, rules),
             _ => Execute(request, hasWaiter ? new TxnBudget(Data.Index) : null),
         };
+        if (HasPendingChanges)
+        {
+            Withdrawals.Observe(request);
+        }
+
         Commit();
         return result;
     }

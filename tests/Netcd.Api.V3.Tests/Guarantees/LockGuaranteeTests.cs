@@ -74,6 +74,22 @@ public sealed class LockGuaranteeTests : GuaranteeTestBase
         };
     }
 
+    [Fact]
+    public async Task The_calls_of_a_waiter_fail_when_a_client_deletes_its_key()
+    {
+        await RequireAsync<LockResponse>(new LockRequest { Name = Name, Lease = 1 });
+        await AcquireAsync(lease: 2, isElection: false);
+        await AcquireAsync(lease: 2, isElection: false);
+        await Cluster.TickAsync(count: 2);
+
+        await RequireAsync<IMessage>(new DeleteRangeRequest { Key = Text("n/2") });
+
+        foreach (var call in _calls)
+        {
+            Assert.NotNull((await Cluster.TickUntilDoneAsync(call.Reply)).Error);
+        }
+    }
+
     private Task AcquireAsync(int lease, bool isElection)
     {
         var stop = new CancellationTokenSource();

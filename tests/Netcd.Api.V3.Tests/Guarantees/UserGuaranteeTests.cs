@@ -36,6 +36,26 @@ public sealed class UserGuaranteeTests : GuaranteeTestBase
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(12)]
+    public async Task Each_key_and_prefix_of_a_role_can_be_lowered(int services)
+    {
+        await RequireAsync<IMessage>(new AuthRoleAddRequest { Name = "app" });
+        var grants =
+            from type in (Permission.Types.Type[])[Permission.Types.Type.Readwrite, Permission.Types.Type.Read]
+            from service in Enumerable.Range(start: 0, services).Reverse()
+            from end in (string[])["", $"{service}0"]
+            select new Permission { PermType = type, Key = Text($"{service}/"), RangeEnd = Text(end) };
+        foreach (var grant in grants)
+        {
+            await RequireAsync<IMessage>(new AuthRoleGrantPermissionRequest { Name = "app", Perm = grant });
+        }
+
+        var role = await RequireAsync<AuthRoleGetResponse>(new AuthRoleGetRequest { Role = "app" });
+        Assert.Equal(Enumerable.Repeat(Permission.Types.Type.Read, 2 * services), role.Perm.Select(static left => left.PermType));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task No_call_succeeds_with_a_token_from_before_a_new_password(bool isJwt)

@@ -158,9 +158,9 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
             return reply; // An older etcd might execute it.
         }
 
-        if (reply.Error?.Contains("cannot be lowered", StringComparison.Ordinal) == true)
+        if (request is AuthRoleGrantPermissionRequest grant && reply.Error is null)
         {
-            return reply;
+            await RevokeIfEtcdWouldKeepAsync(user, grant);
         }
 
         var (_, etcd) = await ObserveAsync(_etcd, transport, user, request);
@@ -170,6 +170,20 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
         }
 
         return reply;
+    }
+
+    /// <summary>etcd replaces only the first permission of a start key. netcd lowers any other by revoking it first.</summary>
+    private async Task RevokeIfEtcdWouldKeepAsync(string? user, AuthRoleGrantPermissionRequest grant)
+    {
+        var role = (await _etcd.CallAsync(V3Transport.Grpc, user, new AuthRoleGetRequest { Role = grant.Name })).Response;
+        var next = grant.Perm;
+        if (role is AuthRoleGetResponse found && next.PermType != Permission.Types.Type.Readwrite
+            && found.Perm.Where(old => old.Key == next.Key).Skip(1)
+                .Any(old => old.RangeEnd == next.RangeEnd && old.PermType != next.PermType && Enum.IsDefined(old.PermType)))
+        {
+            var revocation = new AuthRoleRevokePermissionRequest { Role = grant.Name, Key = next.Key, RangeEnd = next.RangeEnd };
+            await _etcd.CallAsync(V3Transport.Grpc, user, revocation);
+        }
     }
 
     private static async Task<(V3Reply Reply, string Text)> ObserveAsync(

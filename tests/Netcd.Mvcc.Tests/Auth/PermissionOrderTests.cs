@@ -26,15 +26,16 @@ public sealed class PermissionOrderTests
     [Theory]
     [InlineData("", 12, null, false)] // The first of its start is replaced.
     [InlineData("b", 12, null, true)] // The second would stay beside the new one.
-    [InlineData("", 13, null, true)] // Another member may have the other first.
+    [InlineData("", 13, null, false)]
+    [InlineData("", 13, "3.5.30", true)] // An etcd may have the other first.
     [InlineData("", 7, "3.5.7", true)]
     [InlineData("c", 13, null, false)] // A new range.
-    public void Lowering_a_permission_must_take_effect_on_every_member(string end, int count, string? etcd, bool isRefused)
+    public void Lowering_a_permission_must_take_effect_on_every_member(string end, int count, string? etcd, bool revokesFirst)
     {
         KeyRange[] ranges = [Range("a", ""), Range("a", "b"), .. Enumerable.Repeat(Range("x", ""), count - 2)];
         var role = new V3Role("r", [.. ranges.Select(static keys => new V3Permission(V3PermissionType.ReadWrite, keys))]);
 
-        Assert.Equal(isRefused, role.MayKeepMoreThan(new(V3PermissionType.Read, Range("a", end)), etcd is null ? null : new(etcd)));
+        Assert.Equal(revokesFirst, role.MayKeepMoreThan(new(V3PermissionType.Read, Range("a", end)), etcd is null ? null : new(etcd)));
         Assert.False(role.MayKeepMoreThan(new(V3PermissionType.ReadWrite, Range("a", end)), etcd: null));
     }
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
+using Grpc.Core;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
@@ -91,15 +92,16 @@ internal sealed class AuthCalls(
             throw RpcErrors.Of(rejection);
         }
 
-        if (change is { Kind: EntryKind.RoleGrantPermission, Permission: { } granted }
-            && auth.Roles[change.Role].MayKeepMoreThan(granted, member.V3.EtcdRelease))
-        {
-            throw RpcErrors.PermissionNotLowered();
-        }
-
         if (next.SizeBytes > Math.Max(auth.SizeBytes, StateBytesMax))
         {
             throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TooManyUsersAndRoles(StateBytesMax));
+        }
+
+        if (change is { Kind: EntryKind.RoleGrantPermission, Permission: { } granted }
+            && auth.Roles[change.Role].MayKeepMoreThan(granted, member.V3.EtcdRelease))
+        {
+            call.CancellationToken = CancellationToken.None; // A client that gives up must not leave the role without the permission.
+            await RevokeBeforeAsync(change, call);
         }
 
         var done = await raft.ProposeAsync<V3Result.Done>(change.Kind, V3AuthCodec.EncodeChange(change), call);
@@ -152,5 +154,18 @@ internal sealed class AuthCalls(
         await member.Threads.SwitchFor(LongWork.ForPasswordHash, call.CancellationToken);
         var cost = member.SaferSettings.RaiseBcryptCost(options.BcryptCost);
         return Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.Create(password.Span, cost)));
+    }
+
+    private async Task RevokeBeforeAsync(V3AuthChange grant, V3Call call)
+    {
+        var revocation = grant with { Kind = EntryKind.RoleRevokePermission };
+        try
+        {
+            await raft.ProposeAsync<V3Result.Done>(revocation.Kind, V3AuthCodec.EncodeChange(revocation), call);
+        }
+        catch (RpcException failure) when (failure.Status.Detail == RpcErrors.Of(V3Error.PermissionNotGranted).Status.Detail)
+        {
+            // A concurrent call has revoked it.
+        }
     }
 }

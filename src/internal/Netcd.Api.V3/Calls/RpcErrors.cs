@@ -206,10 +206,6 @@ internal static class RpcErrors
         StatusCode.InvalidArgument,
         "a put with ignore_value or ignore_lease follows a delete of its key in the txn request; give the value and the lease");
 
-    public static RpcException PermissionNotLowered() => New(
-        StatusCode.FailedPrecondition,
-        "the permission cannot be lowered while another one of the role starts at the same key; revoke it, then grant it again");
-
     public static RpcException InvalidSort() => New(StatusCode.InvalidArgument, "invalid sort option");
 
     public static RpcException InvalidAlarmAction() => New(StatusCode.InvalidArgument, "invalid alarm action");

@@ -62,7 +62,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
     /// <param name="lease">The lease of the key, or 0.</param>
     /// <param name="value">The value of a candidate, which replaces that of an existing key. Null for a lock.</param>
     /// <param name="call">The call. If it fails or is canceled while the key waits, the key is deleted.</param>
-    /// <returns>Null if the key was deleted before its turn, unless a canceled call may have done that.</returns>
+    /// <returns>Null if the key was deleted before its turn, unless a canceled call did that.</returns>
     /// <remarks>
     /// Calls with one name and lease share a key. Suppose that a client times out at one member and calls another. The first member
     /// learns of the timeout late, and deletes the key for which the second call waits. That call then joins the queue again, at its end.
@@ -75,7 +75,8 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         {
             var (contender, created) = await JoinAsync(name, lease, value, call);
             var acquired = await WaitInQueueAsync(name, lease, contender, created, call);
-            if (acquired is not null || !member.V3.Store.Leases.TryFind(lease, out _) || !await WasWithdrawnAsync(name, contender))
+            var store = member.V3.Store;
+            if (acquired is not null || !store.Leases.TryFind(lease, out _) || !store.Withdrawals.Contains(contender.CreateRevision))
             {
                 return acquired;
             }
@@ -190,19 +191,6 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         };
     }
 
-    /// <summary>Whether a key was deleted as a canceled call does it: alone, and behind another. False if that is compacted.</summary>
-    /// <remarks>A key that was the first has been released by its client, and must not come back.</remarks>
-    private async ValueTask<bool> WasWithdrawnAsync(ByteString name, Contender contender)
-    {
-        var store = member.V3.Store;
-        var from = Math.Max(contender.CreateRevision, store.CompactedRevision);
-        var history = store.ReadChanges(Mvcc.Requests.KeyRange.Of(contender.Key.Memory), from, int.MaxValue, withPrevious: false);
-        var deletion = history?.Changes.Where(static change => change.Record.IsTombstone)
-            .Select(static change => change.Record.Revision).FirstOrDefault();
-        return deletion is { Main: > 0 and var revision, Sub: 0 } && !await WasFirstAsync(name, contender, revision)
-            && store.ReadChanges(Contender.RangeOf(name), revision, revisionsMax: 1, withPrevious: false) is { Changes.Count: 1 };
-    }
-
     /// <summary>Whether no older key existed at a revision. The queue may have seen only later ones.</summary>
     private async ValueTask<bool> WasFirstAsync(ByteString name, Contender contender, long revision)
     {
@@ -233,7 +221,10 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
     }
 
     /// <summary>Deletes a key unless it is the first: by now, the client may hold the lock through a retry at another member.</summary>
-    /// <remarks>Any older key proves that it is not. Comparing all keys would cost n² when n waiters time out.</remarks>
+    /// <remarks>
+    /// Any older key proves that it is not. Comparing all keys would cost n² when n waiters time out. <see cref="Mvcc.LockWithdrawals"/>
+    /// recognizes both transactions by their shape.
+    /// </remarks>
     private async Task TryLeaveQueueAsync(ByteString name, QueueWaiter waiter, ContenderQueues.Subscription queue, V3Call call)
     {
         var own = waiter.Contender;

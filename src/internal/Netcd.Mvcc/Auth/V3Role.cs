@@ -9,14 +9,14 @@ public sealed record V3Role(string Name, ImmutableArray<V3Permission> Permission
     /// <summary>Whether a grant may leave the role with rights on that range which the grant does not name, at any member.</summary>
     /// <remarks>
     /// A grant replaces only the first permission that starts at its key, and is otherwise added beside the old one. In a large role,
-    /// members may disagree on which is the first (decision 90).
+    /// an etcd may disagree on which is the first (decision 90).
     /// </remarks>
     /// <param name="granted">The new permission.</param>
     /// <param name="etcd">The release of the etcds that have shared the log; null for none.</param>
     public bool MayKeepMoreThan(V3Permission granted, Version? etcd)
     {
         var sameStart = Permissions.Where(other => other.Keys.Key.Span.SequenceEqual(granted.Keys.Key.Span)).ToList();
-        var isFirstCertain = sameStart.Count == 1 || Permissions.Length <= GoPermissionSort.StableCountMax(etcd);
+        var isFirstCertain = etcd is null || sameStart.Count == 1 || Permissions.Length <= GoPermissionSort.StableCountMax(etcd);
         return granted.Type != V3PermissionType.ReadWrite && sameStart.Skip(isFirstCertain ? 1 : 0)
             .Any(kept => kept.IsOn(granted.Keys) && kept.Type != granted.Type && Enum.IsDefined(kept.Type));
     }

@@ -29,6 +29,7 @@ using Netcd.Server.V2.Auth;
 using Netcd.StatefulSets;
 using Netcd.Telemetry;
 using Netcd.Tls;
+using Netcd.Transport.Inquiry;
 
 namespace Netcd;
 
@@ -251,9 +252,9 @@ internal sealed class NetcdProcess : IDisposable
         }
         else if (_settings.Rejoin is [var running, ..])
         {
-            var prepared = await RejoinAsync(running, rejoining, options, dependencies.Files);
-            _hasSkippedRejoin = prepared is null;
-            options = prepared ?? options;
+            var listed = await RejoinAsync(running, rejoining, options, dependencies.Files);
+            _hasSkippedRejoin = listed is null;
+            options = listed is null ? options : MemberRejoiner.JoinOptionsOf(options, listed);
         }
 
         if (!MemberOptionsFactory.MemberExists(_settings))
@@ -279,7 +280,7 @@ internal sealed class NetcdProcess : IDisposable
     }
 
     /// <summary>Returns null if the member starts from its data without having asked the cluster.</summary>
-    private async Task<MemberOptions?> RejoinAsync(HostUrl running, RejoinTls tls, MemberOptions options, IFileSystem files)
+    private async Task<RemoteCluster?> RejoinAsync(HostUrl running, RejoinTls tls, MemberOptions options, IFileSystem files)
     {
         LoginFile? login;
         try

@@ -6,9 +6,7 @@ using Netcd.Disk.Files;
 using Netcd.Host.Ports;
 using Netcd.Rejoining;
 using Netcd.Server;
-using Netcd.Server.Backup;
 using Netcd.Server.Options;
-using Netcd.Server.Startup;
 using Netcd.Server.Startup.Pods;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
@@ -18,9 +16,6 @@ namespace Netcd.StatefulSets;
 /// <summary>Implements <c>--statefulset</c>: what a pod does before its member starts, while it runs, and after it was removed.</summary>
 internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settings, ILoggerFactory loggers) : IDisposable
 {
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(1);
-
     private readonly KubernetesApi _kubernetes = KubernetesApi.InPod(pod.Set);
     private readonly ILogger _logger = loggers.CreateLogger("etcdserver");
     private readonly PhysicalFileSystem _files = new();
@@ -44,25 +39,17 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
         var volume = MemberOptionsFactory.MemberExists(settings) ? VolumeContent.Member
             : new OfflineDataDirectory(_files, options.Paths).IsEmpty() ? VolumeContent.Empty
             : VolumeContent.OldData;
-        var stored = volume == VolumeContent.Member ? ReadMembership(options) : null;
-        if (pod.HasTls && stored?.Self?.PeerUrls.FirstOrDefault(StatefulSetPod.IsPlain) is { } plainUrl)
+        var start = new PodStart(pod, options, _files, TimeProvider.System, _logger) { Volume = volume };
+        if (pod.HasTls && start.Stored?.Self?.PeerUrls.FirstOrDefault(StatefulSetPod.IsPlain) is { } plainUrl)
         {
             _plainPeers = new CancellationTokenSource();
             HostLog.AcceptsPlainPeers(_logger, plainUrl);
         }
 
         await using var waiting = await createServer().ServePeersAsync(new WaitingPodApi(pod, volume));
-        var placed = await RetryAsync(volume == VolumeContent.Member
-            ? new MemberRestart(pod, options, stored, _siblings, _logger)
-            {
-                CheckBackup = () => PodRestore.RequireEmpty(options),
-            }.TryPlaceAsync
-            : new MemberPlacement(pod, options, _kubernetes, _siblings, _logger)
-            {
-                Volume = volume,
-                PrepareBootstrap = () => PodRestore.FromBackup(options, settings.RestoreAt, settings.RestoresDeleted, _logger)
-                    ?? PodRestore.FromSnapshot(options, settings.RestoreSnapshot, _logger),
-            }.TryPlaceAsync);
+        var placed = await start.PlaceAsync(_kubernetes, _siblings, () =>
+            PodRestore.FromBackup(options, settings.RestoreAt, settings.RestoresDeleted, _logger)
+            ?? PodRestore.FromSnapshot(options, settings.RestoreSnapshot, _logger));
         return placed.JoinsExisting ? placed : placed with { InitialClusterToken = TakeToken(placed) };
     }
 
@@ -98,38 +85,6 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
     {
         _inquiry?.Dispose();
         _plainPeers?.Dispose();
-    }
-
-    private async Task<MemberOptions> RetryAsync(Func<int, CancellationToken, Task<Placement>> tryPlace)
-    {
-        var time = TimeProvider.System;
-        (string Reason, long At) logged = ("", 0);
-        for (var round = 0; ; round++)
-        {
-            switch (await tryPlace(round, CancellationToken.None))
-            {
-                case Placement.Start start:
-                    return start.Options;
-                case Placement.Wait wait when wait.Reason != logged.Reason || time.GetElapsedTime(logged.At) >= ReminderInterval:
-                    logged = (wait.Reason, time.GetTimestamp());
-                    HostLog.PodWaits(_logger, wait.Reason);
-                    break;
-            }
-
-            await Task.Delay(RetryInterval, time);
-        }
-    }
-
-    private StoredMembership? ReadMembership(MemberOptions options)
-    {
-        try
-        {
-            return StoredMembership.Read(_files, options.Paths);
-        }
-        catch (Exception failure) when (failure is OutOfMemoryException || DataCopy.IsDataError(failure))
-        {
-            return null; // The member's start meets the same, and explains it.
-        }
     }
 
     /// <summary>

@@ -177,7 +177,7 @@ internal sealed class DisasterCluster : ISimulatedCluster
         {
             try
             {
-                host.Options = await rejoiner.PrepareAsync(CancellationToken.None);
+                host.Options = MemberRejoiner.JoinOptionsOf(host.Options, await rejoiner.PrepareAsync(CancellationToken.None));
                 Timeline.After(TimeSpan.Zero, host.Start);
             }
             catch (MemberStartException)

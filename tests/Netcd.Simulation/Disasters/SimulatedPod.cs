@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
-using Netcd.Server.Startup;
 using Netcd.Server.Startup.Pods;
 using Netcd.Server.Startup.Rejoining;
 using Netcd.Server.Tests.Cluster;
@@ -15,25 +14,11 @@ internal sealed class SimulatedPod(List<Host> hosts, Host self, SimulatedProcess
 {
     private readonly MemberOptions _options = self.Options with { InitialCluster = [new(self.Name, [Host.UrlOf(self.Name)])] };
 
-    public async Task<MemberOptions> PlaceAsync()
-    {
-        var pod = StatefulSetPod.Parse(self.Name, Host.UrlOf(self.Name))!;
-        var volume = VolumeOf(self);
-        var logger = NullLogger.Instance;
-        var stored = volume == VolumeContent.Member ? StoredMembership.Read(self.Files, DisasterCluster.Directory) : null;
-        var restart = new MemberRestart(pod, _options, stored, this, logger) { CheckBackup = static () => null };
-        var placement = new MemberPlacement(pod, _options, this, this, logger) { Volume = volume, PrepareBootstrap = static () => null };
-        for (var round = 0; ; round++)
+    public Task<MemberOptions> PlaceAsync() =>
+        new PodStart(StatefulSetPod.Parse(self.Name, Host.UrlOf(self.Name))!, _options, self.Files, time, NullLogger.Instance)
         {
-            var attempt = stored is null ? placement.TryPlaceAsync(round, default) : restart.TryPlaceAsync(round, default);
-            if (await attempt is Placement.Start start)
-            {
-                return start.Options;
-            }
-
-            await Task.Delay(TimeSpan.FromSeconds(1), time);
-        }
-    }
+            Volume = VolumeOf(self),
+        }.PlaceAsync(this, this, restore: static () => null);
 
     public Task<ApiResult<int>> ReadReplicasAsync(CancellationToken cancellationToken) =>
         Task.FromResult(new ApiResult<int>(hosts.Count, Failure: null));
@@ -57,7 +42,7 @@ internal sealed class SimulatedPod(List<Host> hosts, Host self, SimulatedProcess
         try
         {
             var rejoiner = new MemberRejoiner(cluster, _options, self.Files, time, NullLogger.Instance) { IsPod = true };
-            return new Placement.Start(await rejoiner.PrepareAsync(cancellationToken));
+            return new Placement.Start(_options.Forcing, await rejoiner.PrepareAsync(cancellationToken));
         }
         catch (MemberStartException failure)
         {

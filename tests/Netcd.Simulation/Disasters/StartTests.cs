@@ -290,6 +290,22 @@ public sealed class StartTests
     }
 
     [Fact]
+    public void One_of_two_voters_waits_for_its_peer_after_a_power_cut_and_forces_at_the_next_start()
+    {
+        var cluster = Boot(Current, Wiped, Gone, Gone);
+        Force(cluster, 0, insists: true);
+        cluster.Rejoin(cluster.Hosts[1], asStandby: false);
+        cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
+
+        Start(cluster, 0);
+        Assert.Null(cluster.FindLeader());
+        cluster.Hosts[0].CutPower(CrashKind.KillProcess);
+        Start(cluster, 0);
+
+        Assert.Single(cluster.Leader.Cluster.Members);
+    }
+
+    [Fact]
     public void A_removed_member_does_not_insist_again()
     {
         var cluster = Boot(Current, Wiped, Wiped, Gone);

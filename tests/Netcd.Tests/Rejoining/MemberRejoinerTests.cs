@@ -236,9 +236,9 @@ public sealed class MemberRejoinerTests : IDisposable
         _cluster.ConnectFailuresLeft = connectFailures;
         _cluster.IsDenied = isDenied;
 
-        var options = await CreateRejoiner().TryPrepareAsync(CancellationToken.None);
+        var listed = await CreateRejoiner().TryPrepareAsync(CancellationToken.None);
 
-        Assert.Equal((rejoins, rejoins), (options is not null, _cluster.Changes.Count > 0));
+        Assert.Equal((rejoins, rejoins), (listed is not null, _cluster.Changes.Count > 0));
     }
 
     [Theory]
@@ -352,13 +352,13 @@ public sealed class MemberRejoinerTests : IDisposable
 
     private IEnumerable<string?> NamesInDataDirectory() => Directory.GetFileSystemEntries(DataDir).Select(Path.GetFileName);
 
-    private Task<MemberOptions> PrepareAsync() => CreateRejoiner().PrepareAsync(CancellationToken.None);
+    private async Task<MemberOptions> PrepareAsync() =>
+        MemberRejoiner.JoinOptionsOf(CreateOptions(), await CreateRejoiner().PrepareAsync(CancellationToken.None));
 
-    private MemberRejoiner CreateRejoiner()
-    {
-        var options = new MemberOptions { Name = "own", DataDirectory = DataDir, WalDirectory = _walPath, AdvertisePeerUrls = [OwnUrl] };
-        return new MemberRejoiner(_cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), _log);
-    }
+    private MemberOptions CreateOptions() =>
+        new() { Name = "own", DataDirectory = DataDir, WalDirectory = _walPath, AdvertisePeerUrls = [OwnUrl] };
+
+    private MemberRejoiner CreateRejoiner() => new(_cluster, CreateOptions(), new PhysicalFileSystem(), new AutoAdvancingClock(), _log);
 
     private sealed class FakeCluster : IRejoinClient
     {

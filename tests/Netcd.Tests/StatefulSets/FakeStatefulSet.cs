@@ -46,7 +46,7 @@ internal sealed class FakeStatefulSet(string pods, List<string> effects) : IStat
     public Task<Placement> RegisterAsync(string clientUrl, CancellationToken cancellationToken)
     {
         effects.Add($"join {clientUrl}");
-        return Task.FromResult<Placement>(new Placement.Start(Options));
+        return Task.FromResult<Placement>(new Placement.Start(Forcing.None));
     }
 
     private SiblingState StateOf(StatefulSetPod pod) => pods.ElementAtOrDefault(pod.Ordinal) switch

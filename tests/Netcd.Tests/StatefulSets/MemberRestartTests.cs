@@ -40,7 +40,7 @@ public sealed class MemberRestartTests
 
         var placement = await PlaceAsync(set, Stored(set, Own, members: 0));
 
-        Assert.Equal(canJoin, Assert.IsType<Placement.Start>(placement).Options.JoinsExisting);
+        Assert.Equal(canJoin, Assert.IsType<Placement.Start>(placement).Joined is not null);
         Assert.Empty(_effects);
     }
 
@@ -102,12 +102,13 @@ public sealed class MemberRestartTests
         _backupObjection = null;
         var start = Assert.IsType<Placement.Start>(await PlaceAsync(set, Stored(set, Original), survivor));
 
-        Assert.True(start.Options is { ForceNewCluster: true, ForceDespiteQuorum: true });
+        Assert.Equal(Forcing.DespiteQuorum, start.Forcing);
     }
 
     [Theory]
     [InlineData("e*e", false, true)]
     [InlineData("l*?", false, true)] // A learner has no vote.
+    [InlineData("l*l", false, false)] // It is the only voter.
     [InlineData("?*?", true, false)] // Others may have joined since.
     [InlineData("v*?", false, false)]
     public async Task A_survivor_forces_once_and_never_against_a_quorum(string pods, bool wasForced, bool forces)
@@ -116,7 +117,7 @@ public sealed class MemberRestartTests
 
         var placement = await PlaceAsync(set, Stored(set, Own) with { WasForced = wasForced }, set.Options with { ForceNewCluster = true });
 
-        Assert.Equal(forces, Assert.IsType<Placement.Start>(placement).Options.ForceNewCluster);
+        Assert.Equal(forces, Assert.IsType<Placement.Start>(placement).Forcing != Forcing.None);
     }
 
     [Fact]

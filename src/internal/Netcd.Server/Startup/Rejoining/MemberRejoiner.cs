@@ -60,7 +60,7 @@ public sealed class MemberRejoiner(
 
     /// <summary>Like <see cref="PrepareAsync"/>, but returns null if the member has data and cannot rejoin.</summary>
     /// <remarks>The cluster may need this very member to respond. If it was removed, its peers will say so.</remarks>
-    public async Task<MemberOptions?> TryPrepareAsync(CancellationToken cancellationToken)
+    public async Task<RemoteCluster?> TryPrepareAsync(CancellationToken cancellationToken)
     {
         if (!_directory.HasMember())
         {
@@ -99,9 +99,9 @@ public sealed class MemberRejoiner(
         }
     }
 
-    /// <summary>Prepares the rejoin and returns the options to start with.</summary>
+    /// <summary>Prepares the rejoin, and returns the cluster, which then lists this member.</summary>
     /// <exception cref="MemberStartException">Rejoining is not possible. No data was moved in that case.</exception>
-    public async Task<MemberOptions> PrepareAsync(CancellationToken cancellationToken) =>
+    public async Task<RemoteCluster> PrepareAsync(CancellationToken cancellationToken) =>
         await RejoinAsync(await WaitForListAsync(cancellationToken), cancellationToken);
 
     private static PeerVerdict VerdictOf(WalMetadata? identity, RemoteCluster listed) =>
@@ -110,7 +110,7 @@ public sealed class MemberRejoiner(
         : listed.Members.Any(member => member.Id == identity.Member) ? PeerVerdict.Known
         : PeerVerdict.Removed;
 
-    private async Task<MemberOptions> RejoinAsync(RemoteCluster listed, CancellationToken cancellationToken)
+    private async Task<RemoteCluster> RejoinAsync(RemoteCluster listed, CancellationToken cancellationToken)
     {
         var identity = _directory.ReadIdentity();
         var facts = new StartFacts { HasData = identity is not null, Identity = identity, DataDirectory = options.DataDirectory };
@@ -124,7 +124,7 @@ public sealed class MemberRejoiner(
         if (identity is not null && step == StartStep.Continue)
         {
             MemberLog.NothingToRejoin(logger, identity.Member, listed.Id);
-            return JoinOptionsOf(options, listed);
+            return listed;
         }
 
         await RegisterAsync(identity, listed, cancellationToken);
@@ -135,7 +135,7 @@ public sealed class MemberRejoiner(
             MemberLog.PutAside(logger, aside);
         }
 
-        return JoinOptionsOf(options, current);
+        return current;
     }
 
     private async Task<RemoteCluster> WaitForListAsync(CancellationToken cancellationToken)

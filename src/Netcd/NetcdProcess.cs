@@ -80,7 +80,7 @@ internal sealed class NetcdProcess : IDisposable
     }
 
     /// <summary>Whether the member must be started again, to repair itself or to rejoin.</summary>
-    public bool MustRestart { get; private set; }
+    public bool MustRestart { get => field && !_signal.HasArrived; private set; }
 
     /// <summary>Whether a start that skipped --rejoin has found the member removed. The next one waits for the cluster.</summary>
     public bool MustRejoin { get; set; }

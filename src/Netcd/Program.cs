@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Netcd.Check;
 using Netcd.Configuration;
 using Netcd.Gateway;
+using Netcd.Hosting;
 using Netcd.Logging;
 using Netcd.Platform;
 using Netcd.Platform.Windows;
@@ -35,6 +36,7 @@ internal static class Program
 
     private static async Task<int> DispatchAsync(string[] args)
     {
+        using var termination = TerminationSignal.HandleAsProcess1(exitCode: args is ["check", ..] ? 1 : 0);
         SystemTls.EnsureHome();
         if (args is ["gateway", .. var rest])
         {

@@ -9,6 +9,8 @@ namespace Netcd.Hosting;
 /// </summary>
 internal sealed class TerminationSignal : IDisposable
 {
+    private static volatile bool _isAwaited;
+
     /// <summary>Completes with Go's name for the first signal: "terminated" or "interrupt".</summary>
     private readonly TaskCompletionSource<string> _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Action _beforeForcedExit;
@@ -25,7 +27,20 @@ internal sealed class TerminationSignal : IDisposable
             SystemProcess.Current.Handle(ProcessSignal.Terminate, () => Receive(ProcessSignal.Terminate, "terminated")),
             SystemProcess.Current.Handle(ProcessSignal.Interrupt, () => Receive(ProcessSignal.Interrupt, "interrupt")),
         ];
+        _isAwaited = true;
     }
+
+    public bool HasArrived => _received.Task.IsCompleted;
+
+    /// <summary>Lets SIGTERM end process 1 while no server waits for it. Without a handler, the kernel would drop it.</summary>
+    public static IDisposable? HandleAsProcess1(int exitCode) =>
+        Environment.ProcessId != 1 ? null : SystemProcess.Current.Handle(ProcessSignal.Terminate, () =>
+        {
+            if (!_isAwaited)
+            {
+                Environment.Exit(exitCode);
+            }
+        });
 
     /// <summary>Waits for a signal or for <paramref name="other"/>. If the signal comes first, logs it and returns true.</summary>
     public async Task<bool> ArrivesBeforeAsync(Task other)
@@ -47,6 +62,7 @@ internal sealed class TerminationSignal : IDisposable
 
     public void Dispose()
     {
+        _isAwaited = false;
         foreach (var registration in _registrations)
         {
             registration.Dispose();

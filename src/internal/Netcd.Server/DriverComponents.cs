@@ -55,7 +55,7 @@ internal sealed class DriverComponents
         var repairer = new Repairer(
             node, directory, shared.Wal, state.V3Store, shared.Damage, shared.Repair, values,
             new StateFetcher(
-                node, membership, peers, shared.Successors, () => shared.Receiver.IsReceivingSnapshot, options.ElectionTicks, logger),
+                node, membership, peers, shared.Successors, () => shared.Receiver.IsReceivingSnapshot, options, logger),
             Snapshots, shared.Mixed.Prober, options, shared.Time, logger);
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);

@@ -68,6 +68,33 @@ public sealed class ProductionTests
         Assert.Equal("fault ok ok ok ok ok ok ok", LevelsOf(result.Output));
     }
 
+    [Fact]
+    [Trait("Tier", "Integration")]
+    public async Task The_mark_of_a_restore_does_not_prove_that_a_client_compacts()
+    {
+        using var folder = new TestKit.TemporaryDirectory();
+        var (options, file) = (new ServerOptions { DataDir = folder.Child("old") }, folder.Child("snapshot"));
+        using (await ServerProcess.StartAsync(Server, options))
+        {
+            await Netcdctl.RunAtAsync(options.ClientUrl, "snapshot", "save", file);
+        }
+
+        options = options with { DataDir = folder.Child("restored") };
+        await Netcdctl.RunAtAsync(
+            options.ClientUrl, "snapshot", "restore", file, "--data-dir", options.DataDir, "--bump-revision=1000", "--mark-compacted",
+            "--name=n1", $"--initial-cluster=n1={options.PeerUrl}", $"--initial-advertise-peer-urls={options.PeerUrl}");
+        using var server = await ServerProcess.StartAsync(Server, options);
+
+        var before = await LevelAsync();
+        await Netcdctl.RunAtAsync(options.ClientUrl, "put", "key", "value");
+        await Netcdctl.RunAtAsync(options.ClientUrl, "compaction", "--physical", "1002");
+
+        Assert.Equal(("warning", "ok"), (before, await LevelAsync()));
+
+        async Task<string> LevelAsync() =>
+            LevelsOf((await Netcdctl.RunAtAsync(options.ClientUrl, "--output", "json", "doctor", "--production")).Output).Split(' ')[6];
+    }
+
     [Theory]
     [InlineData(true, false, "ok")]
     [InlineData(false, false, "fault")] // The system's CAs would count.

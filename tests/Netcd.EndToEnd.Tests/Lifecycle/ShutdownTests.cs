@@ -55,6 +55,25 @@ public sealed class ShutdownTests
         AssertStoppedCleanly(server);
     }
 
+    /// <summary>Opening a pipe waits for its reader, so the signal arrives while the server reads its settings.</summary>
+    [Fact]
+    public async Task A_signal_stops_process_1_before_it_has_read_its_settings()
+    {
+        using var directory = new TemporaryDirectory();
+        const string Script = """
+            mkfifo "$1"
+            unshare --pid --fork --kill-child --mount-proc "$0" --config-file "$1" &
+            exec 3>"$1"
+            kill $(cat /proc/$!/task/$!/children)
+            wait $!
+            """;
+
+        var result = await ChildProcess.RunAsync(
+            "/bin/sh", ["-c", Script, TestServers.Netcd.Path, directory.Child("settings")], new Dictionary<string, string>());
+
+        Assert.Equal(0, result.ExitCode);
+    }
+
     [Fact]
     public async Task Stopping_disconnects_watchers_without_a_final_chunk()
     {

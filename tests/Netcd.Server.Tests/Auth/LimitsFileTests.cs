@@ -132,6 +132,8 @@ public sealed class LimitsFileTests : IDisposable
     [InlineData("user 'a", "this punctuation")]
     [InlineData("user a\u200b", "invisible character")]
     [InlineData("user 10.0.0.1", "write 'network'")]
+    [InlineData("user m\uFFFDller", "not saved as UTF-8")]
+    [InlineData("prefix /m\uFFFDller/", "not saved as UTF-8")]
     [InlineData("user CN=a", "write 'certificate'")]
     [InlineData("certificate O=team", "has no CN")]
     [InlineData("certificate client.pem", "is a file")]

@@ -268,6 +268,23 @@ public sealed class StartRepairTests
     }
 
     [Fact]
+    public async Task A_member_that_has_moved_names_its_URL_when_no_snapshot_arrives()
+    {
+        await using var cluster = await BootstrapAsync("a", "b", "c");
+        await cluster.StopAsync("a");
+        PreventReplay(cluster.DiskOf("a"));
+        cluster.DiskOf("a").WriteAll(Backend, new byte[1 << 16]);
+        using var log = new LOGGER();
+        cluster.Loggers = log;
+        cluster.Network.ShouldDrop = static message => message.Type == Raft.Messages.MessageType.Snapshot;
+
+        await cluster.TickUntilDoneAsync(cluster.StartAsync("a", static options => options with { ListenPeerUrls = ["http://a:2381"] }));
+        await cluster.TickAsync(100);
+
+        Assert.Matches("no snapshot has reached .* at http://a:2380, .* is http://a:2381", string.Join('\n', log.Lines));
+    }
+
+    [Fact]
     public async Task A_repair_that_has_set_nothing_aside_yields_to_force()
     {
         await using var cluster = await BootstrapAsync("a", "b");

@@ -81,6 +81,9 @@ internal sealed record MemberHealthMetrics
 
     public double? CompactedRevision { get; private init; }
 
+    /// <summary>Whether the member has applied a compaction since its start.</summary>
+    public bool HasCompacted { get; private init; }
+
     /// <summary>The v3 puts and deletes since the member started.</summary>
     public double? V3Writes { get; private init; }
 
@@ -179,6 +182,7 @@ internal sealed record MemberHealthMetrics
             PageCacheBytes = Number("netcd_page_cache_limit_in_bytes"),
             V3Keys = Number("etcd_debugging_mvcc_keys_total"),
             Revision = Number("etcd_debugging_mvcc_current_revision"),
+            HasCompacted = Number("etcd_debugging_mvcc_db_compaction_last") > 0,
             CompactedRevision = Number("etcd_debugging_mvcc_compact_revision"),
             V3Writes = Counter("put_total") + Counter("delete_total"),
             V3Reads = Counter("range_total"),

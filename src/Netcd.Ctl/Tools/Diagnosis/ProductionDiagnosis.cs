@@ -17,6 +17,7 @@ internal static class ProductionDiagnosis
     [
         CheckVoters([.. members.Where(static member => member.IsVoter)]),
         .. ItemsWith(isGuestRevoked).Select(item => Check(item, members)),
+        CheckCompaction(members),
         .. CheckClearText(members),
         new(FindingLevel.Good, "Production: doctor has not checked the items under \"By hand\" in production.md"),
     ];
@@ -37,12 +38,25 @@ internal static class ProductionDiagnosis
         new(
             "There is a continuous backup with a key", "Give every member --backup-url and --backup-key-file.",
             static member => member.HasOtherThan("backup-url", "none") & member.HasOtherThan("backup-key-file", "none")),
-        new(
+    ];
+
+    /// <summary>A restore leaves a compacted revision too. Only a compaction that a running member has seen is proof.</summary>
+    private static Finding CheckCompaction(IReadOnlyList<ExaminedMember> members)
+    {
+        var item = new Item(
             "v3 history is compacted automatically, or has been by a client",
             "Give every member --auto-compaction-retention and --compact-near-quota.",
-            static member => !member.HasOtherThan("enable-v3", "false") | member.HasOtherThan("auto-compaction-retention", "none")
-                | member.Probe?.Metrics.CompactedRevision > 0),
-    ];
+            static member => NeedsNoClient(member) | member.Probe?.Metrics.CompactedRevision > 0);
+        var finding = Check(item, members);
+        var isProven = members.All(static member => NeedsNoClient(member) == true)
+            || members.Any(static member => member.Probe?.Metrics.HasCompacted == true);
+        return isProven || finding.Level != FindingLevel.Good ? finding : new(
+            FindingLevel.Warning, "Production: no client has compacted the v3 history since the members started",
+            $"The compacted revision may come from a restore. Kubernetes compacts every five minutes. For other clients: {item.Advice}");
+
+        static bool? NeedsNoClient(ExaminedMember member) =>
+            !member.HasOtherThan("enable-v3", "false") | member.HasOtherThan("auto-compaction-retention", "none");
+    }
 
     /// <summary>v2 gives the role <c>guest</c> all keys at first. Returns null without the password of v2's root.</summary>
     private static async Task<bool?> IsGuestRevokedAsync(NetcdClientOptions options)

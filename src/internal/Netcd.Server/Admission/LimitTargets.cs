@@ -47,6 +47,7 @@ internal static class LimitTargets
         { Network: { } network } => network.PrefixLength is 32 or 128 && network.BaseAddress.GetAddressBytes().All(static part => part == 0)
             ? "is no client's address; write 'network *' for everybody"
             : null,
+        _ when DoubtAboutEncoding(rule.Value) is { } doubt => doubt,
         _ when HasInvisibleLetter(rule.Value) => "has an invisible character",
         _ when rule.Value.AsSpan(rule.Value.StartsWith("*.", StringComparison.Ordinal) ? 1 : 0).ContainsAny('*', '?') =>
             "matches only exactly this name, since only a lone * is a wildcard",
@@ -60,6 +61,10 @@ internal static class LimitTargets
             "is a file, and certificates are matched by their common name",
         _ => null,
     };
+
+    /// <summary>Decoding leaves U+FFFD for a letter of another encoding, such as Windows-1252.</summary>
+    public static string? DoubtAboutEncoding(string name) =>
+        name.Contains('\uFFFD', StringComparison.Ordinal) ? "matches nothing, because the file is not saved as UTF-8" : null;
 
     private static bool EndsAttribute(string word) => word.EndsWith(',') || word.StartsWith("subject", StringComparison.OrdinalIgnoreCase);
 

@@ -58,7 +58,8 @@ internal sealed record PrefixRule(string Prefix, long? Bytes, long? Keys, string
 
     /// <summary>Returns why the prefix probably matches no key; null if it looks right.</summary>
     public string? FindDoubt() =>
-        LimitTargets.HasInvisibleLetter(Prefix) ? "has an invisible character"
+        LimitTargets.DoubtAboutEncoding(Prefix) is { } doubt ? doubt
+        : LimitTargets.HasInvisibleLetter(Prefix) ? "has an invisible character"
         : Prefix.AsSpan().ContainsAny('*', '?') ? "matches only keys that begin with exactly this, since a prefix has no wildcards"
         : Prefix.AsSpan().ContainsAny(",;|") ? "matches only keys that begin with exactly this; give each prefix a line of its own"
         : Array.Exists(Settings, setting => Prefix.Contains($"{setting}=", StringComparison.OrdinalIgnoreCase))

@@ -678,6 +678,11 @@ internal static partial class MemberLog
             + "and room for a copy of it. If no member has a sound db, \"netcdctl recover\" finds the newest copy")]
     public static partial void RepairHasNoSource(ILogger logger);
 
+    [LoggerMessage(EventId = 3990, Level = LogLevel.Error,
+        Message = "repair: no snapshot has reached this member, and {Problem}. If it has moved, \"netcdctl member update {Member} URL\" "
+            + "at another member lets the repair go on")]
+    public static partial void RepairMayBeUnreachable(ILogger logger, string problem, MemberId member);
+
     [LoggerMessage(EventId = 3986, Level = LogLevel.Error, Message = "repair: this member does not repair itself: {Reason}")]
     public static partial void RepairGivesUp(ILogger logger, string reason);
 

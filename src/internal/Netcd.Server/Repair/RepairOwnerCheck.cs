@@ -38,12 +38,13 @@ internal sealed class RepairOwnerCheck(Remains remains, MemberOptions options)
 
     /// <summary>Checks that the member is where its files say that the peers dial it.</summary>
     public string? CheckLoggedUrls() => CheckUrls(
+        options,
         _changes.Where(change => change.Member == _logged?.Member && change.Type != ConfChangeType.RemoveMember)
             .Select(RepairPeers.TryRead).LastOrDefault(static self => self is { PeerUrls.IsEmpty: false })?.PeerUrls
         ?? RepairPeers.ReadView(remains).Members.GetValueOrDefault(_logged?.Member ?? MemberId.None)?.PeerUrls ?? []);
 
     /// <summary>Compares schemes, ports and literal addresses. A proxy may explain a difference, so it refuses nothing.</summary>
-    public string? CheckUrls(IReadOnlyList<string> dialed)
+    public static string? CheckUrls(MemberOptions options, IReadOnlyList<string> dialed)
     {
         return dialed.Count == 0 || options.ListenPeerUrls.IsEmpty || dialed.Any(url => options.ListenPeerUrls.Any(own => Fits(url, own)))
             ? null

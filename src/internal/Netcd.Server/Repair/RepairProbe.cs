@@ -33,7 +33,9 @@ internal sealed class RepairProbe(
         // In this order, a peer that has just started is asked for pieces before it is asked for more.
         var peers = await RepairPeers.AskAsync(urls, Identity, options, inquiry, cancellationToken);
         found = found with { Peers = peers, Silent = urls, Mistake = peers is { Self.IsEmpty: false } ? owner.Check(peers) : null };
-        found = peers is { Self: [var listed, ..] } ? found with { OwnUrlProblem = owner.CheckUrls(listed.PeerUrls) } : found;
+        found = peers is { Self: [var listed, ..] }
+            ? found with { OwnUrlProblem = RepairOwnerCheck.CheckUrls(options, listed.PeerUrls) }
+            : found;
         Identity ??= peers is { Self.IsEmpty: false } ? peers.Identity : null;
         if (Identity is not { } self || found.Mistake is not null)
         {

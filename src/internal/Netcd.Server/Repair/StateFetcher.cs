@@ -4,6 +4,7 @@ using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
+using Netcd.Server.Options;
 using Netcd.Transport;
 
 namespace Netcd.Server.Repair;
@@ -12,7 +13,7 @@ namespace Netcd.Server.Repair;
 /// <remarks>Nothing is applied while it asks. After a round in vain, a member that has a <c>db</c> serves for a while.</remarks>
 internal sealed class StateFetcher(
     RaftNode node, ClusterMembership membership, IPeerTransport peers, SuccessorChoice successors, Func<bool> isReceiving,
-    int electionTicks, ILogger logger)
+    MemberOptions options, ILogger logger)
 {
     /// <summary>The longest pause between two rounds, in election timeouts.</summary>
     private const int PauseTimeoutsMax = 64;
@@ -59,7 +60,7 @@ internal sealed class StateFetcher(
         }
 
         node.AwaitState(source); // Again on each tick: the source may not have applied enough yet.
-        if (++_silentTicks < 2 * electionTicks)
+        if (++_silentTicks < 2 * options.ElectionTicks)
         {
             return;
         }
@@ -72,8 +73,22 @@ internal sealed class StateFetcher(
             _pauseTicks = node.AwaitsState ? 0 : PauseAfter(_failedRounds);
             if (int.IsPow2(++_failedRounds))
             {
-                MemberLog.RepairHasNoSource(logger);
+                ReportFailure();
             }
+        }
+    }
+
+    /// <summary>A member that has moved still gets messages, on the streams that it dials. A snapshot is sent to its listed URL.</summary>
+    private void ReportFailure()
+    {
+        var listed = membership.Current.Members.GetValueOrDefault(node.Id)?.PeerUrls ?? [];
+        if (RepairOwnerCheck.CheckUrls(options, listed) is { } problem)
+        {
+            MemberLog.RepairMayBeUnreachable(logger, problem, node.Id);
+        }
+        else
+        {
+            MemberLog.RepairHasNoSource(logger);
         }
     }
 
@@ -89,5 +104,5 @@ internal sealed class StateFetcher(
 
     private bool IsActive(MemberId peer) => peer != node.Id && peers.ActiveSince(peer) is not null;
 
-    private int PauseAfter(int failures) => electionTicks * (int)Math.Min(PauseTimeoutsMax, Math.Pow(2, failures + 1));
+    private int PauseAfter(int failures) => options.ElectionTicks * (int)Math.Min(PauseTimeoutsMax, Math.Pow(2, failures + 1));
 }

@@ -162,7 +162,7 @@ internal abstract class RetryingConnection : IGrpcStreamHandler
         _ = Native.Connect(_socket, address.Buffer.Span, address.Size); // The handshake finds a failure.
         (_tls, _dueAt) = (Native.NewTls(_context), EventLoop.Now + ConnectSeconds);
         _ = Native.SetSocket(_tls, _socket);
-        _loop.Watch(_socket, _number, Native.Writable, isNew: true);
+        _loop.WatchHandshake(_socket, _number, Native.Writable, isNew: true);
     }
 
     private bool TryFinishHandshake()
@@ -175,9 +175,15 @@ internal abstract class RetryingConnection : IGrpcStreamHandler
             return false;
         }
 
-        _loop.Watch(_socket, _number, error == WantsWrite ? Native.Writable : Native.Readable, isNew: false);
-        _session = result == 1 ? new GrpcSession(this) { ProbesBandwidth = ProbesBandwidth } : null;
-        return result == 1;
+        if (result != 1)
+        {
+            _loop.WatchHandshake(_socket, _number, error == WantsWrite ? Native.Writable : Native.Readable, isNew: false);
+            return false;
+        }
+
+        _loop.EndHandshake(_socket, _number);
+        _session = new GrpcSession(this) { ProbesBandwidth = ProbesBandwidth };
+        return true;
     }
 
     private void Fail()

@@ -36,7 +36,7 @@ internal sealed class SharedRunQueue
 
     /// <summary>One input has up to 4 KiB of requests, which fill about four rounds. More turns for input would pile calls up.</summary>
     private static readonly RunLane[] Cycle =
-        [RunLane.Begun, RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Responses, RunLane.Begun, RunLane.Input];
+        [RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Responses, RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Input];
 
     private readonly ConcurrentQueue<RunItem>[] _lanes = [[], [], [], []];
     private readonly PoolWorkers _workers;

@@ -124,6 +124,7 @@ internal static class CertificateFlags
         try
         {
             certificates.ImportFromPem(text);
+            certificates = new MarkedCas(certificates, TrustMarks.ListDistrusted(TrustMarks.ListBlocks(text)));
         }
         catch (CryptographicException problem)
         {

@@ -28,7 +28,7 @@ internal static class CertificateFile
         var (all, distrusted) = ReadCas(flag, file);
         X509Certificate2Collection trusted = [.. all.Where(ca => !CertificateChecks.IsAmong(ca, distrusted[CertificateChecks.ServerUse]))];
         return trusted.Count > 0
-            ? trusted
+            ? new MarkedCas(trusted, distrusted)
             : throw new TlsFileException(flag, file, "all its CAs are marked as distrusted for servers", "give a CA that you trust");
     }
 

@@ -274,14 +274,14 @@ public sealed class StartRepairTests
         await cluster.StopAsync("a");
         PreventReplay(cluster.DiskOf("a"));
         cluster.DiskOf("a").WriteAll(Backend, new byte[1 << 16]);
-        using var log = new LOGGER();
+        var log = new RecordingLog();
         cluster.Loggers = log;
         cluster.Network.ShouldDrop = static message => message.Type == Raft.Messages.MessageType.Snapshot;
 
         await cluster.TickUntilDoneAsync(cluster.StartAsync("a", static options => options with { ListenPeerUrls = ["http://a:2381"] }));
         await cluster.TickAsync(100);
 
-        Assert.Matches("no snapshot has reached .* at http://a:2380, .* is http://a:2381", string.Join('\n', log.Lines));
+        Assert.Matches("no snapshot has reached .* at http://a:2380, .* is http://a:2381", log.All);
     }
 
     [Fact]

@@ -192,6 +192,11 @@ public sealed class TlsSessionTests : IDisposable
         var output = await GetAsync(host, ["-cert", alice.CertFile, "-key", alice.KeyFile, "-cert_chain", marked.File]);
 
         Assert.Equal(isServed, output.Contains("200 OK", StringComparison.Ordinal));
+
+        var client = SharedSource.X509.TrustedCas.OfServers(Netcd.Tls.CertificateFile.ReadServerCas("--cacert", bundle));
+        var (leaf, sent) = (Netcd.Tls.CertificateFile.Read("", alice.CertFile)[0], Netcd.Tls.CertificateFile.Read("", marked.File));
+        var problem = client.FindPath(leaf, sent, chain: null, leaf.NotBefore.AddMinutes(1)).Problem;
+        Assert.Equal((mark, use) == ("-addreject", "clientAuth") ? null : SharedSource.X509.PathSearch.DistrustedAuthority, problem);
     }
 
     [Fact]

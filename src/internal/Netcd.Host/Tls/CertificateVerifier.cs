@@ -16,7 +16,7 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
     private readonly TrustedCas _trusted = new(
         material.TrustsSystem ? null : material.Authorities, hosts is null ? CertificateChecks.ClientUse : CertificateChecks.ServerUse,
         VerifyEd25519)
-    { Distrusted = material.Distrusted };
+    { Distrusted = material.Distrusted ?? MarkedCas.FindDistrusted(material.Authorities) };
 
     /// <summary>Why the certificate was rejected; null if it was not.</summary>
     public string? Refusal { get; private set; }

@@ -42,6 +42,21 @@ internal static class TrustMarks
 #endif
     }
 
+    /// <summary>Returns the blocks of a PEM text that may have marks.</summary>
+    public static List<byte[]> ListBlocks(string pems)
+    {
+        List<byte[]> blocks = [];
+        for (var text = pems.AsSpan(); PemEncoding.TryFind(text, out var pem); text = text[pem.Location.End..])
+        {
+            if (text[pem.Label] is Label)
+            {
+                blocks.Add(Convert.FromBase64String(text[pem.Base64Data].ToString()));
+            }
+        }
+
+        return blocks;
+    }
+
     private static bool Distrusts(byte[] block, string use, bool isSystem)
     {
         try
@@ -77,22 +92,13 @@ internal static class TrustMarks
 
     private static List<byte[]> ReadSystemBlocks()
     {
-        List<byte[]> blocks = [];
         var folders = (Environment.GetEnvironmentVariable("SSL_CERT_DIR") ?? "/etc/ssl/certs:/etc/pki/tls/certs").Split(':');
         var files = folders.Where(Directory.Exists).SelectMany(static folder => Directory.GetFiles(folder, "*", new EnumerationOptions()));
-        foreach (var file in OperatingSystem.IsLinux() ? files.Append(Environment.GetEnvironmentVariable("SSL_CERT_FILE")) : [])
-        {
-            var text = ReadIfMarked(file).AsSpan();
-            for (; PemEncoding.TryFind(text, out var pem); text = text[pem.Location.End..])
-            {
-                blocks.Add(Convert.FromBase64String(text[pem.Base64Data].ToString()));
-            }
-        }
-
-        return blocks;
+        files = OperatingSystem.IsLinux() ? files.Append(Environment.GetEnvironmentVariable("SSL_CERT_FILE") ?? "") : [];
+        return [.. files.Select(ReadIfMarked).SelectMany(ListBlocks)];
     }
 
-    private static string ReadIfMarked(string? file)
+    private static string ReadIfMarked(string file)
     {
         try
         {

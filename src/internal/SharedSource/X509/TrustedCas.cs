@@ -16,7 +16,7 @@ internal sealed class TrustedCas(X509Certificate2Collection? authorities, string
     private static readonly Lazy<X509Certificate2Collection> SystemRoots = new(ReadSystemRoots);
 
     /// <summary>The CAs that the file of the authorities marks as distrusted, by use; null for none.</summary>
-    public ILookup<string, X509Certificate2>? Distrusted { get; init; }
+    public ILookup<string, X509Certificate2>? Distrusted { get; init; } = MarkedCas.FindDistrusted(authorities);
 
     /// <summary>The policy by which <see cref="SslStream"/> builds its path. It dials no address from a certificate.</summary>
     public X509ChainPolicy Policy

@@ -62,7 +62,7 @@ public sealed class RunQueueTests
     {
         const int Inputs = 100_000;
         var (pool, ran) = (new Queue<IThreadPoolWorkItem>(), new List<object?>());
-        var shared = new SharedRunQueue(pool.Enqueue);
+        var shared = new SharedRunQueue(pool.Enqueue, workersMax: 2);
         for (var i = 0; i < Inputs; i++)
         {
             shared.Add(new RunItem(ran.Add, i), RunLane.Input);
@@ -70,7 +70,7 @@ public sealed class RunQueueTests
 
         shared.Add(new RunItem(ran.Add, -1), RunLane.Begun);
         Assert.True(shared.IsBacklogged);
-        Assert.InRange(pool.Count, 1, Environment.ProcessorCount + 1);
+        Assert.Equal(2, pool.Count);
 
         pool.Dequeue().Execute(); // The single call does not use up the pool's turn.
         Assert.Equal(SharedRunQueue.RoundItems + 1, ran.Count);
@@ -92,7 +92,7 @@ public sealed class RunQueueTests
     {
         var lane = Enum.Parse<RunLane>(name);
         var pool = new Queue<IThreadPoolWorkItem>();
-        var shared = new SharedRunQueue(pool.Enqueue);
+        var shared = new SharedRunQueue(pool.Enqueue, workersMax: 2);
         foreach (var other in Enum.GetValues<RunLane>().Except([lane]).SelectMany(static other => Enumerable.Repeat(other, 10_000)))
         {
             shared.Add(new RunItem(_ => clock.Advance(slices: 0.6), State: null), other);

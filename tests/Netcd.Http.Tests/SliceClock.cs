@@ -12,7 +12,7 @@ internal sealed class SliceClock : TimeProvider
         () =>
         {
             var clock = new SliceClock();
-            RunQueue.UseClock(clock);
+            RunQueue.Exchange(new RunQueue(clock));
             test(clock);
         },
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(TimeSpan.FromMinutes(1));

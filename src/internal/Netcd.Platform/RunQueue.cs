@@ -34,7 +34,7 @@ public sealed class RunQueue
 
     internal static readonly long SliceTicks = Stopwatch.Frequency / 500;
 
-    private static readonly SharedRunQueue Shared = new(PoolWorkers.ScheduleLast);
+    private static readonly SharedRunQueue OfProcess = new(PoolWorkers.ScheduleLast, Math.Max(2, Environment.ProcessorCount));
 
     [ThreadStatic]
     private static RunQueue? _ofThread;
@@ -43,6 +43,7 @@ public sealed class RunQueue
     private readonly Queue<RunItem> _pinned = [];
     private readonly Queue<Action> _last = [];
     private readonly TimeProvider _time;
+    private readonly SharedRunQueue _shared;
     private bool _isOpen;
     private bool _isBulkRound;
     private long _postedCount;
@@ -50,7 +51,7 @@ public sealed class RunQueue
     private long _sliceStartedAt;
     private long _closedAt;
 
-    private RunQueue(TimeProvider time) => _time = time;
+    internal RunQueue(TimeProvider time, SharedRunQueue? shared = null) => (_time, _shared) = (time, shared ?? OfProcess);
 
     public static bool IsOpen => Open is not null;
 
@@ -66,6 +67,8 @@ public sealed class RunQueue
 
     /// <summary>Whether events and slices must wait in <see cref="BulkTurnAsync"/>, because this thread or the pool is busy.</summary>
     public static bool IsBulkTurnOver => Open is { } queue && (IsSliceOver || !(queue._isBulkRound || Shared.IsEmpty));
+
+    private static SharedRunQueue Shared => _ofThread?._shared ?? OfProcess;
 
     private static RunQueue? Open => _ofThread is { _isOpen: true } queue ? queue : null;
 
@@ -151,9 +154,8 @@ public sealed class RunQueue
     public static Awaiter YieldAsync() => new(PostContinuation);
 
     /// <summary>Continues on the pool before long work, so that nothing in this thread's queue waits for it.</summary>
-    public static Awaiter LeaveAsync(bool when) => when && Open is not null
-        ? new(static continuation => ThreadPool.UnsafeQueueUserWorkItem(static run => run(), continuation, preferLocal: false))
-        : default;
+    public static Awaiter LeaveAsync(bool when) =>
+        when && Open is not null ? new(static continuation => Shared.RunOutside(continuation)) : default;
 
     /// <summary>Runs a round on the pool. One that empties its lane early passes the thread on to the next lane.</summary>
     /// <remarks>Otherwise the pool would run a handshake after each single call, and a long lane would get a tenth of the time.</remarks>
@@ -196,8 +198,8 @@ public sealed class RunQueue
         return !shared.Has(lane);
     }
 
-    /// <summary>For a test, on a thread of its own.</summary>
-    internal static void UseClock(TimeProvider time) => _ofThread = new RunQueue(time);
+    /// <summary>Gives this thread another queue, and returns the former. A simulator runs the threads of many processes on one.</summary>
+    internal static RunQueue? Exchange(RunQueue? queue) => Interlocked.Exchange(ref _ofThread, queue);
 
     private static void ShareAll(Queue<RunItem> items)
     {
@@ -250,7 +252,7 @@ public sealed class RunQueue
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            ThreadPool.UnsafeQueueUserWorkItem(ExceptionDispatchInfo.Throw, failure, preferLocal: false);
+            _shared.RunOutside(ExceptionDispatchInfo.Capture(failure).Throw);
         }
 
         _isBulkRound = false;

@@ -32,24 +32,27 @@ internal sealed class SharedRunQueue
     /// <summary>A round runs each stage for all its items in a row, which keeps that code in the cache.</summary>
     public const int RoundItems = 24;
 
-    private static readonly int WorkersMax = Math.Max(2, Environment.ProcessorCount);
-
     /// <summary>One input has up to 4 KiB of requests, which fill about four rounds. More turns for input would pile calls up.</summary>
     private static readonly RunLane[] Cycle =
         [RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Responses, RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Input];
 
     private readonly ConcurrentQueue<RunItem>[] _lanes = [[], [], [], []];
     private readonly PoolWorkers _workers;
+    private readonly Action<IThreadPoolWorkItem> _schedule;
+    private readonly int _workersMax;
     private readonly Lock _lock = new();
     private int _turn;
 
-    public SharedRunQueue(Action<IThreadPoolWorkItem> schedule) =>
+    public SharedRunQueue(Action<IThreadPoolWorkItem> schedule, int workersMax)
+    {
+        (_schedule, _workersMax) = (schedule, workersMax);
         _workers = new PoolWorkers(() => RunQueue.RunRounds(this), () => !IsEmpty, schedule);
+    }
 
     public static int CycleRounds => Cycle.Length;
 
     /// <summary>Whether new input would wait for many rounds.</summary>
-    public bool IsBacklogged => Has(RunLane.Input) && _lanes[(int)RunLane.Input].Count > 16 * RoundItems * WorkersMax;
+    public bool IsBacklogged => Has(RunLane.Input) && _lanes[(int)RunLane.Input].Count > 16 * RoundItems * _workersMax;
 
     public bool IsEmpty => Array.TrueForAll(_lanes, static lane => lane.IsEmpty);
 
@@ -58,7 +61,7 @@ internal sealed class SharedRunQueue
     public void Add(RunItem item, RunLane lane)
     {
         _lanes[(int)lane].Enqueue(item);
-        _workers.Wake(WorkersMax);
+        _workers.Wake(_workersMax);
     }
 
     /// <summary>Returns the lane of the next round. An empty lane loses its turn.</summary>
@@ -79,4 +82,12 @@ internal sealed class SharedRunQueue
     }
 
     public bool TryTake(RunLane lane, out RunItem item) => _lanes[(int)lane].TryDequeue(out item);
+
+    /// <summary>Runs work on the pool outside any round, so it may take long.</summary>
+    public void RunOutside(Action work) => _schedule(new PoolItem(work));
+
+    private sealed class PoolItem(Action work) : IThreadPoolWorkItem
+    {
+        public void Execute() => work();
+    }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Netcd.Platform;
 using Netcd.Server.Scheduling;
 using Netcd.Simulation.Checks;
 
@@ -23,6 +24,8 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     private readonly SynchronizationContext _driverContext;
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private readonly Action _afterIteration;
+    private readonly RunQueue _poolQueue;
+    private readonly RunQueue _driverQueue;
     private IDriverLoop? _driver;
     private bool _isWriting;
     private bool _isSyncing;
@@ -44,6 +47,9 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
         _random = random;
         _afterIteration = afterIteration;
         _driverContext = new DeferringContext(this);
+        var shared = new SharedRunQueue(round => Post(_ => round.Execute(), state: null), workersMax: 2);
+        var clock = new ProcessorClock(timeline);
+        (_poolQueue, _driverQueue) = (new RunQueue(clock, shared), new RunQueue(clock, shared));
     }
 
     /// <summary>Whether the process was killed, has exited or has lost power. None of its work runs after that.</summary>
@@ -71,7 +77,25 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
 
     public void Start(IDriverLoop driver) => _driver = driver;
 
-    void IMemberThreads.Post(Action<object?> work, object? state) => Post(new SendOrPostCallback(work), state);
+    void IMemberThreads.Post(Action<object?> work, object? state)
+    {
+        if (Current == this || Current == _driverContext)
+        {
+            RunQueue.Post(RunIfAlive, state);
+        }
+        else
+        {
+            Post(RunIfAlive, state); // The test itself has called the member.
+        }
+
+        void RunIfAlive(object? argument)
+        {
+            if (!IsDead)
+            {
+                work(argument);
+            }
+        }
+    }
 
     public Task Run(Action work)
     {
@@ -106,6 +130,7 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
         After(TimeSpan.Zero, static () => { }); // Starts the jobs and continuations that the driver has made due.
         After(time, () => isOver = true);
         SetSynchronizationContext(null);
+        RunQueue.Exchange(queue: null);
         try
         {
             while (!isOver && !IsDead)
@@ -121,6 +146,7 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
         finally
         {
             SetSynchronizationContext(_driverContext);
+            RunQueue.Exchange(_driverQueue);
         }
 
         if (IsDead)
@@ -149,6 +175,7 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
         }
 
         SetSynchronizationContext(this);
+        var outer = RunQueue.Exchange(_poolQueue);
         try
         {
             action();
@@ -166,6 +193,7 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
         finally
         {
             SetSynchronizationContext(null);
+            RunQueue.Exchange(outer);
         }
     }
 
@@ -228,8 +256,11 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     {
         BeforeIteration?.Invoke();
         _isIterating = true;
+        RunQueue.Exchange(_driverQueue);
         RunDeferring(() =>
         {
+            using var scope = RunQueue.Enter();
+
             // As a socket thread does. If it applied, that thread could block.
             var applied = driver.Node.AppliedIndex;
             driver.RunIfShort();
@@ -243,6 +274,7 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
                 driver.Run();
             }
         });
+        RunQueue.Exchange(_poolQueue);
         _isIterating = false;
         _nestedFailure?.Throw();
         if (_random.Percent(SlowIterationsPercent))
@@ -323,6 +355,14 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
                 _hasOwnEvent = true;
             }));
         }
+    }
+
+    /// <summary>Code takes no simulated time, so each reading counts as some work. Busy members then run out of their slices.</summary>
+    private sealed class ProcessorClock(Timeline timeline) : TimeProvider
+    {
+        private long _readings;
+
+        public override long GetTimestamp() => (++_readings + ((long)timeline.Now.TotalMicroseconds / 250)) * (RunQueue.SliceTicks / 8);
     }
 
     /// <summary>

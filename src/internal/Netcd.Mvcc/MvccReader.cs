@@ -35,6 +35,8 @@ public class MvccReader
 
     public AlarmStore Alarms => Data.Alarms;
 
+    public LockWithdrawals Withdrawals { get; } = new();
+
     /// <summary>The current users and roles.</summary>
     public V3AuthState Auth => Data.Auth;
 

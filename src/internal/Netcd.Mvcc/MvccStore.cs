@@ -39,8 +39,6 @@ public sealed class MvccStore : MvccReader
     /// <summary>The usage of chosen prefixes.</summary>
     public PrefixLedger Prefixes { get; }
 
-    public LockWithdrawals Withdrawals { get; } = new();
-
     /// <summary>Whether a snapshot has the checkpointed TTLs of leases. Otherwise they last until a restart, as in etcd.</summary>
     public Func<bool> PersistsLeaseCheckpoints { get; set; } = static () => false;
 

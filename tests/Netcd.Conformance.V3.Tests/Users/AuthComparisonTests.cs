@@ -179,7 +179,7 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
         var next = grant.Perm;
         if (role is AuthRoleGetResponse found && next.PermType != Permission.Types.Type.Readwrite
             && found.Perm.Where(old => old.Key == next.Key).Skip(1)
-                .Any(old => old.RangeEnd == next.RangeEnd && old.PermType != next.PermType && Enum.IsDefined(old.PermType)))
+                .Any(old => old.RangeEnd == next.RangeEnd && old.PermType == Permission.Types.Type.Readwrite))
         {
             var revocation = new AuthRoleRevokePermissionRequest { Role = grant.Name, Key = next.Key, RangeEnd = next.RangeEnd };
             await _etcd.CallAsync(V3Transport.Grpc, user, revocation);

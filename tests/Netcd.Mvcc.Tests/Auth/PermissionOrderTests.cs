@@ -35,8 +35,22 @@ public sealed class PermissionOrderTests
         KeyRange[] ranges = [Range("a", ""), Range("a", "b"), .. Enumerable.Repeat(Range("x", ""), count - 2)];
         var role = new V3Role("r", [.. ranges.Select(static keys => new V3Permission(V3PermissionType.ReadWrite, keys))]);
 
-        Assert.Equal(revokesFirst, role.MayKeepMoreThan(new(V3PermissionType.Read, Range("a", end)), etcd is null ? null : new(etcd)));
-        Assert.False(role.MayKeepMoreThan(new(V3PermissionType.ReadWrite, Range("a", end)), etcd: null));
+        var read = new V3Permission(V3PermissionType.Read, Range("a", end));
+        Assert.Equal((read, revokesFirst), role.PlanGrant(read, etcd is null ? null : new(etcd)));
+        Assert.False(role.PlanGrant(read with { Type = V3PermissionType.ReadWrite }, etcd: null).RevokesFirst);
+    }
+
+    [Theory]
+    [InlineData(12, V3PermissionType.Write)]
+    [InlineData(13, V3PermissionType.ReadWrite)] // An etcd may have the prefix first, and would replace its READ.
+    public void Read_and_write_on_a_prefix_beside_its_key_add_up_on_every_member(int count, V3PermissionType proposed)
+    {
+        KeyRange[] ranges = [Range("a", ""), Range("a", "b"), .. Enumerable.Repeat(Range("x", ""), count - 2)];
+        var role = new V3Role("r", [.. ranges.Select(static keys => new V3Permission(V3PermissionType.Read, keys))]);
+
+        var (granted, revokesFirst) = role.PlanGrant(new(V3PermissionType.Write, ranges[1]), new Version("3.5.30"));
+
+        Assert.Equal((proposed, false), (granted.Type, revokesFirst));
     }
 
     [Theory]

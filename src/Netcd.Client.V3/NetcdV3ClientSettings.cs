@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Client.V3.Connections;
+using Netcd.SharedSource.X509;
 
 namespace Netcd.Client.V3;
 
@@ -137,7 +138,9 @@ public sealed class NetcdV3ClientSettings
     {
         var certificates = new X509Certificate2Collection();
         certificates.ImportFromPem(pem);
-        return certificates.Count > 0 ? certificates : throw new CryptographicException("It holds no certificate.");
+        return certificates.Count > 0
+            ? new MarkedCas(certificates, TrustMarks.ListDistrusted(TrustMarks.ListBlocks(pem)))
+            : throw new CryptographicException("It holds no certificate.");
     }
 
     private static T Load<T>(string setting, string path, Func<string, T> parse)

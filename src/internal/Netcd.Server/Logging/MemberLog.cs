@@ -282,7 +282,8 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 7080, Level = LogLevel.Error,
         Message = "member {Peer} has another history ({Theirs}) than this member ({Own}): the cluster was bootstrapped or restored again "
-            + "without one of them. They exchange nothing, and both keep their data. If a restore is under way, finish it. Otherwise stop "
+            + "without one of them. They exchange nothing, and both keep their data. If a restore is under way, finish it. "
+            + "If the other side has a quorum and the right data, move this data directory away and start with --rejoin. Otherwise stop "
             + "all members, and run \"netcdctl recover\" to choose a side")]
     public static partial void OtherHistory(ILogger logger, MemberId peer, HistoryId theirs, HistoryId own);
 

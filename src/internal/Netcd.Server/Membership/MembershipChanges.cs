@@ -152,6 +152,7 @@ internal sealed class MembershipChanges(
             return ProposeAsync(ConfChangeType.RemoveMember, member, context: default, cancellationToken);
         }
 
+        guards.Report(Guard.MembershipCheck);
         MemberLog.RemovalRefused(logger, member, rejection.Failure, rejection.Explanation);
         return ValueTask.FromResult<MembershipResult>(rejection);
     }

@@ -54,7 +54,7 @@ public static class StartTable
         { Peers: PeerVerdict.KnownEarlier } => (StartStep.Refuse,
             $"member {facts.Identity?.Member} has already been bootstrapped: {facts.DataDirectory} is empty, but the member at "
             + $"{facts.Evidence[0]} knew it at an earlier start, and may still have the data. \"netcdctl recover\" gives the steps. To "
-            + "give that data up, start that member empty too, delete this directory itself, or set a new --initial-cluster-token."),
+            + "give that data up, start that member empty first, delete this directory itself, or set a new --initial-cluster-token."),
         { Peers: PeerVerdict.OtherCluster } or { MayPeersReturn: true } => (StartStep.WaitAndAskPeers, null),
         { Restores: true, Backup: BackupLead.Newer } => (StartStep.Restore, null),
         { Restores: true } => (StartStep.Refuse,

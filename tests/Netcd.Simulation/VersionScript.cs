@@ -61,7 +61,7 @@ internal sealed class VersionScript(Simulation simulation, int minor, ulong seed
     public void CheckFiles(Member? member, IFileSystem files)
     {
         if (!UsesV2 && member?.StorageVersion is { Minor: >= 6 } storage && member.Published.IsCompletedSuccessfully
-            && !V2WayBack.IsClosed(member.V2Store) && !simulation.IsQuiet)
+            && !V2Rollback.IsClosed(member.V2Store) && !simulation.IsQuiet)
         {
             new HandOverChecker(storage.Minor) { LearnersMax = 2, IgnoresHistory = true }.Verify(files, "/data");
         }

@@ -42,7 +42,7 @@ internal static class CheckCommand
         return printed != 0 ? printed : command.Outcome is CommandLine.Invalid { ExitCode: 2 } ? 2 : report.ExitCode;
     }
 
-    private static DirectorySurvey? ReadDirectory(NetcdSettings settings, CheckReport report)
+    private static DirectoryProbe? ReadDirectory(NetcdSettings settings, CheckReport report)
     {
         if (!MemberOptionsFactory.MemberExists(settings))
         {
@@ -55,7 +55,7 @@ internal static class CheckCommand
         try
         {
             var files = new PhysicalFileSystem();
-            var directory = DirectorySurvey.Read(settings, files);
+            var directory = DirectoryProbe.Read(settings, files);
             report.Add(DirectoryTitle, [.. Describe(settings, directory, V2Deprecation.FindForbiddenData(settings, files))]);
             report.Add("Memory and disk", [
                 ResourceCheck.Memory(directory, MemoryBudget.OfThisProcess),
@@ -82,7 +82,7 @@ internal static class CheckCommand
         return null;
     }
 
-    private static IEnumerable<CheckFinding> Describe(NetcdSettings settings, DirectorySurvey directory, string? forbiddenV2Data)
+    private static IEnumerable<CheckFinding> Describe(NetcdSettings settings, DirectoryProbe directory, string? forbiddenV2Data)
     {
         var backend = directory.Backend;
         yield return CheckFinding.Ok(
@@ -105,7 +105,7 @@ internal static class CheckCommand
         }
     }
 
-    private static async Task CheckClusterAsync(NetcdSettings settings, DirectorySurvey directory, CheckReport report)
+    private static async Task CheckClusterAsync(NetcdSettings settings, DirectoryProbe directory, CheckReport report)
     {
         var time = TimeProvider.System;
         TlsFileReloader tls;
@@ -120,7 +120,7 @@ internal static class CheckCommand
         }
 
         var peerTls = new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true)) { SourceAddress = settings.PeerSourceAddress };
-        var members = await new MemberSurvey(directory.Identity, peerTls, settings.Member.ElectionTimeout, time)
+        var members = await new SwapProbe(directory.Identity, peerTls, settings.Member.ElectionTimeout, time)
             .RunAsync(StoredMembers(settings, directory));
         var stored = directory.Backend is { } backend ? backend.Version : ReportedVersion.Etcd2.Cluster;
         var versions = new VersionCheck(members, stored)
@@ -149,8 +149,8 @@ internal static class CheckCommand
     }
 
     /// <summary>Lists the members in the <c>db</c>. Without one, or before it has members, only this member's URLs are known.</summary>
-    private static SurveyedMember[] StoredMembers(NetcdSettings settings, DirectorySurvey directory) =>
+    private static ProbedMember[] StoredMembers(NetcdSettings settings, DirectoryProbe directory) =>
         directory.Backend is { PeerUrls.Count: > 0 } backend
-            ? [.. backend.PeerUrls.Select(static member => new SurveyedMember(member.Key, member.Value))]
-            : [new SurveyedMember(Id: "", settings.InitialAdvertisePeerUrls)];
+            ? [.. backend.PeerUrls.Select(static member => new ProbedMember(member.Key, member.Value))]
+            : [new ProbedMember(Id: "", settings.InitialAdvertisePeerUrls)];
 }

@@ -16,7 +16,7 @@ internal static class ResourceCheck
 
     /// <param name="directory">The data.</param>
     /// <param name="memory">The heap limit.</param>
-    public static CheckFinding Memory(DirectorySurvey directory, MemoryBudget memory)
+    public static CheckFinding Memory(DirectoryProbe directory, MemoryBudget memory)
     {
         var revisions = directory.Backend?.Revisions ?? 0;
         var need = MemoryBudget.NeedOf(RevisionBytes * revisions, directory.SnapshotBytes) + directory.LogBytes;
@@ -37,7 +37,7 @@ internal static class ResourceCheck
     }
 
     /// <summary>A take-over needs no second copy. A snapshot that a leader sends later does, as in etcd.</summary>
-    public static CheckFinding Disk(DirectorySurvey directory, long freeBytes)
+    public static CheckFinding Disk(DirectoryProbe directory, long freeBytes)
     {
         var least = FreeBytesMin + directory.SnapshotBytes;
         return new(

@@ -8,7 +8,7 @@ namespace Netcd.Check;
 /// <summary>Applies the version rules to the members, and describes the way back.</summary>
 /// <param name="members">All members, this one included.</param>
 /// <param name="stored">The version of the data directory; null if it has none.</param>
-internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Version? stored)
+internal sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? stored)
 {
     private const string Back = "stop netcd and start";
 
@@ -19,13 +19,13 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
     /// <summary>What the running members say wins: a restored directory still has the version of its origin.</summary>
     private readonly Version? _cluster = members.Max(static member => member.ClusterVersion) ?? stored;
 
-    /// <inheritdoc cref="BackendSurvey.DowngradeTarget"/>
+    /// <inheritdoc cref="BackendProbe.DowngradeTarget"/>
     public Version? DowngradeTarget { get; init; }
 
     /// <summary>Whether the flags leave the v2 API on.</summary>
     public bool ServesV2 { get; init; } = true;
 
-    /// <inheritdoc cref="DirectorySurvey.UsesV2"/>
+    /// <inheritdoc cref="DirectoryProbe.UsesV2"/>
     public bool UsesV2 { get; init; }
 
     /// <inheritdoc cref="Server.Options.MemberOptions.StandsFor"/>
@@ -87,7 +87,7 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
         {
             yield return CheckFinding.Warning(
                 "the first v2 write closed the way back: etcd 3.6 does not start on this directory, and etcd 3.7 crashes or drops the v2 "
-                + $"data. To open it again, {V2WayBack.HowToOpen}");
+                + $"data. To open it again, {V2Rollback.HowToOpen}");
             yield break;
         }
 
@@ -100,13 +100,13 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
         if (EtcdFeatures.Of(requested ?? packaged ?? _cluster).LacksV2 && (ServesV2 || UsesV2))
         {
             yield return CheckFinding.Warning(UsesV2
-                ? $"the v2 data closes that way at once. To open it again, {V2WayBack.HowToOpen}"
+                ? $"the v2 data closes that way at once. To open it again, {V2Rollback.HowToOpen}"
                 : "v2 writes are refused until every member is a netcd. The first v2 write closes that way, until all v2 data is deleted "
                     + $"(give {EtcdFlags.EnableV2}=false to rule it out)");
         }
     }
 
-    private static Version? MinorOf(SurveyedMember member) =>
+    private static Version? MinorOf(ProbedMember member) =>
         member.ServerVersion is { } release ? ReportedVersion.ClusterVersionOf(release) : null;
 
     private CheckFinding WayBackWithoutRaise(Version cluster) => CheckFinding.Ok(cluster switch
@@ -130,7 +130,7 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
                 + $"(remove the flag to keep the way back to {from})");
     }
 
-    private CheckFinding Describe(SurveyedMember member) => member switch
+    private CheckFinding Describe(ProbedMember member) => member switch
     {
         { IsRunning: false, IsSelf: true } => CheckFinding.Ok($"{member} does not respond, so it seems stopped ({member.Failure})"),
         { IsRunning: false } => CheckFinding.Unknown(

@@ -57,7 +57,7 @@ public sealed class DataDirectory : IDisposable
         _entries = new WalEntryReader(fileSystem, layout.Wal);
         Markers = new MemberMarkers(fileSystem, layout.Member);
         _recovery = new BackendRecovery(_backend, Markers, logger);
-        Index = new SavedIndex(fileSystem, layout.Member);
+        SavedIndex = new SavedIndex(fileSystem, layout.Member);
         Witnesses = new WitnessMarkers(fileSystem, options.Path);
         Runs = new SavedRuns(fileSystem, layout.Member);
         Repairs = new RepairFiles(fileSystem, options);
@@ -80,7 +80,7 @@ public sealed class DataDirectory : IDisposable
 
     public MemberMarkers Markers { get; }
 
-    public SavedIndex Index { get; }
+    public SavedIndex SavedIndex { get; }
 
     public SavedRuns Runs { get; }
 
@@ -368,7 +368,7 @@ public sealed class DataDirectory : IDisposable
     public void Dispose()
     {
         _purger.Stop(); // Another thread may still be saving a snapshot, and would purge afterwards.
-        Index.Close();
+        SavedIndex.Close();
         _store?.Dispose();
         _replacedStore?.Dispose();
         _wal?.Dispose();

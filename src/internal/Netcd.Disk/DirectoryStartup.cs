@@ -211,14 +211,14 @@ public sealed class DirectoryStartup
                 visit(BackendSchema.MetaBucket, UsersMarker.Key, []);
             }
 
-            using var index = _directory.Index.TryRead(visitHeader);
+            using var index = _directory.SavedIndex.TryRead(visitHeader);
             try
             {
                 _directory.OpenBackend(buckets, visit, index);
             }
             finally
             {
-                _directory.Index.LoadedRecords = index?.Records ?? 0;
+                _directory.SavedIndex.LoadedRecords = index?.Records ?? 0;
             }
         }
 

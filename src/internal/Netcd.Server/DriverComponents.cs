@@ -42,7 +42,7 @@ internal sealed class DriverComponents
             RequiredIndex = start.LastAmbiguousIndex,
         };
         Snapshots.StartFrom(start.State.Snapshot);
-        var savedIndex = new IndexSaver(directory.Index, state.V3Store, shared.Pacer, options, shared.Time, logger);
+        var savedIndex = new IndexSaver(directory.SavedIndex, state.V3Store, shared.Pacer, options, shared.Time, logger);
         var warmer = new CacheWarmer(directory, shared.Pacer, options.Threads, shared.Time, logger);
         Housekeeping = new Housekeeping(node, state, Snapshots, backend, savedIndex, warmer, log);
         var installer = new SnapshotInstaller(

@@ -642,11 +642,11 @@ public sealed class Member : IAsyncDisposable
     {
         try
         {
-            _parts.Directory.Index.Delete();
+            _parts.Directory.SavedIndex.Delete();
         }
         catch (IOException failure)
         {
-            MemberLog.IndexNotSaved(_parts.Logger, _parts.Directory.Index.Path, failure.Message);
+            MemberLog.IndexNotSaved(_parts.Logger, _parts.Directory.SavedIndex.Path, failure.Message);
         }
     }
 

@@ -21,5 +21,5 @@ if netcd-*-linux-x64/healthy; then
     exit 1
 fi
 
-follow install.md 'A package that stands for etcd'
+follow install.md 'A drop-in package for etcd'
 expect 'etcdutl version: 3.6.14' "$(etcdutl version | sed -n 1p)"

@@ -58,11 +58,11 @@ public sealed class ClusterStateTests
         }
 
         var ofEtcd = ClusterState.CreateV2Store(state.View);
-        var (before, record) = (_store.CurrentIndex, V2WayBack.RequestAlignment(ofEtcd));
+        var (before, record) = (_store.CurrentIndex, V2Rollback.RequestAlignment(ofEtcd));
         Assert.NotEqual(before, ofEtcd.CurrentIndex);
 
-        V2WayBack.Align(_store, state, record, entryIndex: 7);
-        V2WayBack.Align(ofEtcd, new ClusterState(ofEtcd), record, entryIndex: 7);
+        V2Rollback.Align(_store, state, record, entryIndex: 7);
+        V2Rollback.Align(ofEtcd, new ClusterState(ofEtcd), record, entryIndex: 7);
 
         Assert.Equal(_store.CurrentIndex, ofEtcd.CurrentIndex);
         Assert.True(_store.CurrentIndex > before);

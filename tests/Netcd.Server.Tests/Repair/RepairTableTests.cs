@@ -62,7 +62,7 @@ public sealed class RepairTableTests
     private static RepairPeers Among(int voters, params NetcdPeerStatus?[] running)
     {
         MemberRecord[] members = [.. Enumerable.Range(1, voters).Select(static id => new MemberRecord { Id = new MemberId((ulong)id) })];
-        var survey = new PeerSurvey([.. running.Select((status, i) => new PeerProgram(members[i + 1].Id, new(3, 5, 0), "3.5.0", status))]);
+        var survey = new ProbedPeers([.. running.Select((status, i) => new PeerProgram(members[i + 1].Id, new(3, 5, 0), "3.5.0", status))]);
         return new RepairPeers(new WalMetadata(members[0].Id, new ClusterId(9)), [.. members], [.. members[1..][..running.Length]], survey)
         {
             Self = [default(RemoteMember)!], // The table only asks whether there is one.

@@ -127,10 +127,10 @@ public sealed class SwapRuleTests
             .ListRisks(hasAuth, txnOpsMax: 128).Select(static finding => finding.Text),
         static (request, text) => text.StartsWith($"members can diverge if an etcd gets {request}", StringComparison.Ordinal));
 
-    private static DirectorySurvey DirectoryOf(long dataMiB, long revisions) => new(
-        new WalMetadata(default, default), new BackendSurvey { Bytes = dataMiB * MiB, Revisions = revisions },
+    private static DirectoryProbe DirectoryOf(long dataMiB, long revisions) => new(
+        new WalMetadata(default, default), new BackendProbe { Bytes = dataMiB * MiB, Revisions = revisions },
         SnapshotBytes: 0, LogBytes: 0);
 
-    private static SurveyedMember Member(string version, int number) =>
+    private static ProbedMember Member(string version, int number) =>
         new($"{number}", []) { IsSelf = number == 0, ServerVersion = version == "-" ? null : Version.Parse($"{version}.0") };
 }

@@ -14,7 +14,7 @@ internal static class V2Diagnosis
             yield return new(
                 FindingLevel.Warning,
                 "The first v2 write closed the way back: no etcd can join this cluster or take over a data directory",
-                $"Fine if you stay with netcd. To open it again, {V2WayBack.HowToOpen}.");
+                $"Fine if you stay with netcd. To open it again, {V2Rollback.HowToOpen}.");
         }
 
         if (netcds.Select(static netcd => netcd.V2Refusal).FirstOrDefault(static reason => reason is not null) is { } refusal)

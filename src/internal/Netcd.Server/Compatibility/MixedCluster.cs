@@ -28,7 +28,7 @@ internal sealed class MixedCluster
     public MixedCluster(
         ClusterMembership membership,
         AppliedState state,
-        PeerSurvey survey,
+        ProbedPeers survey,
         VersionChoice versionChoice,
         DataDirectory directory,
         RaftNode node,

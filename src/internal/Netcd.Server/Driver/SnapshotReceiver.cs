@@ -171,7 +171,7 @@ internal sealed class SnapshotReceiver(
     }
 
     /// <summary>etcd 3.6 and later send a new v2 store. It may replace one that has nothing to lose.</summary>
-    private bool MayStartAnew(ReceivedSnapshot received) => received.State.Cluster.View.Features.AdmitsEtcd36 && !V2WayBack.HasData(keys);
+    private bool MayStartAnew(ReceivedSnapshot received) => received.State.Cluster.View.Features.AdmitsEtcd36 && !V2Rollback.HasData(keys);
 
     private async Task PassToDriverAsync(ReceivedSnapshot received)
     {

@@ -49,10 +49,10 @@ internal sealed class ClusterProposer(
         }
 
         var others = membership.Current.Members.Remove(membership.Id);
-        PeerSurvey survey;
+        ProbedPeers survey;
         try
         {
-            survey = await PeerSurvey.TakeAsync(others.Values, inquiry, SurveyTimeout, life.Stopping);
+            survey = await ProbedPeers.TakeAsync(others.Values, inquiry, SurveyTimeout, life.Stopping);
         }
         catch (OperationCanceledException)
         {

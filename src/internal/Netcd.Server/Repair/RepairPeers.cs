@@ -24,7 +24,7 @@ namespace Netcd.Server.Repair;
 /// <param name="Running">Those that have responded, and have a state. One that is empty for a repair of its own is of no help.</param>
 /// <param name="Survey">Their versions.</param>
 internal sealed record RepairPeers(
-    WalMetadata Identity, ImmutableArray<MemberRecord> Members, ImmutableArray<MemberRecord> Running, PeerSurvey Survey)
+    WalMetadata Identity, ImmutableArray<MemberRecord> Members, ImmutableArray<MemberRecord> Running, ProbedPeers Survey)
 {
     /// <summary>Whether they can elect a leader without the damaged member.</summary>
     public bool AreQuorum => Running.Count(static peer => !peer.IsLearner) >= Quorum;
@@ -142,7 +142,7 @@ internal sealed record RepairPeers(
         var sources = running.Zip(programs).Where(static pair => EtcdVersion.TryParse(pair.Second?.Cluster, out _)).ToList();
         return new RepairPeers(
             self, members, [.. sources.Select(static pair => pair.First)],
-            new PeerSurvey([.. sources.Select(static pair => pair.Second).OfType<PeerProgram>()]))
+            new ProbedPeers([.. sources.Select(static pair => pair.Second).OfType<PeerProgram>()]))
         {
             Self = [.. lists.Listed.Where(member => member.Id == self.Member)],
             Silent = [.. members.Except(running).Where(peer => !peer.IsLearner && peer.Id != self.Member)],

@@ -13,7 +13,7 @@ namespace Netcd.Server.Repair;
 /// <param name="Identity">The member and its cluster.</param>
 /// <param name="Members">All members, as the peers list them.</param>
 /// <param name="Survey">What the peers said about their versions.</param>
-internal sealed record RepairPlan(RepairStage Stage, WalMetadata Identity, ImmutableArray<MemberRecord> Members, PeerSurvey Survey)
+internal sealed record RepairPlan(RepairStage Stage, WalMetadata Identity, ImmutableArray<MemberRecord> Members, ProbedPeers Survey)
 {
     /// <summary>The snapshot marker from which an intact log is read.</summary>
     public EntryId LogStart { get; init; }

@@ -58,7 +58,7 @@ public sealed class Scrubber
         _status = new ScrubStatus(IsRunning: false, ReadBytes: 0, directory.Markers.ReadScrubEnd());
 
         // Without the saved index, a start has just read everything. The ID keeps the members' first passes apart.
-        HasUncheckedData = directory.Index.LoadedRecords > 0;
+        HasUncheckedData = directory.SavedIndex.LoadedRecords > 0;
         var part = options.ScrubInterval / IntervalParts;
         var left = options.ScrubInterval - (time.GetUtcNow() - _status.LastEnd);
         var due = left > part && left <= options.ScrubInterval ? left : part * (1 + (id.Value % 60 / 60.0));

@@ -12,7 +12,7 @@ using Netcd.Transport.Inquiry;
 namespace Netcd.Server.Startup;
 
 /// <summary>The cluster being joined, as its members describe it. Its members include this one.</summary>
-internal sealed record JoinedCluster(WalMetadata Identity, Dialect Dialect, ImmutableArray<MemberRecord> Members, PeerSurvey Survey);
+internal sealed record JoinedCluster(WalMetadata Identity, Dialect Dialect, ImmutableArray<MemberRecord> Members, ProbedPeers Survey);
 
 /// <summary>Fetches and validates the membership of a running cluster to which this member has been added.</summary>
 internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inquiry, ILogger logger)
@@ -27,7 +27,7 @@ internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inqui
         var members = AssignIds(remote);
         var self = members.Single(member => member.Name == own.Name);
         var others = members.Remove(self);
-        var survey = await PeerSurvey.TakeAsync(others, inquiry, Timeout, cancellationToken);
+        var survey = await ProbedPeers.TakeAsync(others, inquiry, Timeout, cancellationToken);
         foreach (var silent in others.Where(other => survey.Peers.All(peer => peer.Id != other.Id)))
         {
             MemberLog.NoVersion(logger, silent.Id);

@@ -26,9 +26,9 @@ internal static class MemberRecovery
 
         // Only a scrub checks what a start from the index has skipped.
         var applied = Load(directory, recovery, keepsValues, usesIndex: !keepsValues && options.ScrubInterval is not null);
-        if (directory.Index.LoadedRecords > 0)
+        if (directory.SavedIndex.LoadedRecords > 0)
         {
-            MemberLog.LoadedIndex(logger, directory.Index.LoadedRecords, directory.Index.Path);
+            MemberLog.LoadedIndex(logger, directory.SavedIndex.LoadedRecords, directory.SavedIndex.Path);
         }
 
         if (applied.V3Store.CurrentRevision > 1)
@@ -84,7 +84,7 @@ internal static class MemberRecovery
         catch (Exception failure) when (failure is DataDirectoryException or MvccFormatException)
         {
             // Not in the filter, which runs before the count is set.
-            if (directory.Index.LoadedRecords == 0)
+            if (directory.SavedIndex.LoadedRecords == 0)
             {
                 throw;
             }

@@ -26,7 +26,7 @@ internal sealed record StartupState
     public ulong LastAmbiguousIndex { get; init; }
 
     /// <summary>What the peers said about their versions, if they were asked.</summary>
-    public PeerSurvey Survey { get; init; } = PeerSurvey.None;
+    public ProbedPeers Survey { get; init; } = ProbedPeers.None;
 
     /// <summary>Whether the member has lost its state or its log, and gets it from its peers.</summary>
     public bool IsRepair { get; init; }

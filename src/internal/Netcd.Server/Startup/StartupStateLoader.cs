@@ -95,13 +95,13 @@ internal sealed class StartupStateLoader(
     private async Task<StartupState> BootstrapAsync(StartupState? interrupted, CancellationToken cancellationToken)
     {
         var bootstrap = ClusterBootstrap.Plan(options);
-        var survey = interrupted?.Survey ?? await PeerSurvey.TakeAsync(planner.Running, inquiry, SurveyTimeout, cancellationToken);
+        var survey = interrupted?.Survey ?? await ProbedPeers.TakeAsync(planner.Running, inquiry, SurveyTimeout, cancellationToken);
         var start = Create(bootstrap.Identity, directory.Dialect, survey, interrupted);
         return start with { State = bootstrap.Write(directory), Applied = new AppliedState() };
     }
 
     /// <summary>Creates the WAL, unless a first start has done that and was interrupted before it acknowledged anything.</summary>
-    private StartupState Create(WalMetadata identity, Dialect dialect, PeerSurvey survey, StartupState? interrupted)
+    private StartupState Create(WalMetadata identity, Dialect dialect, ProbedPeers survey, StartupState? interrupted)
     {
         if (interrupted is not { Identity: var stored })
         {
@@ -213,7 +213,7 @@ internal sealed class StartupStateLoader(
     }
 
     /// <summary>Records whose rules hold for the next entries. They change if an etcd was the last to use the directory.</summary>
-    private void TakeOver(PersistedRaftState state, AppliedState applied, ClusterView view, PeerSurvey survey)
+    private void TakeOver(PersistedRaftState state, AppliedState applied, ClusterView view, ProbedPeers survey)
     {
         var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         var nextIndex = state.Snapshot.Index + (ulong)state.Entries.Count + 1;
@@ -284,13 +284,13 @@ internal sealed class StartupStateLoader(
     }
 
     /// <summary>Asks the peers for their versions, if one may be etcd 3.5 or later.</summary>
-    private async Task<PeerSurvey> SurveyAsync(WalMetadata identity, ClusterView view, CancellationToken cancellationToken)
+    private async Task<ProbedPeers> SurveyAsync(WalMetadata identity, ClusterView view, CancellationToken cancellationToken)
     {
         var mayBeEtcd35 = view.Features.AdmitsEtcd36 || directory.Startup.IsFromEtcd
             || EtcdFeatures.Of(new EtcdReleaseHistory(directory.EtcdReleases).Latest).AdmitsEtcd36;
         return mayBeEtcd35
-            ? await PeerSurvey.TakeAsync(view.Members.Remove(identity.Member).Values, inquiry, SurveyTimeout, cancellationToken)
-            : PeerSurvey.None;
+            ? await ProbedPeers.TakeAsync(view.Members.Remove(identity.Member).Values, inquiry, SurveyTimeout, cancellationToken)
+            : ProbedPeers.None;
     }
 
     private void Follow(Version? etcdRelease, ulong from)

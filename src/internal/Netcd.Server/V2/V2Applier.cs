@@ -18,9 +18,9 @@ internal sealed class V2Applier(V2Store store, ClusterState cluster)
         switch (command.Method)
         {
             case V2Method.Put:
-                if (command.Path == V2WayBack.Key)
+                if (command.Path == V2Rollback.Key)
                 {
-                    V2WayBack.Align(store, cluster, command.Value, index);
+                    V2Rollback.Align(store, cluster, command.Value, index);
                 }
 
                 return Put(command, nowNs);

@@ -217,7 +217,7 @@ internal sealed class AppliedTail(
     private long SegmentBytes => Math.Min(SegmentBytesMax, bytesMax / 4);
 
     /// <summary>etcd 3.6 makes the store anew for each snapshot, so the members agree on its index only while v2 is in use.</summary>
-    private bool IsV2IndexShared => !state.Cluster.View.Features.HasStorageVersion || V2WayBack.IsClosed(state.V2Store);
+    private bool IsV2IndexShared => !state.Cluster.View.Features.HasStorageVersion || V2Rollback.IsClosed(state.V2Store);
 
     private ArchivedEntry At(int position) => _entries[position]!; // Only those before _first are null.
 

@@ -12,7 +12,7 @@ namespace Netcd.Server.Compatibility.Peers;
 /// <param name="KeepsV3">Whether it keeps v3 data.</param>
 /// <param name="KeepsUsers">Whether it enforces v3 users.</param>
 /// <param name="EtcdRelease">The release of the etcds that it has last shared its log with; null for none.</param>
-/// <param name="KnowsRollback">Whether it applies the record of <see cref="V2WayBack"/>.</param>
+/// <param name="KnowsRollback">Whether it applies the record of <see cref="V2Rollback"/>.</param>
 internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? EtcdRelease, bool KnowsRollback)
 {
     /// <summary>Whether it sends values and snapshots to a member that repairs itself. 0.2.0 does not.</summary>

@@ -57,5 +57,5 @@ internal sealed class EtcdLearnerCheck(int learnersMax, ClusterMembership member
     }
 
     private async Task<IReadOnlyList<PeerProgram>> QueryPeersAsync(ClusterView view, CancellationToken cancellationToken) =>
-        (await PeerSurvey.TakeAsync(view.Members.Remove(membership.Id).Values, inquiry, ProbeTimeout, cancellationToken)).Peers;
+        (await ProbedPeers.TakeAsync(view.Members.Remove(membership.Id).Values, inquiry, ProbeTimeout, cancellationToken)).Peers;
 }

@@ -30,7 +30,7 @@ internal sealed class RollbackKeeper(
     public void Tick()
     {
         Log();
-        if (node.Role != RaftRole.Leader || !V2WayBack.IsRecorded(store) || V2WayBack.HasData(store))
+        if (node.Role != RaftRole.Leader || !V2Rollback.IsRecorded(store) || V2Rollback.HasData(store))
         {
             _idle = null;
         }
@@ -41,7 +41,7 @@ internal sealed class RollbackKeeper(
         else if (time.GetElapsedTime(idle.Since) >= IdleTime && gate.Refusal is null)
         {
             _idle = null;
-            node.Propose(V2CommandCodec.Encode(new V2Command { Method = V2Method.Delete, Path = V2WayBack.Key }));
+            node.Propose(V2CommandCodec.Encode(new V2Command { Method = V2Method.Delete, Path = V2Rollback.Key }));
         }
     }
 
@@ -50,9 +50,9 @@ internal sealed class RollbackKeeper(
         if (!_hasLoggedClosure && gate.IsWayBackClosed)
         {
             _hasLoggedClosure = true;
-            MemberLog.WayBackClosed(logger, V2WayBack.HowToOpen);
+            MemberLog.WayBackClosed(logger, V2Rollback.HowToOpen);
         }
-        else if (_hasLoggedClosure && !V2WayBack.IsClosed(store) && isBarrierSaved())
+        else if (_hasLoggedClosure && !V2Rollback.IsClosed(store) && isBarrierSaved())
         {
             _hasLoggedClosure = false;
             MemberLog.WayBackOpen(logger);

@@ -16,20 +16,20 @@ internal sealed class V2Gate(
     public bool IsActive => versionChoice.Current.Features.LacksV2 || etcds.WithoutV2 is not null
         || membership.Current.Downgrade is not null || EtcdFeatures.Of(etcdReleases.Latest).LacksV2;
 
-    public bool IsWayBackClosed => membership.Current.Features.LacksV2 && V2WayBack.IsClosed(store);
+    public bool IsWayBackClosed => membership.Current.Features.LacksV2 && V2Rollback.IsClosed(store);
 
     /// <summary>Why no v2 entry may be proposed, as far as is known; null if one may.</summary>
     /// <remarks>Once rollback to etcd is blocked, a member that is down stops nothing: senders withhold the entries from an etcd.</remarks>
     public string? Refusal =>
         !IsActive || membership.IsAlone ? null
         : etcds.WithoutV2 is { } etcd ? NotCapable($"member {etcd.Id} is etcd {etcd.Release}, which has no v2 API")
-        : V2WayBack.IsClosed(store) ? null
+        : V2Rollback.IsClosed(store) ? null
         : FindFirstWriteRefusal(prober.Read(), mayHaveEtcds: etcdReleases.Present is not null);
 
     /// <summary>Like <see cref="Refusal"/>, but before the first write it asks the peers that may have changed.</summary>
     public async ValueTask<string?> FindRefusalAsync(CancellationToken cancellationToken)
     {
-        if (IsActive && !V2WayBack.IsClosed(store))
+        if (IsActive && !V2Rollback.IsClosed(store))
         {
             var skipsAbsent = Refusal is null; // Their probes may take until the timeout.
             var probes =
@@ -45,15 +45,15 @@ internal sealed class V2Gate(
     /// <summary>Returns the record that must precede a write, or null if none must.</summary>
     public V2Command? FindMissingRecord()
     {
-        if (V2WayBack.IsRecorded(store))
+        if (V2Rollback.IsRecorded(store))
         {
             return null;
         }
 
         // An etcd 3.5 or an older netcd would store the record and keep its index.
-        var aligns = !V2WayBack.HasData(store) && prober.Read().AreAllCurrentNetcds;
+        var aligns = !V2Rollback.HasData(store) && prober.Read().AreAllCurrentNetcds;
         return aligns || membership.Current.Features.LacksV2
-            ? new V2Command { Method = V2Method.Put, Path = V2WayBack.Key, Value = aligns ? V2WayBack.RequestAlignment(store) : [] }
+            ? new V2Command { Method = V2Method.Put, Path = V2Rollback.Key, Value = aligns ? V2Rollback.RequestAlignment(store) : [] }
             : null;
     }
 

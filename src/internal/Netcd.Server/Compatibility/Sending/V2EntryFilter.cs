@@ -78,17 +78,17 @@ internal sealed class V2EntryFilter(
     }
 
     private bool AdmitsToUnknown(Message message) => message.Type == MessageType.Snapshot
-        ? !V2WayBack.HasData(store)
+        ? !V2Rollback.HasData(store)
         : !message.Entries.Any(static entry => IsFatal(entry, etcd: null));
 
     private bool AdmitsToEtcd(Message message, PeerProgram etcd)
     {
         // Without heartbeats too, or a leader that needs the etcds for a quorum would stay, and commit nothing.
-        if (message.Type != MessageType.Propose && V2WayBack.HasData(store))
+        if (message.Type != MessageType.Propose && V2Rollback.HasData(store))
         {
             if (_excluded.Add(etcd.Id))
             {
-                MemberLog.EtcdExcluded(logger, etcd.Id, etcd.Release, V2WayBack.HowToOpen);
+                MemberLog.EtcdExcluded(logger, etcd.Id, etcd.Release, V2Rollback.HowToOpen);
             }
 
             return false;

@@ -23,7 +23,7 @@ internal sealed class ReplayBarrier(AppliedState state)
         get
         {
             // While rollback to etcd is blocked, no etcd can use the directory anyway.
-            if (_lastV2Index > _index && _view.Features.LacksV2 && !V2WayBack.IsClosed(state.V2Store))
+            if (_lastV2Index > _index && _view.Features.LacksV2 && !V2Rollback.IsClosed(state.V2Store))
             {
                 _index = _lastV2Index;
             }
@@ -45,7 +45,7 @@ internal sealed class ReplayBarrier(AppliedState state)
         if (v2 is not null)
         {
             _lastV2Index = index;
-            _index = v2.Path == V2WayBack.Key ? index : _index; // An older netcd would replay the record to another v2 index.
+            _index = v2.Path == V2Rollback.Key ? index : _index; // An older netcd would replay the record to another v2 index.
         }
 
         if (!ReferenceEquals(_view, state.Cluster.View))

@@ -20,7 +20,7 @@ namespace Netcd.Server.Compatibility.Versions;
 /// <param name="survey">What the peers said at the start.</param>
 /// <param name="logger">Logs for the operator.</param>
 internal sealed class VersionChoice(
-    Dialect dialect, Version? requested, ReportedVersion? package, ClusterMembership membership, V2StoreReader v2, PeerSurvey survey,
+    Dialect dialect, Version? requested, ReportedVersion? package, ClusterMembership membership, V2StoreReader v2, ProbedPeers survey,
     ILogger logger)
 {
     private volatile Version? _requested = requested;
@@ -37,7 +37,7 @@ internal sealed class VersionChoice(
     public Version? Cluster => Max(membership.Current.ParsedVersion, _reported);
 
     /// <summary>An etcd that cannot hold the cluster's v2 data gets no entry, and must not raise the version either.</summary>
-    private Version? Followed => _lowestEtcd is var lowest && EtcdFeatures.Of(lowest).LacksV2 && V2WayBack.HasData(v2) ? null : lowest;
+    private Version? Followed => _lowestEtcd is var lowest && EtcdFeatures.Of(lowest).LacksV2 && V2Rollback.HasData(v2) ? null : lowest;
 
     /// <summary>Sets the lowest release among the etcd members; null if there is none.</summary>
     public void FollowEtcds(Version? lowest) => _lowestEtcd = lowest;
@@ -60,7 +60,7 @@ internal sealed class VersionChoice(
     /// <summary>Returns the package's release, or null in an older cluster which that etcd would not raise.</summary>
     private Version? Packaged(ReportedVersion release) =>
         Cluster is { } cluster && cluster < release.Cluster && EtcdFeatures.Of(cluster).IsDecided
-            && !release.WouldRaise(cluster, V2WayBack.HasData(v2)) ? null : release.Server;
+            && !release.WouldRaise(cluster, V2Rollback.HasData(v2)) ? null : release.Server;
 
     private void LogIfNotAsPackaged()
     {

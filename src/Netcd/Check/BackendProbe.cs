@@ -9,7 +9,7 @@ using Netcd.Transport;
 namespace Netcd.Check;
 
 /// <summary>What a <c>db</c> file holds. A running etcd may be writing to it.</summary>
-internal sealed record BackendSurvey
+internal sealed record BackendProbe
 {
     /// <summary>The higher of the cluster version and the storage version; null if the file has neither.</summary>
     public Version? Version { get; init; }
@@ -31,12 +31,12 @@ internal sealed record BackendSurvey
     /// <summary>Reads the file without locking it.</summary>
     /// <exception cref="IOException">The file cannot be read, or is corrupt.</exception>
     /// <exception cref="TimeoutException">It changes too fast.</exception>
-    public static BackendSurvey Read(IFileSystem files, string path)
+    public static BackendProbe Read(IFileSystem files, string path)
     {
         using var file = files.Open(path, FileOpenMode.Observe);
         var backend = new LiveBoltFile(file);
         var (revisions, bytes) = backend.Measure("key");
-        return new BackendSurvey
+        return new BackendProbe
         {
             Version = backend.ReadPairs("cluster").Concat(backend.ReadPairs("meta"))
                 .Where(static pair => Encoding.ASCII.GetString(pair.Key) is "clusterVersion" or "storageVersion")

@@ -10,7 +10,7 @@ namespace Netcd.Server.Compatibility.Versions;
 /// The record is a key of the v2 store. Its value is empty, or asks for a new store: the proposer's v2 index, and whether
 /// <see cref="ClusterKeys.V2Unused"/> exists.
 /// </remarks>
-public static class V2WayBack
+public static class V2Rollback
 {
     /// <summary>What an operator must do, as a sentence fragment.</summary>
     public const string HowToOpen =

@@ -7,9 +7,9 @@ namespace Netcd.Server.Compatibility.Peers;
 
 /// <summary>What the other members say about their versions, asked before this member writes or proposes anything.</summary>
 /// <param name="Peers">Those that responded.</param>
-internal sealed record PeerSurvey(IReadOnlyList<PeerProgram> Peers)
+internal sealed record ProbedPeers(IReadOnlyList<PeerProgram> Peers)
 {
-    public static PeerSurvey None { get; } = new([]);
+    public static ProbedPeers None { get; } = new([]);
 
     /// <summary>The cluster versions that were reported.</summary>
     public IReadOnlyList<Version> ClusterVersions =>
@@ -27,10 +27,10 @@ internal sealed record PeerSurvey(IReadOnlyList<PeerProgram> Peers)
     public ulong GoSortFrom =>
         LowestEtcd is not null ? 1 : Peers.Select(static peer => peer.Status?.GoSortFrom).Where(static from => from > 0).Min() ?? 0;
 
-    public static async Task<PeerSurvey> TakeAsync(
+    public static async Task<ProbedPeers> TakeAsync(
         IEnumerable<MemberRecord> others, IClusterInquiry inquiry, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var responses = await Task.WhenAll(others.Select(other => PeerProgram.QueryAsync(other, inquiry, timeout, cancellationToken)));
-        return new PeerSurvey([.. responses.OfType<PeerProgram>()]);
+        return new ProbedPeers([.. responses.OfType<PeerProgram>()]);
     }
 }

@@ -17,7 +17,7 @@ namespace Netcd.Check;
 /// <param name="Backend">Its <c>db</c>; null for a directory of etcd 2.3.</param>
 /// <param name="SnapshotBytes">The size of the v2 store.</param>
 /// <param name="LogBytes">The size of the entries after the snapshot, which a start reads into memory.</param>
-internal sealed record DirectorySurvey(WalMetadata Identity, BackendSurvey? Backend, long SnapshotBytes, long LogBytes)
+internal sealed record DirectoryProbe(WalMetadata Identity, BackendProbe? Backend, long SnapshotBytes, long LogBytes)
 {
     /// <summary>The size of the v2 and v3 data.</summary>
     public long DataBytes => SnapshotBytes + (Backend?.Bytes ?? 0);
@@ -30,18 +30,18 @@ internal sealed record DirectorySurvey(WalMetadata Identity, BackendSurvey? Back
 
     /// <summary>Reads the directory without locking or changing it.</summary>
     /// <exception cref="IOException">A file is corrupt or cannot be read.</exception>
-    public static DirectorySurvey Read(NetcdSettings settings, IFileSystem files)
+    public static DirectoryProbe Read(NetcdSettings settings, IFileSystem files)
     {
         var reader = new DirectoryReader(files, new DataDirectoryOptions { Path = settings.DataDir, WalPath = settings.WalDir });
         var log = reader.Read().Content;
         var snapshotBytes = log.OpenSnapshotData?.Invoke().Sum(static chunk => (long)chunk.Length) ?? 0;
         var v2 = files.FileExists(reader.Backend) ? Replay(log) : null;
-        return new DirectorySurvey(
-            log.Metadata, files.FileExists(reader.Backend) ? BackendSurvey.Read(files, reader.Backend) : null, snapshotBytes,
+        return new DirectoryProbe(
+            log.Metadata, files.FileExists(reader.Backend) ? BackendProbe.Read(files, reader.Backend) : null, snapshotBytes,
             log.Entries.Sum(static entry => (long)entry.Data.Length))
         {
             HasV2Auth = v2 is not null && V2AuthRecords.IsEnabledIn(v2),
-            UsesV2 = v2 is not null && V2WayBack.IsClosed(v2),
+            UsesV2 = v2 is not null && V2Rollback.IsClosed(v2),
         };
     }
 

@@ -263,6 +263,9 @@ internal static partial class HostLog
         Message = "cannot write the audit log {File}: {Problem}; lines are missing there until it can be written again")]
     public static partial void AuditFailed(ILogger logger, string file, string problem);
 
+    [LoggerMessage(EventId = 5300, Level = LogLevel.Warning, Message = "--statefulset: waiting, since {Reason}")]
+    public static partial void PodWaits(ILogger logger, string reason);
+
     [LoggerMessage(EventId = 5303, Level = LogLevel.Information, Message = "--statefulset: {Set} was scaled down; leaving the cluster")]
     public static partial void PodLeaves(ILogger logger, string set);
 

@@ -5,7 +5,7 @@ using Netcd.Server.Compatibility.Versions;
 
 namespace Netcd.Check;
 
-/// <summary>Applies the version rules to the members, and describes the way back.</summary>
+/// <summary>Applies the version rules to the members, and describes the rollback.</summary>
 /// <param name="members">All members, this one included.</param>
 /// <param name="stored">The version of the data directory; null if it has none.</param>
 internal sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? stored)

@@ -88,7 +88,7 @@ internal sealed class StatefulSetMember(StatefulSetPod pod, NetcdSettings settin
     }
 
     /// <summary>
-    /// Gives each founding IDs of its own, so that a volume of an earlier cluster is refused. The file lets a first start that was
+    /// Gives each bootstrap IDs of its own, so that a volume of an earlier cluster is refused. The file lets a first start that was
     /// interrupted go on with the same IDs.
     /// </summary>
     private string TakeToken(MemberOptions options)

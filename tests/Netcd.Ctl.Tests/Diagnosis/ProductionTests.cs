@@ -72,7 +72,7 @@ public sealed class ProductionTests
     [Trait("Tier", "Integration")]
     public async Task The_mark_of_a_restore_does_not_prove_that_a_client_compacts()
     {
-        using var folder = new TestKit.TemporaryDirectory();
+        using var folder = new TemporaryDirectory();
         var (options, file) = (new ServerOptions { DataDir = folder.Child("old") }, folder.Child("snapshot"));
         using (await ServerProcess.StartAsync(Server, options))
         {

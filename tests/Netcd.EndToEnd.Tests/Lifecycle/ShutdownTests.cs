@@ -71,7 +71,7 @@ public sealed class ShutdownTests
         var result = await ChildProcess.RunAsync(
             "/bin/sh", ["-c", Script, TestServers.Netcd.Path, directory.Child("settings")], new Dictionary<string, string>());
 
-        Assert.Equal(0, result.ExitCode);
+        Assert.Equal(0, result.Status);
     }
 
     [Fact]

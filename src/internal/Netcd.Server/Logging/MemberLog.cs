@@ -355,7 +355,7 @@ internal static partial class MemberLog
         Message = "--statefulset: restored the snapshot {File}. Restart the clients that have watched the cluster which it came from")]
     public static partial void PodRestoredSnapshot(ILogger logger, string file);
 
-    [LoggerMessage(EventId = 5300, Level = LogLevel.Warning, Message = "--statefulset: waiting, since {Reason}")]
+    [LoggerMessage(EventId = 5315, Level = LogLevel.Warning, Message = "--statefulset: waiting, since {Reason}")]
     public static partial void PodWaits(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 5314, Level = LogLevel.Information, Message = "--statefulset: pods join one by one; waiting, since {Reason}")]

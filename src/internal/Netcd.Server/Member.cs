@@ -570,8 +570,12 @@ public sealed class Member : IAsyncDisposable
     private async Task RecordQuorumLossAsync()
     {
         // One of two voters has every acknowledged write. So it may also force if its peer has not returned after a power cut.
-        var isOneOfTwo = _parts.Membership.Current.Members.Values.Count(static member => !member.IsLearner) == 2;
-        await await Task.WhenAny(Published, isOneOfTwo ? StartedWithoutQuorum : Published);
+        await await Task.WhenAny(Published, StartedWithoutQuorum);
+        if (_parts.Membership.Current.Members.Values.Count(static member => !member.IsLearner) != 2) // The log is replayed by now.
+        {
+            await Published;
+        }
+
         _quorumLoss = new(_parts.Membership, _parts.Peers, Progress, _parts.Directory.Markers, _parts.Options, _parts.Logger);
         await _quorumLoss.RunAsync(_parts.Time, _parts.Lifetime.Stopping);
     }

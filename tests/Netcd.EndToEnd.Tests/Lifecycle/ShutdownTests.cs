@@ -57,6 +57,7 @@ public sealed class ShutdownTests
 
     /// <summary>Opening a pipe waits for its reader, so the signal arrives while the server reads its settings.</summary>
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_signal_stops_process_1_before_it_has_read_its_settings()
     {
         using var directory = new TemporaryDirectory();

@@ -298,6 +298,7 @@ public sealed class StartTests
         cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
 
         Start(cluster, 0);
+        cluster.Pass(seconds: 20);
         Assert.Null(cluster.FindLeader());
         cluster.Hosts[0].CutPower(CrashKind.KillProcess);
         Start(cluster, 0);

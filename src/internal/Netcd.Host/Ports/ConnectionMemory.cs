@@ -18,7 +18,7 @@ namespace Netcd.Host.Ports;
 /// <see cref="ReservedConnections"/>. Garbage alone closes no connection: only what a full collection has found alive does.
 /// </para>
 /// <para>
-/// For example, in a heap of 192 MiB with 10 MiB of data, a client leaks watches. At 110 MiB it holds seven times what is left for streams,
+/// For example, in a heap of 192 MiB with 10 MiB of data, a client leaks watches. At 95 MiB it holds three times what is left for streams,
 /// and its next watch fails. Others still connect, until 128 MiB are alive; further clients get only reserved connections. If the data then
 /// grows until 144 MiB stay alive, the largest connection is closed, which is the one that leaks.
 /// </para>
@@ -41,7 +41,7 @@ internal sealed class ConnectionMemory(
     internal const long UnusedGrantBytesMax = 4 << 20;
 
     /// <summary>A connection may hold so many times what is left, so that no single one causes a shortage.</summary>
-    internal const int ShareOfFree = 7;
+    internal const int ShareOfFree = 3;
 
     internal static readonly TimeSpan MeasureInterval = TimeSpan.FromMilliseconds(100);
 

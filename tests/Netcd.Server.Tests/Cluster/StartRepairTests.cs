@@ -276,7 +276,7 @@ public sealed class StartRepairTests
         cluster.DiskOf("a").WriteAll(Backend, new byte[1 << 16]);
         var log = new RecordingLog();
         cluster.Loggers = log;
-        cluster.Network.ShouldDrop = static message => message.Type == Raft.Messages.MessageType.Snapshot;
+        cluster.Network.InterceptSnapshot = static _ => { };
 
         await cluster.TickUntilDoneAsync(cluster.StartAsync("a", static options => options with { ListenPeerUrls = ["http://a:2381"] }));
         await cluster.TickAsync(100);

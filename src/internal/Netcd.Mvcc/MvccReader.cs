@@ -2,6 +2,7 @@ using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Usage;
 using Netcd.Mvcc.Values;
@@ -17,6 +18,7 @@ namespace Netcd.Mvcc;
 /// </remarks>
 public class MvccReader
 {
+    private readonly SharedKeyLists _lists = new();
     private MvccState _data;
     private ValuePins _pins = new();
 
@@ -125,7 +127,7 @@ public class MvccReader
     {
         var data = Data;
         using var reading = data.Reads.Enter();
-        return MvccView.Of(data).Range(request);
+        return Share(MvccView.Of(data).Range(request));
     }
 
     /// <summary>Executes a read-only transaction.</summary>
@@ -141,7 +143,7 @@ public class MvccReader
         }
 
         var budget = new TxnBudget(data.Index);
-        var result = plan.Run(range => budget.Read(view, (RangeRequest)range), () => view.Current);
+        var result = plan.Run(range => Share(budget.Read(view, (RangeRequest)range)), () => view.Current);
         return budget.IsExceeded ? result with { IsTooLarge = true } : result;
     }
 
@@ -224,4 +226,9 @@ public class MvccReader
         var hash = MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, view.HasKeys(at), readsValues ? null : data.Log.Values.File);
         return new MvccHash(hash, view.Compacted, view.Current);
     }
+
+    private V3Result Share(V3Result result) =>
+        result is V3Result.Found { Keys: List<KeyRecord> { Count: >= SharedKeyLists.KeysMin } keys } found
+            ? _lists.FindOrAdd(keys) is { } earlier ? found with { Keys = earlier } : found with { OwnKeyCount = keys.Count }
+            : result;
 }

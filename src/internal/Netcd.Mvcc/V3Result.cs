@@ -22,6 +22,9 @@ public abstract record V3Result
     {
         /// <summary>Stands for a range that was not read: no client waits for it, or the result is too large.</summary>
         public static readonly Found Skipped = new(Revision: 0, Keys: [], Count: 0, HasMore: false, KeysOnly: false);
+
+        /// <summary>The length of a long list of a read, unless it shares that of an earlier read. Otherwise 0.</summary>
+        public int OwnKeyCount { get; init; }
     }
 
     /// <summary>A key was set.</summary>

@@ -21,7 +21,7 @@ internal sealed record CallMetadata
     /// <summary>The client's address.</summary>
     public EndPoint? Remote { get; init; }
 
-    /// <summary>Accounts for what the requests of a stream create. Null if nothing does.</summary>
+    /// <summary>Accounts for watches and long lists. Null if nothing does.</summary>
     public IConnectionMemory? ConnectionMemory { get; init; }
 
     /// <summary>The common names of the verified client certificate and of the CAs in its chain. Some may be empty.</summary>

@@ -4,6 +4,7 @@ using Grpc.Core;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
+using Netcd.Http.Accepting;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Platform;
@@ -165,8 +166,28 @@ internal sealed class MethodTable
         {
             using var values = _store.PinValues();
             var result = await handleAsync((TRequest)request!, call);
-            await RunQueue.LeaveAsync(when: KeyResponse.HasManyKeys(result));
+            await (KeyResponse.HasManyKeys(result) ? SendManyKeysAsync(result, call) : call.SendAsync(new KeyResponse(_headers, result)));
+        }
+    }
+
+    /// <summary>A long list counts toward its connection's memory until the client has taken it.</summary>
+    private async ValueTask SendManyKeysAsync(V3Result result, V3Call call)
+    {
+        var heldBytes = KeyResponse.MeasureHeld(result);
+        var memory = heldBytes > 0 ? call.Origin.ConnectionMemory : null;
+        if (memory?.TryAdd(heldBytes) == false)
+        {
+            throw new RpcException(new Status(StatusCode.ResourceExhausted, IConnectionMemory.Refusal));
+        }
+
+        try
+        {
+            await RunQueue.LeaveAsync(when: true);
             await call.SendAsync(new KeyResponse(_headers, result));
+        }
+        finally
+        {
+            memory?.Remove(heldBytes);
         }
     }
 

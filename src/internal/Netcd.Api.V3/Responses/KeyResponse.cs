@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Records;
 
@@ -39,6 +40,14 @@ internal sealed class KeyResponse : V3Response
         V3Result.Deleted deleted => deleted.Previous.Count > InlineKeysMax,
         V3Result.Txn txn => txn.Results.Any(HasManyKeys),
         _ => false,
+    };
+
+    /// <summary>Returns the memory that the result of a read holds until it is sent, besides what it shares with others.</summary>
+    public static long MeasureHeld(V3Result result) => result switch
+    {
+        V3Result.Found found => (long)found.OwnKeyCount * Unsafe.SizeOf<KeyRecord>(),
+        V3Result.Txn txn => txn.Results.Sum(MeasureHeld),
+        _ => 0,
     };
 
     /// <summary>Creates a <c>RangeStreamResponse</c>. Only the last of a stream has a header.</summary>

@@ -92,7 +92,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
             RequiresLeader = headers[CallMetadata.LeaderHeader] is [.., "true"],
             Deadline = deadline,
             Remote = connection.RemoteIpAddress is { } address ? new IPEndPoint(address, connection.RemotePort) : null,
-            ConnectionMemory = method.HasRequestStream ? context.Features[typeof(IConnectionMemory)] as IConnectionMemory : null,
+            ConnectionMemory = context.Features[typeof(IConnectionMemory)] as IConnectionMemory,
             CommonNames = commonNames,
             IsRelayed = !commonNames.IsEmpty && ProxyHeaders.Names.Any(headers.ContainsKey),
             TraceParent = CallSpan.IsEnabled ? Last(headers.TraceParent) : null,

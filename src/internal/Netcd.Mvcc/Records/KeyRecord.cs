@@ -164,5 +164,7 @@ public readonly struct KeyRecord
     internal void Deconstruct(out long[] words, out int start, out ValueReader values) =>
         (words, start, values) = (_words, _start, _values);
 
+    internal bool IsSameAs(KeyRecord other) => _words == other._words && _start == other._start && _values == other._values;
+
     internal void CopyTo(Span<long> target) => _words.AsSpan(_start, Words).CopyTo(target);
 }

@@ -9,12 +9,17 @@ internal sealed class ChangePublisher
     /// <summary>For a revision with more changes, only the lowest and highest key are looked up.</summary>
     private const int ChangesMax = 1000;
 
+    /// <summary>After so many bytes of changes, it asks again whether there is memory for copies of their values.</summary>
+    private const long StepBytes = 1 << 20;
+
     private readonly List<KeyRecord> _written = [];
     private readonly HashSet<RangeItems<ChangeFeed>> _ranges = [];
     private readonly HashSet<ChangeFeed> _affected = [];
     private KeyRecord _lowest;
     private KeyRecord _highest;
     private int _count;
+    private long _stepBytes;
+    private bool _copiesValues = true;
     private QueuedRevision? _prepared;
 
     /// <summary>
@@ -74,6 +79,12 @@ internal sealed class ChangePublisher
         if (!ByKeys.IsEmpty && FindAffectedFeeds())
         {
             var revision = _prepared ?? ListChanges(view, work: null);
+            if ((_stepBytes += revision.Bytes) >= StepBytes)
+            {
+                // Streams that stall in different revisions would each keep a copy. Without one, they read from the store.
+                (_stepBytes, _copiesValues) = (0, _affected.First().MayGrow());
+            }
+
             var isMissed = false;
             foreach (var feed in _affected)
             {
@@ -187,7 +198,7 @@ internal sealed class ChangePublisher
             changes.AddRange(_written.Select(record => new MvccChange(record, view.Before(record))));
         }
 
-        var bytes = MvccChange.Detach(changes, withValues: true);
+        var bytes = MvccChange.Detach(changes, _copiesValues);
         return new QueuedRevision(changes, bytes, changes.Exists(static change => change.NeedsPin(withPrevious: true)));
     }
 

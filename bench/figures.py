@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Measures netcd beside etcd, and writes the tables of docs/performance.md and the five figures of the READMEs.
+"""Measures netcd beside etcd, and writes the tables of docs/performance.md and the figures of the READMEs.
 
 Run it as root on an idle machine. NETCD is the native file, with netcdctl beside it. The part "main" takes about ten minutes. The others
 take up to an hour each; "day" and "millions" need TMPDIR on a tmpfs. A table whose measurement fails stays as it was.
@@ -20,7 +20,7 @@ PAGE = ROOT / "docs/performance.md"
 READMES = [ROOT / "README.md", ROOT / "README.zh-CN.md"]
 LOAD_TEST = ROOT / "bench/Netcd.LoadTest"
 ETCD_FOR_V2, ETCD_FOR_V3 = Path("/usr/bin/etcd"), ROOT / "artifacts/etcd-3.5/etcd"
-OPTIONS = "--rounds 3 --seconds 2"
+OPTIONS = "--seconds 2"
 SMOKE_OPTIONS = "--rounds 1 --keys 2000 --pods 3000 --pod-bytes 500 --reports 10000 --clients 100"
 README_ROW = re.compile(r"^\| ([^|]+) \|.*(<!-- `([^`]+)`: (.+) -->) \|$", re.MULTILINE)
 
@@ -44,6 +44,7 @@ class Figure(NamedTuple):
 class LoadTest:
     """Runs each source once. A source is a workload with its options."""
     netcd: Path
+    rounds: int
     overrides: str
     results: dict[str, dict[str, Figure]] = field(default_factory=dict)
 
@@ -59,7 +60,8 @@ class LoadTest:
 
     def _run(self, source: str) -> dict[str, Figure]:
         command = [str(LOAD_TEST / "bin/Release/net10.0/Netcd.LoadTest.dll"), "--netcd", str(self.netcd),
-                   "--netcdctl", str(self.netcd.with_name("netcdctl")), *f"{OPTIONS} --only {source} {self.overrides}".split()]
+                   "--netcdctl", str(self.netcd.with_name("netcdctl")), "--rounds", str(self.rounds),
+                   *f"{OPTIONS} --only {source} {self.overrides}".split()]
         began, idle = time.monotonic(), read_idle_seconds()
         output = subprocess.run(["dotnet", *command], cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False).stdout
         seconds = time.monotonic() - began
@@ -232,11 +234,11 @@ def replace_table(page: str, name: str, text: str) -> str:
     return f"{before}{begin}\n{text}\n\n{end}{after}"
 
 
-def replace_readme_rows(page: str, test: LoadTest, table: Comparison) -> str:
-    """A row names its source and metric in a comment. It changes only with the table that has them."""
+def replace_readme_rows(page: str, test: LoadTest) -> str:
+    """A row names its source and metric in a comment. It changes only if this run has measured that source."""
     def replace(row: re.Match[str]) -> str:
         title, comment, source, metric = row.groups()
-        if not any(other[1:] == (source, metric) for other in table.rows):
+        if source not in test.results:
             return row[0]
         netcd, etcd, ratio = test.measure(source, metric).format_comparison()
         return format_row([title, netcd, etcd, f"{ratio} {comment}"])
@@ -246,12 +248,10 @@ def replace_readme_rows(page: str, test: LoadTest, table: Comparison) -> str:
 
 def measure_pages(name: str, table: Comparison | EventTable, test: LoadTest, setup: str) -> dict[Path, str]:
     """Measures a table, and returns the pages with its figures."""
-    text = "\n".join(map(format_row, table.measure(test))) + f"\n\n`{table.describe_command()}`: {setup}"
+    text = "\n".join(map(format_row, table.measure(test))) + f"\n\n`--rounds {test.rounds} {table.describe_command()}`: {setup}"
     print(f"{text}\n", flush=True)
     pages = {PAGE: replace_table(PAGE.read_text(encoding="utf-8"), name, text)}
-    if isinstance(table, Comparison):
-        pages |= {path: replace_readme_rows(path.read_text(encoding="utf-8"), test, table) for path in READMES}
-    return pages
+    return pages | {path: replace_readme_rows(path.read_text(encoding="utf-8"), test) for path in READMES}
 
 
 def main() -> int:
@@ -259,10 +259,11 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("netcd", metavar="NETCD", type=Path)
     parser.add_argument("--only", action="append", choices=list(PARTS | tables), help="a part, or one of its tables; default: main")
+    parser.add_argument("--rounds", type=int, default=3, help="default: 3")
     parser.add_argument("--no-build", action="store_true", help="use the load test as it was last built")
     parser.add_argument("--smoke", action="store_true", help="run one round with few keys, pods and clients, and change no page")
     options = parser.parse_args()
-    test = LoadTest(options.netcd.resolve(), SMOKE_OPTIONS if options.smoke else "")
+    test = LoadTest(options.netcd.resolve(), options.rounds, SMOKE_OPTIONS if options.smoke else "")
     subprocess.run([ROOT / "eng/etcd35.sh"], check=True)
     for program in (test.netcd, test.netcd.with_name("netcdctl"), ETCD_FOR_V2):
         if not program.is_file():

@@ -13,7 +13,7 @@ projects=(EndToEnd Ctl Conformance.V2 Conformance.V3 Console Client Client.V3)
 corrected=(
     A_killed_leader_and_a_lost_quorum_are_reported # It reads netcd's version in the console.
     IntegerExtremesTests.Unary_requests_get_the_same_responses # A negative revision in a transaction now means the newest.
-    Both_respond_identically_to_every_method_option_and_error # A hash alone now sets a password; a grant that lowers nothing is refused.
+    Both_respond_identically_to_every_method_option_and_error # A hash alone now sets a password; a grant always lowers READWRITE.
     V3SideBySideTests.Both_return_the_same_responses # A transaction that deletes a key and puts it with ignore_lease is now refused.
 )
 

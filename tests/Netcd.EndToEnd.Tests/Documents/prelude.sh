@@ -58,11 +58,12 @@ check_script() {
 
 # A project, the names that a filter has, and the variables that are set for it.
 check_tests() {
-    local project= names=
+    local project=netcd.slnx names=
     while [ $# -gt 0 ]; do
         case "$1" in
         -c | --logger) shift ;;
         --filter) names=$(echo "$2" | sed 's/FullyQualifiedName~//g; s/|/ /g') && shift ;;
+        -p:Tier=*) grep -qw "${1#*=}" tests/Directory.Build.props || fail "there is no tier ${1#*=}" ;;
         -*) fail "dotnet test $1 is not known here" ;;
         *) project=$1 ;;
         esac

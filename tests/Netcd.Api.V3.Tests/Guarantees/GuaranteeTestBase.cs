@@ -114,7 +114,7 @@ public abstract class GuaranteeTestBase : ContenderTestBase
         return revision;
     }
 
-    private V3Handlers HandlersOf(Member member) =>
+    private protected V3Handlers HandlersOf(Member member) =>
         _handlers.GetValueOrDefault(member) ?? (_handlers[member] = new(member, Options, writeAudit: null, static (_, _, _) => { }));
 
     private protected sealed record Reply(List<IMessage> Responses, string? Error)

@@ -33,7 +33,11 @@ internal sealed class MeasuredMember : IAsyncDisposable
     private readonly ListenPorts _ports = new(ListenSocket.Open);
     private readonly MeterReader _meters = new();
     private readonly CancellationTokenSource _stop = new();
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+
+    /// <summary>A connection that closed when idle and opened again would look like a leak of descriptors.</summary>
+    private readonly HttpClient _http =
+        new(new SocketsHttpHandler { UseProxy = false, PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan });
+
     private MemberHost _host = null!; // Set by StartAsync.
     private Task _serving = Task.CompletedTask;
 

@@ -142,8 +142,11 @@ public sealed class RunQueue
 
     /// <summary>Handles a connection's new input in an open queue that has time left: this thread's, or else one on the pool.</summary>
     /// <param name="mayOpen">Whether this thread may open its queue. If so, it must hold no lock.</param>
-    public static Awaiter EnterAsync(bool mayOpen) =>
-        Open is null && mayOpen ? new(EnterAndRun) : Open is null || IsSliceOver || Shared.Has(RunLane.Begun) ? new(ShareInput) : default;
+    /// <param name="hasBegun">Whether the input continues work that has begun, and so goes ahead of other input that waits.</param>
+    public static Awaiter EnterAsync(bool mayOpen, bool hasBegun = false) =>
+        hasBegun && Shared.Has(RunLane.Input) ? YieldAsync()
+        : Open is null && mayOpen ? new(EnterAndRun)
+        : Open is null || IsSliceOver || Shared.Has(RunLane.Begun) ? new(ShareInput) : default;
 
     /// <summary>Continues on the pool behind other streams' events, or their large responses. Both take turns with requests.</summary>
     public static Awaiter BulkTurnAsync(bool when, bool isEvent) => !when ? default

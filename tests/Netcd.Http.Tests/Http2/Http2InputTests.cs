@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Netcd.Http.Http2;
+using Netcd.Platform;
 
 namespace Netcd.Http.Tests.Http2;
 
@@ -9,6 +10,7 @@ public sealed class Http2InputTests
     private static readonly byte[] Preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray();
     private static readonly byte[] Headers = [0, 0, 2, 1, 4, 0, 0, 0, 1, 0x82, 0x84];
     private static readonly byte[] StrayReset = [0, 0, 4, 3, 0, 0, 0, 0, 3, 0, 0, 0, 8];
+    private static readonly byte[] SettingsAck = [0, 0, 0, 4, 1, 0, 0, 0, 0];
     private static readonly byte[] EmptyData = [0, 0, 0, 0, 1, 0, 0, 0, 1];
 
     [Fact]
@@ -34,4 +36,38 @@ public sealed class Http2InputTests
             Assert.Equal(1, input.LastStreamId);
         }
     }
+
+    [Theory]
+    [InlineData(false, Http2Input.OpeningReadsMax)]
+    [InlineData(true, 2)]
+    public Task A_few_reads_up_to_the_first_request_go_ahead_of_other_input(bool opensStream, int expected) => SliceClock.RunAsync(clock =>
+    {
+        var (pool, pipe, waiting, readsAhead) = (new Queue<IThreadPoolWorkItem>(), new Pipe(), 10_000, 0);
+        var shared = new SharedRunQueue(pool.Enqueue, workersMax: 2);
+        RunQueue.Exchange(new RunQueue(clock, shared));
+        for (var i = 0; i < waiting; i++)
+        {
+            shared.Add(new RunItem(_ => waiting--, State: null), RunLane.Input);
+        }
+
+        var input = new Http2Input(pipe.Reader, pings: null, static _ => { });
+        foreach (var piece in Enumerable.Repeat(opensStream ? Headers : SettingsAck, 10).Prepend(Preface))
+        {
+            var reading = ReadAsync(piece);
+            while (!reading.IsCompletedSuccessfully)
+            {
+                pool.Dequeue().Execute();
+            }
+
+            readsAhead += waiting > 0 ? 1 : 0;
+        }
+
+        Assert.Equal(expected, readsAhead);
+
+        async Task ReadAsync(byte[] piece)
+        {
+            await pipe.Writer.WriteAsync(piece);
+            input.AdvanceTo((await input.ReadAsync()).Buffer.End);
+        }
+    });
 }

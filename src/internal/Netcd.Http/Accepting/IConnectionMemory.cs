@@ -4,7 +4,7 @@ namespace Netcd.Http.Accepting;
 public interface IConnectionMemory
 {
     /// <summary>The message for a client that is refused.</summary>
-    const string Refusal = "too little memory for more streams or watches on this connection";
+    const string Refusal = "too little memory for more streams, watches or lists on this connection";
 
     /// <summary>Returns false if the connection must not grow. Otherwise call <see cref="Remove"/> later.</summary>
     bool TryAdd(long bytes);

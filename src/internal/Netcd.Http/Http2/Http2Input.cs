@@ -17,6 +17,9 @@ namespace Netcd.Http.Http2;
 /// <param name="countBytes">Counts received bytes.</param>
 internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<long> countBytes) : PipeReader
 {
+    /// <summary>Preface, settings, their ack and the first request may each need a read. These go ahead of other input.</summary>
+    internal const int OpeningReadsMax = 4;
+
     private const int PrefaceBytes = 24;
     private const int FrameHeaderBytes = 9;
     private const int TypeOffset = 3;
@@ -31,6 +34,7 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
     private int[] _resetStreams = []; // The streams that the client has reset last, as a ring.
     private uint _resetCount;
     private int _lastStreamId;
+    private long _readsBeforeStream;
     private ReadOnlySequence<byte> _buffer;
     private long _nextFrame = PrefaceBytes; // From the start of the unconsumed bytes.
     private bool _isEnded;
@@ -66,7 +70,8 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
                 Guards?.OnActed(ConnectionGuard.BusyPool);
             }
 
-            await RunQueue.EnterAsync(mayOpen: hasWaited); // Otherwise Kestrel would go on only after the scope.
+            var isOpening = _lastStreamId == 0 && _readsBeforeStream++ < OpeningReadsMax;
+            await RunQueue.EnterAsync(mayOpen: hasWaited, hasBegun: isOpening); // Otherwise Kestrel would go on only after the scope.
             if (TryPassOn(ref read))
             {
                 return read;

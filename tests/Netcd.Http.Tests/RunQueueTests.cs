@@ -72,8 +72,8 @@ public sealed class RunQueueTests
         Assert.True(shared.IsBacklogged);
         Assert.Equal(2, pool.Count);
 
-        pool.Dequeue().Execute(); // The single call does not use up the pool's turn.
-        Assert.Equal(SharedRunQueue.RoundItems + 1, ran.Count);
+        pool.Dequeue().Execute(); // Short rounds share one turn of the pool.
+        Assert.Equal(((SharedRunQueue.CycleRounds - 1) * SharedRunQueue.RoundItems) + 1, ran.Count);
         while (pool.TryDequeue(out var round))
         {
             round.Execute();

@@ -160,21 +160,21 @@ public sealed class RunQueue
     public static Awaiter LeaveAsync(bool when) =>
         when && Open is not null ? new(static continuation => Shared.RunOutside(continuation)) : default;
 
-    /// <summary>Runs a round on the pool. One that empties its lane early passes the thread on to the next lane.</summary>
-    /// <remarks>Otherwise the pool would run a handshake after each single call, and a long lane would get a tenth of the time.</remarks>
+    /// <summary>Runs rounds on the pool until a slice is over, and at most one cycle.</summary>
+    /// <remarks>A round may be much shorter than a TLS handshake. If both took single turns, the lanes would get little time.</remarks>
     internal static void RunRounds(SharedRunQueue shared)
     {
         var time = _ofThread?._time ?? TimeProvider.System;
-        var startedAt = time.GetTimestamp();
-        while (RunRound(shared) && !shared.IsEmpty && time.GetTimestamp() - startedAt < SliceTicks)
+        var (startedAt, roundsLeft) = (time.GetTimestamp(), SharedRunQueue.CycleRounds);
+        do
         {
-            // The next lane has its turn.
+            RunRound(shared);
         }
+        while (--roundsLeft > 0 && !shared.IsEmpty && time.GetTimestamp() - startedAt < SliceTicks);
     }
 
     /// <summary>Runs one round, with a whole slice. An item that it does not get to keeps its place.</summary>
-    /// <returns>Whether it has emptied its lane.</returns>
-    private static bool RunRound(SharedRunQueue shared)
+    private static void RunRound(SharedRunQueue shared)
     {
         using var scope = Enter();
         var queue = _ofThread!; // Enter has set it.
@@ -197,8 +197,6 @@ public sealed class RunQueue
                 break;
             }
         }
-
-        return !shared.Has(lane);
     }
 
     /// <summary>Gives this thread another queue, and returns the former. A simulator runs the threads of many processes on one.</summary>

@@ -18,7 +18,7 @@ internal static class PrefixDiagnosis
             .Select(static quota => new Finding(
                 FindingLevel.Warning,
                 $"Prefix {quota.Prefix} uses {100 * quota.Used / quota.Limit:0} % of its quota of {quota.Limit:0} {quota.Unit}",
-                "At 100 % its writes are refused. Its owner must free room, or raise its limit in --client-limits-file.",
+                "At 100 % its writes are refused. Its owner must free space, or raise its limit in --client-limits-file.",
                 Alert.NetcdPrefixAlmostFull));
 
     /// <summary>Asks the first netcd that reports prefixes. An etcd and an older netcd cannot.</summary>

@@ -80,7 +80,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
            where IsFromOtherTimeline
            select $"the writes of {copy.Name} that {(Source.IsBackup ? "history " : "")}{Source.Name} lacks",
         .. from copy in plan.LeftBehind
-           select $"all writes of {copy.Name}, or all of the members that have founded the cluster again without it",
+           select $"all writes of {copy.Name}, or all writes of the members that have founded the cluster again without it",
         .. ListLossesOfCopies(),
     ];
 

@@ -680,8 +680,8 @@ internal static partial class MemberLog
     public static partial void RepairHasNoSource(ILogger logger);
 
     [LoggerMessage(EventId = 3990, Level = LogLevel.Error,
-        Message = "repair: no snapshot has reached this member, and {Problem}. If it has moved, \"netcdctl member update {Member} URL\" "
-            + "at another member lets the repair go on")]
+        Message = "repair: no snapshot has reached this member, and {Problem}. If it has moved, "
+            + "\"netcdctl member update {Member} --peer-urls URL\" at another member lets the repair go on")]
     public static partial void RepairMayBeUnreachable(ILogger logger, string problem, MemberId member);
 
     [LoggerMessage(EventId = 3986, Level = LogLevel.Error, Message = "repair: this member does not repair itself: {Reason}")]

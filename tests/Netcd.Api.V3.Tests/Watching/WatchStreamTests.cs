@@ -317,7 +317,9 @@ public sealed class WatchStreamTests : IAsyncLifetime
         using var values = _running.Member.V3.Store.PinValues();
 
         var batches = await Task.WhenAll(Enumerable.Range(0, 40).Select(id =>
-            history.ReadAsync(new V3Watch(id, ranges[id % 2], new WatchCreateRequest()) { NextRevision = 2 }, CancellationToken.None)));
+            history.ReadAsync(
+                new V3Watch(id, ranges[id % 2], new WatchCreateRequest()) { NextRevision = 2, Owner = new(Requester: default, User: null) },
+                CancellationToken.None)));
 
         Assert.All(batches, (batch, id) => Assert.Equal(
             keys[id % 2], batch!.Changes.Select(static change => ByteString.CopyFrom(change.Record.Key).ToStringUtf8())));

@@ -2,9 +2,15 @@ using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Watching;
 using Netcd.Server.Admission;
 
 namespace Netcd.Api.V3.Watching;
+
+/// <summary>Who has created a watch. The watches of a stream share one instance while it stays the same.</summary>
+/// <param name="Requester">The client to which the watch counts.</param>
+/// <param name="User">Null as long as authentication has been off.</param>
+internal sealed record WatchOwner(Requester Requester, string? User);
 
 /// <summary>One watch on a v3 watch stream.</summary>
 /// <param name="id">The watch ID that the client uses.</param>
@@ -14,18 +20,18 @@ internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request
 {
     private const int OverheadBytes = 600;
 
+    private readonly CompactKeyRange _keys = new(keys);
     private readonly bool _filtersPuts = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Noput);
     private readonly bool _filtersDeletions = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Nodelete);
 
     public long Id => id;
 
-    public KeyRange Keys => keys;
+    public KeyRange Keys => _keys.Keys;
 
     /// <summary>Its usual memory, with its entries in the indexes.</summary>
-    public long MemoryBytes => OverheadBytes + keys.Key.Length + keys.End.Length;
+    public long MemoryBytes => OverheadBytes + Keys.Key.Length + Keys.End.Length;
 
-    /// <summary>The client to which it counts.</summary>
-    public Requester Requester { get; init; }
+    public required WatchOwner Owner { get; set; }
 
     /// <summary>
     /// The lowest revision that may still be sent. Advances only while the watch is unsynced: synced watches share their stream's
@@ -49,9 +55,6 @@ internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request
 
     /// <summary>Its place among the matches of the revision that is being matched, from 1; otherwise 0.</summary>
     public int MatchNumber { get; set; }
-
-    /// <summary>The user who created the watch; null as long as authentication has been off.</summary>
-    public string? User { get; set; }
 
     /// <summary>The users and roles that the watch was last checked against.</summary>
     public V3AuthState? CheckedAuth { get; set; }

@@ -3,7 +3,6 @@ using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Calls;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Requests;
-using Netcd.Server.Admission;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Watching;
@@ -12,15 +11,20 @@ namespace Netcd.Api.V3.Watching;
 internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, Member member)
 {
     private V3AuthState _lastSeen = member.V3.Store.Auth;
+    private WatchOwner? _lastOwner;
 
     /// <summary>The user whom the last successful <see cref="FindDenialAsync"/> identified; null while authentication is off.</summary>
-    public string? User => call.Identity.User;
+    private string? User => call.Identity.User;
 
     /// <summary>The cancel reason for a status, as Go prints one. Go clients compare it to decide whether to log in again.</summary>
     public static string ReasonOf(Status status) => $"rpc error: code = {status.StatusCode} desc = {status.Detail}";
 
-    /// <summary>Finds the client of a new watch. The limits may have been reloaded since the stream began.</summary>
-    public Requester IdentifyClient() => CallAdmission.Identify(member, call, isMetered: false);
+    /// <summary>Finds the owner of a new watch. The limits may have been reloaded since the stream began.</summary>
+    public WatchOwner IdentifyOwner()
+    {
+        var owner = new WatchOwner(CallAdmission.Identify(member, call, isMetered: false), User);
+        return _lastOwner = owner == _lastOwner ? _lastOwner : owner;
+    }
 
     /// <summary>Returns why a new watch is rejected, or null.</summary>
     public async ValueTask<string?> FindDenialAsync(KeyRange keys)
@@ -45,14 +49,14 @@ internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, Member
     {
         var store = member.V3.Store;
         var auth = store.Auth;
-        if (watch.User is null && auth.IsEnabled)
+        if (watch.Owner.User is null && auth.IsEnabled)
         {
             return AssignUserAsync(watch);
         }
 
         if (watch.Denial is null && watch.CheckedAuth != auth)
         {
-            var identity = watch.User is null ? default : new V3Identity(watch.User, auth.Revision);
+            var identity = watch.Owner.User is { } user ? new V3Identity(user, auth.Revision) : default;
             (watch.Denial, watch.CheckedAuth) = (new V3Authorizer(auth, store.Leases, identity).CheckRead(watch.Keys), auth);
         }
 
@@ -63,7 +67,7 @@ internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, Member
     private async ValueTask<bool> AssignUserAsync(V3Watch watch)
     {
         await authorizer.RequireOrReconnectAsync(call, a => a.CheckRead(watch.Keys));
-        watch.User = User;
+        watch.Owner = watch.Owner with { User = User };
         return true;
     }
 }

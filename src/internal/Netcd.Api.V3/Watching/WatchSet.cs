@@ -128,7 +128,7 @@ internal sealed class WatchSet : IDisposable
 
         _counters.AddWatches(-1);
         _memory?.Remove(watch.MemoryBytes);
-        watch.Requester.EndWatch();
+        watch.Owner.Requester.EndWatch();
         MarkSynced(watch); // Stop reading history for it.
         if (_byKeys.Remove(watch.Keys, watch))
         {

@@ -192,8 +192,8 @@ internal sealed class WatchStream(
             return;
         }
 
-        var requester = access.IdentifyClient();
-        if (requester.AdmitWatch() is { } refusal)
+        var owner = access.IdentifyOwner();
+        if (owner.Requester.AdmitWatch() is { } refusal)
         {
             await sender.SendRejectedAsync(refusal, current);
             return;
@@ -202,10 +202,10 @@ internal sealed class WatchStream(
         var id = request.WatchId == 0 ? watches.AllocateId() : request.WatchId;
         var isFromNow = request.StartRevision == 0
             || (request.StartRevision == NoCompaction && revisions.CompactedRevision == NoCompaction);
-        var watch = new V3Watch(id, keys, request) { User = access.User, Requester = requester };
+        var watch = new V3Watch(id, keys, request) { Owner = owner };
         if (!watches.TryAdd(watch))
         {
-            requester.EndWatch();
+            owner.Requester.EndWatch();
             await sender.SendRejectedAsync(IConnectionMemory.Refusal, current);
             return;
         }

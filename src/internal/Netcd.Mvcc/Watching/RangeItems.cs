@@ -6,14 +6,14 @@ namespace Netcd.Mvcc.Watching;
 public sealed class RangeItems<T>
     where T : class
 {
-    private T? _first;
-    private HashSet<T>? _others;
+    private readonly CompactKeyRange _keys;
+    private object? _items; // One item, or a set of them.
 
-    internal RangeItems(KeyRange keys) => Keys = keys;
+    internal RangeItems(KeyRange keys) => _keys = new(keys);
 
-    public KeyRange Keys { get; }
+    public KeyRange Keys => _keys.Keys;
 
-    internal bool IsEmpty => _first is null && _others is null;
+    internal bool IsEmpty => _items is null;
 
     internal RangeItems<T>? Left { get; set; }
 
@@ -24,29 +24,25 @@ public sealed class RangeItems<T>
     /// <summary>The node of its subtree whose range ends last. Set when it joins a tree.</summary>
     internal RangeItems<T> MaxEnd { get; set; } = null!;
 
-    public Enumerator GetEnumerator() => new(_first, _others);
+    public Enumerator GetEnumerator() => _items is HashSet<T> set ? new(first: null, set) : new((T?)_items, others: null);
 
     internal void Add(T item)
     {
-        if (IsEmpty)
+        if (_items is HashSet<T> set)
         {
-            _first = item;
+            set.Add(item);
         }
-        else if (!item.Equals(_first))
+        else
         {
-            (_others ??= []).Add(item);
+            _items = _items is T other ? new HashSet<T> { other, item } : item;
         }
     }
 
     internal void Remove(T item)
     {
-        if (item.Equals(_first))
+        if (_items is HashSet<T> set ? set.Remove(item) && set.Count == 0 : item.Equals(_items))
         {
-            _first = null;
-        }
-        else if (_others is not null && _others.Remove(item) && _others.Count == 0)
-        {
-            _others = null;
+            _items = null;
         }
     }
 

@@ -54,6 +54,18 @@ public sealed class IntervalTreeTests
         Assert.True(_index.IsEmpty);
     }
 
+    [Fact]
+    public void A_range_shares_a_key_of_its_own_and_copies_one_out_of_a_larger_buffer()
+    {
+        var (key, buffer) = (Text.Bytes("a"), Text.Bytes("xbx"));
+
+        var keys = new CompactKeyRange(new(key, buffer.AsMemory(1, 1))).Keys;
+
+        Assert.True(keys.Key.Span.Overlaps(key));
+        Assert.False(keys.End.Span.Overlaps(buffer));
+        Assert.Equal(Text.Bytes("b"), keys.End.ToArray());
+    }
+
     private static IEnumerable<string> ItemsOf(RangeItems<string> range)
     {
         foreach (var item in range)

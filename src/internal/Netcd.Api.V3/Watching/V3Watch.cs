@@ -59,8 +59,11 @@ internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request
     /// <summary>The users and roles that the watch was last checked against.</summary>
     public V3AuthState? CheckedAuth { get; set; }
 
-    /// <summary>Why the watch must be canceled; null while its user may read its keys.</summary>
-    public V3Error? Denial { get; set; }
+    /// <summary>Whether its user may no longer read its keys, so that it must be canceled.</summary>
+    public bool IsDenied { get; set; }
+
+    /// <summary>Why it is denied. A nullable would add 8 bytes to each watch.</summary>
+    public V3Error Denial { get; set; }
 
     public bool HasFilter => _filtersPuts || _filtersDeletions;
 

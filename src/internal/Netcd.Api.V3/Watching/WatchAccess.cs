@@ -54,13 +54,14 @@ internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, Member
             return AssignUserAsync(watch);
         }
 
-        if (watch.Denial is null && watch.CheckedAuth != auth)
+        if (!watch.IsDenied && watch.CheckedAuth != auth)
         {
             var identity = watch.Owner.User is { } user ? new V3Identity(user, auth.Revision) : default;
-            (watch.Denial, watch.CheckedAuth) = (new V3Authorizer(auth, store.Leases, identity).CheckRead(watch.Keys), auth);
+            var denial = new V3Authorizer(auth, store.Leases, identity).CheckRead(watch.Keys);
+            (watch.IsDenied, watch.Denial, watch.CheckedAuth) = (denial is not null, denial.GetValueOrDefault(), auth);
         }
 
-        return new(watch.Denial is null);
+        return new(!watch.IsDenied);
     }
 
     /// <summary>A caller with a certificate or a password in its metadata needs no login.</summary>

@@ -321,7 +321,7 @@ internal sealed class WatchStream(
             }
 
             watches.TryRemove(watch.Id, out _);
-            var status = RpcErrors.Of(watch.Denial.GetValueOrDefault()).Status;
+            var status = RpcErrors.Of(watch.Denial).Status;
             await sender.SendCanceledAsync(watch.Id, revisions.CurrentRevision, WatchAccess.ReasonOf(status));
         }
     }

@@ -123,6 +123,21 @@ public sealed class ReadSchedulerTests : IDisposable
     }
 
     [Fact]
+    public void A_get_passes_the_lists_on_other_connections_of_its_client()
+    {
+        _clients.ReportContention();
+        var listers = Enumerable.Range(2, 2000).Select(port => Identify("app", port) with { IsList = true }).ToList();
+        listers[0].CountResponse(bytes: 200_000);
+        var lists = listers.ConvertAll(static lister => lister.WaitForReadTurnAsync());
+
+        Read("app", count: 1);
+        _pool.RunNext();
+
+        Assert.Equal(["app"], _served);
+        Assert.False(lists[100].IsCompleted);
+    }
+
+    [Fact]
     public void Equally_busy_connections_of_one_client_do_not_compete()
     {
         Read("bulk", count: 2000);

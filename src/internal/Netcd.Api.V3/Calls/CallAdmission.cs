@@ -46,7 +46,8 @@ internal static class CallAdmission
 
     private static string? Attribute(Member member, V3Call call, bool isMetered)
     {
-        call.Requester = Identify(member, call, isMetered) with { Request = call };
+        var isList = call.Request is RangeRequest { Keys.IsOneKey: false };
+        call.Requester = Identify(member, call, isMetered) with { Request = call, IsList = isList };
         return call.Requester.Admit(KeyOf(call.Request).Span, call.RequestBytes);
     }
 

@@ -6,19 +6,21 @@ internal sealed class ClientReads(ReadScheduler scheduler)
     /// <summary>A larger response is sent in chunks, which take turns of their own.</summary>
     private const int ResponseBytesMax = 256 * 1024;
 
-    private volatile int _responseBytes;
+    private int _listBytes;
+    private int _otherBytes;
     private int _round;
     private long _usedCost;
 
     public ReadScheduler Scheduler => scheduler;
 
-    /// <summary>The size of a read is not known before it runs, so that of the last response stands in.</summary>
-    public int ExpectedBytes => _responseBytes;
-
     /// <summary>Its reads that wait. It changes only under the scheduler's lock.</summary>
     public int Queued { get; set; }
 
-    public void OnResponse(long bytes) => _responseBytes = (int)Math.Min(bytes, ResponseBytesMax);
+    /// <summary>The size of a read is not known before it runs, so that of the last response of its kind stands in.</summary>
+    public int EstimateBytes(bool isList) => isList ? _listBytes : _otherBytes;
+
+    public void OnResponse(long bytes, bool isList) =>
+        (isList ? ref _listBytes : ref _otherBytes) = (int)Math.Min(bytes, ResponseBytesMax);
 
     /// <summary>Adds a read, and returns the cost of the earlier ones in the same round.</summary>
     public long Use(int round, long cost)

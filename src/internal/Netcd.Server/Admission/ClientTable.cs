@@ -59,9 +59,9 @@ public sealed class ClientTable
         var from = remote as IPEndPoint;
         var key = ClientKey.Of(user, certificate, from);
         var client = _clients.TryGetValue(key, out var known) ? known : Add(key, from?.Address);
-        var connection = (from?.Port ?? 0) % ClientWrites.ConnectionSlots;
-        Contention.OnRequest(client, connection);
-        return new Requester(client, connection, Limits.Find(user, certificate, from?.Address), isMetered);
+        var requester = new Requester(client, from?.Port ?? 0, Limits.Find(user, certificate, from?.Address), isMetered);
+        Contention.OnRequest(client, requester.Connection);
+        return requester;
     }
 
     /// <summary>Queues heavy clients for a while, because of a request that must not wait behind one.</summary>

@@ -11,21 +11,26 @@ public readonly record struct Requester
     internal const long RequestCost = 2048;
 
     private readonly LimitAccount? _account;
+    private readonly int _port;
 
-    internal Requester(TrackedClient client, int connection, LimitAccount? account, bool isMetered) =>
-        (Client, Connection, _account, IsMetered) = (client, connection, account, isMetered);
+    internal Requester(TrackedClient client, int port, LimitAccount? account, bool isMetered) =>
+        (Client, _port, _account, IsMetered) = (client, port, account, isMetered);
 
     public bool IsClient => Client is not null;
 
     /// <summary>Whether the request takes its turn and counts toward rate limits.</summary>
     public bool IsMetered { get; init; }
 
+    /// <summary>Whether it reads a range of keys. A get that was charged as much would wait for all lists of its client.</summary>
+    public bool IsList { get; init; }
+
     /// <summary>The request, if it is timed.</summary>
     public TimedRequest? Request { get; init; }
 
     internal TrackedClient? Client { get; }
 
-    internal int Connection { get; }
+    /// <summary>Its slot in tables of a fixed size. Reads queue by port instead, or a get would wait for the lists in its slot.</summary>
+    internal int Connection => _port % ClientWrites.ConnectionSlots;
 
     /// <summary>Counts a request with its key and size, and checks the rate limits.</summary>
     public string? Admit(ReadOnlySpan<byte> key, long bytes)
@@ -41,11 +46,11 @@ public readonly record struct Requester
     }
 
     /// <summary>Completes when a read may run.</summary>
-    public Task WaitForReadTurnAsync() => WaitForChunkTurnAsync(Client?.Reads.ExpectedBytes ?? 0);
+    public Task WaitForReadTurnAsync() => WaitForChunkTurnAsync(Client?.Reads.EstimateBytes(IsList) ?? 0);
 
     /// <summary>Completes when a further chunk of a large response may be encoded.</summary>
     public Task WaitForChunkTurnAsync(int bytes) => IsMetered && Client is { } client
-        ? client.Reads.Scheduler.WaitForTurnAsync(client, Connection, RequestCost + bytes)
+        ? client.Reads.Scheduler.WaitForTurnAsync(client, _port, RequestCost + bytes)
         : Task.CompletedTask;
 
     /// <summary>Counts the size of a response. It is sent whatever the limit, and later requests pay for it.</summary>
@@ -54,7 +59,7 @@ public readonly record struct Requester
         Client?.CountBytes(bytes);
         if (IsMetered)
         {
-            Client?.Reads.OnResponse(bytes);
+            Client?.Reads.OnResponse(bytes, IsList);
             _account?.ChargeBytes(bytes);
         }
     }

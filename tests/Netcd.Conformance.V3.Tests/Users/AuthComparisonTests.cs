@@ -14,7 +14,7 @@ namespace Netcd.Conformance.V3.Tests.Users;
 /// <list type="bullet">
 /// <item>As in etcd 3.4, the gateway has its error body and status 412 for code 9, and a list of alarms has no header.</item>
 /// <item>A range that ends before its key needs the permission on that key. In etcd, it also depends on the shape of a search tree.</item>
-/// <item>A grant is refused if the old permission would stay beside it. etcd confirms it.</item>
+/// <item>A grant always lowers READWRITE. etcd replaces only the first permission of a start key.</item>
 /// <item>A user that is added with a hash alone has that password. In etcd, its password is empty.</item>
 /// </list>
 /// </remarks>

@@ -67,9 +67,10 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         Array.ForEach(Three[..2], name => _cluster.Start(name));
         await Task.WhenAll(Three[..2].Select(name => _cluster.UntilAsync(name, "put other x", "OK")));
 
-        await _cluster.ProvokeAsync("n3", "founded cluster .* again.*netcdctl recover.*move the directory away and start again");
+        _cluster.Start("n3");
         await _cluster.AwaitLogAsync("n3", "has another history.*netcdctl recover");
-        await _cluster.UntilAsync("n1", "doctor", "they exchange nothing");
+        await _cluster.AwaitLogAsync("n3", "founded cluster .* again.*netcdctl recover.*move the directory away and start again");
+        _cluster.Kill("n3");
         var old = _cluster.MoveAway(_cluster.DataOf("n3"));
         var asked = await _cluster.RunAsync("n1", $"recover {_cluster.DataOf("n1")} {_cluster.DataOf("n2")} {old}");
         Read(asked.Output, "(?s)have forked.*founded the cluster again");

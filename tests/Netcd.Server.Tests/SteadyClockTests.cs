@@ -7,6 +7,23 @@ public class SteadyClockTests
 {
     private static readonly DateTimeOffset Start = new(2026, 11, 20, 12, 0, 0, TimeSpan.Zero);
 
+    [Theory]
+    [InlineData(false, -60, -60)]
+    [InlineData(true, -60, 0)]
+    [InlineData(true, 60, 60)]
+    public void The_first_heartbeat_sets_it_back_only_if_it_has_not_led(bool hasLed, int sentSeconds, int expectedSeconds)
+    {
+        var clock = new SteadyClock(new TestClock(Start), offset: TimeSpan.Zero);
+        if (hasLed)
+        {
+            clock.Lead();
+        }
+
+        clock.Follow(Start.AddSeconds(sentSeconds));
+
+        Assert.Equal(Start.AddSeconds(expectedSeconds), clock.GetUtcNow());
+    }
+
     [Fact]
     public void It_matches_a_system_clock_that_is_never_stepped()
     {

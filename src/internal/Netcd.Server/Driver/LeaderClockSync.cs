@@ -45,6 +45,7 @@ internal sealed class LeaderClockSync(RaftNode node, SteadyClock clock, IMemberT
     {
         if (node.Role == RaftRole.Leader)
         {
+            clock.Lead();
             MarkSynchronized();
         }
 

@@ -26,7 +26,7 @@ public sealed class SteadyClock : TimeProvider
     private long _offsetNs;
     private Anchor _anchor;
     private long _steppedNs;
-    private bool _hasFollowed;
+    private bool _hasClusterTime;
 
     /// <param name="system">The system clock.</param>
     /// <param name="offset">How far that is ahead of this one at first.</param>
@@ -71,7 +71,7 @@ public sealed class SteadyClock : TimeProvider
     /// <param name="leaderTime">A recent reading of the leader's clock.</param>
     /// <remarks>
     /// The reading is a lower bound of the leader's time. If it is ahead, this clock steps to it. If it is behind, this clock only
-    /// slews, because the message may have been delayed. The first reading is always adopted.
+    /// slews, because the message may have been delayed. The first reading is adopted as it is, unless this clock has led.
     /// </remarks>
     public void Follow(DateTimeOffset leaderTime)
     {
@@ -79,8 +79,8 @@ public sealed class SteadyClock : TimeProvider
         var anchor = Volatile.Read(ref _anchor);
         var now = anchor.At(_system.GetElapsedTime(anchor.Timestamp, timestamp));
         var behind = leaderTime.UtcTicks - now;
-        var shouldStep = behind > 0 || !_hasFollowed;
-        _hasFollowed = true;
+        var shouldStep = behind > 0 || !_hasClusterTime;
+        _hasClusterTime = true;
         if (shouldStep)
         {
             StepTo(timestamp, leaderTime, now);
@@ -90,6 +90,9 @@ public sealed class SteadyClock : TimeProvider
             Volatile.Write(ref _anchor, new Anchor(timestamp, now, behind));
         }
     }
+
+    /// <summary>Makes this clock the cluster's, so that no delayed message of a later leader sets it back. One thread only.</summary>
+    public void Lead() => _hasClusterTime = true;
 
     /// <summary>Steps forward to a time that the leader's clock is known to have passed. One thread only.</summary>
     public void AdvanceTo(DateTimeOffset passed)

@@ -13,6 +13,9 @@ internal sealed class ResourceLevels(ProcessCluster cluster, Action<string> repo
     private const int MarginThreads = 4;
     private const int MarginSockets = 2;
 
+    // An etcd never closes the idle connections of its four pipeline workers, and each side keeps one for lease renewals.
+    private const int MarginSocketsPerEtcd = 6;
+
     private readonly ProcessResourceUsage[] _start = Read(cluster);
 
     /// <summary>Under a steady load, compares the medians of the second and the last quarter of the time.</summary>
@@ -56,7 +59,8 @@ internal sealed class ResourceLevels(ProcessCluster cluster, Action<string> repo
 
     private bool IsBack(ProcessResourceUsage now) => now.OwnKiB <= _start.Max(usage => usage.OwnKiB) + MarginKiB
         && now.Threads <= _start.Max(usage => usage.Threads) + MarginThreads
-        && now.Sockets <= _start.Max(usage => usage.Sockets) + MarginSockets;
+        && now.Sockets <= _start.Max(usage => usage.Sockets) + MarginSockets
+            + (MarginSocketsPerEtcd * cluster.Members.Count(member => member.Program.IsEtcd));
 
     private string Describe() => string.Join('\n', _start.Zip(Read(cluster), static (then, now) =>
         $"own memory {then.OwnKiB} -> {now.OwnKiB} KiB, threads {then.Threads} -> {now.Threads}, sockets {then.Sockets} -> {now.Sockets}"));

@@ -46,8 +46,10 @@ public sealed class DisasterSampleTests(ITestOutputHelper output) : IDisposable
         var advice = result.Output;
         if (result.ExitCode != 0)
         {
-            var suggested = AdvisedCluster.Read($"{result}", @"To get the steps, run this command again with --from (\w+)")[0];
-            var from = disaster.Fates.Min() > MemberFate.Damaged ? history : suggested;
+            AdvisedCluster.Read($"{result}", "To get the steps, run this command again with");
+            var best = disaster.Fates.Min();
+            var isBackupBest = best > MemberFate.Damaged || disaster.Backup is BackupFate.Current or BackupFate.Forked;
+            var from = isBackupBest ? history : names[disaster.Fates.IndexOf(best)];
             advice = await _cluster.SucceedAsync("n1", $"{string.Join(' ', recover)} --from {from}");
         }
 

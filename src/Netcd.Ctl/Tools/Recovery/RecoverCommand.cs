@@ -34,12 +34,10 @@ internal static class RecoverCommand
             given.Add(await LoadAsync(call, path));
         }
 
-        List<SurvivingCopy> copies = [.. given.Append(own is null ? null : await ExamineAsync(call, own)).OfType<SurvivingCopy>()];
-        RequireOneCluster(copies);
+        var copies = WithDistinctNames([.. given.Append(own is null ? null : await ExamineAsync(call, own)).OfType<SurvivingCopy>()]);
+        RequireDistinctMembers(copies);
         var backup = SourceDirectory.Optional(call, "backup-url") is null ? SurvivingBackup.None : await ReadBackupAsync(call, copies);
-        List<SurvivingCopy> all = [.. copies.Append(backup.Own).OfType<SurvivingCopy>()];
-        RequireOneCluster(all);
-        all.AddRange(backup.Others);
+        List<SurvivingCopy> all = [.. copies.Append(backup.Own).OfType<SurvivingCopy>(), .. backup.Others];
         if (all.Count == 0)
         {
             backup.Unread.ToList().ForEach(unread => call.Console.Errors.WriteLine($"Could not read {unread}."));
@@ -52,13 +50,13 @@ internal static class RecoverCommand
         var gone = call.Flags.Text("without").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var plan = RecoveryPlan.Of(copies, backup, wanted, gone);
         var names = plan.Members.Select(static member => member.Name).ToList();
-        if (plan.Verdict != RecoveryVerdict.Choose && gone.Length > 0 && (gone.Except(names).Any() || plan.NewMembers is []))
+        if (!plan.NeedsChoice && gone.Length > 0 && (gone.Except(names).Any() || plan.NewMembers is []))
         {
             throw Error($"--without takes names of members ({string.Join(", ", names.DefaultIfEmpty("none"))}), and one must stay");
         }
 
         Print(call, plan);
-        return plan.Verdict is RecoveryVerdict.Choose or RecoveryVerdict.Fork ? ExitCode.ClusterNotHealthy : ExitCode.Success;
+        return plan.NeedsChoice ? ExitCode.ClusterNotHealthy : ExitCode.Success;
     }
 
     private static async Task<SurvivingCopy?> LoadAsync(Invocation call, string path)
@@ -132,15 +130,16 @@ internal static class RecoverCommand
         return null;
     }
 
-    private static void RequireOneCluster(List<SurvivingCopy> copies)
+    /// <summary>Two clusters may each have a member of one name. <c>--from</c> must tell them apart.</summary>
+    private static List<SurvivingCopy> WithDistinctNames(List<SurvivingCopy> copies) => copies.ConvertAll(copy =>
+        copies.Exists(other => other.Name == copy.Name && other.IsOfOtherCluster(copy))
+            ? copy with { Name = $"{copy.Name}-{copy.Cluster}" }
+            : copy);
+
+    private static void RequireDistinctMembers(List<SurvivingCopy> copies)
     {
         var named = copies.FindAll(static copy => copy is { LoneBackend: null, IsStandalone: false });
-        if (named.DistinctBy(static copy => copy.Cluster).ToList() is [var one, var other, ..])
-        {
-            throw Error($"{one.Name} is of cluster {one.Cluster}, and {other.Name} of {other.Cluster}. Leave out the wrong one");
-        }
-
-        if (named.GroupBy(static copy => copy.Member).FirstOrDefault(static same => same.Count() > 1) is { } twice)
+        if (named.GroupBy(static copy => (copy.Cluster, copy.Member)).FirstOrDefault(static same => same.Count() > 1) is { } twice)
         {
             throw Error($"member {twice.First().Name} is given twice. Leave out one copy");
         }
@@ -192,8 +191,8 @@ internal static class RecoverCommand
                    : "superseded or dismissed"
                select $"history {timeline.Timelines[0]} of cluster {timeline.Cluster}: {relation}; ends at {timeline.End}",
             .. from copy in plan.Choices
-               where copy.IsStandalone || plan.Verdict is RecoveryVerdict.Choose or RecoveryVerdict.Fork
-               select $"{copy.Name} has {copy.Contents?.ToString() ?? "keys that could not be counted"}",
+               where copy.IsStandalone || plan.NeedsChoice
+               select $"{copy.Name} has {RecoveryAdvice.DescribeContents(copy)}",
             "",
             advice.Summary + (losses.Count == 0 ? "" : " What may be lost:"),
             .. losses.Select(static loss => $"  - {loss}."),

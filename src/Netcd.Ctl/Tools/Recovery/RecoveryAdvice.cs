@@ -37,9 +37,8 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
     /// <summary>What follows the steps, or stands in their place; null if nothing does.</summary>
     public string? Notes => plan.Verdict switch
     {
+        _ when plan.HasSides => string.Join('\n', ListSides()),
         RecoveryVerdict.Choose => $"To get the steps, run this command again with {From(plan.Proposed)}",
-        RecoveryVerdict.Fork => $"{plan.Proposed.Name} seems to lose least, but only you know which writes matter more. To get the steps, "
-            + $"run this command again with {From(plan.Proposed)} or with the name of a copy of the other side.",
         RecoveryVerdict.Rebuild => PodNote ?? GoneNote,
         _ when ArePods => "Pods with --statefulset need no --rejoin: an empty one joins by itself.",
         _ => plan.Rejoining.Any() ? $"{GoneNote}\n{FlagNotes}"
@@ -68,6 +67,8 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
         from other in plan.Copies
         where !IsFromOtherTimeline && !ReferenceEquals(other, Source)
         select (other, CopyComparison.Of(Source, other));
+
+    public static string DescribeContents(SurvivingCopy copy) => copy.Contents?.ToString() ?? "keys that could not be counted";
 
     public IEnumerable<string> ListLosses() =>
     [
@@ -100,10 +101,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
                 from pair in plan.Copies.SelectMany((copy, position) => plan.Copies.Skip(position + 1), static (one, other) => (one, other))
                 let comparison = CopyComparison.Of(pair.one, pair.other)
                 where comparison.IsFork
-                select pair.one.ConflictsWith(pair.other)
-                    ? $"all writes of {pair.one.Name} (history {pair.one.History}), or of {pair.other.Name} (history {pair.other.History})"
-                    : $"up to {CopyComparison.Of(pair.other, pair.one).Missing} entries of {pair.one.Name}, or up to {comparison.Missing} "
-                        + $"of {pair.other.Name}: they agree up to entry {comparison.Common}",
+                select DescribeFork(pair.one, pair.other, comparison),
             _ =>
             [
                 .. Source.Losses,
@@ -130,6 +128,24 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
         RecoveryVerdict.Rebuild => ListRebuildSteps(),
         _ => [],
     };
+
+    private static string DescribeFork(SurvivingCopy one, SurvivingCopy other, CopyComparison comparison) =>
+        one.IsOfOtherCluster(other) ? $"all writes of {one.Name} (cluster {one.Cluster}), or of {other.Name} (cluster {other.Cluster})"
+        : one.ConflictsWith(other) ? $"all writes of {one.Name} (history {one.History}), or of {other.Name} (history {other.History})"
+        : $"up to {CopyComparison.Of(other, one).Missing} entries of {one.Name}, or up to {comparison.Missing} of {other.Name}: they agree "
+            + $"up to entry {comparison.Common}";
+
+    /// <summary>The last line names no copy, since an operator in a hurry follows it.</summary>
+    private IEnumerable<string> ListSides()
+    {
+        var width = plan.Choices.Max(static copy => From(copy).Length);
+        return
+        [
+            "Only you know which writes matter. Each choice keeps only what its copy has:",
+            .. from copy in plan.Choices select $"  {From(copy).PadRight(width)}  {DescribeContents(copy)}",
+            "To get the steps, run this command again with one of these.",
+        ];
+    }
 
     private static string From(SurvivingCopy copy) => $"--from {DamageAdvice.Quote(copy.Name)}";
 

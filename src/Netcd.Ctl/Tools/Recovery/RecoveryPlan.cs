@@ -46,15 +46,21 @@ internal sealed record RecoveryPlan(
     public IEnumerable<SurvivingCopy> Choices =>
         [.. Copies, .. Standalone, .. Backup.Others.Where(timeline => Backup.Rivals.Contains(timeline.Name))];
 
-    /// <summary>The copy to suggest to an operator who must choose. It is empty only if all are.</summary>
+    public bool NeedsChoice => Verdict is RecoveryVerdict.Choose or RecoveryVerdict.Fork;
+
+    /// <summary>Whether the choices may be of different histories, so that no count of entries shows which loses least.</summary>
+    public bool HasSides => Verdict == RecoveryVerdict.Fork
+        || (Verdict == RecoveryVerdict.Choose && Choices.Count() > 1 && (Backup.Rivals.Count > 0 || NewerStandalone.Any()));
+
+    /// <summary>The copy that seems to lose least. It is empty only if all are. Among sides, only the JSON output names it.</summary>
     public SurvivingCopy Proposed
     {
         get
         {
             var newest = NewerStandalone.FirstOrDefault(copy => copy.Contents?.Revision > Source.Contents?.Revision) ?? Source;
-            var hasRival = LeftBehind.Any() || Copies.Any(copy =>
+            var hasRival = Backup.Rivals.Count > 0 || LeftBehind.Any() || Copies.Any(copy =>
                 newest.ConflictsWith(copy) || (copy.LoneBackend is not null && copy.Contents?.Revision > newest.Contents?.Revision));
-            return Verdict is not (RecoveryVerdict.Choose or RecoveryVerdict.Fork) ? Source
+            return !NeedsChoice ? Source
                 : SizeOf(newest) > 0 && !hasRival ? newest
                 : Choices.Prepend(newest).OrderByDescending(SizeOf).First();
 
@@ -123,7 +129,7 @@ internal sealed record RecoveryPlan(
         return mustAsk ? plan with { Verdict = RecoveryVerdict.Choose } : plan;
     }
 
-    /// <param name="copies">At least one, all of one cluster.</param>
+    /// <param name="copies">At least one.</param>
     /// <param name="wanted">The copy that the operator has chosen, or null.</param>
     public static RecoveryPlan Of(IReadOnlyList<SurvivingCopy> copies, SurvivingCopy? wanted) => Compare(copies, wanted, gone: []);
 
@@ -143,7 +149,8 @@ internal sealed record RecoveryPlan(
                 .ThenBy(static copy => copy.Members.Any(member => member.Id == copy.Member && !member.IsVoter)),
         ];
         var source = wanted ?? ranked[0];
-        var members = ranked.Prepend(source).FirstOrDefault(static copy => copy.Members.Count > 0)?.Members ?? [];
+        var members = ranked.OrderBy(source.IsOfOtherCluster).Prepend(source)
+            .FirstOrDefault(static copy => copy.Members.Count > 0)?.Members ?? [];
 
         // A member that was started empty under an ID that has run before does not vote.
         var voters = ranked.FindAll(copy => !copy.Abstains && members.Any(member => member.IsVoter && member.Id == copy.Member

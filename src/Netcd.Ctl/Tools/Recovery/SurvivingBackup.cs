@@ -54,9 +54,11 @@ internal sealed record SurvivingBackup(
         var own = read.Where(timeline => known.Contains(timeline.Name)).MaxBy(static timeline => timeline.Commit);
         var history = own?.Name ?? known.FirstOrDefault();
         var parent = copies.Select(static copy => copy.Parent).FirstOrDefault(static found => found is not null);
+        var ofOtherCluster =
+            from timeline in read where known.Contains(timeline.Name) && timeline.Cluster != own?.Cluster select timeline.Name;
         var rivals = named is not null ? []
             : copies.Count == 0 && history is null ? [.. all.Select(static bases => bases.Key)]
-            : new LeftTimelines(store).Find(history, parent);
+            : new LeftTimelines(store).Find(history, parent).Union(ofOtherCluster).ToList();
         return new SurvivingBackup(
             own is null ? null : own with { Name = "backup" },
             read.FindAll(timeline => timeline.Name != own?.Name).ConvertAll(ReplayIfRival),

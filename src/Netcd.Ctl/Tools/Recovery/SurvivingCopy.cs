@@ -235,7 +235,11 @@ internal sealed record SurvivingCopy(
     /// <summary>Whether it has seen the member of a copy publish itself; null if it does not list that member.</summary>
     public bool? HasSeenRun(SurvivingCopy other) => Members.FirstOrDefault(member => member.Id == other.Member)?.ClientUrls.Any();
 
-    public bool ConflictsWith(SurvivingCopy other) => HistoryId.Parse(History).ConflictsWith(HistoryId.Parse(other.History));
+    public bool IsOfOtherCluster(SurvivingCopy other) => Cluster is not "" && other.Cluster is not "" && Cluster != other.Cluster;
+
+    /// <summary>Whether the two are proven to come from different bootstraps or restores.</summary>
+    public bool ConflictsWith(SurvivingCopy other) =>
+        IsOfOtherCluster(other) || HistoryId.Parse(History).ConflictsWith(HistoryId.Parse(other.History));
 
     public bool HasV3Write(ulong index) => index <= BackendIndex || HasEntry(index);
 

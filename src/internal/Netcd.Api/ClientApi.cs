@@ -142,7 +142,7 @@ public sealed class ClientApi : IHttpHandler
 
         if (_member.ServesOnlyProbes && !MetricsApi.HasPath(exchange.Path) && !IsForV3(exchange.Path))
         {
-            JsonErrorResponse.Write(exchange, statusCode: 503, "netcd: this member has not caught up yet");
+            JsonErrorResponse.Write(exchange, statusCode: 503, _member.NotReadyMessage);
             return ValueTask.CompletedTask;
         }
 

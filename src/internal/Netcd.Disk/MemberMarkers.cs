@@ -9,6 +9,7 @@ public sealed class MemberMarkers
 {
     private const string ScrubPrefix = "scrubbed-";
     private const string HistoryPrefix = "history-";
+    private const string RestoredPrefix = "restored-from-";
     private const string ClockPrefix = "clock-offset_";
 
     private readonly IFileSystem _fileSystem;
@@ -32,13 +33,6 @@ public sealed class MemberMarkers
     {
         get => Marker("forced-despite-quorum").IsSet;
         set => Marker("forced-despite-quorum").Set(value);
-    }
-
-    /// <summary>Whether a forced member has outlived its quorum in its last run, which had <c>--force-despite-quorum</c>.</summary>
-    public bool HasLostQuorum
-    {
-        get => Marker("lost-quorum").IsSet;
-        set => Marker("lost-quorum").Set(value);
     }
 
     /// <summary>Whether the member has started empty under an ID that may have run before, and has yet to catch up.</summary>
@@ -74,16 +68,30 @@ public sealed class MemberMarkers
 
     /// <summary>Returns the default if there is none, or if a program that knows no IDs has run since, under any leader.</summary>
     public HistoryId ReadHistory() =>
-        ListHistories() is [var name] && HistorySeal.IsSet ? HistoryId.Parse(name[HistoryPrefix.Length..]) : default;
+        List(HistoryPrefix) is [var name] && HistorySeal.IsSet ? HistoryId.Parse(name[HistoryPrefix.Length..]) : default;
 
     /// <summary>Not thread-safe. A crash may leave none, which conflicts with nothing.</summary>
     public void SetHistory(HistoryId history)
     {
         var name = $"{HistoryPrefix}{history}";
-        ListHistories().FindAll(other => other != name).ForEach(other => Marker(other).Set(value: false));
+        List(HistoryPrefix).FindAll(other => other != name).ForEach(other => Marker(other).Set(value: false));
         Marker(name).Set(history != default);
         HistorySeal.Set(history != default);
     }
+
+    /// <summary>The clusters from which the data was restored, also by earlier restores.</summary>
+    public IReadOnlyList<ClusterId> ListRestoredFrom() =>
+    [
+        .. from name in List(RestoredPrefix)
+           select ulong.TryParse(name[RestoredPrefix.Length..], NumberStyles.AllowHexSpecifier, provider: null, out var id) ? id : 0 into id
+           where id != 0
+           select new ClusterId(id),
+    ];
+
+    public void AddRestoredFrom(ClusterId cluster) => Marker($"{RestoredPrefix}{cluster}").Set(value: true);
+
+    /// <summary>Deletes the file by which netcd 0.6.0 would force a new cluster after a rollback.</summary>
+    public void ClearLostQuorum() => Marker("lost-quorum").Set(value: false);
 
     /// <summary>Returns when the last scrub ended; null if none has.</summary>
     public DateTimeOffset? ReadScrubEnd() => ListScrubs()
@@ -127,8 +135,8 @@ public sealed class MemberMarkers
         }
     }
 
-    private List<string> ListHistories() => _fileSystem.DirectoryExists(_directory)
-        ? [.. _fileSystem.List(_directory).Where(static name => name.StartsWith(HistoryPrefix, StringComparison.Ordinal))]
+    private List<string> List(string prefix) => _fileSystem.DirectoryExists(_directory)
+        ? [.. _fileSystem.List(_directory).Where(name => name.StartsWith(prefix, StringComparison.Ordinal))]
         : [];
 
     private string? FindClockOffset() =>

@@ -49,11 +49,12 @@ public sealed class Member : IAsyncDisposable
     private readonly Lazy<Task> _handover;
     private readonly ArchiveComponents? _archive;
     private ITimer? _ticks;
-    private volatile QuorumLossRecorder? _quorumLoss;
 
     private Member(SharedComponents parts, StartupState start, Func<string> describeShortage, ArchiveStore? archive, IFileSystem files)
     {
         (_parts, _describeShortage) = (parts, describeShortage);
+        HasRunBefore = start.PublishedIndex is not null;
+        RestoredFrom = parts.Directory.Markers.ListRestoredFrom();
         parts.State.V2Store.SetHistorySize(parts.Options.WatchHistory);
         parts.State.V2Store.LimitHistory(Memory.V2HistoryBytesMax);
         V2AuthRecords = new V2AuthRecords(V2Store);
@@ -193,7 +194,7 @@ public sealed class Member : IAsyncDisposable
     /// </summary>
     public Task StartedWithoutQuorum { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Completes once a repair or a failing disk delays the member. If it is starting, probes should not wait for it.</summary>
+    /// <summary>Completes once a repair, a failing disk or another history delays the member. Probes should not wait for it.</summary>
     public Task HeldUp => _parts.Lifetime.HeldUp;
 
     /// <summary>Set by a host that opens the client port early, for probes and metrics. The APIs refuse all else meanwhile.</summary>
@@ -202,6 +203,11 @@ public sealed class Member : IAsyncDisposable
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
+
+    /// <summary>The error of both APIs while <see cref="ServesOnlyProbes"/> is set.</summary>
+    public string NotReadyMessage => "netcd: this member has not caught up yet" + (IsLeftOut
+        ? ": its peers have another history. Finish the restore at the other members, or move its data directory away and use --rejoin"
+        : "");
 
     /// <summary>Completes when the member has stopped. Faulted after a failure, with the reason for the operator.</summary>
     public Task<MemberStopReason> Completion => _parts.Lifetime.Completion;
@@ -382,6 +388,8 @@ public sealed class Member : IAsyncDisposable
         IsStateDamaged = IsStateDamaged,
         LastEntry = LastEntry,
         History = History.Own,
+        HasRunBefore = HasRunBefore,
+        RestoredFrom = RestoredFrom,
         HasHadRoom = V3.AutoDisarm.HasHadRoom,
         Settings = Settings,
     };
@@ -476,6 +484,12 @@ public sealed class Member : IAsyncDisposable
 
     internal HistoryGate History => _parts.History;
 
+    /// <inheritdoc cref="ClusterStatus.HasRunBefore"/>
+    internal bool HasRunBefore { get; }
+
+    /// <inheritdoc cref="MemberMarkers.ListRestoredFrom"/>
+    internal IReadOnlyList<ClusterId> RestoredFrom { get; }
+
     /// <inheritdoc cref="ClusterStatus.LastEntry"/>
     internal EntryId? LastEntry => Repair.Started.IsCompleted ? Progress.Last : null;
 
@@ -484,6 +498,8 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Whether a snapshot, <c>db</c> or a cache of it is being written now.</summary>
     internal bool IsSavingSnapshot => _housekeeping.IsSaving || _housekeeping.IsCaching;
+
+    private bool IsLeftOut => Progress.Leader == MemberId.None && History.ListRefused().Count > 0;
 
     /// <summary>Completes when the driver has reached everything now in its inbox and the WAL is synced, or has stopped.</summary>
     internal async Task DrainInboxAsync()
@@ -540,9 +556,9 @@ public sealed class Member : IAsyncDisposable
         RunInBackground("publication", () => Published);
         RunInBackground("check of v3 access", WarnIfV3IsOpenAsync);
         RunInBackground("cluster version", monitor.RunAsync);
-        if (_parts.Options.Forcing == Forcing.DespiteQuorum && _parts.Directory.BackupTimelines.ReadForcedIndex() > 0)
+        if (History.Own.IsFreshRestore)
         {
-            RunInBackground("record of a lost quorum", RecordQuorumLossAsync);
+            RunInBackground("check of a restored member", ReportIfLeftOutAsync);
         }
 
         if (Settings.MayChange)
@@ -567,17 +583,17 @@ public sealed class Member : IAsyncDisposable
         }
     }
 
-    private async Task RecordQuorumLossAsync()
+    /// <summary>Clients wait for a starting member. One that is restored beside another history may never have a leader.</summary>
+    private async Task ReportIfLeftOutAsync()
     {
-        // One of two voters has every acknowledged write. So it may also force if its peer has not returned after a power cut.
-        await await Task.WhenAny(Published, StartedWithoutQuorum);
-        if (_parts.Membership.Current.Members.Values.Count(static member => !member.IsLearner) != 2) // The log is replayed by now.
+        while (!Published.IsCompleted && !HeldUp.IsCompleted)
         {
-            await Published;
+            await Task.Delay(4 * ElectionTimeout, _parts.Time, _parts.Lifetime.Stopping); // Restored members elect a leader sooner.
+            if (IsLeftOut)
+            {
+                _parts.Lifetime.ReportHeldUp();
+            }
         }
-
-        _quorumLoss = new(_parts.Membership, _parts.Peers, Progress, _parts.Directory.Markers, _parts.Options, _parts.Logger);
-        await _quorumLoss.RunAsync(_parts.Time, _parts.Lifetime.Stopping);
     }
 
     /// <summary>Neither clients nor a backup may see the state of a member that has yet to get it back.</summary>
@@ -616,11 +632,6 @@ public sealed class Member : IAsyncDisposable
     private void OnStopped(MemberStopReason end)
     {
         _parts.Scrubber.Stop();
-        if (end != MemberStopReason.Removed)
-        {
-            _quorumLoss?.RecordAtStop();
-        }
-
         _parts.Directory.CloseCleanly();
         Release();
         _parts.Lifetime.Complete(end);

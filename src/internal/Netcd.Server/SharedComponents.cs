@@ -71,15 +71,17 @@ internal sealed class SharedComponents
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Votes = new EmptyVoterGate(options, start, directory.Markers, Membership, inquiry, Inbox, time, logger);
-        History = new HistoryGate(start.History, options.Guards, time, logger)
+        History = new HistoryGate(start.History, Membership, options.Guards, time, logger)
         {
             IsLogBlank = start is { History: { BaseRevision: 1, Value: 0 }, State.Snapshot.Index: 0 },
         };
         var isUnstartedRestore = start is { History.IsFreshRestore: true, State.HardState.Term: ClusterBootstrap.BootstrapTerm };
         var restore = new RepeatedRestoreGate(isUnstartedRestore, History, Membership, inquiry, time, logger);
+        var published = options.AdvertiseClientUrls is [] ? null : start.PublishedIndex; // Such a run makes the peers forget it.
+        var bootstrap = new SecondBootstrapGate(published, History, Membership, inquiry, time, logger);
         Receiver = new PeerReceiver(Id, Membership, Inbox)
         {
-            Admits = message => History.Admits(message) && restore.Admits(message) && Votes.Admits(message),
+            Admits = message => History.Admits(message) && restore.Admits(message) && bootstrap.Admits(message) && Votes.Admits(message),
         };
         VersionChoice = new VersionChoice(
             directory.Dialect, options.RequestedVersion, options.StandsFor, Membership, State.V2Store, start.Survey, logger);
@@ -104,6 +106,8 @@ internal sealed class SharedComponents
         Settings = new PeerSettings(Membership, shared, logger);
         PeerStatuses = new PeerStatusReader(Membership, Settings, inquiry, time, Lifetime.Stopping) { History = () => History.Own };
         Mixed.Prober.Probed += program => Settings.Record(program.Id, program.Status?.Settings);
+        Mixed.Prober.Probed += program =>
+            History.ReportStatus(program.Id, program.Status?.History ?? default, program.Status is { HasRunBefore: true });
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options, Membership, time, logger);
         Clients = new ClientTable(options.ElectionTicks, options.Threads, time, logger) { Guards = options.Guards };
         Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, () => directory.Wal.LastSyncTime, time);

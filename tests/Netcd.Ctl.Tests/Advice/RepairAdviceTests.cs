@@ -71,11 +71,13 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AwaitLogAsync("n3", "has another history.*netcdctl recover");
         await _cluster.AwaitLogAsync("n3", "founded cluster .* again.*netcdctl recover.*move the directory away and start again");
         _cluster.Kill("n3");
+        Read((await _cluster.RunAsync("n1", "doctor")).Output, "they exchange nothing");
         var old = _cluster.MoveAway(_cluster.DataOf("n3"));
         var asked = await _cluster.RunAsync("n1", $"recover {_cluster.DataOf("n1")} {_cluster.DataOf("n2")} {old}");
         Read(asked.Output, "(?s)have forked.*founded the cluster again");
         _cluster.Start("n3");
         await _cluster.UntilAsync("n3", "get other", "other");
+        Assert.DoesNotMatch("they exchange nothing", (await _cluster.RunAsync("n1", "doctor")).Output);
 
         await FollowAsync(await _cluster.SucceedAsync("n1", $"recover --from n3 {old}"));
         await _cluster.AssertStoredAsync(Three);
@@ -225,7 +227,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         var asked = await _cluster.RunAsync("n1", recover);
 
         Assert.Equal(5, asked.ExitCode);
-        Read(asked.Output, "(?s)have forked.*with the name of a copy of the other side");
+        Read(asked.Output, "(?s)have forked.*--from n1  v3 keys.*--from n2  v3 keys.*again with one of these");
         await FollowAsync(await _cluster.SucceedAsync("n1", $"{recover} --from n1"));
         await _cluster.AssertStoredAsync(Three);
     }

@@ -1,3 +1,6 @@
+using Netcd.Disk;
+using Netcd.Disk.Files;
+using Netcd.Disk.Reading;
 using Netcd.TestKit.Fixtures;
 
 namespace Netcd.Ctl.Tests.Recovery;
@@ -43,7 +46,7 @@ public sealed class RecoverCopiesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_snapshot_file_that_is_ahead_of_the_members_is_proposed()
+    public async Task A_snapshot_file_that_is_ahead_of_the_members_is_among_the_choices()
     {
         var older = Path.Combine(Data, "older");
         await RunAsync(exitCode: 0, "restore", "--data-dir", Data, "--without-v3", "--output-dir", older);
@@ -53,7 +56,7 @@ public sealed class RecoverCopiesTests : IDisposable
         var steps = await RunAsync(exitCode: 0, "recover", member, Db, "--from", Db);
 
         Assert.Matches(@"db has v3 keys: [1-9]\d*, v2 keys: 0, v3 users: \d+, last revision: \d+", question);
-        Assert.EndsWith($"--from {Db}\n", question, StringComparison.Ordinal);
+        Assert.Contains($"\n  --from {Db}  v3 keys: ", question, StringComparison.Ordinal);
         Assert.Contains($"restore --snapshot {Db} ", steps, StringComparison.Ordinal);
     }
 
@@ -67,6 +70,41 @@ public sealed class RecoverCopiesTests : IDisposable
         var question = await RunAsync(exitCode: 5, "recover", cluster.DataDirectories[0], backup);
 
         Assert.Contains("you must choose", question, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Two_clusters_are_a_fork_whose_sides_can_be_chosen_although_their_members_have_one_name()
+    {
+        string[] members = [Path.Combine(Data, "full", "default"), Path.Combine(Data, "empty", "default")];
+        await RunAsync(exitCode: 0, "restore", "--data-dir", Data, "--output-dir", Path.Combine(Data, "full"));
+        await RunAsync(exitCode: 0, "restore", "--data-dir", Data, "--without-v3", "--output-dir", Path.Combine(Data, "empty"));
+
+        var lines = (await RunAsync(exitCode: 5, ["recover", .. members])).TrimEnd().Split('\n');
+
+        Assert.Matches("v3 keys: [1-9]", lines[^3]);
+        Assert.Matches("v3 keys: 0", lines[^2]);
+        Assert.DoesNotMatch("--from", lines[^1]);
+        foreach (var (member, line) in members.Zip(lines[^3..]))
+        {
+            var steps = await RunAsync(exitCode: 0, ["recover", .. members, .. line.Trim().Split(' ')[..2]]);
+            Assert.Contains($"restore --data-dir {member} ", steps, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_restored_directory_names_the_first_cluster_also_after_a_backup_or_from_a_db()
+    {
+        var backup = Path.Combine(Data, "nightly");
+        await RunAsync(exitCode: 0, "backup", "--data-dir", Data, "--backup-dir", backup);
+
+        await RunAsync(exitCode: 0, "restore", "--data-dir", backup, "--output-dir", Path.Combine(Data, "a"));
+        await RunAsync(exitCode: 0, "restore", "--snapshot", Db, "--recovery", "--output-dir", Path.Combine(Data, "b"));
+
+        var first = Open(Data).Read().Content.Metadata.Cluster;
+        Assert.All(["a", "b"], name => Assert.Contains(first, Open(Path.Combine(Data, name, "default")).RestoredFrom));
+
+        static DirectoryReader Open(string path) =>
+            new(new PhysicalFileSystem(), new DataDirectoryOptions { Path = path, LeavesV3DataUntouched = true });
     }
 
     private static async Task<string> RunAsync(int exitCode, params string[] arguments)

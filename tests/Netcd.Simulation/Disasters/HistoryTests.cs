@@ -64,14 +64,132 @@ public sealed class HistoryTests
         Assert.Equal(files, Hosts[0].Files.List("/data/member/wal"));
     }
 
-    [Fact]
-    public void A_survivor_exits_beside_the_leader_of_a_second_bootstrap()
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    public void A_survivor_exits_beside_the_leader_of_a_second_bootstrap(bool hasId, bool havePeersId)
     {
-        Wipe(1, 2);
+        BootstrapAgain(hasId);
+        Hosts.ForEach(static host => host.TurnOff(disk: null));
+        Hosts[(havePeersId ? 3 : 1)..].ForEach(static host => ForgetHistory(host.Files));
+
         Start(1, 2, 0);
         _cluster.Pass(seconds: 3);
 
         Assert.Matches("founded cluster .* again", Hosts[0].LastRefusal);
+        Assert.Equal(["other"], KeysOf(1));
+        var copies = Array.ConvertAll(_cluster.CopyDisks(), StartTests.ReadCopy);
+        Assert.Equal(RecoveryVerdict.Fork, RecoveryPlan.Of(copies, wanted: null).Verdict);
+    }
+
+    [Fact]
+    public void A_survivor_without_an_ID_forms_no_quorum_with_one_member_of_a_second_bootstrap()
+    {
+        BootstrapAgain(hasSurvivorId: false);
+        Hosts[1].TurnOff(disk: null);
+
+        Start(0);
+        _cluster.Pass(seconds: 20);
+
+        Assert.Null(_cluster.FindLeader());
+        Assert.Equal([.. SavedKeys, .. ClusterPast.NewKeys], KeysOf(0));
+        Assert.Equal(["other"], KeysOf(2));
+    }
+
+    [Fact]
+    public void A_member_without_an_ID_forms_a_quorum_with_a_peer_that_stopped_before_its_first_start()
+    {
+        Wipe(0, 1, 2);
+        Start(1, 2);
+        Hosts[2].TurnOff(disk: null);
+        Start(0);
+        _cluster.Write("key");
+        Hosts.ForEach(static host => host.TurnOff(disk: null));
+        ForgetHistory(Hosts[0].Files);
+
+        Start(2, 0);
+
+        Assert.True(DisasterCluster.Has(_cluster.Leader, "key"));
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    public void All_peers_report_a_survivor_until_it_has_their_history_or_is_removed(bool hasId, bool isRemoved)
+    {
+        BootstrapAgain(hasId);
+        Hosts[0].Start();
+        _cluster.Pass(seconds: 0.9); // Too short for a campaign.
+        Hosts[0].TurnOff(disk: null);
+        Array.ForEach([30, 30, 30], seconds => _cluster.Pass(seconds));
+        Assert.All(Hosts[1..], static host => Assert.Single(host.Member!.History.ListRefused()));
+        Start(0);
+        Wipe(0);
+
+        if (isRemoved)
+        {
+            _cluster.Remove(Hosts[0]);
+        }
+        else
+        {
+            Start(0);
+        }
+
+        _cluster.Pass(seconds: 1);
+        Assert.All(Hosts[1..], static host => Assert.Empty(host.Member!.History.ListRefused()));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_restored_member_that_stays_out_says_so_until_the_restore_is_finished_or_it_rejoins(bool rejoins)
+    {
+        Start(0, 1, 2);
+        Restore(0);
+        Start(0);
+        Assert.True(Hosts[0].Member!.HeldUp.IsCompleted);
+        Assert.Contains("another history", Hosts[0].Member!.NotReadyMessage, StringComparison.Ordinal);
+
+        if (rejoins)
+        {
+            Wipe(0);
+            _cluster.StartRejoining(Hosts[0], through: Hosts[1]);
+        }
+        else
+        {
+            Array.ForEach([1, 2], Restore);
+            Start(1, 2);
+        }
+
+        _cluster.Await("it to serve", () => Hosts[0].Member is { Published.IsCompletedSuccessfully: true });
+        Assert.Equal(rejoins, KeysOf(0).Contains("new3"));
+        Assert.All(Hosts, static host => Assert.Empty(host.Member!.History.ListRefused()));
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void An_empty_member_gets_all_keys_from_peers_that_know_no_base_revision(bool wasRestored, bool hasValue)
+    {
+        Wipe(0, 1, 2);
+        Hosts[..(wasRestored ? 3 : 0)].ForEach(host => Restore(host.Number));
+        Start(0, 1, 2);
+        Hosts.ForEach(static host => host.TurnOff(disk: null));
+        Hosts.ForEach(static host => ForgetHistory(host.Files));
+        Start(hasValue ? [0, 1, 2] : []);
+        Hosts.ForEach(static host => host.TurnOff(disk: null));
+        Wipe(0);
+
+        Start(0, 1, 2);
+        _cluster.Write("later");
+
+        _cluster.Await("it to serve", () => Hosts[0].HasPublished && KeysOf(0).Contains("later"));
+        Assert.Equal([.. wasRestored ? SavedKeys : [], "later"], KeysOf(0));
     }
 
     [Theory]
@@ -221,6 +339,34 @@ public sealed class HistoryTests
         _cluster.Write("anew");
     }
 
+    [Fact]
+    public void Refused_empty_members_need_no_supervisor_once_all_are_emptied()
+    {
+        Wipe(1, 2);
+        Start(0, 1, 2);
+        Hosts.ForEach(static host => host.TurnOff(disk: null));
+        Hosts.ForEach(static host => host.IsSupervised = false);
+        Wipe(0);
+
+        Start(2, 1, 0);
+
+        _cluster.Await("all to serve", () => Hosts.TrueForAll(static host => host.Member is { Published.IsCompletedSuccessfully: true }));
+    }
+
+    [Fact]
+    public void A_waiting_member_exits_if_its_directory_is_replaced()
+    {
+        Wipe(1);
+        Start(0, 1);
+        Hosts[0].TurnOff(disk: null);
+        _cluster.Pass(seconds: 15);
+
+        Hosts[1].Files.Rename("/data/member", "/former");
+        _cluster.Pass(seconds: 4);
+
+        Assert.Matches("was replaced while this member waited", Hosts[1].LastRefusal);
+    }
+
     /// <summary>Makes a directory like one of 0.5.0.</summary>
     internal static void ForgetHistory(MemoryFileSystem disk)
     {
@@ -231,6 +377,14 @@ public sealed class HistoryTests
                 disk.DeleteFile($"/data/member/{name}");
             }
         }
+    }
+
+    private void BootstrapAgain(bool hasSurvivorId)
+    {
+        Hosts[..(hasSurvivorId ? 0 : 1)].ForEach(static host => ForgetHistory(host.Files));
+        Wipe(1, 2);
+        Start(1, 2);
+        _cluster.Write("other");
     }
 
     private void AssertOneId() =>

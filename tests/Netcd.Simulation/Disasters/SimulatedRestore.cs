@@ -92,7 +92,12 @@ internal static class SimulatedRestore
 
         MemoryFileSystem[] Write(V2Store v2, RecoveredState log, V3Data v3, ParentTimeline? parent)
         {
-            var copy = new DataCopy(v2, log, members, Dialect.Etcd34, v3, v2Bump: 0) { Parent = parent, IgnoresForce = members.Count > 1 };
+            var copy = new DataCopy(v2, log, members, Dialect.Etcd34, v3, v2Bump: 0)
+            {
+                Parent = parent,
+                RestoredFrom = [log.Metadata.Cluster],
+                IgnoresForce = members.Count > 1,
+            };
             var cluster = new ClusterId(random.Next());
             var restored = names.Select(static _ => new MemoryFileSystem()).ToArray();
             members.ForEach(member => copy.Write(

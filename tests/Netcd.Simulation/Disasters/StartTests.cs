@@ -255,55 +255,133 @@ public sealed class StartTests
     }
 
     [Theory]
-    [InlineData(true, true, 3)]
-    [InlineData(true, false, 1)]
-    [InlineData(false, false, 3)] // A power cut.
-    public void One_of_three_voters_insists_again_only_if_it_has_outlived_peers_that_stay_down(bool outlives, bool doPeersBoot, int members)
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void An_emptied_majority_elects_no_survivor_that_may_be_behind_the_backup_until_that_is_given_up(bool isStale, bool isStoreDown)
     {
-        var cluster = Boot(Current, Wiped, Wiped, Gone);
-        Force(cluster, 0, insists: true);
-        cluster.Hosts[1..3].ForEach(host => cluster.Rejoin(host, asStandby: false));
-        cluster.Pass(seconds: 6);
-        cluster.Hosts[1..].ForEach(static host => host.CutPower(CrashKind.KillProcess));
-        cluster.Pass(seconds: outlives ? 6 : 0);
-        cluster.Hosts[0].CutPower(CrashKind.KillProcess);
+        var cluster = BootBesideEmptied(isStale ? Stale : Current, isStoreDown);
+        Assert.Null(cluster.FindLeader());
 
-        Start(cluster, doPeersBoot ? [0, 1, 2] : [0]);
-        cluster.Pass(seconds: 20);
+        cluster.Hosts[1].CutPower(CrashKind.KillProcess);
+        cluster.Hosts[1].Options = cluster.Hosts[1].Options with { Archive = null };
+        Start(cluster, 1);
 
-        Assert.Equal(members, cluster.Hosts[0].ServingMember?.Cluster.Members.Count);
+        Assert.True(DisasterCluster.Has(cluster.Leader, "old"));
     }
 
     [Fact]
-    public void A_member_that_insists_forces_a_new_cluster_at_each_failover()
+    public void An_emptied_majority_elects_the_survivor_once_it_can_read_the_backup()
+    {
+        var cluster = BootBesideEmptied(Current, isStoreDown: true);
+
+        cluster.Bucket!.IsDown = false;
+
+        Assert.True(DisasterCluster.Has(cluster.Leader, "new3"));
+    }
+
+    [Fact]
+    public void Recover_brings_back_what_a_survivor_lacks_that_was_not_elected()
+    {
+        var cluster = BootBesideEmptied(Stale, isStoreDown: false);
+        var disks = cluster.CopyDisks();
+        SurvivingCopy[] copies = [ReadCopy(disks[0])];
+        using var store = DisasterCluster.Open(cluster.Bucket!);
+
+        var plan = RecoveryPlan.Of(copies, SurvivingBackup.Read(store, copies, named: null, Path.GetTempPath()), wanted: null, gone: []);
+        cluster = new DisasterCluster(voters: 3, SimulatedRestore.Run(plan, disks, cluster.Bucket, seed: 1), bucket: null, hour: 100);
+        Start(cluster, 0, 1, 2);
+
+        Assert.True(DisasterCluster.Has(cluster.Leader, "new3"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Replacements_wait_beside_the_cluster_that_was_recovered_without_them_until_they_rejoin_or_start_anew(bool rejoins)
+    {
+        var copy = ReadCopy(DisasterCluster.Copy(_past.Current[0]));
+        var plan = RecoveryPlan.Of([copy], SurvivingBackup.None, copy, gone: ["n1", "n2", "n3"]);
+        var disks = SimulatedRestore.Run(plan, _past.Current, bucket: null, seed: 1);
+        var cluster = new DisasterCluster(voters: 3, disks[..3], bucket: null, ClusterPast.HourAfter);
+        Start(cluster, 0, 1, 2);
+        cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.LoseUnsynced));
+        Start(cluster, 1, 2);
+        cluster.Pass(seconds: 30);
+        Start(cluster, 0);
+        Assert.All(cluster.Hosts[1..], static host => Assert.Null(host.Member));
+
+        foreach (var host in cluster.Hosts[1..])
+        {
+            host.CutPower(CrashKind.KillProcess);
+            if (rejoins)
+            {
+                cluster.StartRejoining(host, through: cluster.Hosts[0]);
+                continue;
+            }
+
+            host.Options = host.Options with { InitialClusterToken = "new" };
+            host.Start();
+        }
+
+        cluster.Await("all to serve", () => cluster.Hosts.TrueForAll(static host => host.HasPublished));
+        Assert.Equal(rejoins, DisasterCluster.Has(cluster.Hosts[1].Member, "new3"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void One_of_three_voters_forces_again_only_after_a_start_without_the_flags(bool startsWithout)
+    {
+        var cluster = Boot(Current, Wiped, Wiped, Gone);
+        var host = cluster.Hosts[0];
+        Force(cluster, 0, insists: true);
+        cluster.Hosts[1..3].ForEach(peer => cluster.Rejoin(peer, asStandby: false));
+        cluster.Pass(seconds: 6);
+        cluster.Hosts[1..].ForEach(static peer => peer.CutPower(CrashKind.KillProcess));
+        cluster.Pass(seconds: 6);
+        host.CutPower(CrashKind.KillProcess);
+        host.Options = host.Options with { ForceNewCluster = !startsWithout, ForceDespiteQuorum = !startsWithout };
+        Start(cluster, 0);
+        host.CutPower(CrashKind.KillProcess);
+
+        Force(cluster, 0, insists: true);
+        cluster.Pass(seconds: 20);
+
+        Assert.Equal(startsWithout ? 1 : 3, host.ServingMember?.Cluster.Members.Count);
+    }
+
+    [Fact]
+    public void One_of_two_voters_that_insists_forces_a_new_cluster_at_each_failover()
     {
         var cluster = Boot(Current, Wiped, Gone, Gone);
         Force(cluster, 0, insists: true);
         cluster.Rejoin(cluster.Hosts[1], asStandby: false);
-        cluster.Hosts[1].CutPower(CrashKind.KillProcess);
-        cluster.Pass(seconds: 6);
-        cluster.Hosts[0].CutPower(CrashKind.KillProcess);
+        cluster.Write("last");
+        cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.LoseUnsynced));
 
         Start(cluster, 0);
 
         Assert.Single(cluster.Leader.Cluster.Members);
+        Assert.True(DisasterCluster.Has(cluster.Leader, "last"));
     }
 
     [Fact]
-    public void One_of_two_voters_waits_for_its_peer_after_a_power_cut_and_forces_at_the_next_start()
+    public void One_of_two_voters_does_not_insist_if_its_log_may_have_added_a_third()
     {
         var cluster = Boot(Current, Wiped, Gone, Gone);
         Force(cluster, 0, insists: true);
         cluster.Rejoin(cluster.Hosts[1], asStandby: false);
+        cluster.Pass(seconds: 6);
+        var leader = cluster.Leader;
+        cluster.Hosts[1].Process!.FreezeUntil(cluster.Timeline.Now + TimeSpan.FromMinutes(10));
+        cluster.Hosts[0].Process!.Spawn(async () => await leader.Changes.AddAsync(["http://n2:2380"], isForced: true, default));
+        cluster.Pass(seconds: 6);
         cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
 
         Start(cluster, 0);
         cluster.Pass(seconds: 20);
-        Assert.Null(cluster.FindLeader());
-        cluster.Hosts[0].CutPower(CrashKind.KillProcess);
-        Start(cluster, 0);
 
-        Assert.Single(cluster.Leader.Cluster.Members);
+        Assert.Null(cluster.FindLeader());
     }
 
     [Fact]
@@ -405,6 +483,7 @@ public sealed class StartTests
         using var store = DisasterCluster.Open(cluster.Bucket!);
         var old = store.ListBases()[0].Chain.TimelineId;
         Start(cluster, 0, 1, 2);
+        cluster.Write("other");
         cluster.AwaitBackup();
         var first = cluster.FindLeader()!;
         first.CutPower(CrashKind.KillProcess);
@@ -412,6 +491,7 @@ public sealed class StartTests
 
         Assert.Equal([old], cluster.Leader.ArchiveStatus!.LeftBehind);
         Assert.Equal(RecoveryVerdict.Choose, Plan().Verdict);
+        Assert.True(Plan().HasSides);
         Assert.Equal(old, Plan().Proposed.Name);
         new LeftTimelines(store).Dismiss(old);
         cluster.Await("the report to end", () => cluster.Leader.ArchiveStatus!.LeftBehind is []);
@@ -505,6 +585,17 @@ public sealed class StartTests
     {
         cluster.Hosts[member].Options = cluster.Hosts[member].Options with { ForceNewCluster = true, ForceDespiteQuorum = insists };
         Start(cluster, member);
+    }
+
+    private DisasterCluster BootBesideEmptied(MemberFate survivor, bool isStoreDown)
+    {
+        var cluster = Boot(survivor, Wiped, Wiped, Gone);
+        var all = cluster.Hosts[3].Options.InitialCluster;
+        cluster.Hosts.ForEach(host => host.Options = host.Options with { JoinsExisting = true, InitialCluster = all });
+        cluster.Bucket!.IsDown = isStoreDown;
+        Start(cluster, 0, 1, 2);
+        cluster.Pass(seconds: 20);
+        return cluster;
     }
 
     private DisasterCluster Boot(params MemberFate[] fates) =>

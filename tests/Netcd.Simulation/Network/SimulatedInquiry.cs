@@ -42,6 +42,8 @@ internal sealed class SimulatedInquiry(
         member => Encoding.UTF8.GetBytes(
             (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{")
             + $"\"historyId\":\"{member.History.Own}\","
+            + (member.HasRunBefore ? "\"hasRunBefore\":true," : "")
+            + $"\"restoredFrom\":\"{string.Join(',', member.RestoredFrom)}\","
             + (member.LastEntry is { } last ? $"\"lastTerm\":{last.Term},\"lastIndex\":{last.Index}," : "")
             + $"\"backupIndex\":{member.BackupIndex},"
             + (member.IsStateDamaged ? "\"stateDamaged\":true," : "")

@@ -12,8 +12,8 @@ internal static class ArchiveRestore
     /// <summary>Rebuilds the point in time that the flags name, and passes it on with the amount by which to raise its revision.</summary>
     /// <param name="call">The command.</param>
     /// <param name="output">Where the result is going.</param>
-    /// <param name="write">Writes the result.</param>
-    public static Task RunAsync(Invocation call, string output, Action<ArchiveReplay, ulong> write)
+    /// <param name="write">Writes the result. It also gets the clusters that have written to the backup.</param>
+    public static Task RunAsync(Invocation call, string output, Action<ArchiveReplay, ulong, ClusterId[]> write)
     {
         var pointInTime = ArchiveFlags.PointInTimeOf(call);
         return ArchiveSession.RunAsync(call, session =>
@@ -22,7 +22,8 @@ internal static class ArchiveRestore
             using var replay = session.Replay(pointInTime.FindIn(timeline), pointInTime, output);
             var point = replay.Point;
             var margin = call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : RestoreBump.Margin;
-            write(replay, RestoreBump.Of(session.Store, timeline, point, margin));
+            var clusters = session.AllTimelines.Select(static bases => new ClusterId(bases.First().Chain.Cluster));
+            write(replay, RestoreBump.Of(session.Store, timeline, point, margin), [.. clusters]);
             ResultPrinter.Print(call, $"Restored {point} of history {timeline[0].Chain.TimelineId}.", json =>
             {
                 json.WriteString("history", timeline[0].Chain.TimelineId);
@@ -40,7 +41,7 @@ internal static class ArchiveRestore
             throw ArchiveFlags.Error($"{path} exists. Nothing was changed. Move it away, or choose another --output-file");
         }
 
-        await RunAsync(call, path, (replay, bump) =>
+        await RunAsync(call, path, (replay, bump, _) =>
         {
             var v3 = replay.FreezeV3().Bump(bump, path, out var scratch);
             using (scratch)

@@ -79,7 +79,8 @@ internal static class DoctorCommand
         FindingLevel.Fault,
         $"{seed.Url.OriginalString} belongs to another cluster than the endpoints before it",
         "Give endpoints of one cluster. If it should be one, a member was started with --initial-cluster-state new by "
-            + "mistake: move its data directory away, run member add for it, and start it with the values that this prints.");
+            + "mistake: move its data directory away, run member add for it, and start it with the values that this prints. If a majority "
+            + "has lost its data, \"netcdctl recover\" shows first what each side has.");
 
     private static async Task<List<ExaminedMember>> CheckMembersAsync(
         NetcdClientOptions options, List<SeedEndpoint> seeds, List<Finding> findings)

@@ -20,6 +20,11 @@ internal static class EndpointDiagnosis
     {
         var failure = (problem as ClusterUnavailableException)?.Failures[^1];
         var reason = failure?.Reason ?? problem.Message;
+        if (reason.Contains($"{NotCaughtUp}: its peers have another history", StringComparison.Ordinal))
+        {
+            return HistoryDiagnosis.Fault($"{url.OriginalString} has another history than its peers, and serves no client");
+        }
+
         if (reason.Contains(NotCaughtUp, StringComparison.Ordinal))
         {
             return new Finding(

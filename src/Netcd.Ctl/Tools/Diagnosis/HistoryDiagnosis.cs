@@ -12,10 +12,10 @@ internal static class HistoryDiagnosis
         from reporter in members.Zip(metrics)
         from refused in reporter.Second?.OtherHistories ?? []
         let peer = members.FirstOrDefault(member => member.Id == refused.Peer)
-        select new Finding(
-            FindingLevel.Fault,
-            SingleLine.Escape(
-                $"Member {MemberDiagnosis.NameOf(reporter.First)} has history {refused.Own}, and member "
-                + $"{(peer is null ? refused.Peer : MemberDiagnosis.NameOf(peer))} has {refused.Theirs}: they exchange nothing"),
-            "See \"Members have different histories\" in disaster-recovery.md.");
+        select Fault(
+            $"Member {MemberDiagnosis.NameOf(reporter.First)} has history {refused.Own}, and member "
+            + $"{(peer is null ? refused.Peer : MemberDiagnosis.NameOf(peer))} has {refused.Theirs}: they exchange nothing");
+
+    public static Finding Fault(string text) =>
+        new(FindingLevel.Fault, SingleLine.Escape(text), "See \"Members have different histories\" in disaster-recovery.md.");
 }

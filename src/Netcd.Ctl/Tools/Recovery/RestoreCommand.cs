@@ -57,21 +57,22 @@ internal static class RestoreCommand
             if (source is not null)
             {
                 var markers = new BackupTimelineMarkers(SourceDirectory.Files, source);
+                var reader = SourceDirectory.ReaderOf(call.Console, source);
                 await V3Data.UseAsync(
-                    SourceDirectory.ReaderOf(call.Console, source), withoutV3,
-                    (log, v3) => Write(log, v3, v2: null, markers.ParentOfCopy(log)));
+                    reader, withoutV3,
+                    (log, v3) => Write(log, v3, v2: null, markers.ParentOfCopy(log), [log.Metadata.Cluster, .. reader.RestoredFrom]));
             }
             else if (snapshot is not null)
             {
                 var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []) { StorageVersion = snapshot.StorageVersion };
-                contents = Write(emptyLog, v3, v2: null, parent: null);
+                contents = Write(emptyLog, v3, v2: null, parent: null, [snapshot.DeriveClusterId()]);
             }
             else
             {
-                await ArchiveRestore.RunAsync(call, output, (replay, needed) =>
+                await ArchiveRestore.RunAsync(call, output, (replay, needed, clusters) =>
                 {
                     bump = needed;
-                    Write(emptyLog, withoutV3 ? V3Data.None : replay.FreezeV3(), replay.V2Store, replay.AsParent);
+                    Write(emptyLog, withoutV3 ? V3Data.None : replay.FreezeV3(), replay.V2Store, replay.AsParent, clusters);
                 });
             }
         }
@@ -110,7 +111,7 @@ internal static class RestoreCommand
 
         return ExitCode.Success;
 
-        V3Contents? Write(RecoveredState content, V3Data v3, V2Store? v2, ParentTimeline? parent)
+        V3Contents? Write(RecoveredState content, V3Data v3, V2Store? v2, ParentTimeline? parent, ClusterId[] restoredFrom)
         {
             if (!v3.IsEmpty && dialect == Dialect.Etcd23)
             {
@@ -123,9 +124,12 @@ internal static class RestoreCommand
                 v3 = bump == 0 || dialect == Dialect.Etcd23 ? v3
                     : v3.Bump(bump, output, out replay) ?? throw Error($"--bump-revision {bump} leaves no revision for later writes");
                 var counted = saved is null ? null : V3Contents.Read(v3.Buckets);
-                var copy = v2 is null
-                    ? new DataCopy(content, members, dialect, v3, v2Bump: bump) { Parent = parent, IgnoresForce = ignoresForce }
-                    : new DataCopy(v2, content, members, dialect, v3, v2Bump: bump) { Parent = parent, IgnoresForce = ignoresForce };
+                var copy = new DataCopy(v2 ?? DataCopy.ReplayV2(content), content, members, dialect, v3, v2Bump: bump)
+                {
+                    Parent = parent,
+                    RestoredFrom = restoredFrom,
+                    IgnoresForce = ignoresForce,
+                };
                 using var progress = new ProgressLine(call.Console, copy.EntryCount);
                 copy.WriteTo([.. targets.Zip(members.Select(initialMember => new WalMetadata(initialMember.Id, cluster)))], progress.Show);
                 return counted;

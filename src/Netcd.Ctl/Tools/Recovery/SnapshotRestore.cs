@@ -37,7 +37,8 @@ internal static class SnapshotRestore
                 ?? throw V3Exit.Usage($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
             var contents = V3Contents.Read(v3.Buckets);
             var log = SavedSnapshot.LogFor(members.Count);
-            new DataCopy(log, members, Dialect.Etcd34, v3, v2Bump: 0).WriteTo([(target, identity)], static _ => { });
+            new DataCopy(log, members, Dialect.Etcd34, v3, v2Bump: 0) { RestoredFrom = [snapshot.DeriveClusterId()] }
+                .WriteTo([(target, identity)], static _ => { });
             console.Errors.WriteLine(
                 $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
                 + $"{contents}. A snapshot has no v2 keys.");

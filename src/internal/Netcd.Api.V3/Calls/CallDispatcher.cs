@@ -83,7 +83,7 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
     {
         if (member.ServesOnlyProbes)
         {
-            throw RpcErrors.NotReady();
+            throw RpcErrors.NotReady(member.NotReadyMessage);
         }
 
         var access = call.Method.AccessOf(call.Request);

@@ -124,7 +124,7 @@ internal static class RpcErrors
     public static RpcException TooManyUsersAndRoles(long bytesMax) =>
         New(StatusCode.ResourceExhausted, $"users and roles would take more than {bytesMax >> 20} MiB; delete some first");
 
-    public static RpcException NotReady() => new(new Status(StatusCode.Unavailable, "netcd: this member has not caught up yet"));
+    public static RpcException NotReady(string message) => new(new Status(StatusCode.Unavailable, message));
 
     public static RpcException NoLeader() => New(StatusCode.Unavailable, "no leader");
 

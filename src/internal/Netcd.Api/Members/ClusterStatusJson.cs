@@ -99,6 +99,13 @@ internal static class ClusterStatusJson
         json.Raw("]"u8);
         json.Raw(",\"historyId\":"u8);
         json.Text(status.History.ToString());
+        json.Raw(status.HasRunBefore ? ",\"hasRunBefore\":true"u8 : default);
+        if (status.RestoredFrom.Count > 0)
+        {
+            json.Raw(",\"restoredFrom\":"u8);
+            json.Text(string.Join(',', status.RestoredFrom));
+        }
+
         if (status.LastEntry is { } last)
         {
             json.Raw(",\"lastTerm\":"u8);

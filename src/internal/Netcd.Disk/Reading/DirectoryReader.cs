@@ -48,6 +48,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <inheritdoc cref="MemberMarkers.ReadHistory"/>
     public HistoryId History => Markers.ReadHistory();
 
+    /// <inheritdoc cref="MemberMarkers.ListRestoredFrom"/>
+    public IReadOnlyList<ClusterId> RestoredFrom => Markers.ListRestoredFrom();
+
     /// <summary>The snapshot files, oldest first.</summary>
     public IReadOnlyList<string> SnapshotFiles =>
     [

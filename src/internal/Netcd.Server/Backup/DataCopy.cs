@@ -38,9 +38,7 @@ public sealed class DataCopy
     /// <param name="v3">The v3 data.</param>
     /// <param name="v2Bump">How much to raise the index of the v2 store.</param>
     public DataCopy(RecoveredState content, IReadOnlyList<RestoredMember> initialMembers, Dialect dialect, V3Data v3, ulong v2Bump)
-        : this(
-            LogReplay.RunV2(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick),
-            content, initialMembers, dialect, v3, v2Bump)
+        : this(ReplayV2(content), content, initialMembers, dialect, v3, v2Bump)
     {
     }
 
@@ -83,8 +81,15 @@ public sealed class DataCopy
     /// <summary>The timeline that the data comes from; null if that is unknown.</summary>
     public ParentTimeline? Parent { get; init; }
 
+    /// <summary>The clusters that the data comes from, as far as they are known.</summary>
+    public IReadOnlyList<ClusterId> RestoredFrom { get; init; } = [];
+
     /// <summary>Whether a <c>--force-new-cluster</c> at the first start counts as left over. It would split the new cluster.</summary>
     public bool IgnoresForce { get; init; }
+
+    /// <summary>Returns the v2 store after all entries of a log.</summary>
+    public static V2Store ReplayV2(RecoveredState content) =>
+        LogReplay.RunV2(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
 
     /// <summary>A random member or cluster ID, never zero.</summary>
     public static ulong NewId() => BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
@@ -142,6 +147,11 @@ public sealed class DataCopy
         directory.Create(identity);
         directory.Startup.WasForced = IgnoresForce;
         directory.Markers.WasForcedDespiteQuorum = IgnoresForce;
+        foreach (var cluster in RestoredFrom.Except([identity.Cluster]))
+        {
+            directory.Markers.AddRestoredFrom(cluster);
+        }
+
         if (Parent is { } parent)
         {
             directory.BackupTimelines.SetParent(parent);

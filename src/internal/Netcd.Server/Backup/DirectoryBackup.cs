@@ -25,7 +25,10 @@ public sealed record DirectoryBackup(IReadOnlyList<Entry> Log, int V2Keys, int V
         {
             var dialect = target.Dialect ?? Dialect.Etcd34;
             var v3 = dialect == Dialect.Etcd23 ? V3Data.None : found;
-            var copy = new DataCopy(content, initialMembers: [], dialect, v3, v2Bump: 0);
+            var copy = new DataCopy(content, initialMembers: [], dialect, v3, v2Bump: 0)
+            {
+                RestoredFrom = [content.Metadata.Cluster, .. source.RestoredFrom],
+            };
             var identity = new WalMetadata(new MemberId(DataCopy.NewId()), new ClusterId(DataCopy.NewId()));
             copy.WriteTo([(target, identity)], written => onProgress(written, copy.EntryCount));
             return new DirectoryBackup(content.Entries, copy.V2Keys, copy.EntryCount, !v3.IsEmpty, v3.IsEmpty && !found.IsEmpty);

@@ -8,6 +8,7 @@ using Netcd.Disk.Reading;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Server.Cluster;
 
 namespace Netcd.Server.Backup;
 
@@ -63,6 +64,20 @@ public sealed class SavedSnapshot : IDisposable
             .. Database.Buckets.Where(bucket => !OldClusterBuckets.Contains(bucket.Name))
                 .Select(bucket => bucket.Name == MvccBuckets.Meta ? MetaToRestore(bucket, hasUsers) : bucket),
         ];
+    }
+
+    /// <summary>Returns the ID of a cluster that is bootstrapped with the file's members. The file does not name its cluster.</summary>
+    public ClusterId DeriveClusterId()
+    {
+        var members = new List<MemberId>();
+        Database.Buckets.FirstOrDefault(static bucket => bucket.Name == "members")?.Read((key, _) =>
+        {
+            if (ClusterKeys.TryParseId(key, out var member))
+            {
+                members.Add(member);
+            }
+        });
+        return IdentityHash.OfCluster(members);
     }
 
     /// <exception cref="DataDirectoryException">The hash is missing or wrong.</exception>

@@ -11,7 +11,7 @@ namespace Netcd.Server.Cluster;
 /// Raft would append the new entry 21 to A's old log. The invariant is that Raft gets no message whose history conflicts with this
 /// member's. A sender without a history proves nothing, and passes (decision 87).
 /// </remarks>
-internal sealed class HistoryGate(HistoryId initial, GuardCounters guards, TimeProvider time, ILogger logger)
+internal sealed class HistoryGate(HistoryId initial, ClusterMembership membership, GuardCounters guards, TimeProvider time, ILogger logger)
 {
     /// <summary>Further senders are refused too, but not listed.</summary>
     private const int ListedMax = 64;
@@ -20,6 +20,7 @@ internal sealed class HistoryGate(HistoryId initial, GuardCounters guards, TimeP
 
     private readonly Lock _gate = new();
     private readonly Dictionary<MemberId, (HistoryId History, long At)> _refused = [];
+    private readonly Dictionary<MemberId, (HistoryId History, bool HasRunBefore)> _probed = [];
     private HistoryId _own = initial;
     private long? _refusedLeaderAt;
 
@@ -35,6 +36,7 @@ internal sealed class HistoryGate(HistoryId initial, GuardCounters guards, TimeP
         {
             using var scope = _gate.EnterScope();
             _own = value;
+            _refused.Clear();
         }
     }
 
@@ -99,12 +101,44 @@ internal sealed class HistoryGate(HistoryId initial, GuardCounters guards, TimeP
     {
         using var scope = _gate.EnterScope();
         _refused.Remove(peer);
+        _probed.Remove(peer);
     }
 
-    /// <summary>Returns the peers whose last message was refused, within the last minute.</summary>
+    /// <summary>Takes the status of a peer that has connected, which may exit without a message.</summary>
+    public void ReportStatus(MemberId peer, HistoryId history, bool hasRunBefore)
+    {
+        using var scope = _gate.EnterScope();
+        foreach (var removed in _probed.Keys.Where(membership.Current.Removed.Contains))
+        {
+            _probed.Remove(removed);
+        }
+
+        _probed[peer] = (history, hasRunBefore);
+        if (_refused.TryGetValue(peer, out var last) && last.History != history)
+        {
+            _refused.Remove(peer); // It has restarted with other data.
+        }
+    }
+
+    /// <summary>Returns the peers that had another history when they last connected, or were refused within the last minute.</summary>
     public IReadOnlyList<(MemberId Peer, HistoryId History)> ListRefused()
     {
         using var scope = _gate.EnterScope();
-        return [.. from peer in _refused where time.GetElapsedTime(peer.Value.At) < ListedFor select (peer.Key, peer.Value.History)];
+        var refused = from peer in _refused where time.GetElapsedTime(peer.Value.At) < ListedFor select (peer.Key, peer.Value.History);
+        var probed =
+            from peer in _probed
+            where _own.ConflictsWith(peer.Value.History) || (peer.Value is ({ Value: 0 }, HasRunBefore: true) && HasNeverRunHere(peer.Key))
+            select (peer.Key, peer.Value.History);
+
+        // An empty member has no data yet, and may still join.
+        return
+        [
+            .. refused.Concat(probed).DistinctBy(static peer => peer.Key)
+                .Where(peer => peer.History is not { BaseRevision: 1, Value: 0 } && !membership.Current.Removed.Contains(peer.Key)),
+        ];
     }
+
+    /// <summary>A peer that has run, but not in this history, refuses this member although it has no ID.</summary>
+    private bool HasNeverRunHere(MemberId peer) =>
+        _own.Value != 0 && membership.Current.Members.GetValueOrDefault(peer) is { HasPublished: false };
 }

@@ -60,6 +60,11 @@ internal sealed class HistoryTracker(
             gate.ReportAdmission(message.From);
         }
 
+        if (gate.IsLogBlank && message.History is { BaseRevision: 0 })
+        {
+            CheckUnknownBase(message);
+        }
+
         return true;
     }
 
@@ -93,6 +98,25 @@ internal sealed class HistoryTracker(
 
             Set(theirs.Value != 0 ? theirs : Own);
             ChooseIfSafe();
+        }
+    }
+
+    /// <summary>
+    /// A leader that does not know its base revision may have begun with a restore, whose log has no entry 1. So an empty member rejects
+    /// its appends, until it gets that entry or a snapshot.
+    /// </summary>
+    private void CheckUnknownBase(Message message)
+    {
+        switch (message.Type)
+        {
+            case MessageType.Append when message.Previous.Index == 0:
+            case MessageType.Heartbeat when message.Commit == node.Last.Index: // It has acknowledged such an append before a restart.
+                gate.IsLogBlank = false;
+                break;
+            case MessageType.Append when message.Commit > node.Last.Index: // An older snapshot would be ignored.
+            case MessageType.Snapshot:
+                node.NeedsSnapshot = true;
+                break;
         }
     }
 

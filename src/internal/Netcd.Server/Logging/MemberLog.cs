@@ -265,7 +265,8 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 7000, Level = LogLevel.Warning,
         Message = "--force-new-cluster does nothing, since {Reason}. This member continues with its peers. If they are lost for good, "
-            + "\"netcdctl recover\" gives the steps. The flag counts again after one start without it")]
+            + "\"netcdctl recover\" gives the steps. The flag counts again after one start without it: to force again, start this "
+            + "member without the force flags, stop it, and start it with them")]
     public static partial void DoesNotForce(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 7001, Level = LogLevel.Information, Message = "this standby takes {Count} newer entries from its backup")]
@@ -297,13 +298,22 @@ internal static partial class MemberLog
     public static partial void ArchiveLeftBehind(ILogger logger, string history);
 
     [LoggerMessage(EventId = 7082, Level = LogLevel.Warning,
-        Message = "this member had lost its quorum, and still has --force-despite-quorum. Unless a quorum responds within 15 s, it forces "
-            + "a new cluster again, without the writes that only its peers have")]
+        Message = "this member is one of two voters, and still has --force-despite-quorum. Unless a quorum responds within 15 s, it forces "
+            + "a new cluster again. Start the other voter to prevent that")]
     public static partial void WaitsBeforeForcingAgain(ILogger logger);
 
-    [LoggerMessage(EventId = 7083, Level = LogLevel.Warning,
-        Message = "cannot record whether this member has a quorum, which --force-despite-quorum needs at the next start: {Problem}")]
-    public static partial void QuorumLossNotSaved(ILogger logger, string problem);
+    [LoggerMessage(EventId = 7180, Level = LogLevel.Error, Message = "{Reason}")]
+    public static partial void StartWaits(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 7181, Level = LogLevel.Error,
+        Message = "this emptied member does not elect member {Peer}, whose backup has newer writes, up to {End}. Stop all members, and "
+            + "run \"netcdctl recover\" with the --backup-url")]
+    public static partial void CandidateIsBehindBackup(ILogger logger, MemberId peer, string end);
+
+    [LoggerMessage(EventId = 7182, Level = LogLevel.Error,
+        Message = "this emptied member does not elect member {Peer} until it can read the backup, which may have newer writes. To give "
+            + "those up, start this member once without --backup-url. The cause: {Cause}")]
+    public static partial void CandidateBackupIsUnread(ILogger logger, MemberId peer, string cause);
 
     [LoggerMessage(EventId = 7007, Level = LogLevel.Warning,
         Message = "cluster ID mismatch: this empty member waits, since {Url} runs another cluster than the flags describe, as after a "

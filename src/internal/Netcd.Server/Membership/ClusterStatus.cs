@@ -57,6 +57,12 @@ public sealed record ClusterStatus
     /// <summary>That of the reporting member.</summary>
     public HistoryId History { get; init; }
 
+    /// <summary>Whether the reporting member's log showed at its start that it has published itself.</summary>
+    public bool HasRunBefore { get; init; }
+
+    /// <inheritdoc cref="Disk.MemberMarkers.ListRestoredFrom"/>
+    public IReadOnlyList<ClusterId> RestoredFrom { get; init; } = [];
+
     /// <summary>Under a NOSPACE alarm, whether the reporting member has had free space for a while; otherwise null.</summary>
     public bool? HasHadRoom { get; init; }
 

@@ -20,7 +20,7 @@ namespace Netcd.Server.Startup;
 /// <para>
 /// So before an empty member listens to a candidate or a leader, it asks whether that member has seen it run. If so, it abstains until it
 /// has caught up. The invariant is that it never elects a log that lacks a write which some voter may still have. It therefore does vote
-/// once every other voter has reported the end of its log, and none is newer than the candidate's (decision 82).
+/// once every other voter has reported the end of its log, and neither they nor the backup is ahead of the candidate (decision 82).
 /// </para>
 /// </remarks>
 internal sealed class EmptyVoterGate(
@@ -34,6 +34,7 @@ internal sealed class EmptyVoterGate(
     private readonly Dictionary<MemberId, Message> _pending = [];
     private readonly HashSet<MemberId> _cleared = [];
     private readonly MemberRecord[] _joined = [.. start.JoinedMembers];
+    private readonly CandidateBackupCheck _backup = new(options, membership.ClusterId, inquiry, time, logger);
     private volatile bool _isOpen = !markers.Abstains && (start.IsRepair || !IsEmpty(start.State));
     private bool _abstains = markers.Abstains;
     private (MemberId Candidate, EntryId Last) _newest;
@@ -126,7 +127,7 @@ internal sealed class EmptyVoterGate(
             : (await probe.AskUntilAsync(urls, ListsSender)).Where(ListsSender);
         var hasRun = Volatile.Read(ref _abstains) || lists.Knowing(membership.Id).FirstUrl is not null;
         var mayBeNewest = message.Type is MessageType.Vote or MessageType.PreVote && isBootstrap == (lists.FirstUrl is null);
-        if (hasRun && mayBeNewest && await IsNewestAsync(message, lists, peers))
+        if (hasRun && mayBeNewest && await IsNewestAsync(message, lists, peers) && HasAllOfBackup(message, lists))
         {
             using var scope = _gate.EnterScope();
             _newest = (message.From, message.Previous);
@@ -148,6 +149,12 @@ internal sealed class EmptyVoterGate(
                 : peer.IsLearner));
         return Array.TrueForAll(verdicts, static isNotNewer => isNotNewer);
     }
+
+    /// <summary>A candidate that no list has is empty too, and has no backup. One of two voters has every committed entry.</summary>
+    private bool HasAllOfBackup(Message request, MemberLists lists) =>
+        lists.Members.FirstOrDefault(row => row.Id == request.From) is not { } candidate
+        || lists.Members.Count(static row => !row.IsLearner) <= 2
+        || _backup.Allows(MemberLists.RecordOf(candidate), request.Previous);
 
     /// <summary>Decides on the waiting message of a sender, by a list of its cluster. That is null if no peer has one.</summary>
     private void Judge(MemberId sender, RemoteCluster? cluster, bool hasRun, bool isBootstrap)

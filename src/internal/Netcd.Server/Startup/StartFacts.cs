@@ -15,6 +15,9 @@ public enum PeerVerdict
     Removed,
     OtherCluster,
 
+    /// <summary>One runs a cluster that was restored from the cluster of its flags.</summary>
+    Restored,
+
     /// <summary>One knew it at an earlier start, and may still have the data.</summary>
     KnownEarlier,
     Unasked,
@@ -51,10 +54,11 @@ public sealed record StartFacts
     /// <summary>That of the last start.</summary>
     public Forcing LastForcing { get; init; }
 
-    /// <inheritdoc cref="MemberMarkers.HasLostQuorum"/>
-    public bool HasLostQuorum { get; init; }
+    /// <summary>Whether the directory has ever been forced. Flags that never took effect do not begin to.</summary>
+    public bool HasForced { get; init; }
 
-    public int VoterCount { get; init; }
+    /// <summary>Whether every commit has needed this member, which therefore has every acknowledged write.</summary>
+    public bool IsOneOfTwoVoters { get; init; }
 
     /// <summary>Whether the directory lists other members.</summary>
     public bool HasPeers { get; init; }

@@ -1,8 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Raft.Membership;
+using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
-using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
@@ -14,13 +17,13 @@ namespace Netcd.Server.Startup;
 internal sealed class StartPlanner(
     MemberOptions options, DataDirectory directory, IClusterInquiry inquiry, TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan BootstrapTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>A cluster that is silent for so long is gone. A unit restarts a member within a third of that.</summary>
     private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(15);
 
-    private List<MemberRecord> _witnesses = [];
+    private readonly HashSet<string> _loggedWaits = [];
     private long? _waitingSince;
 
     /// <summary>The other initial members that run, if this one is to bootstrap.</summary>
@@ -36,9 +39,10 @@ internal sealed class StartPlanner(
     public async Task<(StartStep Step, string? Reason)> PlanAsync(
         StoredMembership? stored, PersistedRaftState log, CancellationToken cancellationToken)
     {
-        for (var facts = ReadFacts(stored); ;)
+        for (var facts = ReadFacts(stored, log); ;)
         {
             Invariant.Holds(!directory.Startup.HasBegunWriting);
+            RequireSameDirectory(facts);
             switch (StartTable.Choose(facts))
             {
                 case (StartStep.AskPeers, _):
@@ -46,8 +50,9 @@ internal sealed class StartPlanner(
                         ? AskInitialMembersAsync(facts, cancellationToken)
                         : AskMembersAsync(facts, stored, cancellationToken));
                     break;
-                case (StartStep.WaitAndAskPeers, _):
-                    await WaitAsync(facts, cancellationToken);
+                case (StartStep.WaitAndAskPeers, var reason):
+                    ReportWait(facts, reason);
+                    await Task.Delay(RetryInterval, time, cancellationToken);
                     facts = facts with { Peers = PeerVerdict.Unasked };
                     break;
                 case (StartStep.ReadBackup, _):
@@ -55,7 +60,6 @@ internal sealed class StartPlanner(
                     facts = facts with { Backup = Newer.Lead, Evidence = [Newer.Problem ?? ""] };
                     break;
                 case (StartStep.Refuse, var message):
-                    _witnesses.ForEach(peer => directory.Witnesses.Add(facts.Identity!.Cluster, peer.Id)); // Set with the witnesses.
                     throw new MemberStartException(message!); // Each refusal has one.
                 case var final:
                     return final;
@@ -63,7 +67,7 @@ internal sealed class StartPlanner(
         }
     }
 
-    private StartFacts ReadFacts(StoredMembership? stored) => new()
+    private StartFacts ReadFacts(StoredMembership? stored, PersistedRaftState log) => new()
     {
         HasData = stored is not null,
         Identity = stored?.Identity,
@@ -73,16 +77,34 @@ internal sealed class StartPlanner(
         LastForcing = directory.Markers.WasForcedDespiteQuorum ? Forcing.DespiteQuorum
             : directory.Startup.WasForced ? Forcing.UnlessQuorum
             : Forcing.None,
-        HasLostQuorum = directory.Markers.HasLostQuorum,
+        HasForced = directory.BackupTimelines.ReadForcedIndex() > 0,
         HasPeers = stored is { PeerUrls.Count: > 0 },
-        VoterCount = stored?.View.Members.Values.Count(static member => !member.IsLearner) ?? 0,
+        IsOneOfTwoVoters = options.ForceNewCluster && stored is not null && IsOneOfTwoVoters(stored, log),
         IsStandby = stored is { Self.IsLearner: true },
         Peers = PeerVerdict.Unasked,
         Backup = BackupLead.Unread,
     };
 
-    private Task WaitAsync(StartFacts facts, CancellationToken cancellationToken)
+    /// <summary>A change after the commit index may have added a third voter, or removed this one.</summary>
+    private static bool IsOneOfTwoVoters(StoredMembership stored, PersistedRaftState log) =>
+        stored.Self is { IsLearner: false } && stored.View.Members.Values.Count(static member => !member.IsLearner) == 2
+        && log.Entries.Where(entry => entry.Type == EntryType.ConfChange && entry.Index > log.HardState.Commit)
+            .Select(static entry => DecodedEntry.Guard(entry, static entry => ConfChangeCodec.Decode(entry.Data.Span)))
+            .All(change => change.Type != ConfChangeType.AddMember && change.Member != stored.Identity.Member);
+
+    /// <summary>Logs each reason once. A wait without one has a time limit, which begins here.</summary>
+    private void ReportWait(StartFacts facts, string? reason)
     {
+        if (reason is not null)
+        {
+            if (_loggedWaits.Add(reason))
+            {
+                MemberLog.StartWaits(logger, reason);
+            }
+
+            return;
+        }
+
         if (_waitingSince is null && facts.HasData)
         {
             MemberLog.WaitsBeforeForcingAgain(logger);
@@ -96,52 +118,35 @@ internal sealed class StartPlanner(
         {
             _waitingSince = time.GetTimestamp();
         }
-
-        return Task.Delay(BootstrapTimeout, time, cancellationToken);
     }
 
-    /// <summary>Adds whether the other initial members know this empty one, or run another cluster that lists it.</summary>
+    /// <summary>A bootstrap must not write into a directory that was mounted or restored during a wait.</summary>
+    private void RequireSameDirectory(StartFacts facts)
+    {
+        if (!facts.HasData && directory.Startup.WasReplaced)
+        {
+            throw new MemberStartException($"{options.DataDirectory} was replaced while this member waited for its peers. Start it again.");
+        }
+    }
+
+    /// <summary>Adds whether the other initial members know this empty one, or run another cluster that it must not split.</summary>
     private async Task<StartFacts> AskInitialMembersAsync(StartFacts facts, CancellationToken cancellationToken)
     {
-        var (identity, members) = ClusterBootstrap.Plan(options);
-        var self = members.Single(member => member.Id == identity.Member);
-        var peers = members.Remove(self).ToList();
-        var lists = await new ClusterProbe(inquiry, BootstrapTimeout, cancellationToken)
-            .AskUntilAsync(peers.SelectMany(static peer => peer.PeerUrls).Order(StringComparer.Ordinal), static _ => false);
-        Running = peers.FindAll(peer => lists.HasAny(peer.PeerUrls));
-        _witnesses = peers.FindAll(peer => lists.Knowing(self.Id).HasAny(peer.PeerUrls));
-        var others = lists.Where(cluster => cluster.Id != identity.Cluster);
-        var listing = others.Where(cluster => cluster.Members.Any(IsAtOwnUrl));
-        var earlier = await FindAllAsync(MayStillHaveDataAsync);
-        var foreign = await FindAllAsync(async peer => listing.HasAny(peer.PeerUrls) && await HasHadLeaderAsync(peer));
-        var hasRunThere = listing.Listed.Any(row => IsAtOwnUrl(row) && !row.ClientUrls.IsEmpty);
+        var probe = await InitialMemberProbe.RunAsync(options, directory.Witnesses, inquiry, cancellationToken);
+        var (verdict, peers) = await probe.JudgeAsync();
+        if (verdict is PeerVerdict.Known or PeerVerdict.Restored)
+        {
+            peers.ForEach(peer => directory.Witnesses.Add(probe.Identity.Cluster, peer.Id));
+        }
+
+        Running = probe.Running;
         return facts with
         {
-            Identity = identity,
-            Peers = _witnesses.Count > 0 ? PeerVerdict.Known
-                : earlier.Count > 0 ? PeerVerdict.KnownEarlier
-                : foreign.Count > 0 && (hasRunThere || members.Length - foreign.Count >= Majority.Of(members.Length))
-                    ? PeerVerdict.OtherCluster
-                : PeerVerdict.None,
-            Evidence = lists.Knowing(self.Id).FirstUrl is { } url ? [url] : [.. earlier.Concat(foreign).Select(peer => peer.PeerUrls[0])],
-            MayPeersReturn = IsWaiting && lists.Of(identity.Cluster).FirstUrl is null,
+            Identity = probe.Identity,
+            Peers = verdict,
+            Evidence = [.. peers.Select(static peer => peer.PeerUrls[0]).Order(StringComparer.Ordinal)],
+            MayPeersReturn = IsWaiting && !probe.HasPeerOfSameCluster,
         };
-
-        bool IsAtOwnUrl(RemoteMember row) => row.PeerUrls.Intersect(self.PeerUrls).Any();
-
-        // A peer that has removed this member, or that repairs itself, does not know it either.
-        async Task<bool> MayStillHaveDataAsync(MemberRecord peer) =>
-            directory.Witnesses.Contains(identity.Cluster, peer.Id) && !others.HasAny(peer.PeerUrls)
-            && (!lists.Where(cluster => cluster.Members.Any(row => row.Id == self.Id)).HasAny(peer.PeerUrls)
-                || await PeerStatusReader.FetchAsync(peer, inquiry, BootstrapTimeout, cancellationToken)
-                    is null or { Netcd.IsStateDamaged: true });
-
-        // A peer whose cluster has no version yet only has wrong flags.
-        async Task<bool> HasHadLeaderAsync(MemberRecord peer) =>
-            Version.TryParse((await inquiry.GetVersionAsync(peer, BootstrapTimeout, cancellationToken))?.Cluster, out _);
-
-        async Task<List<MemberRecord>> FindAllAsync(Func<MemberRecord, Task<bool>> matches) =>
-            [.. from pair in peers.Zip(await Task.WhenAll(peers.Select(matches))) where pair.Second select pair.First];
     }
 
     /// <summary>Adds whether the running members have a quorum with this one, and whether this process runs on a copy.</summary>

@@ -31,7 +31,7 @@ public enum StartStep
 /// <summary>Decides whether a member continues a history or begins one (decision 82). The first row that fits applies.</summary>
 public static class StartTable
 {
-    /// <returns>The step; and the message of a refusal, or the reason why a flag has no effect.</returns>
+    /// <returns>The step; and the message of a refusal or of a wait without a time limit, or the reason why a flag has no effect.</returns>
     public static (StartStep Step, string? Reason) Choose(StartFacts facts) => facts switch
     {
         { Rejoins: true, Peers: PeerVerdict.OtherCluster } => (StartStep.Refuse,
@@ -51,10 +51,15 @@ public static class StartTable
             $"member {facts.Identity?.Member} has already been bootstrapped: the member at {facts.Evidence[0]} knows it, but "
             + $"{facts.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, start it once with "
             + "--rejoin, which removes the member and adds it again. Without a quorum, \"netcdctl recover\" gives the steps."),
-        { Peers: PeerVerdict.KnownEarlier } => (StartStep.Refuse,
+        { Peers: PeerVerdict.Restored } => (StartStep.WaitAndAskPeers,
+            $"cluster ID mismatch: this empty member waits, since {facts.Evidence[0]} runs another cluster than the flags describe, which "
+            + "was restored from that one. To join it, restart with --rejoin and its client URL. A cluster without its data needs a new "
+            + "--initial-cluster-token."),
+        { Peers: PeerVerdict.KnownEarlier } => (StartStep.WaitAndAskPeers,
             $"member {facts.Identity?.Member} has already been bootstrapped: {facts.DataDirectory} is empty, but the member at "
-            + $"{facts.Evidence[0]} knew it at an earlier start, and may still have the data. \"netcdctl recover\" gives the steps. To "
-            + "give that data up, start that member empty first, delete this directory itself, or set a new --initial-cluster-token."),
+            + $"{facts.Evidence[0]} knew it at an earlier start, and may still have the data. This member waits until you start that one. "
+            + "\"netcdctl recover\" gives the steps that keep the data. To give it up, start that member empty, delete this directory "
+            + "itself, or set a new --initial-cluster-token."),
         { Peers: PeerVerdict.OtherCluster } or { MayPeersReturn: true } => (StartStep.WaitAndAskPeers, null),
         { Restores: true, Backup: BackupLead.Newer } => (StartStep.Restore, null),
         { Restores: true } => (StartStep.Refuse,
@@ -69,9 +74,9 @@ public static class StartTable
         { Peers: PeerVerdict.Unasked, IsPod: false } => (StartStep.AskPeers, null),
         { IsCopy: true } or { MayBeCopy: true, HasPeers: false } => (StartStep.Force, null),
 
-        // The next failover. One of two voters has every acknowledged write, and so need not wait.
-        { Forcing: Forcing.DespiteQuorum, HasLostQuorum: true, Peers: PeerVerdict.None } =>
-            (facts is { VoterCount: > 2, MayPeersReturn: true } ? StartStep.WaitAndAskPeers : StartStep.Force, null),
+        // The next failover, unless the peer only boots late. Among more voters, the silent ones may have a quorum and newer writes.
+        { Forcing: Forcing.DespiteQuorum, HasForced: true, IsOneOfTwoVoters: true, Peers: PeerVerdict.None } =>
+            (facts.MayPeersReturn ? StartStep.WaitAndAskPeers : StartStep.Force, null),
         { MayBeCopy: true } => RefuseForce(
             "it is left over, unless this is a copy of the member; nothing was changed. The member itself needs its peer URL in "
             + "--initial-advertise-peer-urls, and a copy an address of its own in --listen-peer-urls."),

@@ -19,6 +19,9 @@ internal sealed record StartupState
 
     public HistoryId History { get; init; }
 
+    /// <inheritdoc cref="OwnPublication.FindIndex"/>
+    public ulong? PublishedIndex { get; init; }
+
     /// <summary>The last entry whose changes an earlier run has already logged; 0 for a new member.</summary>
     public ulong LastLoggedIndex { get; init; }
 

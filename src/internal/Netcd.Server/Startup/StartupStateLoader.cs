@@ -178,7 +178,8 @@ internal sealed class StartupStateLoader(
             await InitialCorruptionCheck.RunAsync(start.Applied.V3Store, peers, options.RequestTimeout, logger, cancellationToken);
         }
 
-        start = BeginWriting(start with { Survey = survey }, recovered.View);
+        var published = recovered.View.Members.Count > 1 ? OwnPublication.FindIndex(start) : null;
+        start = BeginWriting(start with { Survey = survey, PublishedIndex = published }, recovered.View);
         RecordFlags();
         if (ClusterBootstrap.IsUnfinished(start.State, options))
         {
@@ -280,7 +281,7 @@ internal sealed class StartupStateLoader(
     {
         directory.Startup.WasForced = options.ForceNewCluster || options.ForcesOnce;
         directory.Markers.WasForcedDespiteQuorum = options is { Forcing: Forcing.DespiteQuorum, ForcesOnce: false };
-        directory.Markers.HasLostQuorum = false;
+        directory.Markers.ClearLostQuorum();
     }
 
     /// <summary>Asks the peers for their versions, if one may be etcd 3.5 or later.</summary>

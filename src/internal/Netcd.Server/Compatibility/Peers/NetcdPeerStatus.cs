@@ -42,6 +42,12 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>The default up to netcd 0.5.0.</summary>
     public HistoryId History { get; init; }
 
+    /// <summary>Whether its log showed at its start that it has published itself. False up to netcd 0.6.0.</summary>
+    public bool HasRunBefore { get; init; }
+
+    /// <summary>The IDs of the clusters from which its data was restored, as text. None up to netcd 0.6.0.</summary>
+    public IReadOnlyList<string> RestoredFrom { get; init; } = [];
+
     /// <summary>Its tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
     public string? Backup { get; init; }
 
@@ -65,6 +71,8 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     GoSortFrom = NumberOf(root, "goSortFrom"),
                     ReportedBy = TextOf(root, "answeredBy"),
                     History = HistoryId.Parse(TextOf(root, "historyId")),
+                    HasRunBefore = root.TryGetProperty("hasRunBefore", out _),
+                    RestoredFrom = TextOf(root, "restoredFrom")?.Split(',') ?? [],
                     Backup = TextOf(root, "backup"),
                     BackupIndex = NumberOf(root, "backupIndex"),
                     Settings = SharedSettings.Read(root),

@@ -55,10 +55,6 @@ public sealed class DirectoryStartup
     /// <summary>Whether the directory already holds a member. If so, call <see cref="Read"/>; otherwise <see cref="CreateIn"/>.</summary>
     public bool IsInitialized { get; private set; }
 
-    /// <summary>Whether an empty directory was deleted, filled or mounted over since it was opened.</summary>
-    public bool WasReplaced => !_fileSystem.DirectoryExists(_layout.Wal)
-        || _fileSystem.List(_layout.Wal).Count(static name => SegmentName.Parse(name) is not null) != _segments.Locked.Count;
-
     /// <summary>Whether the last start had <c>--force-new-cluster</c>, so that it is left over now. Survives a crash.</summary>
     public bool WasForced
     {

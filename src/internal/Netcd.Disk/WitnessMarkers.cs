@@ -14,8 +14,8 @@ public sealed class WitnessMarkers(IFileSystem fileSystem, string dataDirectory)
 
     public static bool IsMarker(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 
-    public bool Contains(ClusterId cluster, MemberId peer) =>
-        fileSystem.ReadLabel(dataDirectory).Split(' ').Concat(fileSystem.List(dataDirectory)).Contains(NameOf(cluster, peer));
+    public bool Contains(ClusterId cluster, MemberId peer) => fileSystem.DirectoryExists(dataDirectory)
+        && fileSystem.ReadLabel(dataDirectory).Split(' ').Concat(fileSystem.List(dataDirectory)).Contains(NameOf(cluster, peer));
 
     public void Add(ClusterId cluster, MemberId peer)
     {

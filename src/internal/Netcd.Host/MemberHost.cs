@@ -78,6 +78,7 @@ public sealed class MemberHost : IAsyncDisposable
                 Guards = server.Guards,
                 Heap = server.Heap,
                 ServePieces = pieces => server.ServePeersMeanwhileAsync(new PiecesEndpoint(pieces)),
+                CloseClientPorts = server.CloseClientPortsMeanwhile,
             };
             member = await Member.StartAsync(
                 hosted, dependencies.Files, dependencies.Time, loggers, CreateTransport, dependencies.WrapInquiry(inquiry),

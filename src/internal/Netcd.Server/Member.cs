@@ -286,9 +286,15 @@ public sealed class Member : IAsyncDisposable
     {
         var logger = loggers.CreateLogger("etcdserver");
         var instruments = options.Meter is { } meter ? new MemberInstruments(meter, options.DataDirectory) : null;
-        var repair = new StartRepair(options, files, options.ForDirectory(instruments: null), inquiry, time, logger);
-        return await repair.RunAsync(
-            plan => StartAsync(options, files, time, loggers, connect, inquiry, instruments, plan, cancellationToken), cancellationToken);
+        return await new DeferredStart(options, files, inquiry, time, logger).RunAsync(RepairAndStartAsync, cancellationToken);
+
+        Task<Member> RepairAndStartAsync()
+        {
+            var repair = new StartRepair(options, files, options.ForDirectory(instruments: null), inquiry, time, logger);
+            return repair.RunAsync(
+                plan => StartAsync(options, files, time, loggers, connect, inquiry, instruments, plan, cancellationToken),
+                cancellationToken);
+        }
     }
 
     private static async Task<Member> StartAsync(

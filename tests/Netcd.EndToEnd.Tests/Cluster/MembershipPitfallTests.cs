@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
@@ -88,6 +89,48 @@ public sealed class MembershipPitfallTests
         await member.StopAsync();
         await cluster.RemoveAsync(member);
         await member.AssertExitsAsync(1, "--rejoin-login-file"); // until its peers report that it must rejoin.
+    }
+
+    [Fact]
+    public async Task A_refused_member_has_no_client_port_until_its_peer_starts_empty_too()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 2));
+        var (member, other) = (cluster.Members[0], cluster.Members[1]);
+        await other.PutAsync("/k", "x");
+        await member.KillAsync();
+        member.Wipe();
+        await member.AssertExitsAsync(1, "has already been bootstrapped");
+        await other.KillAsync();
+
+        member.Launch();
+        await member.WaitForLogAsync("This member waits until you start that one");
+        using var client = new TcpClient();
+        await Assert.ThrowsAsync<SocketException>(() => client.ConnectAsync(IPAddress.Loopback, new Uri(member.Options.ClientUrl).Port));
+        other.Wipe();
+        other.Launch();
+
+        await member.WaitUntilHealthyAsync();
+    }
+
+    [Fact]
+    public async Task Another_cluster_at_a_peer_URL_is_reported_as_another_history_until_the_member_is_removed()
+    {
+        await using var one = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 1));
+        await using var two = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 1));
+        var member = one.Members[0];
+
+        var added = await PostAsync(member, two.Members[0].Options.PeerUrl);
+        await WaitForReportAsync(isReported: true);
+        await SendAsync(member, "DELETE", $"/v2/members/{IdIn(added)}");
+        await WaitForReportAsync(isReported: false);
+
+        Task WaitForReportAsync(bool isReported) => Poll.UntilAsync(
+            "the metric has changed",
+            async () => (await member.GetAsync("/metrics")).Body is var page
+                && page.Contains($"remote=\"cluster-{two.Members[0].ClusterId}\"}} 1", StringComparison.Ordinal) == isReported
+                ? page
+                : null,
+            explain: member.LogTail);
     }
 
     [Fact]

@@ -354,17 +354,15 @@ public sealed class HistoryTests
     }
 
     [Fact]
-    public void A_waiting_member_exits_if_its_directory_is_replaced()
+    public void A_waiting_member_leaves_its_directory_empty_for_a_restore()
     {
         Wipe(1);
         Start(0, 1);
         Hosts[0].TurnOff(disk: null);
         _cluster.Pass(seconds: 15);
 
-        Hosts[1].Files.Rename("/data/member", "/former");
-        _cluster.Pass(seconds: 4);
-
-        Assert.Matches("was replaced while this member waited", Hosts[1].LastRefusal);
+        Assert.NotNull(Hosts[1].Process);
+        Assert.False(Hosts[1].Files.DirectoryExists("/data/member"));
     }
 
     /// <summary>Makes a directory like one of 0.5.0.</summary>

@@ -280,6 +280,18 @@ public sealed class StartTests
     }
 
     [Fact]
+    public void An_emptied_majority_takes_a_backup_without_the_survivors_timeline_for_unread()
+    {
+        var cluster = BootBesideEmptied(Stale, isStoreDown: true);
+        cluster.Bucket!.IsDown = false;
+        cluster.Bucket.List("", after: "").ToList().ForEach(cluster.Bucket.Delete);
+
+        cluster.Pass(seconds: 30);
+
+        Assert.Null(cluster.FindLeader());
+    }
+
+    [Fact]
     public void Recover_brings_back_what_a_survivor_lacks_that_was_not_elected()
     {
         var cluster = BootBesideEmptied(Stale, isStoreDown: false);
@@ -363,6 +375,25 @@ public sealed class StartTests
 
         Assert.Single(cluster.Leader.Cluster.Members);
         Assert.True(DisasterCluster.Has(cluster.Leader, "last"));
+    }
+
+    [Fact]
+    public void One_of_two_voters_does_not_insist_beside_a_peer_that_was_recovered_without_it()
+    {
+        var cluster = Boot(Current, Wiped, Gone, Gone);
+        Force(cluster, 0, insists: true);
+        cluster.Rejoin(cluster.Hosts[1], asStandby: false);
+        cluster.Pass(seconds: 3);
+        var disks = cluster.CopyDisks();
+        var copy = ReadCopy(disks[1]);
+        var restored = SimulatedRestore.Run(RecoveryPlan.Of([copy], SurvivingBackup.None, copy, ["n0"]), disks, bucket: null, seed: 1);
+        cluster.Hosts[0].TurnOff(disk: null);
+        cluster.Hosts[1].TurnOff(restored[1]);
+
+        Start(cluster, 1, 0);
+        cluster.Pass(seconds: 20);
+
+        Assert.Equal(2, cluster.Hosts[0].Member!.Cluster.Members.Count);
     }
 
     [Fact]

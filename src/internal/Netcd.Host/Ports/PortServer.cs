@@ -42,6 +42,18 @@ public sealed class PortServer(
     public async Task<IAsyncDisposable> ServePeersMeanwhileAsync(IHttpHandler api) =>
         new BorrowedPeerPorts(await ServePeersAsync(api), ports);
 
+    /// <summary>Refuses the clients of a member that has not started. Afterwards their ports listen again.</summary>
+    public IDisposable CloseClientPortsMeanwhile()
+    {
+        PortKind[] kinds = [PortKind.Client, PortKind.ClientHttp, PortKind.Console, PortKind.Metrics];
+        foreach (var port in kinds.SelectMany(kind => ports[kind]))
+        {
+            port.Socket.Dispose();
+        }
+
+        return new ClosedPorts(kinds, ports);
+    }
+
     public Task<HttpListeners> ServeMetricsAsync(IHttpHandler api) => ServeAsync(limits.Metrics, (PortKind.Metrics, api, Http2: null));
 
     /// <summary>Serves the client and console ports, which share one connection limit.</summary>
@@ -116,6 +128,11 @@ public sealed class PortServer(
             await listeners.DisposeAsync();
             ports.Reopen(PortKind.Peer);
         }
+    }
+
+    private sealed class ClosedPorts(PortKind[] kinds, ListenPorts ports) : IDisposable
+    {
+        public void Dispose() => Array.ForEach(kinds, ports.Reopen);
     }
 
     private sealed class PeerPortRejections(IRejectedConnectionListener inner) : IRejectedConnectionListener

@@ -32,9 +32,13 @@ internal sealed class ClusterProbe(Func<string, Task<RemoteCluster?>> getMembers
     }
 
     /// <summary>Returns the lists of a member's own cluster. It also asks the peers that were added while the member was down.</summary>
-    public async Task<MemberLists> AskClusterAsync(WalMetadata self, IReadOnlyList<string> urls)
+    public async Task<MemberLists> AskClusterAsync(WalMetadata self, IReadOnlyList<string> urls) =>
+        await AddLaterMembersAsync(await AskAsync(urls), self, urls);
+
+    /// <summary>Does the same, given the responses at these URLs.</summary>
+    public async Task<MemberLists> AddLaterMembersAsync(MemberLists responses, WalMetadata self, IReadOnlyList<string> urls)
     {
-        var lists = (await AskAsync(urls)).Of(self.Cluster);
+        var lists = responses.Of(self.Cluster);
         var added = lists.Listed.Where(member => member.Id != self.Member).SelectMany(static member => member.PeerUrls).Except(urls);
         return new([.. lists.Responses, .. (await AskAsync(added)).Of(self.Cluster).Responses]);
     }

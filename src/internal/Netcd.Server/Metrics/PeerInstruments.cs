@@ -48,8 +48,8 @@ public sealed class PeerInstruments
             unit: null, "Whether a second process with the peer's ID is being refused.");
         meter.CreateObservableGauge(
             "netcd_network_other_history",
-            () => member.History.ListRefused().Select(refused => new Measurement<long>(
-                1, new("From", $"{refused.Peer}"), new("local", $"{member.History.Own}"), new("remote", $"{refused.History}"))),
+            () => ListOtherHistories().DistinctBy(static other => other.Peer).Select(static other => new Measurement<long>(
+                1, new("From", $"{other.Peer}"), new("local", other.Local), new("remote", other.Remote))),
             unit: null, "1 for each peer that is refused because it has another history.");
         meter.CreateObservableGauge(
             "netcd_network_setting_differs",
@@ -65,6 +65,15 @@ public sealed class PeerInstruments
             "netcd_hash_compared_revision",
             () => member.V3.Corruption.Etcds.Results.Select(result => new Measurement<long>(result.Revision, To(result.Member))),
             unit: null, "The revision of the last comparison with an etcd member.");
+
+        IEnumerable<(MemberId Peer, string Local, string Remote)> ListOtherHistories() =>
+        [
+            .. from peer in member.Statistics.Peers
+               let theirs = peer.OtherCluster
+               where theirs is not null
+               select (peer.Member, $"cluster-{member.ClusterId}", $"cluster-{theirs}"),
+            .. from refused in member.History.ListRefused() select (refused.Peer, $"{member.History.Own}", $"{refused.History}"),
+        ];
 
         void AddCounter(string name, string? unit, string help, Func<PeerTraffic, Measurement<long>> read) =>
             meter.CreateObservableCounter(name, () => member.Statistics.Peers.Select(read), unit, help);

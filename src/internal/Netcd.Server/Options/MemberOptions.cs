@@ -148,6 +148,9 @@ public sealed record MemberOptions
     /// <summary>Serves the peer port until the result is disposed, while the start of a damaged member waits for its peers.</summary>
     public Func<PieceResponder, Task<IAsyncDisposable>>? ServePieces { get; init; }
 
+    /// <summary>Closes the client ports until the result is disposed, while the start of an empty member waits for its peers.</summary>
+    public Func<IDisposable>? CloseClientPorts { get; init; }
+
     /// <summary>Whether the host starts the member again if it stops for a repair, and lets a damaged start wait for its peers.</summary>
     public bool RestartsForRepair { get; init; }
 

@@ -82,6 +82,8 @@ internal sealed class CandidateBackupCheck(
         using var store = ArchiveStore.Open(archive, time);
         var bases = store.ListBases()
             .Where(name => tag is { } own ? name.Chain.History == own.History : name.Chain.Cluster == cluster.Value);
-        return ArchiveSpan.Read(store, bases) is [.., var span] ? span.Last : null;
+        return ArchiveSpan.Read(store, bases) is [.., var span] ? span.Last
+            : tag is { } missing ? throw new ArchiveException($"it lacks that member's history {missing.TimelineId}. Is it mounted?")
+            : null;
     }
 }

@@ -23,7 +23,6 @@ internal sealed class StartPlanner(
     /// <summary>A cluster that is silent for so long is gone. A unit restarts a member within a third of that.</summary>
     private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(15);
 
-    private readonly HashSet<string> _loggedWaits = [];
     private long? _waitingSince;
 
     /// <summary>The other initial members that run, if this one is to bootstrap.</summary>
@@ -36,13 +35,13 @@ internal sealed class StartPlanner(
 
     /// <summary>Returns the table's final row for a directory with these members and this log; null stands for an empty one.</summary>
     /// <exception cref="MemberStartException">The start is refused.</exception>
+    /// <exception cref="StartDeferredException">The member must wait.</exception>
     public async Task<(StartStep Step, string? Reason)> PlanAsync(
         StoredMembership? stored, PersistedRaftState log, CancellationToken cancellationToken)
     {
         for (var facts = ReadFacts(stored, log); ;)
         {
             Invariant.Holds(!directory.Startup.HasBegunWriting);
-            RequireSameDirectory(facts);
             switch (StartTable.Choose(facts))
             {
                 case (StartStep.AskPeers, _):
@@ -50,9 +49,10 @@ internal sealed class StartPlanner(
                         ? AskInitialMembersAsync(facts, cancellationToken)
                         : AskMembersAsync(facts, stored, cancellationToken));
                     break;
-                case (StartStep.WaitAndAskPeers, var reason):
-                    ReportWait(facts, reason);
-                    await Task.Delay(RetryInterval, time, cancellationToken);
+                case (StartStep.ReleaseAndWait, var reason):
+                    throw new StartDeferredException(facts.Peers, reason!); // Each such wait has one.
+                case (StartStep.WaitAndAskPeers, _):
+                    await WaitAsync(facts, cancellationToken);
                     facts = facts with { Peers = PeerVerdict.Unasked };
                     break;
                 case (StartStep.ReadBackup, _):
@@ -92,19 +92,8 @@ internal sealed class StartPlanner(
             .Select(static entry => DecodedEntry.Guard(entry, static entry => ConfChangeCodec.Decode(entry.Data.Span)))
             .All(change => change.Type != ConfChangeType.AddMember && change.Member != stored.Identity.Member);
 
-    /// <summary>Logs each reason once. A wait without one has a time limit, which begins here.</summary>
-    private void ReportWait(StartFacts facts, string? reason)
+    private Task WaitAsync(StartFacts facts, CancellationToken cancellationToken)
     {
-        if (reason is not null)
-        {
-            if (_loggedWaits.Add(reason))
-            {
-                MemberLog.StartWaits(logger, reason);
-            }
-
-            return;
-        }
-
         if (_waitingSince is null && facts.HasData)
         {
             MemberLog.WaitsBeforeForcingAgain(logger);
@@ -118,15 +107,8 @@ internal sealed class StartPlanner(
         {
             _waitingSince = time.GetTimestamp();
         }
-    }
 
-    /// <summary>A bootstrap must not write into a directory that was mounted or restored during a wait.</summary>
-    private void RequireSameDirectory(StartFacts facts)
-    {
-        if (!facts.HasData && directory.Startup.WasReplaced)
-        {
-            throw new MemberStartException($"{options.DataDirectory} was replaced while this member waited for its peers. Start it again.");
-        }
+        return Task.Delay(RetryInterval, time, cancellationToken);
     }
 
     /// <summary>Adds whether the other initial members know this empty one, or run another cluster that it must not split.</summary>
@@ -156,7 +138,8 @@ internal sealed class StartPlanner(
         var own = new OwnAddresses(options, inquiry, cancellationToken);
         var probe = new ClusterProbe(
             async url => await own.ListensAtAsync(url) ? null : await inquiry.GetMembersAsync(url, Timeout, cancellationToken));
-        var lists = await probe.AskClusterAsync(stored.Identity, stored.PeerUrls);
+        var responses = await probe.AskAsync(stored.PeerUrls);
+        var lists = await probe.AddLaterMembersAsync(responses, stored.Identity, stored.PeerUrls);
         var self = lists.Members.FirstOrDefault(member => member.Id == stored.Identity.Member);
         var urls = self?.PeerUrls ?? stored.Self?.PeerUrls ?? [];
         var pointsHere = await own.IncludeAnyAsync(urls);
@@ -165,6 +148,7 @@ internal sealed class StartPlanner(
         {
             Peers = lists.HaveQuorumWith(stored.Identity.Member) ? PeerVerdict.Quorum
                 : self is null && lists.Members.Count > 0 ? PeerVerdict.Removed
+                : responses.Clusters.Any(cluster => cluster.Id != stored.Identity.Cluster) ? PeerVerdict.OtherCluster
                 : PeerVerdict.None,
             Evidence = [.. running.Select(static member => member.Name is "" ? $"{member.Id}" : member.Name).Order(StringComparer.Ordinal)],
             MayPeersReturn = _waitingSince is null || IsWaiting,

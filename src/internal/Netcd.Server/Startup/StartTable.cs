@@ -24,6 +24,9 @@ public enum StartStep
     AskPeers,
     WaitAndAskPeers,
 
+    /// <summary>Release the empty directory and the client ports, and begin again once the peers' verdict has changed.</summary>
+    ReleaseAndWait,
+
     /// <summary>Read the backup, and choose again.</summary>
     ReadBackup,
 }
@@ -51,11 +54,11 @@ public static class StartTable
             $"member {facts.Identity?.Member} has already been bootstrapped: the member at {facts.Evidence[0]} knows it, but "
             + $"{facts.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, start it once with "
             + "--rejoin, which removes the member and adds it again. Without a quorum, \"netcdctl recover\" gives the steps."),
-        { Peers: PeerVerdict.Restored } => (StartStep.WaitAndAskPeers,
+        { Peers: PeerVerdict.Restored } => (StartStep.ReleaseAndWait,
             $"cluster ID mismatch: this empty member waits, since {facts.Evidence[0]} runs another cluster than the flags describe, which "
             + "was restored from that one. To join it, restart with --rejoin and its client URL. A cluster without its data needs a new "
             + "--initial-cluster-token."),
-        { Peers: PeerVerdict.KnownEarlier } => (StartStep.WaitAndAskPeers,
+        { Peers: PeerVerdict.KnownEarlier } => (StartStep.ReleaseAndWait,
             $"member {facts.Identity?.Member} has already been bootstrapped: {facts.DataDirectory} is empty, but the member at "
             + $"{facts.Evidence[0]} knew it at an earlier start, and may still have the data. This member waits until you start that one. "
             + "\"netcdctl recover\" gives the steps that keep the data. To give it up, start that member empty, delete this directory "

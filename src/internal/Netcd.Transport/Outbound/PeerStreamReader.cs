@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Net;
 using Netcd.Platform;
+using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Transport.Framing;
 using Netcd.Transport.Inbound;
@@ -111,6 +113,12 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
 
     private async Task CheckAsync(HttpResponseMessage response, Uri url, CancellationToken cancellationToken)
     {
+        var cluster = PeerHeaders.Value(response, PeerHeaders.ClusterId);
+        if (ulong.TryParse(cluster, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id))
+        {
+            contact.Traffic.RecordCluster(new ClusterId(id), Local.Options.ClusterId);
+        }
+
         if (response.StatusCode != HttpStatusCode.OK)
         {
             await PeerErrorResponses.ThrowAsync(response, url, contact.Member, Local, cancellationToken);

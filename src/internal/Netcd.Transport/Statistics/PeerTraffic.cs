@@ -10,6 +10,7 @@ public sealed class PeerTraffic(MemberId member, TimeProvider time)
     private static readonly TimeSpan DuplicateSilence = TimeSpan.FromSeconds(10);
 
     private volatile StrongBox<long>? _duplicateSeenAt;
+    private ulong _otherCluster;
     private long _sentBytes;
     private long _receivedBytes;
     private long _failures;
@@ -28,6 +29,11 @@ public sealed class PeerTraffic(MemberId member, TimeProvider time)
 
     /// <summary>Whether a second process with the peer's ID is trying to connect.</summary>
     public bool HasDuplicate => _duplicateSeenAt is { } seenAt && time.GetElapsedTime(seenAt.Value) < DuplicateSilence;
+
+    /// <summary>The ID of the other cluster that last responded at the peer's URL; null if this member's own did, or none.</summary>
+    public ClusterId? OtherCluster => Volatile.Read(ref _otherCluster) is not 0 and var id ? new ClusterId(id) : null;
+
+    internal void RecordCluster(ClusterId theirs, ClusterId own) => Volatile.Write(ref _otherCluster, theirs == own ? 0 : theirs.Value);
 
     internal void RecordDuplicate() => _duplicateSeenAt = new(time.GetTimestamp());
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Draws ordinary client loads from seeds, and checks that netcd serves each load that etcd 3.5 serves.
-#   eng/load-search.sh [--list] [--always-etcd] NETCD [SEED | FIRST-LAST]...      default: 1-100
+#   eng/load-search.sh [--list] [--always-etcd] [--released NETCD] NETCD [SEED | FIRST-LAST]...      default: 1-100 1001-1012
 # Needs root, Debian and idle cores. eng/load-search/README.md explains the loads and the verdicts.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)

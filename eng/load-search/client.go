@@ -28,10 +28,11 @@ type client interface {
 func leaseKey(id int) string { return fmt.Sprint("leases/", id) }
 
 type endpoint struct {
-	ctx     context.Context // It ends all operations.
-	address string
-	tls     *tls.Config
-	onClose func() // If set, it is called for each connection that ends.
+	ctx          context.Context // It ends all operations.
+	address      string
+	tls          *tls.Config
+	smallWindows bool
+	onClose      func() // If set, it is called for each connection that ends.
 }
 
 func dial(api string, member endpoint) client {

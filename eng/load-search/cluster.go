@@ -28,6 +28,7 @@ type cluster struct {
 	folder    string
 	tls       *tls.Config // The clients' settings, or nil.
 	processes []*os.Process
+	used      int // The member that the clients use.
 	exits     sync.WaitGroup
 }
 
@@ -78,7 +79,8 @@ func (c *cluster) awaitMember() (endpoint, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()
 	for attempt := 0; ctx.Err() == nil; attempt++ {
-		member := endpoint{ctx: ctx, address: clientAddress(attempt % len(c.processes)), tls: c.tls}
+		c.used = attempt % len(c.processes)
+		member := endpoint{ctx: ctx, address: clientAddress(c.used), tls: c.tls}
 		client := dialGrpc(member)
 		hasLeader, isLeader := client.role()
 		isReady := hasLeader && (!isLeader || len(c.processes) == 1) && client.put("ready", nil) == nil
@@ -89,6 +91,31 @@ func (c *cluster) awaitMember() (endpoint, error) {
 		time.Sleep(50 * time.Millisecond)
 	}
 	return endpoint{}, fmt.Errorf("no write was served within %v of the start", startTimeout)
+}
+
+// usage returns the CPU time of all members so far, and what they have read from files. For etcd, that includes its sockets.
+func (c *cluster) usage() (cpuSeconds, readMB float64) {
+	const userTicksField, systemTicksField, ticksPerSecond, readBytesField = 13, 14, 100, 1
+	for _, process := range c.processes {
+		cpuSeconds += (readProc(process, "stat", userTicksField) + readProc(process, "stat", systemTicksField)) / ticksPerSecond
+		readMB += readProc(process, "io", readBytesField) / 1e6
+	}
+	return cpuSeconds, readMB
+}
+
+// readProc returns zero for a member that has exited, which is reported as such.
+func readProc(process *os.Process, file string, field int) (number float64) {
+	if text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", process.Pid, file)); err == nil {
+		_, err = fmt.Sscan(strings.Fields(string(text))[field], &number)
+		must(err)
+	}
+	return number
+}
+
+func (c *cluster) dbMB() float64 {
+	file, err := os.Stat(filepath.Join(c.folder, fmt.Sprint("m", c.used), "member/snap/db"))
+	must(err)
+	return float64(file.Size()) / 1e6
 }
 
 func (c *cluster) stop() {

@@ -23,7 +23,12 @@ func dialGrpc(member endpoint) *grpcClient {
 	if member.tls != nil {
 		security = grpc.WithTransportCredentials(credentials.NewTLS(member.tls))
 	}
+	windowBytes := int32(0) // The library grows its windows unless it is given a size.
+	if member.smallWindows {
+		windowBytes = math.MaxUint16
+	}
 	connection, err := grpc.Dial(member.address, security,
+		grpc.WithInitialWindowSize(windowBytes), grpc.WithInitialConnWindowSize(windowBytes),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return member.connect(ctx) }),
 		grpc.WithWriteBufferSize(4096),
 		grpc.WithDefaultCallOptions(grpc.ForceCodec(messageCodec{}), grpc.MaxCallRecvMsgSize(math.MaxInt32)))
@@ -37,7 +42,8 @@ const (
 	rangeEndField, rangeKeysField                 = 2, 2
 	watchCreateField, watchPreviousField          = 1, 6
 	watchCanceledField, watchReasonField          = 4, 6
-	watchEventsField                              = 11
+	watchStartField, watchEventsField             = 3, 11
+	headerRevisionField, compactRevisionField     = 3, 1
 	grantTTLField, grantIDField                   = 1, 2
 	renewIDField, renewedTTLField                 = 1, 3
 	headerField, memberIDField, statusLeaderField = 1, 2, 4
@@ -65,6 +71,10 @@ func (c *grpcClient) watch(key string, previousValues bool) (func() (int, error)
 	if previousValues {
 		create = create.withNumber(watchPreviousField, 1)
 	}
+	return c.createWatch(create)
+}
+
+func (c *grpcClient) createWatch(create message) (func() (int, error), error) {
 	stream, err := c.open("Watch/Watch")
 	if err != nil {
 		return nil, err
@@ -108,6 +118,20 @@ func (c *grpcClient) role() (hasLeader, isLeader bool) {
 	status, _ := c.call("Maintenance/Status", message{})
 	leader := status.find(statusLeaderField).number
 	return leader != 0, leader == status.find(headerField).bytes.find(memberIDField).number
+}
+
+func (c *grpcClient) revision() int {
+	status, _ := c.call("Maintenance/Status", message{})
+	return int(status.find(headerField).bytes.find(headerRevisionField).number)
+}
+
+// defragment compacts first. It asks twice, since netcd responds after 3 s even if a busy machine needs longer.
+func (c *grpcClient) defragment() error {
+	_, err := c.call("KV/Compact", message{}.withNumber(compactRevisionField, c.revision()))
+	for calls := 0; err == nil && calls < 2; calls++ {
+		_, err = c.call("Maintenance/Defragment", message{})
+	}
+	return err
 }
 
 func (c *grpcClient) close() { _ = c.connection.Close() }

@@ -17,6 +17,9 @@ const (
 	listRoundsMax  = 3
 )
 
+// The seeds from here on draw large responses and readers that stop.
+const firstLargeSeed = 1001
+
 // A load is what the clients of one run do. They all use the same member.
 type load struct {
 	seed    int64
@@ -39,11 +42,20 @@ type load struct {
 	listValueBytes int
 
 	shortWorkers int // Each opens a new connection for each request.
+
+	smallWindows    bool // The gRPC clients keep their first flow-control windows.
+	largeValues     int  // They are all different, and are all asked for at once.
+	largeValueBytes int
+	getters         int
+	stoppedReaders  int // They have stopped before the other clients connect.
 }
 
 // drawLoad always returns the same load for a seed. Add new draws at the end, so that known seeds keep their meaning.
 func drawLoad(seed int64) load {
 	random := rand.New(rand.NewSource(seed))
+	if seed >= firstLargeSeed {
+		return drawLargeLoad(seed, random)
+	}
 	l := load{seed: seed}
 	l.members = oneOf(random, 1, 1, 3)
 	l.api = oneOf(random, "gRPC", "gRPC", "gRPC", "JSON", "v2")
@@ -60,6 +72,30 @@ func drawLoad(seed int64) load {
 	l.listValueBytes = oneOf(random, 100, 1000, 1000, 5000)
 	l.shortWorkers = oneOf(random, 0, 0, 0, 4, 16, 16, 64)
 	return l.bounded()
+}
+
+// drawLargeLoad takes four kinds in turn. Little else happens in each, or that would hide its costs.
+func drawLargeLoad(seed int64, random *rand.Rand) load {
+	l := load{seed: seed, members: 1, api: "gRPC", clients: 10, puts: 6, valueBytes: 100}
+	l.smallWindows = oneOf(random, true, true, false)
+	switch (seed - firstLargeSeed) % 4 {
+	case 0:
+		l.largeValueBytes = oneOf(random, 300_000, 600_000, 1_400_000)
+		l.largeValues = 60_000_000 / l.largeValueBytes
+		l.getters = oneOf(random, 1, l.clients)
+	case 1:
+		l.smallWindows = true
+		l.listers = oneOf(random, 1, l.clients)
+		l.listValueBytes = oneOf(random, 1000, 5000, 100_000)
+		l.listKeys = 2_000_000 / l.listValueBytes
+		l.listRounds = 2 * grpcBytesMax / l.listBytes() / l.listers
+	case 2:
+		l.stoppedReaders = oneOf(random, 2, 4)
+	default:
+		l.stoppedReaders = oneOf(random, 8, 12)
+		l.clients, l.watchersPerKey, l.leaseHolders = 2000, 1, 2000
+	}
+	return l
 }
 
 func (l load) bounded() load {
@@ -135,6 +171,9 @@ func (l load) String() string {
 	add(l.listers > 0, "%d x %d lists of %d x %d B", l.listRounds, l.listers, l.listKeys, l.listValueBytes)
 	add(l.leaseHolders > 0, "%d leases", l.leaseHolders)
 	add(l.shortWorkers > 0, "%d workers without keep-alive", l.shortWorkers)
+	add(l.smallWindows, "windows of 64 KiB")
+	add(l.largeValues > 0, "%d clients get %d values of %d B", l.getters, l.largeValues, l.largeValueBytes)
+	add(l.stoppedReaders > 0, "%d readers that stop", l.stoppedReaders)
 	return strings.Join(parts, ", ")
 }
 

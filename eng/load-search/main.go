@@ -14,18 +14,25 @@ import (
 )
 
 var (
-	etcdProgram  = flag.String("etcd", "", "the etcd to compare with")
-	outputFolder = flag.String("output", "", "the folder for the members' logs")
-	listOnly     = flag.Bool("list", false, "print the loads without running them")
-	alwaysEtcd   = flag.Bool("always-etcd", false, "run etcd even if netcd's result needs no comparison")
+	etcdProgram     = flag.String("etcd", "", "the etcd to compare with")
+	releasedProgram = flag.String("released", "", "a release of netcd to compare with too, also in its costs")
+	outputFolder    = flag.String("output", "", "the folder for the members' logs")
+	listOnly        = flag.Bool("list", false, "print the loads without running them")
+	alwaysEtcd      = flag.Bool("always-etcd", false, "run etcd even if netcd's result needs no comparison")
 )
 
 func main() {
 	flag.Parse()
 	if flag.NArg() == 0 || os.Getpid() != 1 {
-		must(fmt.Errorf("usage: eng/load-search.sh [--list] [--always-etcd] NETCD [SEED | FIRST-LAST]..."))
+		must(fmt.Errorf("usage: eng/load-search.sh [--list] [--always-etcd] [--released NETCD] NETCD [SEED | FIRST-LAST]..."))
 	}
 	netcd, seeds := flag.Arg(0), parseSeeds(flag.Args()[1:])
+	for _, program := range []string{netcd, *releasedProgram} {
+		if program != "" && !*listOnly {
+			_, err := exec.LookPath(program)
+			must(err)
+		}
+	}
 	prepareNamespaces()
 
 	// Untouched, so it takes no memory. It makes collections rare, which would take the CPU from the servers.
@@ -37,7 +44,8 @@ func main() {
 		load := drawLoad(seed)
 		fmt.Printf("seed %d: %v\n", seed, load)
 		if !*listOnly {
-			verdict := search(load, netcd)
+			verdict, reasons := search(load, netcd)
+			report(load, netcd, verdict, reasons)
 			seedsBy[verdict] = append(seedsBy[verdict], seed)
 		}
 	}
@@ -52,33 +60,25 @@ func main() {
 	}
 }
 
-func search(load load, netcd string) verdict {
-	ours := runLoad(load, server{name: "netcd", program: netcd, memoryBytes: load.memoryBytes()})
-	fmt.Printf("  netcd: %v\n", ours)
-
-	// What passes beside an etcd that never fails or waits, passes beside any.
-	verdict, reasons := judge(ours, newResult())
-	if verdict != passed || *alwaysEtcd {
-		theirs := runLoad(load, server{name: "etcd", program: *etcdProgram})
-		fmt.Printf("  etcd:  %v\n", theirs)
-		verdict, reasons = judge(ours, theirs)
-	}
-
+func report(load load, netcd string, verdict verdict, reasons []string) {
 	fmt.Printf("  %s\n", verdict)
 	for _, reason := range reasons {
 		fmt.Printf("    %s\n", reason)
 	}
 	if verdict == passed {
 		must(os.RemoveAll(logFolder(load)))
-	} else {
-		fmt.Printf("  logs: %s\n  replay: eng/load-search.sh %s %d\n", logFolder(load), netcd, load.seed)
+		return
 	}
-	return verdict
+	arguments := fmt.Sprint(netcd, " ", load.seed)
+	if *releasedProgram != "" {
+		arguments = fmt.Sprint("--released ", *releasedProgram, " ", arguments)
+	}
+	fmt.Printf("  logs: %s\n  replay: eng/load-search.sh %s\n", logFolder(load), arguments)
 }
 
 func parseSeeds(arguments []string) (seeds []int64) {
 	if len(arguments) == 0 {
-		arguments = []string{"1-100"}
+		arguments = []string{"1-100", "1001-1012"}
 	}
 	for _, argument := range arguments {
 		bounds := strings.SplitN(argument, "-", 2)

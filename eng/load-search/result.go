@@ -8,26 +8,26 @@ import (
 	"time"
 )
 
-type verdict string
+// A shorter wait needs no comparison.
+const longWait = time.Second
 
-const (
-	passed    verdict = "passed"
-	failed    verdict = "FAILED"
-	notServed verdict = "no verdict: etcd does not serve this load either"
-)
-
-// A result has the longest wait and the failures of one run, for each kind of operation.
+// A result has the longest wait and the failures of one run, for each kind of operation, and what the run has cost.
 type result struct {
+	server     string
 	mutex      sync.Mutex
 	isFinal    bool // The run has ended, so the errors of closing its clients do not count.
 	longest    map[string]time.Duration
 	failures   map[string]int
 	firstError map[string]error
 	peakBytes  int
+	operations int
+	cpuSeconds float64 // Of all members during the load.
+	readMB     float64 // The same, from their files.
+	dbMB       float64 // Zero without a defragmentation.
 }
 
-func newResult() *result {
-	return &result{longest: map[string]time.Duration{}, failures: map[string]int{}, firstError: map[string]error{}}
+func newResult(server string) *result {
+	return &result{server: server, longest: map[string]time.Duration{}, failures: map[string]int{}, firstError: map[string]error{}}
 }
 
 // measure runs an operation, and returns whether it succeeded.
@@ -35,6 +35,7 @@ func (r *result) measure(kind string, operation func() error) bool {
 	began := time.Now()
 	err := operation()
 	r.waited(kind, time.Since(began))
+	r.update(func() { r.operations++ })
 	if err != nil {
 		r.fail(kind, err)
 	}
@@ -72,33 +73,28 @@ func (r *result) String() string {
 	for _, kind := range sortedKinds(r.longest) {
 		waits = append(waits, fmt.Sprintf("%s %.2f", kind, r.longest[kind].Seconds()))
 	}
-	return fmt.Sprintf("peak %d MiB; longest waits in s: %s", r.peakBytes>>20, strings.Join(waits, ", "))
+	costs := fmt.Sprintf("peak %d MiB, CPU %.2f s, read %.0f MB", r.peakBytes>>20, r.cpuSeconds, r.readMB)
+	if r.dbMB > 0 {
+		costs += fmt.Sprintf(", db %.1f MB", r.dbMB)
+	}
+	line := fmt.Sprintf("%-8s %s; longest waits in s: %s", r.server+":", costs, strings.Join(waits, ", "))
+	return strings.Join(append([]string{line}, r.describeFailures()...), "\n    ")
 }
 
-func (r *result) describeFailures(server string) (lines []string) {
+func (r *result) describeFailures() (lines []string) {
 	for _, kind := range sortedKinds(r.failures) {
-		lines = append(lines, fmt.Sprintf("%s: %d failed at %s, first: %.200v", kind, r.failures[kind], server, r.firstError[kind]))
+		lines = append(lines, fmt.Sprintf("%s: %d failed at %s, first: %.200v", kind, r.failures[kind], r.server, r.firstError[kind]))
 	}
 	return lines
 }
 
-// judge applies the rule: where etcd serves a load, nothing fails at netcd, and no wait is both over a second and twice etcd's.
-// No load excuses a member that exits or outgrows its container.
-func judge(netcd, etcd *result) (verdict, []string) {
-	reasons := netcd.describeFailures("netcd")
-	for _, kind := range sortedKinds(netcd.longest) {
-		if ours, theirs := netcd.longest[kind], etcd.longest[kind]; ours > time.Second && ours > 2*theirs {
-			reasons = append(reasons, fmt.Sprintf("%s: waited %.2f s, at etcd %.2f s", kind, ours.Seconds(), theirs.Seconds()))
+func (r *result) hasLongWait() bool {
+	for _, wait := range r.longest {
+		if wait > longWait {
+			return true
 		}
 	}
-	switch {
-	case len(reasons) == 0:
-		return passed, etcd.describeFailures("etcd")
-	case len(etcd.failures) > 0 && netcd.failures[memberKind] == 0:
-		return notServed, append(reasons, etcd.describeFailures("etcd")...)
-	default:
-		return failed, reasons
-	}
+	return false
 }
 
 func sortedKinds[T any](byKind map[string]T) (kinds []string) {

@@ -34,7 +34,7 @@ type run struct {
 
 func runLoad(load load, server server) *result {
 	runtime.GC()
-	r := &run{load: load, result: newResult(), putTimes: make([]atomic.Int64, load.puts)}
+	r := &run{load: load, result: newResult(server.name), putTimes: make([]atomic.Int64, load.puts)}
 	cluster := startCluster(load, server, r.result)
 	defer cluster.stop()
 
@@ -45,17 +45,40 @@ func runLoad(load load, server server) *result {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	r.member.ctx = ctx
+	r.member.smallWindows = load.smallWindows
 	timeout := time.AfterFunc(setupTimeout, cancel)
 	defer timeout.Stop()
 
+	stopped, readAgain := r.stopReaders()
 	clients, watches := r.connect()
+	r.putLargeValues(clients[0])
+
 	timeout.Reset(loadDuration + drainTimeout)
+	cpuBefore, readBefore := cluster.usage()
 	r.drive(clients, watches)
+	cpuAfter, readAfter := cluster.usage()
+	r.cpuSeconds, r.readMB = cpuAfter-cpuBefore, readAfter-readBefore
+
+	timeout.Reset(drainTimeout)
+	readAgain()
+	if *releasedProgram != "" {
+		r.defragment(cluster)
+	}
 	r.finish()
-	for _, client := range clients {
+	for _, client := range append(clients, stopped...) {
 		client.close()
 	}
+	fmt.Printf("  %v\n", r.result)
 	return r.result
+}
+
+func (r *run) defragment(cluster *cluster) {
+	operator := dialGrpc(r.member)
+	defer operator.close()
+	if err := operator.defragment(); err != nil {
+		r.fail("defragmentation", err)
+	}
+	r.dbMB = cluster.dbMB()
 }
 
 // connect returns the load's clients and then one bystander, with each client's watch or nil.
@@ -100,6 +123,7 @@ func (r *run) drive(clients []client, watches []func() (int, error)) {
 	spawnEach(&actors, r.shortWorkers, func(int) { r.callOnNewConnections() })
 	spawn(&actors, func() { r.abandonLease(clients[r.clients], r.leaseHolders+1) })
 	spawn(&actors, func() { r.probe(clients[r.clients]) })
+	r.getLargeValues(&actors, clients)
 	actors.Wait()
 }
 

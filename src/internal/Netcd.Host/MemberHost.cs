@@ -114,6 +114,7 @@ public sealed class MemberHost : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(server);
         ArgumentNullException.ThrowIfNull(onReady);
         server.Memory.ReserveBytes = () => Member.V3.Quota.ReserveBytes;
+        server.Memory.DropBacklogs = Member.V3.DropBacklogs;
         server.Memory.OnShortage = Member.V3.Quota.CompactForClients;
         await using var metricsListeners = await server.ServeMetricsAsync(_clientApi.Metrics);
         await using var peerListeners = await server.ServePeersAsync(_peerApi);

@@ -103,6 +103,12 @@ public class MvccReader
         }
     }
 
+    /// <inheritdoc cref="ChangePublisher.MeasureWatchProgress"/>
+    public long? MeasureWatchProgress(ValuePins pins) => Feeds.MeasureWatchProgress(pins);
+
+    /// <inheritdoc cref="ChangePublisher.DropBacklogs"/>
+    public long DropBacklogs(long bytesMin) => Feeds.DropBacklogs(bytesMin);
+
     /// <inheritdoc cref="ValuePrefetch"/>
     public PrefetchResult Prefetch(MvccRequest request, bool mayBlock)
     {

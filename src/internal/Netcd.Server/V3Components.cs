@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Watching;
 using Netcd.Raft;
 using Netcd.Server.Admission;
 using Netcd.Server.Backup;
@@ -11,6 +13,7 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
+using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Server.Quotas;
 using Netcd.Server.Scheduling;
@@ -42,6 +45,7 @@ public sealed class V3Components
     private readonly IMemberThreads _threads;
     private readonly EtcdReleaseHistory _etcdReleases;
     private readonly BackgroundPacer _pacer;
+    private readonly ILogger _logger;
     private readonly StrongBox<int> _spools = new();
 
     internal V3Components(SharedComponents shared, Func<ProposalResult.Failed?> findBackendRefusal)
@@ -79,6 +83,7 @@ public sealed class V3Components
             FindDiskRefusal = findBackendRefusal,
         };
         _pacer = shared.Pacer;
+        _logger = shared.Logger;
         Shrinking = new ShrinkPolicy(_pacer, needsRoom: () => shared.Disk.IsFull || Quota.NeedsRoom, _time);
         _threads = options.Threads;
         LeaseClocks = new LeaseClocks(Store, clock, options.ElectionTimeout, options.TickGapMax);
@@ -182,6 +187,9 @@ public sealed class V3Components
     /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
     public RevisionSignal CreateWatchSignal() => new(_threads, isShort: true);
 
+    /// <summary>Drops the backlogs of watch streams that took spare memory. Returns the most that this can have freed.</summary>
+    public long DropBacklogs() => Store.DropBacklogs(ChangeFeed.StepBytes);
+
     /// <summary>Returns the size of <c>db</c> and of its used pages, both with the writes that it is about to get.</summary>
     public (long Bytes, long UsedBytes) ReadFileSize()
     {
@@ -190,7 +198,8 @@ public sealed class V3Components
         return (Math.Max(file.Bytes, usedBytes), usedBytes);
     }
 
-    /// <summary>Waits until <c>db</c> has lost what a compaction has discarded. Slow reads are overtaken, but no snapshot is.</summary>
+    /// <summary>Waits until <c>db</c> has lost what a compaction has discarded.</summary>
+    /// <remarks>Slow reads are overtaken. A snapshot is not, and may take hours, so the wait ends without the removal.</remarks>
     /// <returns>False if the member stops.</returns>
     public async Task<bool> WaitForRemovalAsync(long compacted, CancellationToken cancellationToken)
     {
@@ -205,6 +214,11 @@ public sealed class V3Components
             if (_time.GetElapsedTime(startedAt) >= ShrinkWaitMax)
             {
                 Shrinking.OverdueRevision = compacted;
+                if (Shrinking.AwaitedReaders is { IsAnyFirm: true })
+                {
+                    MemberLog.RemovalWaits(_logger, compacted, "a snapshot");
+                    return true;
+                }
             }
 
             await Task.Delay(ShrinkPollInterval, _time, cancellationToken);
@@ -222,6 +236,11 @@ public sealed class V3Components
         {
             Shrinking.RequestShrink();
             await Task.Delay(ShrinkPollInterval, _time, cancellationToken);
+        }
+
+        if (_directory.Backend.CompactedRevision < compacted && Shrinking.AwaitedReaders is { } readers)
+        {
+            MemberLog.RemovalWaits(_logger, compacted, readers.IsAnyFirm ? "a snapshot" : "a range, watch, hash or backup");
         }
     }
 

@@ -326,6 +326,52 @@ public sealed class WatchStreamTests : IAsyncLifetime
         Assert.Equal(2, history.LongReads);
     }
 
+    [Theory]
+    [InlineData(0, false)] // The backlog is still queued.
+    [InlineData(1, false)] // It is being sent.
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    public async Task A_dropped_backlog_comes_from_the_history_and_spares_the_other_watches(int eventsBefore, bool isCompacted)
+    {
+        Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 1 });
+        Create(new WatchCreateRequest { Key = Text("a"), WatchId = 2 });
+        RequestProgress();
+        var events = 0;
+
+        var responses = await ReadUntilAsync(IsProgress, async response =>
+        {
+            await PutAsync("a", count: response is { Created: true, WatchId: 2 } ? 4 : 0);
+            events += response.Events.Count;
+            if (response is { WatchId: 2, Canceled: false } && events == eventsBefore)
+            {
+                Assert.NotEqual(0, _running.Member.V3.Store.DropBacklogs(bytesMin: 1));
+                await (isCompacted ? CompactAsync() : Task.CompletedTask);
+            }
+        });
+
+        long[] all = [2, 3, 4, 5];
+        Assert.Equal(isCompacted ? all[..eventsBefore] : all, RevisionsOf(responses, id: 2));
+        Assert.Equal(isCompacted ? [2] : [], responses.Where(static one => one.CompactRevision == 5).Select(static one => one.WatchId));
+    }
+
+    [Fact]
+    public async Task The_store_sees_the_progress_of_a_stream_that_pins_the_history()
+    {
+        await PutAsync("a", count: 4);
+        Create(new WatchCreateRequest { Key = Text("a"), StartRevision = 2 });
+        RequestProgress();
+        var store = (Mvcc.MvccStore)_running.Member.V3.Store;
+        List<long?> progress = [];
+
+        await ReadUntilAsync(IsProgress, _ =>
+        {
+            progress.Add(store.MeasureWatchProgress(store.ClosePins()));
+            return Task.CompletedTask;
+        });
+
+        Assert.True(progress is [0, > 0 and var first, var second] && second > first, string.Join(", ", progress));
+    }
+
     private static string[] KeysOf(List<WatchResponse> responses, long id) =>
         [.. responses.Where(response => response.WatchId == id).SelectMany(static response => response.Events).Select(
             static watchEvent => watchEvent.Kv.Key.ToStringUtf8())];

@@ -30,7 +30,7 @@ internal sealed class FakeHeap : IHeap
         Collections++;
         if (kind is CollectionKind.Background or CollectionKind.Compacting && OnFullCollection is not null)
         {
-            LastFull = LastFull with { Number = LastFull.Number + 1 };
+            LastFull = LastFull with { Number = Math.Max(LastFull.Number + 1, Collections) };
             OnFullCollection();
         }
     }

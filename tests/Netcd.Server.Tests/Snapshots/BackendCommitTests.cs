@@ -6,6 +6,7 @@ using Netcd.Disk.Files;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Watching;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;
@@ -371,6 +372,50 @@ public sealed class BackendCommitTests
         await PassAsync(running, seconds: 5);
 
         Assert.Equal((1, true), (CountRevisions(), removal.IsCompleted));
+    }
+
+    [Fact]
+    public async Task A_physical_compaction_returns_beside_a_snapshot_and_the_revisions_leave_after_it()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await PutAsync(running, "a", "1");
+        await PutAsync(running, "a", "2");
+        await PassAsync(running, seconds: 1);
+        var pin = running.Member.V3.Store.PinValues().Tighten();
+        await CompactAsync(running);
+
+        var removal = running.Member.V3.WaitForRemovalAsync(compacted: 3, CancellationToken.None);
+        await PassAsync(running, seconds: 4);
+        Assert.Equal((2, true, 1), (CountRevisions(), removal.IsCompleted, running.Log.Count("because a snapshot is being read")));
+
+        pin.Dispose();
+        await PassAsync(running, seconds: 1);
+        Assert.Equal((1, true), (CountRevisions(), await removal));
+    }
+
+    [Theory]
+    [InlineData(false, false, 1)]
+    [InlineData(true, false, 2)]
+    [InlineData(false, true, 2)]
+    public async Task A_defragmentation_overtakes_only_watchers_that_have_stopped_reading(bool isReading, bool hasList, int revisions)
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await PutAsync(running, "a", "1");
+        await PutAsync(running, "a", "2");
+        var (store, sentBytes) = (running.Member.V3.Store, 0L);
+        using var feed = new ChangeFeed(store, bytesMax: 0, static () => { }) { CountSentBytes = () => isReading ? sentBytes++ : 0 };
+        using var watch = feed.PinValues();
+        using var list = hasList ? store.PinValues() : default;
+        await PassAsync(running, seconds: 1);
+        await CompactAsync(running);
+        await PassAsync(running, seconds: 3);
+        Assert.Equal(2, CountRevisions());
+
+        var shrinking = running.Member.V3.WaitForShrinkAsync(CancellationToken.None);
+        await PassAsync(running, seconds: 4);
+
+        Assert.Equal((true, revisions), (shrinking.IsCompleted, CountRevisions()));
+        Assert.Equal(revisions - 1, running.Log.Count("db still has what the compaction"));
     }
 
     private static async Task PutAsync(RunningMember running, string key, string value) => Assert.IsType<ProposalResult.V3Applied>(

@@ -125,6 +125,41 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
     }
 
     [Fact]
+    public async Task Backlogs_are_dropped_before_a_new_client_is_refused()
+    {
+        HoldBacklogs(Limit / 2);
+        Fill(Short);
+        Assert.Equal(0, _guards.CountOf(Guard.SlowReader));
+
+        Fill(Short + 1);
+        var client = Enter("10.0.0.1");
+
+        Assert.True(await client.AdmitAsync(Preface.Http2));
+        Assert.Equal((false, 1), (client.IsReserved, _guards.CountOf(Guard.SlowReader)));
+    }
+
+    [Fact]
+    public void Backlogs_are_dropped_before_a_large_connection_is_refused()
+    {
+        HoldBacklogs(Limit / 2);
+        Fill(Limit / 2);
+
+        Assert.InRange(Leak(Enter("10.0.0.1")), Limit / 2, Short);
+    }
+
+    [Fact]
+    public void A_shortage_that_outlasts_the_backlogs_refuses_clients()
+    {
+        var claimedBytes = Limit;
+        _memory.DropBacklogs = () => Interlocked.Exchange(ref claimedBytes, 0);
+
+        Fill(Danger);
+        _clock.Advance(ConnectionMemory.MeasureInterval);
+
+        Assert.True(Enter("10.0.0.1").IsReserved);
+    }
+
+    [Fact]
     public async Task A_leak_fails_only_its_own_connection_and_only_while_it_lasts()
     {
         var (leaker, other) = (Enter("10.0.0.1"), Enter("10.0.0.2"));
@@ -285,6 +320,12 @@ public sealed class ConnectionMemoryTests : IDisposable, IRejectedConnectionList
         Enter("10.0.0.0").Dispose();
         _clock.Advance(2 * ConnectionMemory.MeasureInterval);
     }
+
+    private void HoldBacklogs(long bytes) => _memory.DropBacklogs = () =>
+    {
+        _liveBytes -= bytes;
+        return Interlocked.Exchange(ref bytes, 0);
+    };
 
     /// <summary>Adds watches until one is refused. No measurement comes in between.</summary>
     private static long Leak(ConnectionMemory.Ticket ticket)

@@ -20,12 +20,16 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
 
     private bool _hasUnflushed;
     private Task _pendingFlush = Task.CompletedTask;
+    private volatile V3Response? _sending;
 
     /// <summary>The number of events sent so far.</summary>
     public long SentEvents { get; private set; }
 
     /// <inheritdoc cref="V3Call.IsReset"/>
     public bool IsReset => call.IsReset;
+
+    /// <summary>Changes with each slice. Any thread.</summary>
+    public long CountSentBytes() => call.ResponseBytes - (_sending?.BytesLeft ?? 0);
 
     public ValueTask SendCreatedAsync(long id, long revision) =>
         SendAsync(new WatchResponse { WatchId = id, Created = true }, revision);
@@ -135,7 +139,9 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     private async ValueTask SendAsync(V3Response response)
     {
         await WaitAsync(new ValueTask(_pendingFlush));
+        _sending = response;
         await WaitAsync(call.SendAsync(response));
+        _sending = null;
         _hasUnflushed = true;
     }
 

@@ -42,6 +42,12 @@ internal sealed class WatchSet : IDisposable
 
     public FeedBatch TakeChanges() => _feed.Take();
 
+    /// <inheritdoc cref="ChangeFeed.PinValues"/>
+    public IDisposable PinValues() => _feed.PinValues();
+
+    /// <summary>Lets the store see whether the client reads.</summary>
+    public void ReportProgressBy(Func<long> countSentBytes) => _feed.CountSentBytes = countSentBytes;
+
     /// <summary>Returns the next automatic watch ID, skipping IDs that are in use.</summary>
     public long AllocateId()
     {
@@ -82,6 +88,17 @@ internal sealed class WatchSet : IDisposable
     /// <summary>Sends the watches that have missed changes to the history. The others stay synced, so no compaction ends them.</summary>
     public void MarkMissed(FeedBatch batch)
     {
+        if (batch.FirstDropped is { } dropped) // It precedes all that were missed.
+        {
+            foreach (var watch in _byId.Values)
+            {
+                if (_feed.HasChangedSince(watch.Keys, dropped))
+                {
+                    Mark(watch, dropped);
+                }
+            }
+        }
+
         if (batch.MissedRanges is { } ranges)
         {
             foreach (var (range, missed) in ranges)

@@ -14,7 +14,7 @@ namespace Netcd.Api.V3.Watching;
 /// <summary>Serves all watches of one client stream on a single task, so that responses stay in order.</summary>
 /// <remarks>
 /// Synced watches share a queue of the revisions that affect them. A watch that starts at a past revision, or whose changes did
-/// not fit into the queue, is unsynced: it reads from history until it has caught up with the others.
+/// not fit into the queue or were dropped from it, is unsynced: it reads from history until it has caught up with the others.
 /// Only a compaction can prevent that.
 /// </remarks>
 internal sealed class WatchStream(
@@ -44,6 +44,7 @@ internal sealed class WatchStream(
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var waking = stop.Token.UnsafeRegister(static watches => ((WatchSet)watches!).Wake(), watches);
+        watches.ReportProgressBy(sender.CountSentBytes);
         var receiving = receiveAsync(stop.Token);
         try
         {
@@ -259,7 +260,7 @@ internal sealed class WatchStream(
     private async Task SendHistoryAsync(V3Watch watch, CancellationToken cancellationToken)
     {
         sender.Flush(); // The read may have to wait for the watches of other streams.
-        using var values = revisions.PinValues();
+        using var values = watches.PinValues();
         if (await historyReader.ReadAsync(watch, cancellationToken) is not { } history)
         {
             await CancelCompactedAsync(watch);
@@ -290,8 +291,9 @@ internal sealed class WatchStream(
     /// <summary>Sends the queued changes to the synced watches.</summary>
     private async Task SendChangesAsync(FeedBatch batch)
     {
-        foreach (var changes in batch.Revisions)
+        while (batch.TryRead(out var changes))
         {
+            _queuedInPass++;
             await WaitForTurnAsync(isLong: changes.Count > InlineChangesMax);
             watches.Matcher.Match(changes, _matches);
             foreach (var (watch, events) in _matches)
@@ -306,7 +308,6 @@ internal sealed class WatchStream(
         }
 
         _nextRevision = batch.Next;
-        _queuedInPass += batch.Revisions.Count;
         watches.MarkMissed(batch);
     }
 

@@ -70,6 +70,9 @@ internal sealed class ConnectionMemory(
     /// <summary>Returns the memory that clients must leave to the member's store.</summary>
     public Func<long> ReserveBytes { get; set; } = static () => 0;
 
+    /// <summary>Drops the backlogs of watch streams before anybody is refused. Returns the most that this can have freed.</summary>
+    public Func<long> DropBacklogs { get; set; } = static () => 0;
+
     /// <summary>Called when a collection has found memory short, so that the store can give up history.</summary>
     public Action? OnShortage { get; set; }
 
@@ -159,6 +162,11 @@ internal sealed class ConnectionMemory(
                 return true;
             }
 
+            if (!_hasRefused && TryDropBacklogs())
+            {
+                return MayGrow(ticket, heldBytes);
+            }
+
             _hasRefused = true;
         }
 
@@ -171,6 +179,20 @@ internal sealed class ConnectionMemory(
         }
 
         return false;
+    }
+
+    private bool TryDropBacklogs()
+    {
+        var freedBytes = DropBacklogs();
+        if (freedBytes == 0)
+        {
+            return false;
+        }
+
+        guards.Report(Guard.SlowReader);
+        heap.OnFreed(freedBytes);
+        _use = heap.WithoutFreed(_use);
+        return true;
     }
 
     /// <summary>Whether the clients take more than they always may. That starts the measurements.</summary>
@@ -201,7 +223,13 @@ internal sealed class ConnectionMemory(
         List<Ticket> shed = [];
         lock (_lock)
         {
-            _use = use;
+            _use = heap.WithoutFreed(use);
+            if (_use.IsShort)
+            {
+                TryDropBacklogs();
+            }
+
+            use = _use;
             _clientBytesAtMeasurement = ClientBytes;
             _unmeasuredBytes = _unmeasuredBytes / 4 * 3;
             _wantsFreeMemory = false;

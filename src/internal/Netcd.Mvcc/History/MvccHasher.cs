@@ -39,6 +39,23 @@ internal struct MvccHasher
         return ~hasher._crc;
     }
 
+    /// <summary>Extends a CRC-32C, without the inversions at its start and end.</summary>
+    public static uint Extend(uint crc, ReadOnlySpan<byte> data)
+    {
+        var words = MemoryMarshal.Cast<byte, ulong>(data);
+        foreach (var word in words)
+        {
+            crc = BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
+        }
+
+        foreach (var last in data[(words.Length * sizeof(ulong))..])
+        {
+            crc = BitOperations.Crc32C(crc, last);
+        }
+
+        return crc;
+    }
+
     private void Add(KeyRecord record, IValueFile? checksums)
     {
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
@@ -59,17 +76,5 @@ internal struct MvccHasher
         Add(_stored.AsSpan(0, record.StoredBytes));
     }
 
-    private void Add(ReadOnlySpan<byte> data)
-    {
-        var words = MemoryMarshal.Cast<byte, ulong>(data);
-        foreach (var word in words)
-        {
-            _crc = BitOperations.Crc32C(_crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
-        }
-
-        foreach (var last in data[(words.Length * sizeof(ulong))..])
-        {
-            _crc = BitOperations.Crc32C(_crc, last);
-        }
-    }
+    private void Add(ReadOnlySpan<byte> data) => _crc = Extend(_crc, data);
 }

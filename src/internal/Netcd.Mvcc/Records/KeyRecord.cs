@@ -112,6 +112,11 @@ public readonly struct KeyRecord
     /// <summary>Returns all fields. May wait for the disk.</summary>
     public KeyValueFields ReadFields() => KeyValueFields.Read(ReadStored());
 
+    /// <inheritdoc cref="IValueFile.TryReadUnverified"/>
+    internal bool TryCopyUnverified(int start, Span<byte> part, bool mayBlock) =>
+        _values.Recent.TryCopy(Main, (uint)ValueWord, start, part)
+        || _values.File?.TryReadUnverified(Revision, start, part, mayBlock) == true;
+
     internal static int WordsFor(int inlineBytes, bool isExternal) =>
         LinkWords + ((inlineBytes + WordBytes - 1) / WordBytes) + (isExternal ? 1 : 0);
 
@@ -150,7 +155,7 @@ public readonly struct KeyRecord
         if (withValue && IsExternal && Main > _values.Recent.EvictedRevision)
         {
             var words = GC.AllocateUninitializedArray<long>(WordsFor(StoredBytes, isExternal: false));
-            if (_values.Recent.TryCopy(Main, (uint)ValueWord, MemoryMarshal.AsBytes(words.AsSpan(LinkWords))[..StoredBytes]))
+            if (_values.Recent.TryCopy(Main, (uint)ValueWord, offset: 0, MemoryMarshal.AsBytes(words.AsSpan(LinkWords))[..StoredBytes]))
             {
                 _words.AsSpan(_start, LinkWords).CopyTo(words);
                 words[3] = ((long)StoredBytes << 32) | (uint)words[3];

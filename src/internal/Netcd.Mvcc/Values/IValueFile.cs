@@ -13,6 +13,9 @@ public interface IValueFile
     /// <returns>False if it would have to wait.</returns>
     bool TryRead(Revision revision, Span<byte> stored, bool mayBlock);
 
+    /// <summary>Reads a part of a record, which the caller must verify. Returns false if that fails, or would have to wait.</summary>
+    bool TryReadUnverified(Revision revision, int start, Span<byte> part, bool mayBlock);
+
     /// <summary>Extends a CRC-32C by a record, from the checksum that it was saved with. Returns false if it must be read.</summary>
     bool TryExtendCrc(Revision revision, ref uint crc) => false;
 

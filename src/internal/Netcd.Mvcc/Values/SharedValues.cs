@@ -5,8 +5,8 @@ namespace Netcd.Mvcc.Values;
 
 /// <summary>Keeps one copy of each stored <c>KeyValue</c> that responses are in the middle of. Thread-safe.</summary>
 /// <remarks>
-/// A value in the file has one checksum, so it can only be read whole. Its copy ends with its last response. Beyond a limit, the copy that
-/// was used longest ago is dropped, and is read again when its client goes on.
+/// A value in the file has one checksum, so it is first read whole. Its copy ends with its last response. Beyond a limit, the copy that was
+/// used longest ago is replaced by its <see cref="BlockChecksums"/>, and each further slice reads only its own bytes.
 /// </remarks>
 public sealed class SharedValues
 {
@@ -14,7 +14,7 @@ public sealed class SharedValues
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Revision, Entry> _entries = [];
-    private readonly LinkedList<byte[]> _copies = []; // The one that was used last is at the end.
+    private readonly LinkedList<Entry> _copies = []; // The one that was used last is at the end.
     private long _bytes;
 
     /// <summary>Joins those who send a record. Release the result once.</summary>
@@ -32,38 +32,20 @@ public sealed class SharedValues
         return entry;
     }
 
-    private void Keep(LinkedListNode<byte[]> copy, byte[] bytes, long bytesMax)
-    {
-        using var scope = _lock.EnterScope();
-        Drop(copy); // Another thread may have read it meanwhile.
-        for (_bytes += bytes.Length; _bytes > bytesMax && _copies.First is { } oldest;)
-        {
-            Drop(oldest);
-        }
-
-        copy.Value = bytes;
-        _copies.AddLast(copy);
-    }
-
-    private void Drop(LinkedListNode<byte[]> copy)
-    {
-        if (copy.List is not null)
-        {
-            _copies.Remove(copy);
-            _bytes -= copy.Value.Length;
-            ArrayPool<byte>.Shared.Return(copy.Value);
-            copy.Value = [];
-        }
-    }
-
     /// <summary>One record, with or without its copy.</summary>
     public sealed class Entry
     {
-        private readonly LinkedListNode<byte[]> _copy = new([]);
+        private readonly LinkedListNode<Entry> _node;
         private readonly ValueReader _reader;
         private readonly KeyRecord _record;
+        private byte[]? _copy;
+        private volatile BlockChecksums? _checksums;
 
-        internal Entry(ValueReader reader, KeyRecord record) => (_reader, _record) = (reader, record);
+        internal Entry(ValueReader reader, KeyRecord record)
+        {
+            (_reader, _record) = (reader, record);
+            _node = new(this);
+        }
 
         internal int Holders { get; set; }
 
@@ -73,26 +55,22 @@ public sealed class SharedValues
             var all = _reader.Shared;
             lock (all._lock)
             {
-                if (_copy.List is { } copies)
+                if (_copy is not null)
                 {
-                    copies.Remove(_copy);
-                    copies.AddLast(_copy);
-                    _copy.Value.AsSpan(start, part.Length).CopyTo(part);
+                    all._copies.Remove(_node);
+                    all._copies.AddLast(_node);
+                    _copy.AsSpan(start, part.Length).CopyTo(part);
                     return true;
                 }
             }
 
-            var bytes = ArrayPool<byte>.Shared.Rent(_record.StoredBytes);
-            var stored = bytes.AsSpan(0, _record.StoredBytes);
-            if (!(isListed ? _record.TryCopyForList(stored, mayBlock) : _record.TryCopyTo(stored, mayBlock)))
+            if (_checksums is not { } checksums)
             {
-                ArrayPool<byte>.Shared.Return(bytes);
-                return false;
+                return TryReadWhole(start, part, mayBlock, isListed);
             }
 
-            stored.Slice(start, part.Length).CopyTo(part);
-            all.Keep(_copy, bytes, Math.Max(_reader.Recent.CacheBytes, BytesMin));
-            return true;
+            // A whole read finds out whether the value has moved, is gone or is damaged.
+            return checksums.TryCopy(_record, start, part, mayBlock) || (mayBlock && TryReadWhole(start, part, mayBlock, isListed));
         }
 
         public void Release()
@@ -102,7 +80,49 @@ public sealed class SharedValues
             if (--Holders == 0)
             {
                 all._entries.Remove(_record.Revision);
-                all.Drop(_copy);
+                DropCopy();
+            }
+        }
+
+        private bool TryReadWhole(int start, Span<byte> part, bool mayBlock, bool isListed)
+        {
+            var bytes = ArrayPool<byte>.Shared.Rent(_record.StoredBytes);
+            var stored = bytes.AsSpan(0, _record.StoredBytes);
+            if (!(isListed ? _record.TryCopyForList(stored, mayBlock) : _record.TryCopyTo(stored, mayBlock)))
+            {
+                ArrayPool<byte>.Shared.Return(bytes);
+                return false;
+            }
+
+            stored.Slice(start, part.Length).CopyTo(part);
+            Keep(bytes);
+            return true;
+        }
+
+        private void Keep(byte[] copy)
+        {
+            var all = _reader.Shared;
+            using var scope = all._lock.EnterScope();
+            DropCopy(); // Another thread may have read it meanwhile.
+            all._bytes += copy.Length;
+            while (all._bytes > Math.Max(_reader.Recent.CacheBytes, BytesMin) && all._copies.First?.Value is { } oldest)
+            {
+                oldest._checksums ??= new BlockChecksums(oldest._copy.AsSpan(0, oldest._record.StoredBytes));
+                oldest.DropCopy();
+            }
+
+            _copy = copy;
+            all._copies.AddLast(_node);
+        }
+
+        private void DropCopy()
+        {
+            if (_copy is not null)
+            {
+                _reader.Shared._copies.Remove(_node);
+                _reader.Shared._bytes -= _copy.Length;
+                ArrayPool<byte>.Shared.Return(_copy);
+                _copy = null;
             }
         }
     }

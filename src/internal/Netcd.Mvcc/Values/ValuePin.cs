@@ -24,6 +24,8 @@ public readonly struct ValuePin : IDisposable
 
     public void Dispose() => Loosen()._pins?.Release();
 
+    internal bool IsAmong(ValuePins pins) => _pins == pins;
+
     private ValuePin WithFirmness(bool isFirm)
     {
         if (_pins is null || isFirm == _isFirm)

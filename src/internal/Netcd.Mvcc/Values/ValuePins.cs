@@ -11,9 +11,11 @@ public sealed class ValuePins
     {
     }
 
-    public bool AreGone => Volatile.Read(ref _count) == 0;
+    public bool AreGone => Count == 0;
 
     public bool IsAnyFirm => Volatile.Read(ref _firmCount) > 0;
+
+    internal int Count => Volatile.Read(ref _count);
 
     internal bool AreAwaited => _areAwaited;
 

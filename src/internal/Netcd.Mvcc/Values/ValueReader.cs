@@ -16,6 +16,6 @@ internal sealed class ValueReader
 
     /// <inheritdoc cref="IValueFile.TryRead"/>
     public bool TryRead(Revision revision, uint position, Span<byte> stored, bool mayBlock) =>
-        Recent.TryCopy(revision.Main, position, stored)
+        Recent.TryCopy(revision.Main, position, offset: 0, stored)
         || (File ?? throw new InvalidOperationException("The store has no file.")).TryRead(revision, stored, mayBlock);
 }

@@ -77,8 +77,8 @@ internal sealed class ValueRing
         }
     }
 
-    /// <summary>Copies a value. Returns false if it was evicted. Any thread.</summary>
-    public bool TryCopy(long revision, uint position, Span<byte> target)
+    /// <summary>Copies a value from a byte on. Returns false if it was evicted. Any thread.</summary>
+    public bool TryCopy(long revision, uint position, int offset, Span<byte> target)
     {
         if (revision <= EvictedRevision)
         {
@@ -86,7 +86,7 @@ internal sealed class ValueRing
         }
 
         var chunks = Volatile.Read(ref _chunks);
-        for (var at = (long)position * sizeof(long); !target.IsEmpty;)
+        for (var at = ((long)position * sizeof(long)) + offset; !target.IsEmpty;)
         {
             if (chunks[(at >> ChunkBits) & (chunks.Length - 1)] is not { } chunk)
             {

@@ -1,4 +1,3 @@
-using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Values;
 
@@ -9,18 +8,15 @@ namespace Netcd.Mvcc.Watching;
 /// </summary>
 public sealed class ChangeFeed : IDisposable
 {
-    private const long StepBytes = 256 << 10;
+    /// <summary>A smaller queue needs no memory to spare.</summary>
+    public const long StepBytes = 256 << 10;
 
     private readonly MvccReader _store;
     private readonly ChangePublisher _feeds;
     private readonly long _bytesMax;
     private readonly Action _wake;
-    private List<IReadOnlyList<MvccChange>>? _revisions;
-    private long _bytes;
-    private long _largestBytes;
-    private long? _firstMissed;
-    private Dictionary<RangeItems<ChangeFeed>, long>? _missedRanges;
-    private ValuePin? _values;
+    private FeedBatch? _queued;
+    private volatile FeedBatch? _taken;
 
     /// <param name="store">The store to watch.</param>
     /// <param name="bytesMax">The queue's size limit, not counting its largest revision. Revisions beyond it are marked as missed.</param>
@@ -36,6 +32,9 @@ public sealed class ChangeFeed : IDisposable
 
     /// <summary>Asked each time that the queue has grown by a step. The history has the same changes, and takes no memory.</summary>
     public Func<bool> MayGrow { get; init; } = static () => true;
+
+    /// <summary>Returns what the feed's client has read so far. Null if the member itself reads it: then nothing is dropped.</summary>
+    public Func<long>? CountSentBytes { get; set; }
 
     /// <summary>Starts queueing the changes to a range.</summary>
     public void Subscribe(KeyRange keys)
@@ -60,13 +59,22 @@ public sealed class ChangeFeed : IDisposable
     {
         lock (_feeds.Gate)
         {
-            var batch = new FeedBatch(_revisions ?? [], _firstMissed, _store.CurrentRevision + 1, _values ?? default)
-            {
-                MissedRanges = _missedRanges,
-            };
-            (_revisions, _firstMissed, _missedRanges, _values) = (null, null, null, null);
-            (_bytes, _largestBytes) = (0, 0);
+            var batch = _taken = _queued ?? new FeedBatch();
+            batch.Next = _store.CurrentRevision + 1;
+            _queued = null;
             return batch;
+        }
+    }
+
+    /// <summary>Pins the store's values between two batches, while the feed's client gets events from the history.</summary>
+    public IDisposable PinValues() => _taken = new FeedBatch { Values = _store.PinValues() };
+
+    /// <summary>Whether a subscribed range may have changed in a revision, or after it.</summary>
+    public bool HasChangedSince(KeyRange keys, long revision)
+    {
+        lock (_feeds.Gate)
+        {
+            return _feeds.ByKeys.Search(keys)?.ChangedAt >= revision;
         }
     }
 
@@ -75,47 +83,56 @@ public sealed class ChangeFeed : IDisposable
         lock (_feeds.Gate)
         {
             _feeds.All.Remove(this);
-            _values?.Dispose();
-            _values = null;
+            _queued?.Dispose();
         }
     }
 
-    /// <summary>Marks the revision as missed if the queue is full or an earlier one was missed. The caller holds the lock.</summary>
+    /// <summary>Marks the revision as missed if the queue is full or has a gap. The caller holds the lock.</summary>
     /// <returns>False if it was missed.</returns>
     internal bool TryEnqueue(QueuedRevision revision)
     {
-        var largestBytes = Math.Max(_largestBytes, revision.Bytes);
-        var countedBytes = _bytes + revision.Bytes - largestBytes;
-        var isNextStep = countedBytes / StepBytes > (_bytes - _largestBytes) / StepBytes;
-        if (_firstMissed is not null || countedBytes > _bytesMax || (isNextStep && !MayGrow()))
+        var batch = _queued ??= new FeedBatch();
+        var countedBytes = batch.CountBytesWith(revision);
+        var isNextStep = countedBytes / StepBytes > batch.CountedBytes / StepBytes;
+        if (batch.FirstMissed is not null || batch.FirstDropped is not null || countedBytes > _bytesMax || (isNextStep && !MayGrow()))
         {
-            if (_firstMissed is null)
+            if (batch.FirstMissed is null)
             {
-                _firstMissed = revision.Changes[0].Record.Main;
-                _missedRanges = [];
+                batch.FirstMissed = revision.Changes[0].Record.Main;
+                batch.MissedRanges = [];
             }
 
             _wake();
             return false;
         }
 
-        (_revisions ??= []).Add(revision.Changes);
-        (_bytes, _largestBytes) = (_bytes + revision.Bytes, largestBytes);
-        _values ??= revision.NeedsPin ? _store.PinValues() : null;
+        batch.Add(revision);
+        batch.Values ??= revision.NeedsPin ? _store.PinValues() : null;
         _wake();
         return true;
     }
 
     /// <summary>Records that a revision concerns a range, if this feed has missed it. The caller holds the lock.</summary>
-    internal void RecordIfMissed(RangeItems<ChangeFeed> range, long revision) => _missedRanges?.TryAdd(range, revision);
+    internal void RecordIfMissed(RangeItems<ChangeFeed> range, long revision) => _queued?.MissedRanges?.TryAdd(range, revision);
 
     /// <summary>Marks all ranges. The caller holds the lock.</summary>
     internal void MarkMissedFrom(long revision)
     {
-        _firstMissed ??= revision;
-        _missedRanges = null;
+        _queued ??= new FeedBatch();
+        _queued.FirstMissed ??= revision;
+        _queued.MissedRanges = null;
         _wake();
     }
 
+    /// <summary>Drops the batches from a size on, and returns their size. The caller holds the lock.</summary>
+    internal long DropBacklog(long bytesMin) => Drop(_taken, bytesMin) + Drop(_queued, bytesMin);
+
+    /// <summary>The caller holds the lock.</summary>
+    internal int CountPinsAmong(ValuePins pins) => CountPins(_taken, pins) + CountPins(_queued, pins);
+
     internal void Wake() => _wake();
+
+    private static int CountPins(FeedBatch? batch, ValuePins pins) => batch?.Values?.IsAmong(pins) == true ? 1 : 0;
+
+    private static long Drop(FeedBatch? batch, long bytesMin) => batch?.CountedBytes >= bytesMin ? batch.Drop() : 0;
 }

@@ -1,5 +1,6 @@
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.Watching;
 
@@ -85,6 +86,11 @@ internal sealed class ChangePublisher
                 (_stepBytes, _copiesValues) = (0, _affected.First().MayGrow());
             }
 
+            foreach (var range in _ranges)
+            {
+                range.ChangedAt = revision.Changes[0].Record.Main;
+            }
+
             var isMissed = false;
             foreach (var feed in _affected)
             {
@@ -120,6 +126,33 @@ internal sealed class ChangePublisher
         {
             feed.MarkMissedFrom(revision);
         }
+    }
+
+    /// <summary>Drops the changes that wait for clients who are so far behind. Their watches go on from the history.</summary>
+    /// <returns>The most memory that this can have freed, since feeds share their revisions.</returns>
+    public long DropBacklogs(long bytesMin)
+    {
+        using var scope = Gate.EnterScope();
+        return All.Where(static feed => feed.CountSentBytes is not null).Sum(feed => feed.DropBacklog(bytesMin));
+    }
+
+    /// <summary>Returns what the watch streams that hold these pins have sent so far; null if anything else holds one.</summary>
+    public long? MeasureWatchProgress(ValuePins pins)
+    {
+        using var scope = Gate.EnterScope();
+        var pinCount = 0;
+        var sentBytes = 0L;
+        foreach (var feed in All)
+        {
+            var held = feed.CountPinsAmong(pins);
+            if (held > 0 && feed.CountSentBytes is { } countSentBytes)
+            {
+                pinCount += held;
+                sentBytes += countSentBytes();
+            }
+        }
+
+        return pinCount == pins.Count ? sentBytes : null;
     }
 
     /// <summary>

@@ -13,6 +13,9 @@ public sealed class RangeItems<T>
 
     public KeyRange Keys => _keys.Keys;
 
+    /// <summary>The last revision that was published to the range.</summary>
+    internal long ChangedAt { get; set; }
+
     internal bool IsEmpty => _items is null;
 
     internal RangeItems<T>? Left { get; set; }

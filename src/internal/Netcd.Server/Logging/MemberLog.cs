@@ -478,6 +478,11 @@ internal static partial class MemberLog
             + "that one may fail")]
     public static partial void ReadersOvertaken(ILogger logger, long revision);
 
+    [LoggerMessage(EventId = 3312, Level = LogLevel.Information,
+        Message = "db still has what the compaction at revision {Revision} discarded, because {Reader} is being read; "
+            + "it shrinks by itself after that")]
+    public static partial void RemovalWaits(ILogger logger, long revision, string reader);
+
     [LoggerMessage(EventId = 3302, Level = LogLevel.Warning, Message = "memory is short for {SizeMiB} MiB of data: {Need}")]
     public static partial void DataExceedsMemory(ILogger logger, long sizeMiB, string need);
 

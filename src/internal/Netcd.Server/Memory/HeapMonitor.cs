@@ -51,6 +51,7 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
 
     private readonly Lock _lock = new();
     private (long Bytes, long At)? _limit;
+    private (long Bytes, long LastCollection) _freed;
 
     // The series of measurements, which has one caller at a time.
     private long _collection;
@@ -114,6 +115,21 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
     /// <summary>Finds out in the background whether what looks used is garbage. Thread-safe.</summary>
     public void OnRequestDoesNotFit() => Collect(CollectionKind.Background);
 
+    /// <summary>Notes that up to so many live bytes have become garbage, and collects them. Thread-safe.</summary>
+    public void OnFreed(long bytes)
+    {
+        lock (_lock)
+        {
+            // A host may not collect for long, and clients would wait for it.
+            _freed = ownsProcess ? (FreedSince(heap.LastFull.Number) + bytes, heap.Collections) : default;
+        }
+
+        Collect(CollectionKind.Background);
+    }
+
+    /// <summary>Takes off what was freed after the collection of a measurement had begun. Thread-safe.</summary>
+    public MemoryUse WithoutFreed(MemoryUse use) => use with { LiveBytes = Math.Max(use.LiveBytes - FreedSince(use.Collection), 0) };
+
     /// <summary>Begins a series of measurements. An old collection proves nothing, so nothing counts as alive yet.</summary>
     /// <param name="reserveBytes">What a store may need faster than anything else can be freed.</param>
     public MemoryUse BeginMeasuring(long reserveBytes)
@@ -152,7 +168,7 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
             _awaitsCollection = use.UsedBytes > level && use.Collection == _collection;
         }
 
-        if (_awaitsCollection || (isDoubted && isDue))
+        if (_awaitsCollection || (isDoubted && isDue) || FreedSince(use.Collection) > 0)
         {
             Collect(CollectionKind.Background);
         }
@@ -273,6 +289,12 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
                 Collect(CollectionKind.Compacting);
             }
         }
+    }
+
+    private long FreedSince(long collection)
+    {
+        using var scope = _lock.EnterScope();
+        return collection <= _freed.LastCollection ? _freed.Bytes : 0;
     }
 
     private MemoryUse Read(long reserveBytes)

@@ -15,7 +15,7 @@ public enum CollectionKind
 }
 
 /// <summary>What a collection of the whole heap has found.</summary>
-/// <param name="Number">Grows with each collection.</param>
+/// <param name="Number">Its place among the <see cref="IHeap.Collections"/>.</param>
 /// <param name="LiveBytes">The objects that were left.</param>
 /// <param name="FreeBytes">The memory that the heap holds and does not use.</param>
 /// <param name="SmallObjectBytes">The live small objects, which determine how long a collection takes.</param>

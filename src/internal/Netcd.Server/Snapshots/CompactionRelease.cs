@@ -18,9 +18,13 @@ internal sealed class CompactionRelease(
     /// <summary>Readers may let the used pages grow by this much, or by half.</summary>
     private const long GrowthBytesMin = 64 * MemoryBudget.MiB;
 
+    /// <summary>Less than a defragmentation waits, so that its caller sees the result.</summary>
+    private static readonly TimeSpan WatchStallMax = TimeSpan.FromSeconds(2);
+
     private CompactedHistory? _history;
     private KeyCompaction? _released;
     private (long At, long UsedBytes) _pinnedSince;
+    private (long At, long? SentBytes) _watchProgress;
 
     /// <summary>The readers that it waits for, if any.</summary>
     public ValuePins? Readers => _released is null ? _history?.Readers : null;
@@ -36,29 +40,43 @@ internal sealed class CompactionRelease(
         if (_history is null && store.CompactedRevision > file.CompactedRevision)
         {
             (_history, _pinnedSince) = (store.FreezeCompaction(), (time.GetTimestamp(), file.UsedBytes));
+            _watchProgress = default;
         }
 
         if (_released is null && _history is { } history
-            && (history.Readers.AreGone || (!history.Readers.IsAnyFirm && HasWaitedEnough(history.Revision))))
+            && (history.Readers.AreGone || (!history.Readers.IsAnyFirm && HasWaitedEnough(history))))
         {
             _released = new KeyCompaction(
                 history.Revision, from => history.ListSurvivors(from).Select(static left => new RevisionId(left.Main, left.Sub)));
         }
 
+        shrinking.AwaitedReaders = Readers;
         return _released;
     }
 
-    private bool HasWaitedEnough(long revision)
+    private bool HasWaitedEnough(CompactedHistory history)
     {
         var grownBytes = file.UsedBytes - _pinnedSince.UsedBytes;
         if (grownBytes <= Math.Max(GrowthBytesMin, _pinnedSince.UsedBytes / 2) && time.GetElapsedTime(_pinnedSince.At) < PinTimeMax
-            && shrinking.OverdueRevision <= file.CompactedRevision)
+            && shrinking.OverdueRevision <= file.CompactedRevision && !(shrinking.IsUrgent && AreStalledWatches(history.Readers)))
         {
             return false;
         }
 
         guards.Report(Guard.SlowReader);
-        MemberLog.ReadersOvertaken(logger, revision);
+        MemberLog.ReadersOvertaken(logger, history.Revision);
         return true;
+    }
+
+    /// <summary>Whether all readers are watch streams whose clients have stopped reading. Those must expect a compaction anyway.</summary>
+    private bool AreStalledWatches(ValuePins readers)
+    {
+        var sentBytes = store.MeasureWatchProgress(readers);
+        if (sentBytes is null || sentBytes != _watchProgress.SentBytes)
+        {
+            _watchProgress = (time.GetTimestamp(), sentBytes);
+        }
+
+        return time.GetElapsedTime(_watchProgress.At) >= WatchStallMax;
     }
 }

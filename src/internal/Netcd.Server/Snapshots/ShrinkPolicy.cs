@@ -1,4 +1,5 @@
 using Netcd.Disk.Backend.InPlace;
+using Netcd.Mvcc.Values;
 using Netcd.Server.Storage;
 
 namespace Netcd.Server.Snapshots;
@@ -29,7 +30,15 @@ internal sealed class ShrinkPolicy(BackgroundPacer pacer, Func<bool> needsRoom, 
         set => Volatile.Write(ref field, value);
     } = -1;
 
-    private bool IsUrgent => _isShrinkRequested || needsRoom();
+    /// <summary>The readers that a compaction waits for, if any. Any thread.</summary>
+    public ValuePins? AwaitedReaders
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Whether a defragmentation has asked for the space, or the member lacks it.</summary>
+    public bool IsUrgent => _isShrinkRequested || needsRoom();
 
     /// <summary>Asks to shrink the file fully, and at full speed. Any thread.</summary>
     public void RequestShrink() => _isShrinkRequested = true;

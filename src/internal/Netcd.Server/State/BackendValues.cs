@@ -21,6 +21,9 @@ internal sealed class BackendValues(BackendStore file, ILogger logger) : IValueF
         _ => throw new ValueUnavailableException(revision.Main),
     };
 
+    public bool TryReadUnverified(Revision revision, int start, Span<byte> part, bool mayBlock) =>
+        file.TryReadUnverified(new RevisionId(revision.Main, revision.Sub), start, part, mayBlock);
+
     public bool TryExtendCrc(Revision revision, ref uint crc) => file.TryExtendCrc(new RevisionId(revision.Main, revision.Sub), ref crc);
 
     public void CountListMiss(Revision revision) => file.CountListMiss(new RevisionId(revision.Main, revision.Sub));

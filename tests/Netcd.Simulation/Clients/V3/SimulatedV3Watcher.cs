@@ -67,7 +67,7 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
         try
         {
             await new InProcessV3Api(member, AuthModel.Root)
-                .Watch(response => ReceiveAsync(stream, response, member.V3.Store.CurrentRevision))
+                .Watch(response => ReceiveAsync(stream, response, member.V3.Store))
                 .RunAsync(stream.Requests.Reader, CancellationToken.None);
         }
         catch (ValueUnavailableException) when (member.IsDamaged)
@@ -77,7 +77,7 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
     }
 
     /// <returns>A task that completes when the client has read the response, which may take a while.</returns>
-    private Task ReceiveAsync(Stream stream, WatchResponse response, long current)
+    private Task ReceiveAsync(Stream stream, WatchResponse response, Mvcc.MvccReader store)
     {
         foreach (var received in simulation.Bug.OnWatch(response))
         {
@@ -94,7 +94,7 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
 
             if (received.Canceled)
             {
-                _checks.OnCompacted(received.CompactRevision, current);
+                _checks.OnCompacted(received.CompactRevision, store.CurrentRevision);
                 _stream = null; // Like a client that rereads all keys.
                 break;
             }
@@ -109,7 +109,15 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
         }
 
         var isRead = new TaskCompletionSource();
-        stream.Process.After(random.Between(TimeSpan.Zero, ReadingTimeMax), isRead.SetResult);
+        stream.Process.After(random.Between(TimeSpan.Zero, ReadingTimeMax), () =>
+        {
+            if (store.CurrentRevision % 4 == 0)
+            {
+                store.DropBacklogs(bytesMin: 1); // As when memory is short.
+            }
+
+            isRead.SetResult();
+        });
         return isRead.Task;
     }
 

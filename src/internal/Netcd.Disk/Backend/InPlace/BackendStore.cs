@@ -186,6 +186,22 @@ public sealed class BackendStore : IDisposable
         return ValueRead.Gone;
     }
 
+    /// <summary>Reads a part of a value. The caller must verify it, since its page may be damaged or reused. Any thread.</summary>
+    /// <returns>False if it would have to wait, or fails. <see cref="Read"/> reports why.</returns>
+    public bool TryReadUnverified(RevisionId id, int start, Span<byte> part, bool mayBlock)
+    {
+        KeyTree.Position position = default;
+        try
+        {
+            return _current.Keys.TryFind(id, ref position, out _, out var offset)
+                && (mayBlock ? _file.Read(offset + start, part) == part.Length : _file.TryReadCached(offset + start, part));
+        }
+        catch (Exception failure) when (failure is IOException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Counts a value that a list could not read without blocking, unless it is in the page cache all the same.</summary>
     public void CountListMiss(RevisionId id)
     {

@@ -88,7 +88,7 @@ func drawLargeLoad(seed int64, random *rand.Rand) load {
 		l.listers = oneOf(random, 1, l.clients)
 		l.listValueBytes = oneOf(random, 1000, 5000, 100_000)
 		l.listKeys = 2_000_000 / l.listValueBytes
-		l.listRounds = 2 * grpcBytesMax / l.listBytes() / l.listers
+		l.listRounds = grpcBytesMax / l.listBytes() / l.listers
 	case 2:
 		l.stoppedReaders = oneOf(random, 2, 4)
 	default:

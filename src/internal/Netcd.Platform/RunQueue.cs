@@ -143,10 +143,24 @@ public sealed class RunQueue
     /// <summary>Handles a connection's new input in an open queue that has time left: this thread's, or else one on the pool.</summary>
     /// <param name="mayOpen">Whether this thread may open its queue. If so, it must hold no lock.</param>
     /// <param name="hasBegun">Whether the input continues work that has begun, and so goes ahead of other input that waits.</param>
-    public static Awaiter EnterAsync(bool mayOpen, bool hasBegun = false) =>
-        hasBegun && Shared.Has(RunLane.Input) ? YieldAsync()
-        : Open is null && mayOpen ? new(EnterAndRun)
-        : Open is null || IsSliceOver || Shared.Has(RunLane.Begun) ? new(ShareInput) : default;
+    /// <param name="isTransfer">Whether it belongs to a large request or event, and so waits in a lane of its own.</param>
+    public static Awaiter EnterAsync(bool mayOpen, bool hasBegun = false, bool isTransfer = false)
+    {
+        if (hasBegun && Shared.Has(RunLane.Input))
+        {
+            return YieldAsync();
+        }
+
+        if (Open is null && mayOpen)
+        {
+            return isTransfer
+                ? new(static continuation => EnterAndRun(continuation, ShareTransfer))
+                : new(static continuation => EnterAndRun(continuation, ShareInput));
+        }
+
+        var mustWait = Open is null || IsSliceOver || Shared.Has(RunLane.Begun);
+        return mustWait ? new(isTransfer ? ShareTransfer : ShareInput) : default;
+    }
 
     /// <summary>Continues on the pool behind other streams' events, or their large responses. Both take turns with requests.</summary>
     public static Awaiter BulkTurnAsync(bool when, bool isEvent) => !when ? default
@@ -183,7 +197,8 @@ public sealed class RunQueue
         queue._isBulkRound = lane is RunLane.Events or RunLane.Responses;
 
         // While calls wait, input may add only a round of them. Pings and window updates add none.
-        var postedMax = lane == RunLane.Input && shared.Has(RunLane.Begun) ? queue._postedCount + SharedRunQueue.RoundItems : long.MaxValue;
+        var isInput = lane is RunLane.Input or RunLane.Transfers;
+        var postedMax = isInput && shared.Has(RunLane.Begun) ? queue._postedCount + SharedRunQueue.RoundItems : long.MaxValue;
         for (var count = 0; count < SharedRunQueue.RoundItems && shared.TryTake(lane, out var item); count++)
         {
             item.Work(item.State);
@@ -216,12 +231,14 @@ public sealed class RunQueue
 
     private static void ShareInput(Action continuation) => Shared.Add(new RunItem(Invoke, continuation), RunLane.Input);
 
-    private static void EnterAndRun(Action continuation)
+    private static void ShareTransfer(Action continuation) => Shared.Add(new RunItem(Invoke, continuation), RunLane.Transfers);
+
+    private static void EnterAndRun(Action continuation, Action<Action> share)
     {
         using var scope = Enter();
         if (IsSliceOver)
         {
-            ShareInput(continuation);
+            share(continuation);
         }
         else
         {

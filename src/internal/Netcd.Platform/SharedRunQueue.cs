@@ -19,6 +19,9 @@ internal enum RunLane
 
     /// <summary>The slices of other large responses.</summary>
     Responses,
+
+    /// <summary>The input of a connection within a large request or event. Each of its many reads would wait for all other input.</summary>
+    Transfers,
 }
 
 /// <summary>Takes what busy threads cannot run themselves, and feeds it to the thread pool in rounds. Thread-safe.</summary>
@@ -34,9 +37,12 @@ internal sealed class SharedRunQueue
 
     /// <summary>One input has up to 4 KiB of requests, which fill about four rounds. More turns for input would pile calls up.</summary>
     private static readonly RunLane[] Cycle =
-        [RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Responses, RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Input];
+    [
+        RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Responses, RunLane.Transfers,
+        RunLane.Begun, RunLane.Events, RunLane.Begun, RunLane.Input,
+    ];
 
-    private readonly ConcurrentQueue<RunItem>[] _lanes = [[], [], [], []];
+    private readonly ConcurrentQueue<RunItem>[] _lanes = [[], [], [], [], []];
     private readonly PoolWorkers _workers;
     private readonly Action<IThreadPoolWorkItem> _schedule;
     private readonly int _workersMax;

@@ -40,7 +40,26 @@ public sealed class Http2InputTests
     [Theory]
     [InlineData(false, Http2Input.OpeningReadsMax)]
     [InlineData(true, 2)]
-    public Task A_few_reads_up_to_the_first_request_go_ahead_of_other_input(bool opensStream, int expected) => SliceClock.RunAsync(clock =>
+    public Task A_few_reads_up_to_the_first_request_go_ahead_of_other_input(bool opensStream, int expected) =>
+        ExpectReadsAheadAsync(expected, [Preface, .. Enumerable.Repeat(opensStream ? Headers : SettingsAck, 10)], window: null);
+
+    [Fact]
+    public Task The_reads_of_a_large_request_do_not_wait_for_all_other_input()
+    {
+        byte[] data = [.. SettingsAck, 0, 0x40, 0, 0, 0, 0, 0, 0, 1, .. new byte[0x4000]];
+        byte[][] request = [Preface, Headers, .. data.Chunk(4096), EmptyData];
+        return ExpectReadsAheadAsync(request.Length, [.. request, SettingsAck], window: null);
+    }
+
+    [Fact]
+    public Task The_window_update_for_the_rest_of_an_event_does_not_wait_for_all_other_input()
+    {
+        var window = new ConnectionWindow(new BatchingOutput(new Pipe().Writer));
+        window.AddSlicedEvents(1);
+        return ExpectReadsAheadAsync(expected: 3, [Preface, Headers, [0, 0, 4, 8, 0, 0, 0, 0, 0, 0, 1, 0, 0]], window);
+    }
+
+    private static Task ExpectReadsAheadAsync(int expected, byte[][] pieces, ConnectionWindow? window) => SliceClock.RunAsync(clock =>
     {
         var (pool, pipe, waiting, readsAhead) = (new Queue<IThreadPoolWorkItem>(), new Pipe(), 10_000, 0);
         var shared = new SharedRunQueue(pool.Enqueue, workersMax: 2);
@@ -50,8 +69,8 @@ public sealed class Http2InputTests
             shared.Add(new RunItem(_ => waiting--, State: null), RunLane.Input);
         }
 
-        var input = new Http2Input(pipe.Reader, pings: null, static _ => { });
-        foreach (var piece in Enumerable.Repeat(opensStream ? Headers : SettingsAck, 10).Prepend(Preface))
+        var input = new Http2Input(pipe.Reader, pings: null, static _ => { }) { Window = window };
+        foreach (var piece in pieces)
         {
             var reading = ReadAsync(piece);
             while (!reading.IsCompletedSuccessfully)

@@ -7,9 +7,11 @@ using Microsoft.Extensions.Primitives;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Http.Accepting;
+using Netcd.Http.Http2;
 using Netcd.Http.Requests;
 using Netcd.Http.Tls;
 using Netcd.Platform;
+using Netcd.Server.Memory;
 
 namespace Netcd.Api.V3.Rpc;
 
@@ -17,6 +19,8 @@ namespace Netcd.Api.V3.Rpc;
 internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
 {
     private const string ContentType = "application/grpc";
+
+    private readonly LargeSlices _largeSlices = new(Math.Min(MemoryBudget.OfThisProcess.LimitBytes / 32, 16 * MemoryBudget.MiB));
 
     public Task HandleAsync(HttpContext context)
     {
@@ -59,7 +63,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
         var status = Status.DefaultSuccess;
         try
         {
-            var transport = new GrpcTransport(context, method, options.MessageBytesMax, calls.Dispatcher.Memory);
+            var transport = new GrpcTransport(context, method, options.MessageBytesMax, calls.Dispatcher.Memory, _largeSlices);
             await calls.Dispatcher.RunAsync(new V3Call(method, origin, transport, timer?.Token ?? aborted));
         }
         catch (RpcException failure)

@@ -14,7 +14,8 @@ using Netcd.Platform;
 namespace Netcd.Api.V3.Rpc;
 
 /// <summary>gRPC's framing on one HTTP/2 stream: each message has a prefix with a compression flag and its length.</summary>
-internal sealed class GrpcTransport(HttpContext context, V3Method method, int requestBytesMax, RequestMemory memory) : ICallTransport
+internal sealed class GrpcTransport(HttpContext context, V3Method method, int requestBytesMax, RequestMemory memory, LargeSlices large)
+    : ICallTransport
 {
     private const int PrefixBytes = 5;
 
@@ -107,13 +108,9 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
         {
             WritePrefix(response.Length);
             await response.WriteSliceAsync(_slice, RoomFor(response));
-            while (!response.IsComplete)
+            if (!response.IsComplete)
             {
-                var sentBytes = _slice.Written.Length;
-                await FlushSliceAsync(cancellationToken);
-                await RunQueue.BulkTurnAsync(when: NeedsTurn, method.StreamsChanges);
-                await response.Requester.WaitForChunkTurnAsync(sentBytes);
-                await response.WriteSliceAsync(_slice, RoomFor(response));
+                await SendRestAsync(response, cancellationToken);
             }
         }
         finally
@@ -131,6 +128,45 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
     {
         await FlushSliceAsync(cancellationToken);
         await RunQueue.LeaveAsync(when: !method.BeginsInline); // The flush has ended on the thread that read the window update.
+    }
+
+    /// <summary>Flushes the first slice and sends the others. The last may stay buffered.</summary>
+    private async ValueTask SendRestAsync(V3Response response, CancellationToken cancellationToken)
+    {
+        var events = method.StreamsChanges ? 1 : 0;
+        Http2Slices.AddSlicedEvents(context, events);
+        try
+        {
+            for (var sentBytes = 0; !response.IsComplete;)
+            {
+                if (!_slice.Written.IsEmpty)
+                {
+                    sentBytes = _slice.Written.Length;
+                    await FlushSliceAsync(cancellationToken);
+                }
+
+                await RunQueue.BulkTurnAsync(when: NeedsTurn, method.StreamsChanges);
+                await response.Requester.WaitForChunkTurnAsync(sentBytes);
+
+                // Watchers that stop reading are common, and would use the large slices up.
+                using var ahead = method.StreamsChanges ? null : large.TryTake(context, response.BytesLeft);
+                if (ahead is null)
+                {
+                    await response.WriteSliceAsync(_slice, RoomFor(response));
+                    continue;
+                }
+
+                sentBytes = ahead.Bytes;
+                await response.WriteSliceAsync(ahead, ahead.Bytes);
+                cancellationToken.ThrowIfCancellationRequested();
+                ahead.Commit();
+                await FlushBodyAsync(cancellationToken);
+            }
+        }
+        finally
+        {
+            Http2Slices.AddSlicedEvents(context, -events);
+        }
     }
 
     private void WritePrefix(long length)
@@ -156,11 +192,16 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
         _sliceBytes = null;
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private async ValueTask FlushSliceAsync(CancellationToken cancellationToken)
+    private ValueTask FlushSliceAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         WriteSlice();
+        return FlushBodyAsync(cancellationToken);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask FlushBodyAsync(CancellationToken cancellationToken)
+    {
         if ((await context.Response.BodyWriter.FlushAsync(cancellationToken)).IsCompleted)
         {
             throw new OperationCanceledException("The client is gone.");

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Http;
+
 namespace Netcd.Http.Http2;
 
 /// <summary>Follows what an HTTP/2 connection can send at once, from the frames that pass. Thread-safe.</summary>
@@ -6,6 +8,16 @@ internal sealed class ConnectionWindow(BatchingOutput output)
 {
     private long _windowBytes = ushort.MaxValue; // RFC 9113 §6.9.2.
     private long _pendingBytes; // Of slices that Kestrel has yet to frame. Later frames make up for those of a reset stream.
+    private int _slicedEvents;
+
+    /// <summary>Whether an event is partly sent, so that the next input may have the window update for its rest.</summary>
+    public bool IsWithinEvent => Volatile.Read(ref _slicedEvents) > 0;
+
+    public static ConnectionWindow? Of(HttpContext stream) => stream.Features[typeof(ConnectionWindow)] as ConnectionWindow;
+
+    public int MeasureSocket() => output.MeasureFree();
+
+    public void AddSlicedEvents(int count) => Interlocked.Add(ref _slicedEvents, count);
 
     public long MeasureFree()
     {

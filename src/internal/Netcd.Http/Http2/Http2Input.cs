@@ -20,9 +20,13 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
     /// <summary>Preface, settings, their ack and the first request may each need a read. These go ahead of other input.</summary>
     internal const int OpeningReadsMax = 4;
 
+    /// <summary>A frame of this size needs more than one read.</summary>
+    private const int LargeFrameBytes = 8 << 10;
+
     private const int PrefaceBytes = 24;
     private const int FrameHeaderBytes = 9;
     private const int TypeOffset = 3;
+    private const byte DataFrame = 0;
     private const byte HeadersFrame = 1;
     private const byte ResetFrame = 3;
     private const byte PingFrame = 6;
@@ -38,6 +42,7 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
     private ReadOnlySequence<byte> _buffer;
     private long _nextFrame = PrefaceBytes; // From the start of the unconsumed bytes.
     private bool _isEnded;
+    private bool _wasDataLarge; // Of the last DATA frame.
 
     public IConnectionGuards? Guards { get; init; }
 
@@ -71,7 +76,10 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
             }
 
             var isOpening = _lastStreamId == 0 && _readsBeforeStream++ < OpeningReadsMax;
-            await RunQueue.EnterAsync(mayOpen: hasWaited, hasBegun: isOpening); // Otherwise Kestrel would go on only after the scope.
+            var isTransfer = _wasDataLarge || Window?.IsWithinEvent == true || HasLargeFrame(read.Buffer.FirstSpan);
+
+            // Only after a wait may it open the queue. Otherwise Kestrel would go on only after the scope.
+            await RunQueue.EnterAsync(mayOpen: hasWaited, hasBegun: isOpening, isTransfer);
             if (TryPassOn(ref read))
             {
                 return read;
@@ -102,6 +110,21 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
     public override void Complete(Exception? exception = null) => inner.Complete(exception);
 
     public override ValueTask CompleteAsync(Exception? exception = null) => inner.CompleteAsync(exception);
+
+    private static int LengthOf(ReadOnlySpan<byte> frame) => BinaryPrimitives.ReadInt32BigEndian(frame) >>> 8;
+
+    private bool HasLargeFrame(ReadOnlySpan<byte> input)
+    {
+        for (var at = (int)_nextFrame; at >= 0 && at + FrameHeaderBytes <= input.Length; at += FrameHeaderBytes + LengthOf(input[at..]))
+        {
+            if (LengthOf(input[at..]) >= LargeFrameBytes)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Holds back an incomplete frame header, which Kestrel would consume unseen. False if nothing else is there.</summary>
     private bool TryPassOn(ref ReadResult read)
@@ -138,7 +161,12 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
                 return;
             }
 
-            _nextFrame += FrameHeaderBytes + (BinaryPrimitives.ReadInt32BigEndian(header) >>> 8);
+            _nextFrame += FrameHeaderBytes + LengthOf(header);
+            if (header[TypeOffset] == DataFrame)
+            {
+                _wasDataLarge = LengthOf(header) >= LargeFrameBytes;
+            }
+
             if (!Accept(type: header[TypeOffset], flags: header[4], BinaryPrimitives.ReadInt32BigEndian(header[5..]) & int.MaxValue)
                 || (rest.FirstSpan.StartsWith(WindowProbes.Probe) && pings is not { IsViolated: true } && Probes?.TryDelay() == true))
             {

@@ -12,7 +12,7 @@ public static class Http2Slices
     {
         ArgumentNullException.ThrowIfNull(stream);
         var windowBytes = InlineKestrel.ReadSendWindow(stream.Features) ?? Slices.AssumedFreeBytes;
-        return Slices.SizeFor(windowBytes <= 0 ? 0 : Math.Min(windowBytes, WindowOf(stream)?.MeasureFree() ?? 0));
+        return Slices.SizeFor(windowBytes <= 0 ? 0 : Math.Min(windowBytes, ConnectionWindow.Of(stream)?.MeasureFree() ?? 0));
     }
 
     /// <summary>Copies a slice into small blocks, so that a rest which has to wait keeps only its own. The caller flushes.</summary>
@@ -21,11 +21,16 @@ public static class Http2Slices
         ArgumentNullException.ThrowIfNull(stream);
         if (slice.Length > Slices.BytesMin)
         {
-            WindowOf(stream)?.OnSlice(slice.Length - Slices.BytesMin);
+            ConnectionWindow.Of(stream)?.OnSlice(slice.Length - Slices.BytesMin);
         }
 
         stream.Response.BodyWriter.Write(slice);
     }
 
-    private static ConnectionWindow? WindowOf(HttpContext stream) => stream.Features[typeof(ConnectionWindow)] as ConnectionWindow;
+    /// <summary>Counts the events of a stream that are partly sent. Their window updates do not wait behind new requests.</summary>
+    public static void AddSlicedEvents(HttpContext stream, int count)
+    {
+        ArgumentNullException.ThrowIfNull(stream);
+        ConnectionWindow.Of(stream)?.AddSlicedEvents(count);
+    }
 }

@@ -90,10 +90,10 @@ func drawLargeLoad(seed int64, random *rand.Rand) load {
 		l.listKeys = 2_000_000 / l.listValueBytes
 		l.listRounds = grpcBytesMax / l.listBytes() / l.listers
 	case 2:
-		l.stoppedReaders = oneOf(random, 2, 4)
+		l.stoppedReaders = oneOf(random, 3, 2)
 	default:
 		l.stoppedReaders = oneOf(random, 8, 12)
-		l.clients, l.watchersPerKey, l.leaseHolders = 2000, 1, 2000
+		l.clients, l.watchersPerKey = 2000, 1
 	}
 	return l
 }

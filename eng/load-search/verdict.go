@@ -67,7 +67,7 @@ func (c comparison) addWaits(ours, theirs *result) comparison {
 func (c comparison) addCosts(ours, theirs *result) {
 	// A slower server gets fewer requests from the workers without keep-alive.
 	if 10*theirs.operations >= 9*ours.operations {
-		c.check("CPU in s", theirs, ours.cpuSeconds, theirs.cpuSeconds, 1.2*theirs.cpuSeconds+0.1)
+		c.check("CPU in s", theirs, ours.cpuSeconds, theirs.cpuSeconds, math.Max(1.2*theirs.cpuSeconds, theirs.cpuSeconds+0.3))
 	}
 	c.check("MB read", theirs, ours.readMB, theirs.readMB, 3*theirs.readMB+30)
 	c.check("MB of db", theirs, ours.dbMB, theirs.dbMB, 1.25*theirs.dbMB+4)

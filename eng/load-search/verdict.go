@@ -34,7 +34,7 @@ func search(load load, netcd string) (verdict, []string) {
 			theirs := runLoad(load, server{name: "release", program: *releasedProgram, memoryBytes: load.memoryBytes()})
 			if isServed = len(theirs.failures) == 0; isServed {
 				excesses.addWaits(ours, theirs)
-				excesses.addCosts(ours, theirs)
+				excesses.addCosts(load, ours, theirs)
 			}
 		}
 		needsEtcd := ours.hasLongWait() || (len(failures) > 0 && !isServed)
@@ -64,9 +64,10 @@ func (c comparison) addWaits(ours, theirs *result) comparison {
 	return c
 }
 
-func (c comparison) addCosts(ours, theirs *result) {
-	// A slower server gets fewer requests from the workers without keep-alive.
-	if 10*theirs.operations >= 9*ours.operations {
+func (c comparison) addCosts(load load, ours, theirs *result) {
+	// A slower server gets fewer requests from the workers without keep-alive. And the collections that follow the puts for
+	// stopped readers fall into the load only by chance.
+	if 10*theirs.operations >= 9*ours.operations && load.stoppedReaders == 0 {
 		c.check("CPU in s", theirs, ours.cpuSeconds, theirs.cpuSeconds, math.Max(1.2*theirs.cpuSeconds, theirs.cpuSeconds+0.3))
 	}
 	c.check("MB read", theirs, ours.readMB, theirs.readMB, 3*theirs.readMB+30)

@@ -59,7 +59,7 @@ func runLoad(load load, server server) *result {
 	cpuAfter, readAfter := cluster.usage()
 	r.cpuSeconds, r.readMB = cpuAfter-cpuBefore, readAfter-readBefore
 
-	timeout.Reset(drainTimeout)
+	timeout.Reset(setupTimeout)
 	readAgain()
 	if *releasedProgram != "" {
 		r.defragment(cluster)

@@ -66,6 +66,23 @@ public sealed class OldPasswordTests : IAsyncLifetime
         Assert.Equal((2, 1), (_leader.V3.Store.CurrentRevision, _leader.V3.Store.Leases.Count));
     }
 
+    [Fact]
+    public async Task After_a_new_role_and_a_restart_a_JWT_still_lists_members_and_uses_leases()
+    {
+        var options = InProcessV3Api.Options with { JwtKey = new JwtKey("HS256", RandomNumberGenerator.GetBytes(32)) };
+        var login = await new InProcessV3Api(_leader, user: null, options).CallAsync<AuthenticateResponse>(Login, CancellationToken.None);
+        Assert.Equal("OK", await CallAsync(_root, new AuthRoleAddRequest { Name = "r" }, token: ""));
+        var name = _leader.Statistics.Self.Name;
+        await _cluster.StopAsync(name);
+        var api = new InProcessV3Api(await _cluster.RestartAsync(name), user: null, options);
+        await _cluster.PublishedAsync();
+
+        Assert.Equal("OK", await CallAsync(api, new MemberListRequest(), login.Token));
+        Assert.Equal("OK", await CallAsync(api, new LeaseGrantRequest { ID = 2, TTL = 60 }, login.Token));
+        Assert.Equal("OK", await CallAsync(api, new LeaseRevokeRequest { ID = 2 }, login.Token));
+        Assert.Equal("etcdserver: revision of auth store is old", await CallAsync(api, Change, login.Token));
+    }
+
     /// <summary>An etcd that applies the entry of that login accepts its token, so the client must not learn it.</summary>
     [Fact]
     public async Task A_login_that_a_new_password_overtakes_fails()

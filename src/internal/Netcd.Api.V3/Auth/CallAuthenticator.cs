@@ -70,7 +70,7 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
     public string? FindTokenUser(byte[] credentials)
     {
         var token = TokenOf(credentials);
-        return _jwts?.Verify(token) is { } principal && !principal.PredatesPassword(member.V3.Store.Auth)
+        return _jwts?.Verify(token) is { } principal && !principal.MayPredatePassword(member.V3.Store.Auth)
             ? principal.User
             : _tokens.Verify(token, member.V3.Users)?.Name;
     }

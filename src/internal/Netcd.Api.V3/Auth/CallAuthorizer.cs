@@ -124,8 +124,12 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
 
         call.Identity = call.Principal?.At(auth) ?? default;
         var isDeletedUser = call.Principal is { IsByCertificate: false, PasswordHash: null }; // Its JWT is still valid.
+
+        // A doubt is enough only where root is needed: a stolen token could otherwise set the password again after a restart.
+        var isOldToken = call.Principal is { } principal
+            && (check == call.Method.RootCheck ? principal.MayPredatePassword(auth) : principal.PredatesPassword(auth));
         return check(new V3Authorizer(auth, _store.Leases, call.Identity))
-            ?? (isDeletedUser ? V3Error.PermissionDenied : call.Principal?.PredatesPassword(auth) == true ? V3Error.AuthRevisionOld : null);
+            ?? (isDeletedUser ? V3Error.PermissionDenied : isOldToken ? V3Error.AuthRevisionOld : null);
     }
 
     /// <summary>Finds the user for the call's admission. A failure waits for the handler's check, where etcd reports it.</summary>

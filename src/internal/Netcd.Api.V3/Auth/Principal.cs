@@ -31,8 +31,11 @@ internal sealed record Principal(string User, ulong? AuthRevision = null)
     /// <summary>Whether the credentials must be verified again, because the user has got a new password or was deleted.</summary>
     public bool IsOutdatedAt(V3AuthState auth) => PasswordHash != PasswordHashAt(auth);
 
-    /// <summary>Whether it has a JWT that may be older than its user's password. Such a token proves nothing, not even for root.</summary>
-    public bool PredatesPassword(V3AuthState auth) => AuthRevision is { } issuedAt && auth.MayHaveNewPassword(User, issuedAt);
+    /// <summary>Whether it has a JWT that is older than its user's password. Such a token proves nothing, not even for root.</summary>
+    public bool PredatesPassword(V3AuthState auth) => AuthRevision is { } issuedAt && auth.HasNewPassword(User, issuedAt);
+
+    /// <summary>Whether that cannot be ruled out. A restarted member does not know when each password was set.</summary>
+    public bool MayPredatePassword(V3AuthState auth) => AuthRevision is { } issuedAt && auth.MayHaveNewPassword(User, issuedAt);
 
     /// <summary>Omits the password hash.</summary>
     public override string ToString() => User;

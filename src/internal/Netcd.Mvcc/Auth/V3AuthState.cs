@@ -52,6 +52,9 @@ public sealed class V3AuthState
     /// <summary>The auth revision of the <c>db</c> that this state began with.</summary>
     private ulong LoadedRevision { get; init; }
 
+    /// <summary>Whether a user is known to have got its present password after an auth revision.</summary>
+    public bool HasNewPassword(string name, ulong since) => Users.TryGetValue(name, out var user) && since < user.PasswordRevision;
+
     /// <summary>Whether a user may have got its present password after an auth revision. Before the last load, any change counts.</summary>
     public bool MayHaveNewPassword(string name, ulong since) =>
         Users.TryGetValue(name, out var user) && since < (user.PasswordRevision ?? LoadedRevision);

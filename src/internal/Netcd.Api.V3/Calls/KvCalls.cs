@@ -165,7 +165,8 @@ internal sealed class KvCalls(
     /// <summary>Checks the permissions, and only then the scan limit, which reveals how many keys there are.</summary>
     private async ValueTask AuthorizeAsync(MvccRequest request, bool skipsRecheck, V3Call call)
     {
-        await authorizer.RequireAsync(call, a => a.Check(request) ?? a.CheckInvertedRanges(request), skipsRecheck);
+        var isMixed = member.Proposals.MayHaveEtcds;
+        await authorizer.RequireAsync(call, a => a.Check(request) ?? (isMixed ? a.CheckInvertedRanges(request) : null), skipsRecheck);
         if (request is TxnRequest txn && !member.V3.Store.IsWithinScanLimit(txn))
         {
             throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TxnScansTooMuch());

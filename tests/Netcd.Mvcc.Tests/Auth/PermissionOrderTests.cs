@@ -36,21 +36,26 @@ public sealed class PermissionOrderTests
         var role = new V3Role("r", [.. ranges.Select(static keys => new V3Permission(V3PermissionType.ReadWrite, keys))]);
 
         var read = new V3Permission(V3PermissionType.Read, Range("a", end));
-        Assert.Equal((read, revokesFirst), role.PlanGrant(read, etcd is null ? null : new(etcd)));
-        Assert.False(role.PlanGrant(read with { Type = V3PermissionType.ReadWrite }, etcd: null).RevokesFirst);
+        Assert.Equal(revokesFirst, role.MustRevokeBefore(read, etcd is null ? null : new(etcd)));
+        Assert.False(role.MustRevokeBefore(read with { Type = V3PermissionType.ReadWrite }, etcd: null));
     }
 
     [Theory]
-    [InlineData(12, V3PermissionType.Write)]
-    [InlineData(13, V3PermissionType.ReadWrite)] // An etcd may have the prefix first, and would replace its READ.
-    public void Read_and_write_on_a_prefix_beside_its_key_add_up_on_every_member(int count, V3PermissionType proposed)
+    [InlineData(null)]
+    [InlineData("3.4.23")]
+    [InlineData("3.5.30")]
+    public void A_repeated_script_that_grants_read_and_write_on_a_prefix_beside_its_key_revokes_nothing(string? etcd)
     {
-        KeyRange[] ranges = [Range("a", ""), Range("a", "b"), .. Enumerable.Repeat(Range("x", ""), count - 2)];
-        var role = new V3Role("r", [.. ranges.Select(static keys => new V3Permission(V3PermissionType.Read, keys))]);
+        var state = V3AuthState.Empty.WithRole("r", new V3Role("r", [new(V3PermissionType.Read, Range("a", ""))]));
+        for (var grant = 0; grant < 30; grant++)
+        {
+            var granted = new V3Permission(grant % 2 == 0 ? V3PermissionType.Read : V3PermissionType.Write, Range("a", "b"));
 
-        var (granted, revokesFirst) = role.PlanGrant(new(V3PermissionType.Write, ranges[1]), new Version("3.5.30"));
+            Assert.False(state.Roles["r"].MustRevokeBefore(granted, etcd is null ? null : new(etcd)));
 
-        Assert.Equal((proposed, false), (granted.Type, revokesFirst));
+            var change = new V3AuthChange(EntryKind.RoleGrantPermission) { Role = "r", Permission = granted };
+            state = V3AuthTransition.Of(state, change, static _ => "").State;
+        }
     }
 
     [Theory]

@@ -74,9 +74,9 @@ public sealed class PortableEntryTests
 
     [Theory]
     [InlineData("""{"v3Revision":1,"v3AuthEnabled":false}""", false)] // netcd 0.5.0
-    [InlineData("""{"v3Revision":1,"v3AuthEnabled":false,"goSortFrom":0}""", true)]
+    [InlineData("""{"v3Revision":1,"v3AuthEnabled":false,"goSortFrom":0}""", false)] // netcd 0.6.0
     [InlineData("", true)] // etcd
-    public async Task A_grant_names_the_order_in_which_the_other_member_sorts_permissions(string status, bool sortsLikeGo)
+    public async Task A_grant_names_the_order_of_Go_only_in_a_mixed_cluster(string status, bool sortsLikeGo)
     {
         await using var cluster = RunningCluster.Create(
             static options => options with { InitialCluster = [RunningCluster.InitialMemberOf("a"), RunningCluster.InitialMemberOf("b")] });

@@ -97,15 +97,11 @@ internal sealed class AuthCalls(
             throw member.Guards.Report(Guard.FixedLimit, RpcErrors.TooManyUsersAndRoles(StateBytesMax));
         }
 
-        if (change is { Kind: EntryKind.RoleGrantPermission, Permission: { } asked })
+        if (change is { Kind: EntryKind.RoleGrantPermission, Permission: { } granted }
+            && auth.Roles[change.Role].MustRevokeBefore(granted, member.V3.EtcdRelease))
         {
-            var (granted, revokesFirst) = auth.Roles[change.Role].PlanGrant(asked, member.V3.EtcdRelease);
-            change = change with { Permission = granted };
-            if (revokesFirst)
-            {
-                call.CancellationToken = CancellationToken.None; // A client that gives up must not leave the role without the permission.
-                await RevokeBeforeAsync(change, call);
-            }
+            call.CancellationToken = CancellationToken.None; // A client that gives up must not leave the role without the permission.
+            await RevokeBeforeAsync(change, call);
         }
 
         var done = await raft.ProposeAsync<V3Result.Done>(change.Kind, V3AuthCodec.EncodeChange(change), call);

@@ -6,25 +6,40 @@ namespace Netcd.Mvcc.Auth;
 /// <summary>A role of the v3 API (etcd's <c>authpb.Role</c>). Its permissions are sorted by key.</summary>
 public sealed record V3Role(string Name, ImmutableArray<V3Permission> Permissions)
 {
-    /// <summary>Returns what to propose for a grant, so that it lowers READWRITE and leaves the same rights at all members.</summary>
+    /// <summary>Whether the range of a grant must be revoked first, so that the grant lowers the permission at all members.</summary>
     /// <remarks>
     /// A grant replaces only the first permission that starts at its key, and is otherwise added beside the old one. In a large role,
-    /// an etcd may disagree on which is the first (decision 90). Where READ and WRITE add up, clients may rely on that.
+    /// an etcd may disagree on which is the first (decision 90).
     /// </remarks>
     /// <param name="granted">The new permission.</param>
     /// <param name="etcd">The release of the etcds that have shared the log; null for none.</param>
-    public (V3Permission Granted, bool RevokesFirst) PlanGrant(V3Permission granted, Version? etcd)
+    public bool MustRevokeBefore(V3Permission granted, Version? etcd)
     {
         var sameStart = Permissions.Where(other => other.Keys.Key.Span.SequenceEqual(granted.Keys.Key.Span)).ToList();
-        var isFirstCertain = etcd is null || sameStart.Count == 1 || Permissions.Length <= GoPermissionSort.StableCountMax(etcd);
-        var kept = sameStart.Skip(1).Where(GivesMore).ToList();
-        return kept.Exists(static old => old.Type == V3PermissionType.ReadWrite) ? (granted, true)
-            : isFirstCertain ? (granted, false)
-            : kept.Count > 0 && Enum.IsDefined(granted.Type) ? (granted with { Type = V3PermissionType.ReadWrite }, false)
-            : (granted, sameStart.Exists(GivesMore));
+        if (granted.Type == V3PermissionType.ReadWrite || sameStart.Count <= 1)
+        {
+            return false; // It lowers nothing, or there is no order to depend on.
+        }
 
-        bool GivesMore(V3Permission old) =>
-            granted.Type != V3PermissionType.ReadWrite && old.IsOn(granted.Keys) && old.Type != granted.Type && Enum.IsDefined(old.Type);
+        var kept = sameStart.Skip(1).Where(old => old.IsOn(granted.Keys)).ToList();
+        if (kept.Exists(static old => old.Type == V3PermissionType.ReadWrite))
+        {
+            return true; // Or the grant would lower nothing.
+        }
+
+        if (etcd is null || Permissions.Length <= GoPermissionSort.StableCountMax(etcd))
+        {
+            return false; // All members replace the same permission.
+        }
+
+        var first = sameStart[0];
+        if (!first.IsOn(granted.Keys) || first.Type == granted.Type)
+        {
+            return false; // It takes nothing away. READ and WRITE add up, and scripts rely on that.
+        }
+
+        // This member would replace the first, and another might keep it. But a READ or WRITE that stays must not be interrupted.
+        return first.Type == V3PermissionType.ReadWrite || kept.Count == 0;
     }
 }
 

@@ -13,7 +13,6 @@ internal sealed class EtcdMembers(
 {
     private volatile Version? _release;
     private volatile PeerProgram? _withoutV2;
-    private volatile bool _mayHaveOlderNetcd = true;
 
     /// <summary>The rules for an entry that this member proposes: those of the etcds, if there may be any.</summary>
     /// <remarks>In a cluster of version 3.7 only a 3.7 can be a member, or replay the log later.</remarks>
@@ -31,9 +30,8 @@ internal sealed class EtcdMembers(
     /// <summary>Whether an etcd may be a member.</summary>
     public bool MayBePresent => HasPeers && _release is not null;
 
-    /// <summary>The rules for a grant of a permission. It sorts as in etcd, except among netcds of which one may be older.</summary>
-    public ApplyRules GrantRules =>
-        ProposalRules | (HasPeers && _mayHaveOlderNetcd && !MayBePresent ? ApplyRules.None : ApplyRules.SortsLikeGo);
+    /// <summary>The rules for a grant of a permission. Netcds alone sort stably, which every release of netcd can replay.</summary>
+    public ApplyRules GrantRules => ProposalRules | (MayBePresent ? ApplyRules.SortsLikeGo : ApplyRules.None);
 
     /// <summary>A member that was an etcd 3.6 or later when it was last probed, or null.</summary>
     public PeerProgram? WithoutV2 => HasPeers ? _withoutV2 : null;
@@ -59,7 +57,6 @@ internal sealed class EtcdMembers(
             writer.Post(() => history.SortLikeGo(node.AppliedIndex + 1));
         }
 
-        _mayHaveOlderNetcd = peers.Others.Any(static peer => peer.Program?.Status?.GoSortFrom is null);
         _release = release ?? (hasUnseenPeer ? history.Present : null);
         _withoutV2 = etcds.Find(static etcd => etcd.LacksV2);
         if (etcds.Count > 0 || !hasUnseenPeer)

@@ -33,4 +33,8 @@ public enum ApplyRules
 
     /// <summary>A grant leaves the permissions that start at one key in the order of Go's sort, not in that of their grants.</summary>
     SortsLikeGo = 256,
+
+    /// <summary>The rules that this release knows. An entry with another stops it, so read decision 40 before you add one.</summary>
+    All = SkipsRangeErrors | SkipsNestedPermissions | SkipsTxnPutPermissions | StoresInvalidPermissions | ChecksRootRevision
+        | RejectsNestedPuts | HonorsEmptyKeys | ChecksRanges | SortsLikeGo,
 }

@@ -128,17 +128,17 @@ public sealed class LogReplay : IDisposable
     /// <param name="entry">The next entry.</param>
     /// <param name="defaultRules">What <see cref="ApplyRuleChoice.DefaultAt"/> has said on the member.</param>
     /// <param name="nowNs">The time, for the TTLs shown in the event history.</param>
-    /// <exception cref="EntryNotApplicableException">The entry is malformed.</exception>
+    /// <exception cref="EntryNotApplicableException">The entry is malformed, or has an unknown rule.</exception>
     internal void Apply(Entry entry, ApplyRules defaultRules, long nowNs)
     {
-        if (DecodedEntry.Guard(entry, entry => ApplyOrDecodeV3(entry, nowNs)) is { } v3)
+        if (DecodedEntry.Guard(entry, entry => ApplyOrDecodeV3(entry, defaultRules, nowNs)) is { } v3)
         {
             _v3?.Apply(v3, hasWaiter: false, ApplyRuleChoice.Combine(v3, defaultRules));
             LimitMemory(entry.Index);
         }
     }
 
-    private V3Command? ApplyOrDecodeV3(Entry entry, long nowNs)
+    private V3Command? ApplyOrDecodeV3(Entry entry, ApplyRules defaultRules, long nowNs)
     {
         if (entry.Type == EntryType.ConfChange)
         {
@@ -155,6 +155,11 @@ public sealed class LogReplay : IDisposable
                 _v2.Apply(v2, entry.Index, nowNs);
                 return null;
             case { Envelope: var envelope }:
+                if (_v3 is not null && V3EntryVerdict.FindUnknownRule((ApplyRules)envelope.Header.Rules | defaultRules) is { } unknown)
+                {
+                    throw new EntryNotApplicableException(entry.Id, unknown);
+                }
+
                 var verdict = V3EntryVerdict.Of(envelope, keepsV3Data: _v3 is not null, State.HasInactiveUsers, allowsSkipping: true);
                 return verdict.Action == V3EntryAction.Apply ? V3CommandCodec.Decode(envelope) : null;
         }

@@ -3,6 +3,7 @@ using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
 using Netcd.Server.Compatibility.Netcd010;
 using Netcd.Server.Compatibility.Versions;
+using Netcd.Server.Entries;
 using Netcd.Wire;
 
 namespace Netcd.Server.Compatibility.Applying;
@@ -23,6 +24,11 @@ public static class PortableEntries
         {
             var (kind, body, header) = EntryEnvelope.Decode(entry.Data);
             var rules = (ApplyRules)header.Rules;
+            if (V3EntryVerdict.FindUnknownRule(rules) is { } unknown)
+            {
+                throw new EntryNotApplicableException(entry.Id, unknown);
+            }
+
             if (rules == ApplyRules.None && releases.ReleaseAt(entry.Index) is { } release && EtcdApplyRules.IsKnown(release))
             {
                 rules = EtcdApplyRules.Of(release);

@@ -1,3 +1,4 @@
+using Netcd.Mvcc.Commands;
 using Netcd.Wire;
 
 namespace Netcd.Server.Compatibility.Applying;
@@ -13,6 +14,11 @@ internal readonly record struct V3EntryVerdict(V3EntryAction Action, string Erro
     /// <param name="allowsSkipping">Whether it runs with <c>--allow-v3-keys</c>.</param>
     public static V3EntryVerdict Of(EntryEnvelope entry, bool keepsV3Data, bool hasInactiveUsers, bool allowsSkipping)
     {
+        if (keepsV3Data && FindUnknownRule((ApplyRules)entry.Header.Rules) is { } unknown)
+        {
+            return new(V3EntryAction.Stop, unknown);
+        }
+
         if (UnservedV3Request.CreatesNetcdUsers(entry))
         {
             return keepsV3Data ? new(V3EntryAction.Apply, "") : new(V3EntryAction.Stop, UnservedV3Request.UsersNotKeptError);
@@ -27,6 +33,12 @@ internal readonly record struct V3EntryVerdict(V3EntryAction Action, string Erro
             : UnservedV3Request.FindWrite(entry) is { } written ? SkipOrStop(UnservedV3Request.DescribeError(written), allowsSkipping)
             : new(V3EntryAction.Ignore, "");
     }
+
+    /// <summary>Says why an entry with these rules cannot be applied, as a sentence fragment. Null if all of them are known.</summary>
+    public static string? FindUnknownRule(ApplyRules rules) => (rules & ~ApplyRules.All) == ApplyRules.None
+        ? null
+        : $"it names a rule that only a later version of netcd knows (0x{(uint)(rules & ~ApplyRules.All):x}), and would have another "
+            + "result without it; use the version that wrote it, or a later one";
 
     private static V3EntryVerdict SkipOrStop(string error, bool allowsSkipping) =>
         allowsSkipping ? new(V3EntryAction.Skip, "") : new(V3EntryAction.Stop, error);

@@ -58,6 +58,9 @@ internal sealed class DriverComponents
                 node, membership, peers, shared.Successors, () => shared.Receiver.IsReceivingSnapshot, options, logger),
             Snapshots, shared.Mixed.Prober, options, shared.Time, logger);
 
+
+        // The snapshot of a member without v3 data would lack what the log has.
+        var joins = directory.KeepsV3Data ? new JoinSnapshots(node, membership, log, transfers) : null;
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
         var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));
         _catchUp = new WalCatchUp(node, directory, transfers, peers, shared.Pacer, shared.Inbox, options, shared.Time, logger);
@@ -84,7 +87,8 @@ internal sealed class DriverComponents
         Driver = new MemberDriver(
             node,
             shared.Inbox,
-            new MessageStepper(node, history, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping, repairer, transfers),
+            new MessageStepper(
+                node, history, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping, repairer, transfers, joins),
             new RaftLogWriter(node, shared.Wal, installer, shared.Disk, shared.SlowDisk, pending, shared.WriteSteps, logger),
             sender,
             applied,
@@ -105,6 +109,7 @@ internal sealed class DriverComponents
                 TickRaft,
                 .. CreateBackgroundJobs(members, v3, backend),
                 transfers.Tick,
+                () => joins?.Tick(),
                 TickCatchUp,
                 repairer.Tick,
                 reads.Tick,

@@ -99,7 +99,7 @@ internal sealed class SharedComponents
         Disk = new DiskWatchdog(Node, Wal, State.V2Store, options, logger);
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads);
         Mixed = new MixedCluster(
-            Membership, State, start.Survey, VersionChoice, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger,
+            Membership, State, VersionChoice, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger,
             Lifetime.Stopping);
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
         SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);

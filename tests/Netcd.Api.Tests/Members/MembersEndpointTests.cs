@@ -133,7 +133,7 @@ public sealed class MembersEndpointTests
         var id = AutoPromotionMark.ApplyTo(IdentityHash.OfAddedMember(["http://127.0.0.1:1"], ApiServer.Start));
         Assert.Equal((200, "application/json"), (response.Status, response["Content-Type"]));
         Assert.Matches(
-            """^\{"answeredBy":"b5179d13d0285315","leader":"b5179d13d0285315","term":2,"commitIndex":\d+,"voters":1,"quorum":1,"reachableVoters":1,"mayLose":0,"v3Revision":1,"v3AuthEnabled":false,"goSortFrom":0,"wayBackClosed":false,"members":\[""",
+            """^\{"answeredBy":"b5179d13d0285315","leader":"b5179d13d0285315","term":2,"commitIndex":\d+,"voters":1,"quorum":1,"reachableVoters":1,"mayLose":0,"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false,"members":\[""",
             response.Body);
         Assert.Contains(
             $$"""{"id":"{{id}}","name":"","peerURLs":["http://127.0.0.1:1"],"role":"learner","isLeader":false,"started":false,"match":0,""",

@@ -1,4 +1,5 @@
 using Netcd.Raft;
+using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
 using Netcd.Server.Membership;
@@ -34,6 +35,26 @@ public class LearnerTests
             await cluster.TickUntilDoneAsync(leader.Changes.RemoveAsync(added.Id, isForced: false, CancellationToken.None).AsTask()));
         await cluster.PutAsync(leader, "/k", "y");
         Assert.Equal(names.Length, leader.Cluster.Members.Count);
+    }
+
+    [Fact]
+    public async Task A_new_member_starts_from_a_snapshot_that_does_not_cover_its_first_proposal()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
+        var leader = await cluster.LeaderAsync();
+        await cluster.PutAsync(leader, "/k", "x");
+        Assert.Equal(0, cluster.Network.SnapshotCount); // A bootstrap needs none.
+        var added = AssertDone(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
+
+        cluster.Network.ShouldDrop = message => message.From == added.Id && message.Reject;
+        var joined = await cluster.StartAsync("d", static options => Joining(options, ["a", "b", "c", "d"]));
+        await cluster.TickAsync(10);
+        Assert.False(leader.Cluster.Members[added.Id].IsStarted);
+
+        cluster.Network.ShouldDrop = static message => message.Type == MessageType.Propose; // An etcd would not repeat it so soon.
+        await cluster.TickAsync(5);
+        Assert.True(joined.Cluster.Members[added.Id].HasPublished);
+        Assert.Equal((1, "x"), (cluster.Network.SnapshotCount, RunningCluster.Read(joined, "/k")));
     }
 
     [Fact]

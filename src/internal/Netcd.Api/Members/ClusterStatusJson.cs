@@ -52,12 +52,6 @@ internal static class ClusterStatusJson
             json.Text(release.ToString());
         }
 
-        if (status.GoSortFrom is { } sortFrom)
-        {
-            json.Raw(",\"goSortFrom\":"u8);
-            json.Number(sortFrom);
-        }
-
         json.Raw(status.IsWayBackClosed ? ",\"wayBackClosed\":true"u8 : ",\"wayBackClosed\":false"u8);
         if (status.V2Refusal is { } refusal)
         {

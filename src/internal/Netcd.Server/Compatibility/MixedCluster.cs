@@ -28,7 +28,6 @@ internal sealed class MixedCluster
     public MixedCluster(
         ClusterMembership membership,
         AppliedState state,
-        ProbedPeers survey,
         VersionChoice versionChoice,
         DataDirectory directory,
         RaftNode node,
@@ -44,9 +43,8 @@ internal sealed class MixedCluster
         Releases = new EtcdReleaseHistory(directory.EtcdReleases);
         if (Releases.Present is not null)
         {
-            // An entry that an earlier netcd may have applied in this directory keeps its result. An empty member does as its peers did.
-            Releases.SortLikeGo(
-                directory.Startup.IsFromEtcd ? state.ConsistentIndex + 1 : node.Last.Index == 0 ? survey.GoSortFrom : node.Last.Index + 1);
+            // An entry that an earlier netcd may have applied in this directory keeps its result.
+            Releases.SortLikeGo((directory.Startup.IsFromEtcd ? state.ConsistentIndex : node.Last.Index) + 1);
         }
 
         Rules = new ApplyRuleChoice(Releases, membership);

@@ -234,7 +234,7 @@ internal sealed class MemberDriver(
 
         foreach (var message in proposals.Forwarded)
         {
-            node.Step(message);
+            messages.StepProposal(message);
         }
     }
 

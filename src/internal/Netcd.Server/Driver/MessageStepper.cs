@@ -16,7 +16,8 @@ internal sealed class MessageStepper(
     DiskWatchdog disk,
     Housekeeping housekeeping,
     Repairer repairer,
-    SnapshotTransfers transfers)
+    SnapshotTransfers transfers,
+    JoinSnapshots? joins)
 {
     private bool IsBackedUp => disk.IsOverdue || disk.IsAtByteLimit || housekeeping.IsBackendFarBehind;
 
@@ -35,6 +36,14 @@ internal sealed class MessageStepper(
         {
             node.Step(message);
             history.AfterStep(message);
+        }
+    }
+
+    public void StepProposal(Message message)
+    {
+        if (joins?.TryDefer(message) != true)
+        {
+            node.Step(message);
         }
     }
 
@@ -61,6 +70,7 @@ internal sealed class MessageStepper(
             return; // Backpressure: the leader sends the entries again.
         }
 
+        joins?.BeforeStep(message);
         clockSync.ReadVote(message);
         node.Step(message);
         clockSync.ReadHeartbeat(message);

@@ -33,9 +33,6 @@ public sealed record ClusterStatus
     /// <summary>The release of the etcds that are members, or were last; null if there never was one.</summary>
     public Version? EtcdRelease { get; init; }
 
-    /// <summary>The index from which the etcds' grants sort a role's permissions as in etcd; 0 for none, and null without v3.</summary>
-    public ulong? GoSortFrom { get; init; }
-
     /// <summary>Whether v2 is in use in a cluster of version 3.6 or later, so that no etcd can be a member.</summary>
     public bool IsWayBackClosed { get; init; }
 

@@ -146,7 +146,6 @@ internal sealed class ClusterStatusReader(
             V3Revision = v3?.CurrentRevision,
             IsV3AuthEnabled = v3?.Auth.IsEnabled,
             EtcdRelease = v3 is null ? null : etcdReleases.Latest,
-            GoSortFrom = v3 is null ? null : etcdReleases.GoSortFrom,
             IsWayBackClosed = v2.IsWayBackClosed,
             V2Refusal = v2.Refusal,
             V3LeasesGranted = v3 is { CurrentRevision: 1 } && (counters.GrantedLeases > 0 || v3.Leases.List().Count > 0),

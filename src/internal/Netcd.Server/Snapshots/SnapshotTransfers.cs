@@ -44,6 +44,12 @@ internal sealed class SnapshotTransfers(
     /// <remarks>Raft hears of a failure only after an election timeout, since it would send the next snapshot at once.</remarks>
     public void Finish(MemberId member, bool isReceived)
     {
+        if (!isReceived && !IsSendingTo(member) && !_pauses.Exists(pause => pause.To == member))
+        {
+            node.ReportSnapshot(member, isReceived); // It was withheld, as from a peer that is not probed yet, and has cost nothing.
+            return;
+        }
+
         _pauses.Add(new Pause(member, _ticks + electionTicks, IsFailure: !isReceived));
         if (isReceived)
         {
@@ -107,6 +113,8 @@ internal sealed class SnapshotTransfers(
             () => OnProgress(transfer)));
     }
 
+    public bool IsSendingTo(MemberId member) => _transfers.Exists(transfer => transfer.To == member && transfer.IsRunning);
+
     /// <summary>Runs on the sender's thread.</summary>
     private void OnProgress(Transfer transfer)
     {
@@ -115,8 +123,6 @@ internal sealed class SnapshotTransfers(
             transfer.ProgressedAt = time.GetTimestamp();
         }
     }
-
-    private bool IsSendingTo(MemberId member) => _transfers.Exists(transfer => transfer.To == member && transfer.IsRunning);
 
     private sealed record Pause(MemberId To, long UntilTick, bool IsFailure);
 

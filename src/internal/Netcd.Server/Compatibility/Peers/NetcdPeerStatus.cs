@@ -18,9 +18,6 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>Whether it sends values and snapshots to a member that repairs itself. 0.2.0 does not.</summary>
     public bool SendsRepairs { get; init; }
 
-    /// <summary>Its <see cref="EtcdReleaseHistory.GoSortFrom"/>; null up to netcd 0.5.0, which never sorts as Go does.</summary>
-    public ulong? GoSortFrom { get; init; }
-
     /// <summary>Whether damage keeps it from sending a snapshot.</summary>
     public bool IsStateDamaged { get; init; }
 
@@ -68,7 +65,6 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     root.TryGetProperty("wayBackClosed", out _))
                 {
                     SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
-                    GoSortFrom = NumberOf(root, "goSortFrom"),
                     ReportedBy = TextOf(root, "answeredBy"),
                     History = HistoryId.Parse(TextOf(root, "historyId")),
                     HasRunBefore = root.TryGetProperty("hasRunBefore", out _),

@@ -23,10 +23,6 @@ internal sealed record ProbedPeers(IReadOnlyList<PeerProgram> Peers)
         EtcdReleaseHistory.Prevailing(Peers.Where(static peer => peer.IsEtcd3).Select(static peer => peer.Release))
         ?? EtcdReleaseHistory.Prevailing(Peers.Select(static peer => peer.Status?.EtcdRelease).OfType<Version>());
 
-    /// <summary>The <see cref="EtcdReleaseHistory.GoSortFrom"/> of a member that gets the whole log from these.</summary>
-    public ulong GoSortFrom =>
-        LowestEtcd is not null ? 1 : Peers.Select(static peer => peer.Status?.GoSortFrom).Where(static from => from > 0).Min() ?? 0;
-
     public static async Task<ProbedPeers> TakeAsync(
         IEnumerable<MemberRecord> others, IClusterInquiry inquiry, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -42,6 +42,7 @@ internal sealed class RecoveryCheck(Simulation simulation)
         simulation.Checks.V3.AtEnd(Members());
 
         simulation.Checks.Clients.AtEnd(simulation.FindLeader()!.Member!.V2Store);
+        simulation.Checks.Comparisons.AtEnd();
     }
 
     /// <summary>Returns the hosts of the current members, running or not.</summary>

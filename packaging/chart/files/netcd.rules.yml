@@ -22,7 +22,7 @@ groups:
     expr: netcd_hash_mismatch == 1
     labels: {severity: critical}
     annotations:
-      summary: '{{ $labels.instance }} has other v3 keys than a peer.'
+      summary: '{{ $labels.instance }} has other keys, leases, users or roles than a peer.'
       description: 'Find the member outside the majority with netcdctl doctor, and replace its data.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdkeysdiffer'
   - alert: NetcdFilesDamaged
@@ -265,6 +265,14 @@ groups:
       summary: '{{ $labels.instance }} refuses a second process with the ID of member {{ $labels.From }}.'
       description: 'It runs on a copy of the data directory. The log has its address. Stop it.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdduplicatepeer'
+  - alert: NetcdOtherHistory
+    expr: netcd_network_other_history == 1
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.instance }} refuses member {{ $labels.From }}, whose data is from another bootstrap or restore.'
+      description: 'Clients may see an empty or an old cluster. Delete nothing before you know which side has the data that you need.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdotherhistory'
   - alert: NetcdScrubOverdue
     expr: |
       time() - netcd_disk_scrub_end_timestamp_seconds > 2 * (netcd_disk_scrub_interval_seconds > 0)

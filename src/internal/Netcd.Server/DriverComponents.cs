@@ -79,6 +79,7 @@ internal sealed class DriverComponents
         {
             Heap = options.Heap,
             Tail = Tail,
+            Sampler = v3.Sampler,
         };
 
         var failures = new LeaderFailureDetector(node, peers, shared.Mixed.Prober, inFlight, logger);
@@ -202,6 +203,7 @@ internal sealed class DriverComponents
             v3.AutoDisarm.Tick,
             v3.LeaseClocks.Tick,
             _shared.Mixed.Prober.ProbeInBackground,
+            v3.Sampler.Tick,
             v3.Corruption.Tick,
             () => members.Promoter.Observe(_shared.Node),
             rollback.Tick,

@@ -398,6 +398,7 @@ public sealed class Member : IAsyncDisposable
         RestoredFrom = RestoredFrom,
         HasHadRoom = V3.AutoDisarm.HasHadRoom,
         Settings = Settings,
+        StateSamples = V3.IsKept ? StateSample.Format(V3.Sampler.Read()) : null,
     };
 
     /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>

@@ -61,14 +61,16 @@ public sealed class V3Components
         Hashes = new KeyHashes(
             shared.State.V3Store, shared.Membership, () => MayCompareCompactions(shared), MvccCounters, options.Threads, clock);
         var peers = new PeerHashes(shared.Membership, shared.Inquiry) { IsForeign = shared.PeerStatuses.IsForeignAsync };
+        Sampler = new StateSampler(shared.Node, shared.State);
         Corruption = new CorruptionMonitor(
             options.CorruptionChecks,
             shared.Settings,
             new CorruptionChecks(
                 shared.Membership, shared.State.V3Store, Hashes, peers, shared.Proposals, options.RequestTimeout, shared.Logger),
-            new EtcdHashComparison(
+            new HashComparison(
                 shared.Membership, shared.Mixed.Prober, shared.Peers, Store, Hashes.ComputeAsync, peers,
-                async cancellationToken => await shared.Proposals.ConfirmLeadershipAsync(cancellationToken) is null, shared.Logger),
+                () => shared.Scrubber.Status.LastEnd, TryCatchUpAsync, shared.Logger),
+            new StateComparison(Sampler, shared.Mixed.Prober, shared.PeerStatuses, Store, TryCatchUpAsync, shared.Logger),
             IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
         Archived = options.Archive is { } archive
             ? new ArchivedKeys(options, archive, shared.Directory.BackupTimelines, Store, shared.Time)
@@ -100,6 +102,9 @@ public sealed class V3Components
         AutoDisarm = new AutoDisarm(
             options.DisarmsNoSpace, shared.Membership, Store, Quota, shared.PeerStatuses, shared.Proposals, shared.Time, shared.Logger,
             shared.Lifetime.Stopping);
+
+        async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken) =>
+            await shared.Proposals.ConfirmLeadershipAsync(cancellationToken) is null;
     }
 
     /// <summary>The past keys in the continuous backup; null without one.</summary>
@@ -158,6 +163,9 @@ public sealed class V3Components
 
     /// <summary>Compares the v3 keys with those of other members.</summary>
     internal CorruptionMonitor Corruption { get; }
+
+    /// <summary>Has what the other members compare with their own state.</summary>
+    internal StateSampler Sampler { get; }
 
     /// <summary>Expires leases while this member is the leader.</summary>
     internal LeaseExpiry LeaseExpiry { get; }

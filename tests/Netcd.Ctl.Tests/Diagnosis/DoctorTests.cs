@@ -379,6 +379,16 @@ public sealed class DoctorTests
         Assert.Matches("one.* has history 7-1, and member .*two.* has 9-1", result.Output);
     }
 
+    [Fact]
+    public async Task A_difference_that_a_member_reports_is_a_fault()
+    {
+        using var one = new MockMember("a1") { Metrics = "netcd_hash_mismatch{To=\"b2\"} 1\n" };
+        using var two = new MockMember("b2");
+        one.Members = [MockMember.Member("a1", "one", one.Url), MockMember.Member("b2", "two", two.Url)];
+
+        Expect(await Netcdctl.RunAtAsync(one.Url, "doctor"), ExitUnhealthy, "fault", "has other data than two");
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(0)]

@@ -47,6 +47,35 @@ public sealed class DamageAlertTests(ITestOutputHelper output) : AlertDrill(outp
         etcd.Launch();
         await ConfirmWithDoctorAsync(@"hash \d+ at n3\b");
         await FixAsync(() => RejoinOnNewDiskAsync(etcd));
+
+        // Among netcds: a member takes over a role that was damaged in the directory of an etcd.
+        await RunAsync("netcdctl role add app; netcdctl role grant-permission app read /only-in-a-role");
+        await etcd.WaitUntilHealthyAsync();
+        await etcd.StopAsync();
+        etcd.Options = etcd.Options with { Extra = [] };
+        etcd.LaunchAs(ServerProgram.Etcd35);
+        await etcd.WaitUntilHealthyAsync(Retry.Deadline);
+        await etcd.StopAsync();
+        await RunAsync("LC_ALL=C sed -i s/only-in-a-role/Only-in-a-role/g n3/member/snap/db");
+        await etcd.RestartWithAsync();
+        await ConfirmWithDoctorAsync("n1 has other data than n3$", "digest of users and roles");
+        await FixAsync(() => RejoinOnNewDiskAsync(etcd));
+        await Retry.UntilAsync("the new member is compared", async () =>
+            (await Member.GetAsync("/metrics")).Body.Contains($"netcd_hash_mismatch{{To=\"{etcd.Id}\"}} 0", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task NetcdOtherHistory()
+    {
+        await StartAsync();
+        await StorePreciousAsync(Members[2]);
+        await Task.WhenAll(Members.Select(static member => member.KillAsync()));
+        var emptied = Members.Take(2).ToList();
+        emptied.ForEach(static member => member.Wipe());
+        await Task.WhenAll(emptied.Select(static member => member.RestartWithAsync()));
+        Members[2].Launch();
+        await ConfirmWithDoctorAsync("other_history.* 1$");
+        await FixAsync(() => RejoinOnNewDiskAsync(Members[2]));
     }
 
     [Fact]
@@ -80,7 +109,7 @@ public sealed class DamageAlertTests(ITestOutputHelper output) : AlertDrill(outp
 
     private async Task RejoinOnNewDiskAsync(ProcessMember member)
     {
-        await member.StopAsync();
+        await (member.ProcessId is null ? Task.CompletedTask : member.StopAsync());
         member.Wipe();
         await member.RestartWithAsync($"--rejoin={Members[1].Options.ClientUrl}");
     }

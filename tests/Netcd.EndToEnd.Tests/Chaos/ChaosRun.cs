@@ -280,6 +280,7 @@ internal sealed class ChaosRun : IAsyncDisposable
             _report($"beside {_options.Etcd.Name}, a netcd led at {_faultsUnderNetcd} of {_faultLog.Count} steps");
         }
 
+        Assert.All(_cluster.Members, static member => Assert.DoesNotContain("DATA INCONSISTENCY", member.Log, StringComparison.Ordinal));
         var damaged = _cluster.Members.Sum(member => member.Log.AsSpan().Count("found damage in"));
         _report($"damage found: {damaged}; copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
         Assert.True(damaged > 0 || _faultCounts.GetValueOrDefault("damage to *.wal") < 3, "No member has noticed any damage.");

@@ -98,6 +98,7 @@ tests:
   - {series: 'netcd_backup_histories_left_behind', values: '1x30'}
   - {series: 'netcd_backup_gaps_total', values: '0 1x30'}
   - {series: 'netcd_network_duplicate_peer{From="a"}', values: '1x30'}
+  - {series: 'netcd_network_other_history{From="a"}', values: '1x30'}
   - {series: 'netcd_network_setting_differs{To="a",flag="b"}', values: '1x30'}
   - {series: 'netcd_disk_scrub_end_timestamp_seconds', values: '0x30'}
   - {series: 'netcd_disk_scrub_interval_seconds', values: '60x30'}
@@ -127,6 +128,7 @@ tests:
     - {labels: '{alertname="NetcdManyLeases"}', value: 1}
     - {labels: '{alertname="NetcdMemberDown"}', value: 1}
     - {labels: '{alertname="NetcdNoLeader"}', value: 1}
+    - {labels: '{alertname="NetcdOtherHistory"}', value: 1}
     - {labels: '{alertname="NetcdPrefixAlmostFull"}', value: 2}
     - {labels: '{alertname="NetcdQuotaAlmostUsed"}', value: 1}
     - {labels: '{alertname="NetcdQuotaFillsSoon"}', value: 1}

@@ -73,6 +73,21 @@ public sealed class PermissionOrderTests
         Assert.Null(store.Apply("u", txn)); // An entry of an earlier netcd.
     }
 
+    [Fact]
+    public void The_digest_of_a_role_depends_on_its_rights_and_not_on_their_order()
+    {
+        var key = new V3Permission(V3PermissionType.Read, Range("a", ""));
+        var prefix = new V3Permission(V3PermissionType.Read, Range("a", "b"));
+
+        Assert.Equal(16768538691792815212UL, DigestOf(key, prefix)); // Other releases compare it with theirs.
+        Assert.Equal(DigestOf(key, prefix), DigestOf(prefix, key, prefix));
+        Assert.NotEqual(DigestOf(key, prefix), DigestOf(key, prefix with { Type = V3PermissionType.ReadWrite }));
+
+        static ulong DigestOf(params V3Permission[] permissions) => V3AuthState.Empty
+            .WithUser("u", new V3User("u", PasswordHash: $"{permissions.Length}", ["r"], NoPassword: false))
+            .WithRole("r", new V3Role("r", [.. permissions])).Digest;
+    }
+
     private static KeyRange Range(string key, string end) => new(Encoding.ASCII.GetBytes(key), Encoding.ASCII.GetBytes(end));
 
     /// <summary>Returns each role after each of 60 grants. The end of a range has the number of its grant.</summary>

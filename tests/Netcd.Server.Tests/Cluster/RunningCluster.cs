@@ -78,6 +78,8 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     public MemoryFileSystem DiskOf(string name) => _nodes[name].Disk;
 
+    public void ReplaceDisk(string name, MemoryFileSystem disk) => _nodes[name].Disk = disk;
+
     /// <summary>Returns the empty disk of a member that has not started yet.</summary>
     public MemoryFileSystem PrepareDisk(string name) => (_nodes[name] = new Node { Seed = (ulong)_nodes.Count + 1 }).Disk;
 

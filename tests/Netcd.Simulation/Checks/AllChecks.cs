@@ -32,6 +32,8 @@ internal sealed class AllChecks
 
     public V3Checks V3 { get; } = new();
 
+    public ComparisonChecks Comparisons { get; } = new();
+
     public void OnStart(Host host)
     {
         _repairs?.OnStart(host);
@@ -45,6 +47,7 @@ internal sealed class AllChecks
     {
         _repairs?.AfterIteration(host, member);
         Members.AfterIteration(host, member);
+        Comparisons.AfterIteration(member);
         V3.Observe(host, member, _simulation.Timeline.Now);
         PollWatchers(host);
     }

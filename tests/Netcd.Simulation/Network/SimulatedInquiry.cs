@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Raft;
 using Netcd.Server;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Server.V3.Leases;
 using Netcd.Simulation.Running;
@@ -40,7 +41,9 @@ internal sealed class SimulatedInquiry(
         peerUrl,
         timeout,
         member => Encoding.UTF8.GetBytes(
-            (TellsBackup ? $$"""{"answeredBy":"{{member.Id}}","backup":"{{member.BackupAnnouncement}}",""" : "{")
+            $$"""{"answeredBy":"{{member.Id}}","""
+            + (TellsBackup ? $"\"backup\":\"{member.BackupAnnouncement}\"," : "")
+            + (member.V3.IsKept ? $"\"stateSamples\":\"{StateSample.Format(member.V3.Sampler.Read())}\"," : "")
             + $"\"historyId\":\"{member.History.Own}\","
             + (member.HasRunBefore ? "\"hasRunBefore\":true," : "")
             + $"\"restoredFrom\":\"{string.Join(',', member.RestoredFrom)}\","

@@ -64,6 +64,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     /// <summary>Serves every status request instead, in its own time.</summary>
     public Func<Task<byte[]?>>? ServeStatus { get; set; }
 
+    /// <summary>Returns the present status at a peer URL, in place of a fixed one.</summary>
+    public Func<string, byte[]?>? ReadStatus { get; set; }
+
     /// <summary>How often <see cref="Status"/> was requested.</summary>
     public int StatusRequests => Volatile.Read(ref _statusRequests);
 
@@ -145,7 +148,7 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         string peerUrl, TimeSpan timeout, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _statusRequests);
-        var status = StatusAt.GetValueOrDefault(peerUrl, Status); // Only the API layer has a real one.
+        var status = ReadStatus?.Invoke(peerUrl) ?? StatusAt.GetValueOrDefault(peerUrl, Status); // Only the API layer has a real one.
         return ServeStatus?.Invoke() ?? Task.FromResult(ResponderAt(peerUrl) is null ? null : IsEtcd(peerUrl) ? [] : status);
     }
 

@@ -27,6 +27,7 @@ internal enum Alert
     NetcdHistoryLeftBehind,
     NetcdSettingsDiffer,
     NetcdDuplicatePeer,
+    NetcdOtherHistory,
     NetcdCertificateExpiresSoon,
     NetcdCertificateExpires,
 }

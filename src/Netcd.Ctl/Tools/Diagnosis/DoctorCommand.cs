@@ -91,6 +91,7 @@ internal static class DoctorCommand
         MemberProbeResult[] reached = [.. examined.Select(member => member.Response).OfType<MemberProbeResult>()];
         findings.AddRange(HistoryDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
         findings.AddRange(DuplicateDiagnosis.CheckReports(members, [.. examined.Select(member => member.Response?.Metrics)]));
+        findings.AddRange(DifferenceDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
 
         bool[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seeds[0])).Select(
             pair => pair.Second.Response is { IsHealthy: true })];

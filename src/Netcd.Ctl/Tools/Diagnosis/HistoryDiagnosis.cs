@@ -16,6 +16,7 @@ internal static class HistoryDiagnosis
             $"Member {MemberDiagnosis.NameOf(reporter.First)} has history {refused.Own}, and member "
             + $"{(peer is null ? refused.Peer : MemberDiagnosis.NameOf(peer))} has {refused.Theirs}: they exchange nothing");
 
-    public static Finding Fault(string text) =>
-        new(FindingLevel.Fault, SingleLine.Escape(text), "See \"Members have different histories\" in disaster-recovery.md.");
+    public static Finding Fault(string text) => new(
+        FindingLevel.Fault, SingleLine.Escape(text), "See \"Members have different histories\" in disaster-recovery.md.",
+        Alert.NetcdOtherHistory);
 }

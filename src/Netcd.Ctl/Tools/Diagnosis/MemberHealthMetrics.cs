@@ -121,6 +121,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>The IDs of the peers of which it refuses a second process; netcd only.</summary>
     public IReadOnlyList<string> DuplicatePeers { get; private init; } = [];
 
+    /// <summary>The IDs of the peers whose data differed at the last comparison; netcd only.</summary>
+    public IReadOnlyList<string> DifferentPeers { get; private init; } = [];
+
     /// <summary>The guards that have acted within the last minute; netcd only.</summary>
     public IReadOnlyList<(string Name, bool Refuses)> ActiveGuards { get; private init; } = [];
 
@@ -206,6 +209,8 @@ internal sealed record MemberHealthMetrics
                 .Select(static parts => (parts[1], parts[3], parts[5]))],
             DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],
+            DifferentPeers = [.. lines.Select(static line => line.Split('"'))
+                .Where(static parts => parts is ["netcd_hash_mismatch{To=", _, "} 1"]).Select(static parts => parts[1])],
         };
     }
 

@@ -108,6 +108,12 @@ internal static class ClusterStatusJson
             json.Number(last.Index);
         }
 
+        if (status.StateSamples is { } samples)
+        {
+            json.Raw(",\"stateSamples\":"u8);
+            json.Text(samples);
+        }
+
         if (status.Settings is { } settings)
         {
             Write(ref json, settings);

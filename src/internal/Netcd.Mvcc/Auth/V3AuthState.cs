@@ -12,7 +12,8 @@ public sealed class V3AuthState
         revision: 1,
         ImmutableSortedDictionary.Create<string, V3User>(Utf8Order.Instance),
         ImmutableSortedDictionary.Create<string, V3Role>(Utf8Order.Instance),
-        sizeBytes: 0);
+        sizeBytes: 0,
+        digest: 0);
 
     private const int RecordOverheadBytes = 128;
     private const int ElementOverheadBytes = 64;
@@ -29,7 +30,8 @@ public sealed class V3AuthState
         ulong revision,
         ImmutableSortedDictionary<string, V3User> users,
         ImmutableSortedDictionary<string, V3Role> roles,
-        long sizeBytes) => (IsEnabled, Revision, Users, Roles, SizeBytes) = (isEnabled, revision, users, roles, sizeBytes);
+        long sizeBytes,
+        ulong digest) => (IsEnabled, Revision, Users, Roles, SizeBytes, Digest) = (isEnabled, revision, users, roles, sizeBytes, digest);
 
     public bool IsEnabled { get; }
 
@@ -49,6 +51,9 @@ public sealed class V3AuthState
     /// <summary>An estimate of the memory of all users and roles.</summary>
     public long SizeBytes { get; }
 
+    /// <summary>The hashes of all users and roles, combined by XOR. It covers no password.</summary>
+    public ulong Digest { get; }
+
     /// <summary>The auth revision of the <c>db</c> that this state began with.</summary>
     private ulong LoadedRevision { get; init; }
 
@@ -60,10 +65,10 @@ public sealed class V3AuthState
         Users.TryGetValue(name, out var user) && since < (user.PasswordRevision ?? LoadedRevision);
 
     internal V3AuthState With(bool isEnabled, ulong revision) =>
-        new(isEnabled, revision, Users, Roles, SizeBytes) { WasEnabled = WasEnabled || isEnabled, LoadedRevision = LoadedRevision };
+        new(isEnabled, revision, Users, Roles, SizeBytes, Digest) { WasEnabled = WasEnabled || isEnabled, LoadedRevision = LoadedRevision };
 
     internal V3AuthState LoadedAt(ulong revision) =>
-        new(IsEnabled, revision, Users, Roles, SizeBytes) { WasEnabled = WasEnabled, LoadedRevision = revision };
+        new(IsEnabled, revision, Users, Roles, SizeBytes, Digest) { WasEnabled = WasEnabled, LoadedRevision = revision };
 
     /// <summary>Replaces a user, or deletes it if <paramref name="user"/> is null.</summary>
     internal V3AuthState WithUser(string name, V3User? user) => new(
@@ -71,7 +76,8 @@ public sealed class V3AuthState
         Revision,
         user is null ? Users.Remove(name) : Users.SetItem(name, user),
         Roles,
-        SizeBytes + SizeOf(user) - SizeOf(Users.GetValueOrDefault(name)))
+        SizeBytes + SizeOf(user) - SizeOf(Users.GetValueOrDefault(name)),
+        Digest ^ AuthDigest.Of(user) ^ AuthDigest.Of(Users.GetValueOrDefault(name)))
     { WasEnabled = WasEnabled, LoadedRevision = LoadedRevision };
 
     /// <summary>Replaces a role, or deletes it if <paramref name="role"/> is null.</summary>
@@ -80,7 +86,8 @@ public sealed class V3AuthState
         Revision,
         Users,
         role is null ? Roles.Remove(name) : Roles.SetItem(name, role),
-        SizeBytes + SizeOf(role) - SizeOf(Roles.GetValueOrDefault(name)))
+        SizeBytes + SizeOf(role) - SizeOf(Roles.GetValueOrDefault(name)),
+        Digest ^ AuthDigest.Of(role) ^ AuthDigest.Of(Roles.GetValueOrDefault(name)))
     { WasEnabled = WasEnabled, LoadedRevision = LoadedRevision };
 
     /// <summary>Returns what all roles of a user allow, merged once per auth revision. Null if there is no such user.</summary>

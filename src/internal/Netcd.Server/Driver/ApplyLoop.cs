@@ -12,6 +12,7 @@ using Netcd.Server.Repair;
 using Netcd.Server.Snapshots;
 using Netcd.Server.State;
 using Netcd.Server.Time;
+using Netcd.Server.V3.Corruption;
 using Netcd.Wire;
 
 namespace Netcd.Server.Driver;
@@ -43,6 +44,8 @@ internal sealed class ApplyLoop(
     /// <summary>Gets every applied entry, if the member has an archive.</summary>
     public AppliedTail? Tail { get; init; }
 
+    public required StateSampler Sampler { get; init; }
+
     public HeapMonitor? Heap { get; init; }
 
     /// <summary>Whether this member's removal from the cluster was applied.</summary>
@@ -61,6 +64,7 @@ internal sealed class ApplyLoop(
             snapshots.StartFrom(snapshot.Id);
             backend?.OnSnapshotInstalled();
             Tail?.StartAfter(snapshot.Id);
+            Sampler.Clear();
             repairer.OnSnapshotInstalled();
         }
     }
@@ -108,6 +112,7 @@ internal sealed class ApplyLoop(
             Invariant.Holds(store.CurrentRevision - revision is 0 or 1);
             snapshots.RecordApplied(entry);
             Tail?.Add(entry);
+            Sampler.OnApplied(entry.Id);
             var endedAt = time.GetTimestamp();
             var took = time.GetElapsedTime(startedAt, endedAt);
             delays.RecordApply(took);

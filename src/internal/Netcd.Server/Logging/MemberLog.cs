@@ -518,11 +518,20 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3447, Level = LogLevel.Error,
         Message = "DATA INCONSISTENCY: the v3 keys of member {Member} ({Name}) differ from this member's at revision {Revision}: "
             + "{Difference}. Swap no further member. Find the minority with etcdctl endpoint hashkv --cluster, and replace it")]
-    public static partial void DiffersFromEtcd(ILogger logger, MemberId member, string name, long revision, string difference);
+    public static partial void KeysDiffer(ILogger logger, MemberId member, string name, long revision, string difference);
 
     [LoggerMessage(EventId = 3448, Level = LogLevel.Information,
         Message = "member {Member} ({Name}) has the same v3 keys as this member at revision {Revision}")]
-    public static partial void AgreesWithEtcd(ILogger logger, MemberId member, string name, long revision);
+    public static partial void KeysAgree(ILogger logger, MemberId member, string name, long revision);
+
+    [LoggerMessage(EventId = 3460, Level = LogLevel.Error,
+        Message = "DATA INCONSISTENCY: the state of member {Member} ({Name}) differs from this member's at index {Index}: {Difference}. "
+            + "Both keep serving. See NetcdKeysDiffer in runbooks.md")]
+    public static partial void StateDiffers(ILogger logger, MemberId member, string name, ulong index, string difference);
+
+    [LoggerMessage(EventId = 3461, Level = LogLevel.Information,
+        Message = "member {Member} ({Name}) again has this member's revision, number of leases, v2 index and roles at index {Index}")]
+    public static partial void StateAgreesAgain(ILogger logger, MemberId member, string name, ulong index);
 
     [LoggerMessage(EventId = 3303, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: {SizeBytes} bytes of v3 data and a write of {WriteBytes} exceed the quota of {QuotaBytes} "

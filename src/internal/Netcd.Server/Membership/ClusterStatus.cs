@@ -63,6 +63,9 @@ public sealed record ClusterStatus
     /// <summary>Under a NOSPACE alarm, whether the reporting member has had free space for a while; otherwise null.</summary>
     public bool? HasHadRoom { get; init; }
 
+    /// <summary>What the other members compare with their own state; null if the reporting member keeps no v3 data.</summary>
+    public string? StateSamples { get; init; }
+
     /// <summary>Why the reporting member refuses v2 writes, or null.</summary>
     public string? V2Refusal { get; init; }
 

@@ -59,12 +59,15 @@ public sealed class PeerInstruments
             peer => new(peer.Disconnects, new("Local", member.Id.ToString()), new("Remote", peer.Member.ToString())));
         meter.CreateObservableGauge(
             "netcd_hash_mismatch",
-            () => member.V3.Corruption.Etcds.Results.Select(result => new Measurement<long>(result.Differs ? 1 : 0, To(result.Member))),
-            unit: null, "Whether the v3 keys of an etcd member differed from this member's at the last comparison.");
+            () => from peer in member.Cluster.Members.Keys
+                  let differs = member.V3.Corruption.Differs(peer)
+                  where differs is not null
+                  select new Measurement<long>(differs == true ? 1 : 0, To(peer)),
+            unit: null, "Whether the keys, leases, users or roles of a peer differed from this member's at the last comparison.");
         meter.CreateObservableGauge(
             "netcd_hash_compared_revision",
-            () => member.V3.Corruption.Etcds.Results.Select(result => new Measurement<long>(result.Revision, To(result.Member))),
-            unit: null, "The revision of the last comparison with an etcd member.");
+            () => member.V3.Corruption.Hashes.Revisions.Select(result => new Measurement<long>(result.Revision, To(result.Member))),
+            unit: null, "The revision of the last comparison of hashes with a peer.");
 
         IEnumerable<(MemberId Peer, string Local, string Remote)> ListOtherHistories() =>
         [

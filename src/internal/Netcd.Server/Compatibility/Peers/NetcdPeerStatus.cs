@@ -18,6 +18,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
     /// <summary>Whether it sends values and snapshots to a member that repairs itself. 0.2.0 does not.</summary>
     public bool SendsRepairs { get; init; }
 
+    /// <summary>Of its state, newest first; null without v3 data, and up to netcd 0.6.0.</summary>
+    public List<StateSample>? Samples { get; init; }
+
     /// <summary>Whether damage keeps it from sending a snapshot.</summary>
     public bool IsStateDamaged { get; init; }
 
@@ -65,6 +68,7 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                     root.TryGetProperty("wayBackClosed", out _))
                 {
                     SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
+                    Samples = TextOf(root, "stateSamples") is { } samples ? StateSample.Parse(samples) : null,
                     ReportedBy = TextOf(root, "answeredBy"),
                     History = HistoryId.Parse(TextOf(root, "historyId")),
                     HasRunBefore = root.TryGetProperty("hasRunBefore", out _),

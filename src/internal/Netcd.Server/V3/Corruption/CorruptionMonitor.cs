@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
+using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
-using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
@@ -16,6 +16,7 @@ internal sealed class CorruptionMonitor
     private const long EtcdPauseSecondsMin = 10;
 
     private readonly List<Job> _jobs = [];
+    private readonly StateComparison _states;
     private readonly RaftProgress _progress;
     private readonly TimeProvider _time;
     private readonly CancellationToken _stopping;
@@ -23,7 +24,8 @@ internal sealed class CorruptionMonitor
     /// <param name="options">Which checks recur, and how often.</param>
     /// <param name="settings">Has those of the other members, so that the checks go on whoever leads.</param>
     /// <param name="checks">Compares hashes as the leader.</param>
-    /// <param name="etcds">Compares hashes with the etcds among the members.</param>
+    /// <param name="hashes">Compares hashes without a flag.</param>
+    /// <param name="states">Compares samples with the netcds among the members.</param>
     /// <param name="store">The v3 store; null if the member keeps no v3 data, and so checks nothing.</param>
     /// <param name="progress">Reports whether this member is the leader.</param>
     /// <param name="time">Measures the intervals.</param>
@@ -33,20 +35,22 @@ internal sealed class CorruptionMonitor
         CorruptionCheckOptions options,
         PeerSettings settings,
         CorruptionChecks checks,
-        EtcdHashComparison etcds,
+        HashComparison hashes,
+        StateComparison states,
         MvccReader? store,
         RaftProgress progress,
         TimeProvider time,
         ILogger logger,
         CancellationToken stopping)
     {
-        (Etcds, _progress, _time, _stopping) = (etcds, progress, time, stopping);
+        (Hashes, _states, _progress, _time, _stopping) = (hashes, states, progress, time, stopping);
         if (store is null)
         {
             return;
         }
 
-        Add("comparison with etcds", Etcds.RunAsync, () => PauseForEtcd(store.ReadSize().Bytes), needsLeadership: false);
+        Add("comparison of states", states.RunAsync, static () => StateComparison.Pause, needsLeadership: false);
+        Add("comparison of hashes", hashes.RunAsync, () => PauseForEtcd(store.ReadSize().Bytes), needsLeadership: false);
         Add(
             "corruption check", checks.CheckNewestAsync, () => settings.Safer.PeriodicCheckInterval ?? options.PeriodicInterval,
             needsLeadership: true);
@@ -62,7 +66,14 @@ internal sealed class CorruptionMonitor
             new Job(new(name, JobFailure.IsLogged, time, logger), check, pause, needsLeadership) { FinishedAt = time.GetTimestamp() });
     }
 
-    public EtcdHashComparison Etcds { get; }
+    public HashComparison Hashes { get; }
+
+    /// <summary>Whether a peer's hash or sample differed at the last comparison; null if there was none. Thread-safe.</summary>
+    public bool? Differs(MemberId peer)
+    {
+        var byHash = Hashes.Differs(peer);
+        return byHash == true ? true : _states.Differs(peer) ?? byHash;
+    }
 
     /// <summary>Call it on each tick.</summary>
     public void Tick()

@@ -35,7 +35,11 @@ public sealed class KeyHashes
     /// <returns>No hash if the revision is compacted or in the future.</returns>
     public async ValueTask<(RemoteHash? Hash, bool IsFuture)> ComputeForPeerAsync(long revision, CancellationToken cancellationToken)
     {
-        _wasAsked = true;
+        if (revision != 0)
+        {
+            _wasAsked = true; // Only the checks that flags enable name a revision.
+        }
+
         if (_store.CompactionHashes.Find(recorded => recorded.Revision == revision) is { } compaction
             && await ComputeAsync(compaction) is { } known)
         {

@@ -8,42 +8,66 @@ using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Logging;
 using Netcd.Transport;
 
-namespace Netcd.Server.Compatibility.Applying;
+namespace Netcd.Server.V3.Corruption;
 
-/// <summary>Compares this member's v3 keys with those of each etcd in the cluster. Reports a difference, but raises no alarm.</summary>
-internal sealed class EtcdHashComparison(
+/// <summary>
+/// Compares this member's v3 keys with those of each etcd in every round, and of each netcd after a scrub. Reports a difference, but raises
+/// no alarm.
+/// </summary>
+internal sealed class HashComparison(
     ClusterMembership membership,
     PeerProber prober,
     IPeerTransport transport,
     MvccReader store,
     Func<long, CancellationToken, ValueTask<(MvccHash? Hash, V3Error Error)>> computeOwnHash,
     PeerHashes peers,
+    Func<DateTimeOffset?> readScrubEnd,
     Func<CancellationToken, Task<bool>> tryCatchUp,
     ILogger logger)
 {
+    /// <summary>A compaction between the two hashes makes an attempt fail.</summary>
+    private const int AttemptsPerScrub = 3;
+
     /// <summary>etcd reads its whole database for a hash.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<MemberId, (long Revision, bool Differs)> _results = new();
+    private Dictionary<MemberId, int> _attemptsLeft = [];
+    private DateTimeOffset? _scrubEnd = readScrubEnd();
 
-    /// <summary>The last result for each member that was compared. Thread-safe.</summary>
-    public IEnumerable<(MemberId Member, long Revision, bool Differs)> Results => _results
+    /// <summary>The revision of the last result for each member that was compared. Thread-safe.</summary>
+    public IEnumerable<(MemberId Member, long Revision)> Revisions => _results
         .Where(result => membership.Current.Members.ContainsKey(result.Key))
-        .Select(static result => (result.Key, result.Value.Revision, result.Value.Differs));
+        .Select(static result => (result.Key, result.Value.Revision));
+
+    /// <inheritdoc cref="StateComparison.Differs"/>
+    public bool? Differs(MemberId peer) => _results.TryGetValue(peer, out var last) ? last.Differs : null;
 
     /// <summary>Runs one round. A member that differed is compared until it agrees, even if it has become a netcd.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        var scrubEnd = readScrubEnd();
+        if (scrubEnd != _scrubEnd)
+        {
+            _scrubEnd = scrubEnd;
+            _attemptsLeft = membership.Current.Members.Keys.ToDictionary(static id => id, static _ => AttemptsPerScrub);
+        }
+
         foreach (var other in membership.Current.Members.Values.Where(other => other.Id != membership.Id))
         {
-            var last = _results.GetValueOrDefault(other.Id);
-            if (!last.Differs && !prober.IsEtcd(other.Id))
+            var isConnected = transport.ActiveSince(other.Id) is not null;
+            if (prober.IsEtcd(other.Id) || _results.GetValueOrDefault(other.Id).Differs)
             {
-                _results.TryRemove(other.Id, out _);
+                await (isConnected ? CompareAsync(other, cancellationToken) : Task.CompletedTask);
             }
-            else if (transport.ActiveSince(other.Id) is not null)
+            else if (prober.Find(other.Id) is not { Program.Status.Samples: not null })
             {
-                await CompareAsync(other, cancellationToken);
+                _results.TryRemove(other.Id, out _); // Once asked, a netcd up to 0.6.0 would hash at every compaction.
+            }
+            else if (isConnected && _attemptsLeft.GetValueOrDefault(other.Id) > 0)
+            {
+                _attemptsLeft[other.Id]--;
+                await (await peers.IsForeign(other, Timeout) ? Task.CompletedTask : CompareAsync(other, cancellationToken));
             }
         }
     }
@@ -73,13 +97,14 @@ internal sealed class EtcdHashComparison(
         var hasAgreed = _results.TryGetValue(other.Id, out var last) && !last.Differs;
         if (difference is not null)
         {
-            MemberLog.DiffersFromEtcd(logger, other.Id, other.Name, revision, difference);
+            MemberLog.KeysDiffer(logger, other.Id, other.Name, revision, difference);
         }
         else if (!hasAgreed)
         {
-            MemberLog.AgreesWithEtcd(logger, other.Id, other.Name, revision);
+            MemberLog.KeysAgree(logger, other.Id, other.Name, revision);
         }
 
+        _attemptsLeft.Remove(other.Id);
         _results[other.Id] = (revision, difference is not null);
     }
 }

@@ -1,0 +1,89 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Logging;
+
+namespace Netcd.Server.V3.Corruption;
+
+/// <summary>Compares this member's samples with those of each netcd that has any. Reports a difference, but raises no alarm.</summary>
+internal sealed class StateComparison(
+    StateSampler own,
+    PeerProber prober,
+    PeerStatusReader statuses,
+    MvccReader store,
+    Func<CancellationToken, Task<bool>> tryCatchUp,
+    ILogger logger)
+{
+    /// <summary>Three rounds fit into a minute, since one may find no common index.</summary>
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(20);
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<MemberId, (ulong Index, bool Differs)> _results = new();
+
+    /// <summary>Whether a peer differed at the last comparison; null if there was none. Thread-safe.</summary>
+    public bool? Differs(MemberId peer) => _results.TryGetValue(peer, out var last) ? last.Differs : null;
+
+    /// <summary>Runs one round. A peer that is down keeps its last result.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        foreach (var peer in prober.Read().Others)
+        {
+            if (peer.ConnectedProgram is { Status.Samples: not null })
+            {
+                await CompareAsync(peer.Record, cancellationToken);
+            }
+            else if (peer.ConnectedProgram is not null)
+            {
+                _results.TryRemove(peer.Id, out _); // It was rolled back, so no later round could end the report.
+            }
+        }
+    }
+
+    private async Task CompareAsync(MemberRecord peer, CancellationToken cancellationToken)
+    {
+        if (await statuses.ReadAsync(peer, ageMax: TimeSpan.Zero, Timeout) is not { Netcd: { Samples: [var newest, ..] theirs } status }
+            || status.ReportedBy != peer.Id.ToString())
+        {
+            return;
+        }
+
+        var ours = own.Read().Find(sample => theirs.Exists(other => other.Index == sample.Index));
+
+        // After a read index, this member has all that the peer had. Unless the majority has lost entries, as with old disk images.
+        if (ours.Index != newest.Index && IsAhead(newest) && await tryCatchUp(cancellationToken) && IsAhead(newest))
+        {
+            Report(peer, newest.Index, $"revision {newest.Revision} there, {store.CurrentRevision} here after all committed entries");
+        }
+        else if (ours.Index > 0)
+        {
+            var difference = ours.FindDifference(theirs.Find(other => other.Index == ours.Index));
+
+            // An old sample may be from before the difference, and must not end its report.
+            if (difference is not null || ours.Index == newest.Index || ours.Index >= _results.GetValueOrDefault(peer.Id).Index)
+            {
+                Report(peer, ours.Index, difference);
+            }
+        }
+    }
+
+    private bool IsAhead(StateSample theirs) => theirs.Revision > (ulong)store.CurrentRevision;
+
+    private void Report(MemberRecord peer, ulong index, string? difference)
+    {
+        var hasDiffered = Differs(peer.Id) == true;
+        if (difference is not null && !hasDiffered)
+        {
+            MemberLog.StateDiffers(logger, peer.Id, peer.Name, index, difference);
+        }
+        else if (difference is null && hasDiffered)
+        {
+            MemberLog.StateAgreesAgain(logger, peer.Id, peer.Name, index);
+        }
+
+        _results[peer.Id] = (index, difference is not null);
+    }
+}

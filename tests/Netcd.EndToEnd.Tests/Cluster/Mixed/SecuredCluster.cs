@@ -19,11 +19,13 @@ internal static class SecuredCluster
         return await new V3GatewayClient(member.Options).LogInAsync(user, password: user);
     }
 
-    /// <summary>Adds an empty netcd as root, and waits until it votes.</summary>
-    public static async Task<ProcessMember> AddNetcdAsync(this ProcessCluster cluster)
+    public static Task<ProcessMember> AddNetcdAsync(this ProcessCluster cluster) => cluster.AddAsRootAsync(TestServers.Netcd);
+
+    /// <summary>Adds an empty member, and waits until it is healthy. A netcd then votes.</summary>
+    public static async Task<ProcessMember> AddAsRootAsync(this ProcessCluster cluster, ServerProgram program)
     {
         var root = await cluster.Members[0].AsAsync("root");
-        var member = cluster.CreateMember(TestServers.Netcd);
+        var member = cluster.CreateMember(program);
         await root.CallAsync("cluster/member/add", $$"""{"peerURLs":["{{member.Options.PeerUrl}}"]}""");
         await Task.WhenAll(cluster.Members.SkipLast(1).Select(WaitUntilCurrentAsync));
         cluster.Join(member);

@@ -34,7 +34,7 @@ prepare_node() {
     "$root/eng/install-test-tools.sh" qemu-system-x86
     "$root/eng/kubernetes/node-root.sh"
     NETCD_DEBIAN_PACKAGE=$(echo "$root"/artifacts/packages/netcd_*_amd64.deb)
-    NETCD_LAST_RELEASE=$("$root/eng/build-release.sh")
+    NETCD_LAST_RELEASE=$("$root/eng/build-release.sh" --image)
     export NETCD_DEBIAN_PACKAGE NETCD_LAST_RELEASE
 }
 

@@ -6,15 +6,12 @@
 # Needs what eng/test.sh has built and installed, and helm or micromamba. Leaves the results in artifacts/last-release.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
-release=6a227c01
+release=e47e662e
 projects=(EndToEnd Ctl Conformance.V2 Conformance.V3 Console Client Client.V3)
 
 # The old tests that no longer hold although nothing broke, such as those of a corrected wrong result. Each has its reason.
 corrected=(
     A_killed_leader_and_a_lost_quorum_are_reported # It reads netcd's version in the console.
-    IntegerExtremesTests.Unary_requests_get_the_same_responses # A negative revision in a transaction now means the newest.
-    Both_respond_identically_to_every_method_option_and_error # A hash alone now sets a password; a grant always lowers READWRITE.
-    V3SideBySideTests.Both_return_the_same_responses # A transaction that deletes a key and puts it with ignore_lease is now refused.
 )
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}
@@ -54,7 +51,7 @@ done
 [ $# -gt 0 ] || eng/capacity.sh "$release" || status=1
 
 programs=$(printf '|FullyQualifiedName~Netcd.%s.Tests.' "${projects[@]}")
-filter="Runs!=Release&(${programs:1})${1:+&($1)}" # 0.5.0 marks its release tests with Runs; later releases need no such clause.
+filter="(${programs:1})${1:+&($1)}"
 for name in "${corrected[@]}"; do
     filter+="&DisplayName!~$name"
 done

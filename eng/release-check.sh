@@ -46,7 +46,9 @@ run_check() {
     disasters) run_tests disasters netcd.slnx 'FullyQualifiedName~Disaster' ;;
     soak) run_tests soak tests/Netcd.EndToEnd.Tests 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
     chaos) eng/chaos.sh --seed 141 --seconds 300 && eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
-    upgrade) for release in b245ae1 c0695c13 6acc161d e55fc8d4 6f586e13 6a227c01; do eng/upgrade-check.sh "$release" || return; done ;;
+    upgrade)
+        for release in b245ae1 c0695c13 6acc161d e55fc8d4 6f586e13 6a227c01 e47e662e; do eng/upgrade-check.sh "$release" || return; done
+        ;;
     client-runtimes | load-search | operator-search) "eng/$1.sh" "$NETCD_PROGRAM" ;;
     backup)
         [ -x artifacts/seaweedfs/bin/weed ] ||

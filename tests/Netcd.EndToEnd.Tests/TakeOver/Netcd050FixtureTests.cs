@@ -2,6 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
+[Collection(SamePeerPorts)]
 public sealed class Netcd050FixtureTests() : ReleaseFixtureTests(Name)
 {
     private const string Name = "netcd-6a227c01-v3";

@@ -10,6 +10,9 @@ namespace Netcd.EndToEnd.Tests.TakeOver;
 /// <summary>What a release has stored opens whole.</summary>
 public abstract class ReleaseFixtureTests(string name) : IDisposable
 {
+    /// <summary>The collection of the fixtures whose clusters were recorded at the same ports.</summary>
+    internal const string SamePeerPorts = "Recorded peer ports";
+
     private const int LongestRecordedValue = 300;
 
     private readonly string _name = name;

@@ -19,6 +19,7 @@ public static class FreePorts
 
     // Kept open, and therefore locked, until this process exits.
     private static readonly List<FileStream> Reservations = [];
+    private static readonly HashSet<int> RecordedPorts = [];
     private static int _next = PortMin + (Environment.ProcessId * 64 % (PortMax - PortMin));
 
     public static int Take()
@@ -39,16 +40,18 @@ public static class FreePorts
         throw new InvalidOperationException($"No free port from {PortMin} to {PortMax}.");
     }
 
-    /// <summary>Reserves a specific port that recorded data requires.</summary>
+    /// <summary>Reserves a specific port that recorded data requires. Tests that share one must be in one collection.</summary>
     /// <exception cref="InvalidOperationException">The port is in use.</exception>
     public static void Reserve(int port)
     {
         lock (Gate)
         {
-            if (!TryReserve(port))
+            if (!RecordedPorts.Contains(port) && !TryReserve(port))
             {
                 throw new InvalidOperationException($"The recorded port {port} is in use.");
             }
+
+            RecordedPorts.Add(port);
         }
     }
 

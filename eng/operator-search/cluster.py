@@ -1,15 +1,19 @@
 """Takes an operator's steps on three machines with one program, and keeps track of the acknowledged writes."""
 import base64
+import itertools
+import re
 import shutil
 import signal
-import subprocess
 import time
 from collections.abc import Callable
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from steps import MACHINES, Step
+from steps import MACHINES, Machines, Site, Step
+from tools import StepFailed, Terminal
 from unit import Unit
+from verdict import Outcome
 
 WAIT_SECONDS = 5
 START_SECONDS = 12
@@ -17,8 +21,14 @@ CALL_SECONDS = 45
 ALL_KEYS = {"key": "AA==", "range_end": "AA=="}
 
 
-class StepFailed(Exception):
-    """The cluster does not let the operator go on."""
+@dataclass(frozen=True)
+class Programs:
+    """The server of a cluster, and those whose directories it may take over."""
+
+    own: Path
+    netcdctl: Path | None
+    release: Path
+    etcd: Path
 
 
 def within(seconds: float, condition: Callable[[], object]) -> bool:
@@ -31,34 +41,68 @@ def within(seconds: float, condition: Callable[[], object]) -> bool:
 
 
 class Cluster:
-    def __init__(self, program: Path, etcd: Path, folder: Path, port: int) -> None:
+    def __init__(self, programs: Programs, site: Site, folder: Path) -> None:
         folder.mkdir(parents=True)
+        self.programs = programs
+        self.site = site
         self.folder = folder
-        self.tools = etcd.parent
-        self.units = {machine: Unit(program, folder / f"m{machine}", port + 2 * machine) for machine in MACHINES}
-        self.force_flags = ["--force-new-cluster"] + ([] if program == etcd else ["--force-despite-quorum"])
+        self.terminal = Terminal(folder)
+        self.units = {machine: Unit(folder / f"m{machine}", site.has_supervisor) for machine in MACHINES}
+        self.installed = programs.own
+        self.backup_flags = [f"--backup-url={folder / 'backup'}"] if site.has_backup else []
+        self.timeline = ""  # The one that had all writes at the last await-backup.
         self.forced: set[int] = set()
         self.members = set(MACHINES)
         self.token = "first"
+        self.key_numbers = itertools.count()
         self.acknowledged: set[str] = set()
+        self.revision = 0
+
+    def close(self) -> None:
+        self.take(Step("kill", MACHINES))
+        shutil.rmtree(self.folder / "backup", ignore_errors=True)
+        for unit in self.units.values():
+            unit.wipe(keeps_directory=False)
+            unit.link.close()
 
     def take(self, step: Step) -> None:
+        self.terminal.note(f"step: {step}")
         match step.action:
             case "wait":
                 time.sleep(WAIT_SECONDS)
+            case "install-own":
+                self.installed = self.programs.own
+            case "install-release":
+                self.installed = self.programs.release
+            case "install-etcd":
+                self.installed = self.programs.etcd
             case "stop" | "kill":
                 for machine in step.machines:
                     self.units[machine].begin_stop(signal.SIGTERM if step.action == "stop" else signal.SIGKILL)
                 for machine in step.machines:
                     self.units[machine].await_stop()
+            case "write":
+                self.write(count=10, is_counted=True)
+            case "write-few-uncounted":  # Nobody can keep both these writes and the earlier ones.
+                self.write(count=3, is_counted=False)
+            case "write-many-uncounted":
+                self.write(count=len(self.acknowledged) + 40, is_counted=False)
+            case "await-backup":
+                if self.programs.netcdctl and not within(CALL_SECONDS, self.find_timeline):
+                    raise StepFailed
             case "save":
-                self.retry(lambda unit: self.run("etcdctl", f"--endpoints={unit.client_url}", "snapshot", "save", "saved.db"))
+                self.retry(self.try_save)
             case "delete-keys":  # By mistake, so the keys still count as acknowledged.
                 self.retry(lambda unit: unit.call("kv/deleterange", **ALL_KEYS))
+            case "give-up-keys":
+                self.acknowledged.clear()
             case "new-token":
                 self.token += "-again"
                 self.members = set(MACHINES)
-                self.acknowledged.clear()
+            case "recover":
+                self.recover(step.machines, gone=set())
+            case "recover-alone":
+                self.recover(step.machines, gone=self.members - set(step.machines))
             case _:
                 for machine in step.machines:
                     self.take_on(machine, step.action)
@@ -70,17 +114,28 @@ class Cluster:
                 self.start(machine, self.members, "new" if action == "start" else "existing")
             case "start-alone":
                 self.start(machine, {machine}, "new")
+            case "start-as-at-first":
+                self.start(machine, set(MACHINES), "new")
             case "force":  # The flags stay until the machine is wiped.
                 self.forced.add(machine)
                 self.members = {machine}
                 self.start(machine, self.members, "new")
+            case "remove-flags":
+                self.forced.discard(machine)
             case "wipe":
                 self.forced.discard(machine)
-                shutil.rmtree(unit.directory, ignore_errors=True)
+                unit.wipe(keeps_directory=self.site.has_mount_points)
+            case "copy":
+                unit.copy_without_dot_files()
+            case "cut" | "reconnect":
+                for peer in set(MACHINES) - {machine}:
+                    unit.link.set_cut(self.units[peer].link, is_cut=action == "cut")
+            case "lead":
+                self.retry(lambda other: try_move_leader(other, unit))
             case "restore":
                 own = [f"--name=m{machine}", f"--data-dir={unit.directory}", f"--initial-advertise-peer-urls={unit.peer_url}"]
-                if not self.run("etcdutl", "snapshot", "restore", "saved.db", *own, *self.cluster_flags(self.members)):
-                    raise StepFailed
+                etcdutl = self.programs.etcd.with_name("etcdutl")
+                self.terminal.succeed(etcdutl, "snapshot", "restore", "saved.db", *own, *self.cluster_flags(self.members))
             case "add":
                 self.retry(lambda other: other.call("cluster/member/add", peerURLs=[unit.peer_url]) or find_rows(other, unit))
                 self.members.add(machine)
@@ -90,38 +145,95 @@ class Cluster:
             case _:
                 raise ValueError(f"{action} is no step")
 
-    def count_serving(self, machines: tuple[int, ...]) -> int:
-        """Counts the machines that have every acknowledged key and take a write. Returns -1 if one serves without such a key."""
-        count = 0
-        for machine in machines:
-            if (listed := self.units[machine].call("kv/range", **ALL_KEYS)) is None:
-                continue
-            if not self.acknowledged <= {pair["key"] for pair in listed.get("kvs", [])}:
-                return -1
-            key = base64.b64encode(f"key{len(self.acknowledged)}".encode()).decode()
-            if self.units[machine].call("kv/put", key=key):
-                self.acknowledged.add(key)
-                count += 1
-        return count
+    def observe(self, machines: Machines, seconds: float, earlier: Outcome) -> Outcome:
+        """Tries the machines until each serves or has lacked a key, or the time is over."""
+        if earlier.refused:
+            return earlier
+        serving: set[int] = set()
+        losing = set(earlier.losing)
+
+        def has_all_keys(machine: int) -> bool:
+            listed = self.units[machine].call("kv/range", **ALL_KEYS)
+            if listed and (missing := self.acknowledged - {pair["key"] for pair in listed.get("kvs", [])}):
+                self.terminal.note(f"m{machine} lacks {len(missing)} of {len(self.acknowledged)} keys")
+                losing.add(machine)
+            return listed is not None and machine not in losing
+
+        def is_settled() -> bool:
+            readable = filter(has_all_keys, sorted(set(machines) - losing))
+            writable = [machine for machine in readable if self.put(self.units[machine], is_counted=True)]
+            serving.clear()
+            serving.update(filter(has_all_keys, writable))  # Now each has the others' puts too, so any may be the next survivor.
+            return serving | losing == set(machines)
+
+        within(seconds, is_settled)
+        return Outcome(frozenset(serving), frozenset(losing))
 
     def start(self, machine: int, members: set[int], state: str) -> None:
-        forcing = self.force_flags if machine in self.forced else []
-        self.units[machine].start([*self.cluster_flags(members), f"--initial-cluster-state={state}", *forcing])
+        is_netcd = self.installed != self.programs.etcd
+        flags = [*self.cluster_flags(members), f"--initial-cluster-state={state}"]
+        if is_netcd:
+            flags += self.backup_flags
+        if machine in self.forced:
+            flags += ["--force-new-cluster", "--force-despite-quorum"] if is_netcd else ["--force-new-cluster"]
+        self.units[machine].start(self.installed, flags)
         within(START_SECONDS, self.units[machine].has_started_or_exited)
 
     def cluster_flags(self, members: set[int]) -> list[str]:
-        pairs = ",".join(f"m{machine}={self.units[machine].peer_url}" for machine in sorted(members))
-        return [f"--initial-cluster={pairs}", f"--initial-cluster-token={self.token}"]
+        return [f"--initial-cluster={self.list_peers(members)}", f"--initial-cluster-token={self.token}"]
+
+    def list_peers(self, members: set[int]) -> str:
+        return ",".join(f"m{machine}={self.units[machine].peer_url}" for machine in sorted(members))
+
+    def write(self, count: int, is_counted: bool) -> None:
+        self.retry(lambda unit: all(self.put(unit, is_counted) for _ in range(count)))
+
+    def put(self, unit: Unit, is_counted: bool) -> bool:
+        key = base64.b64encode(f"key{next(self.key_numbers)}".encode()).decode()
+        response = unit.call("kv/put", key=key)
+        if response and is_counted:
+            self.acknowledged.add(key)
+            self.revision = int(response["header"]["revision"])
+        return response is not None
+
+    def try_save(self, unit: Unit) -> bool:
+        etcdctl = self.programs.etcd.with_name("etcdctl")
+        return self.terminal.run(etcdctl, f"--endpoints={unit.client_url}", "snapshot", "save", "saved.db").returncode == 0
+
+    def find_timeline(self) -> bool:
+        """Looks for the last acknowledged write in a timeline that the members have in their directories."""
+        listed = self.terminal.run(self.netcdctl(), "archive", "list", *self.backup_flags).stdout
+        for timeline in re.findall(rf"^\S+ ([0-9a-f]{{8}})\b.* to .*revision {self.revision},", listed, re.MULTILINE):
+            if any(self.folder.glob(f"m?/member/backup-{timeline}")):
+                self.timeline = timeline
+                return True
+        return False
+
+    def recover(self, survivor: Machines, gone: set[int]) -> None:
+        """Gives recover every copy. The operator knows that the survivor has all writes, or without one the backup."""
+        arguments = [*self.backup_flags, *(unit.directory.name for unit in self.units.values() if (unit.directory / "member").exists())]
+        if gone:
+            arguments += ["--without", ",".join(f"m{machine}" for machine in sorted(gone))]
+        self.members -= gone
+        self.terminal.recover(self.netcdctl(), arguments, f"m{survivor[0]}" if survivor else self.timeline, self.list_peers(self.members))
+        output = self.folder / "recovered"
+        for unit in self.units.values():
+            if (recovered := output / unit.directory.name).exists():
+                unit.wipe(keeps_directory=self.site.has_mount_points)
+                unit.directory.mkdir(exist_ok=True)
+                (recovered / "member").rename(unit.directory / "member")
+        shutil.rmtree(output, ignore_errors=True)
+
+    def netcdctl(self) -> Path:
+        if self.programs.netcdctl is None:
+            raise StepFailed
+        return self.programs.netcdctl
 
     def retry(self, attempt: Callable[[Unit], object]) -> None:
         """Tries at the members that have a leader, until it succeeds at one."""
         units = [self.units[machine] for machine in sorted(self.members)]
         if not within(CALL_SECONDS, lambda: any(unit.call("kv/range", key="AA==") and attempt(unit) for unit in units)):
             raise StepFailed
-
-    def run(self, tool: str, *arguments: str) -> bool:
-        with (self.folder / "tools.log").open("ab") as log:
-            return subprocess.call(["timeout", "20", self.tools / tool, *arguments], cwd=self.folder, stdout=log, stderr=log) == 0
 
 
 def find_rows(asked: Unit, wanted: Unit) -> list[dict[str, Any]] | None:
@@ -133,3 +245,8 @@ def find_rows(asked: Unit, wanted: Unit) -> list[dict[str, Any]] | None:
 def try_remove(asked: Unit, unwanted: Unit) -> bool:
     rows = find_rows(asked, unwanted)
     return rows is not None and all(asked.call("cluster/member/remove", ID=row["ID"]) for row in rows)
+
+
+def try_move_leader(asked: Unit, wanted: Unit) -> bool:
+    """Succeeds only at the leader."""
+    return any(asked.call("maintenance/transfer-leadership", targetID=row["ID"]) is not None for row in find_rows(asked, wanted) or [])

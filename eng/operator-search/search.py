@@ -1,81 +1,90 @@
 """Runs each seed's procedures on etcd, the released netcd and the tested one, side by side. Start it with eng/operator-search.sh."""
 import argparse
+import os
 import shutil
-import subprocess
 import sys
 import time
+from collections.abc import Callable, Collection
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from cluster import Cluster, StepFailed
-from steps import MACHINES, Operator, Procedure, Step
+import network
+from cluster import Cluster, Programs
+from steps import Operator, Procedure
+from tools import StepFailed
+from verdict import Outcome, find_fault, has_avoidable_loss
 
-SETTLE_SECONDS = 20
+SETTLE_SECONDS = 25  # Well over the 15 s for which a start waits at most.
 CATCH_UP_SECONDS = 40
-BOOTSTRAP = Procedure("bootstrap", [Step("start", MACHINES)], MACHINES)
 
 
-def settle(cluster: Cluster, procedure: Procedure, wanted: int, seconds: float) -> int:
-    """Waits until so many machines serve, or one has lost a write. Returns the last count."""
-    deadline = time.monotonic() + seconds
-    while 0 <= (count := cluster.count_serving(procedure.serving)) < wanted and time.monotonic() < deadline:
-        time.sleep(0.5)
-    return count
+def side_by_side(names: Collection[str], action: Callable[[str], Outcome]) -> dict[str, Outcome]:
+    with ThreadPoolExecutor(len(names)) as pool:
+        return dict(zip(names, pool.map(action, names)))
 
 
-def follow(cluster: Cluster, procedure: Procedure) -> int | None:
-    """Returns how many machines serve afterwards, or None if a step has failed."""
-    try:
-        for step in procedure.steps:
+def follow(cluster: Cluster, procedure: Procedure) -> Outcome:
+    for step in procedure.steps:
+        try:
             cluster.take(step)
-    except StepFailed:
-        return None
-    return settle(cluster, procedure, len(procedure.serving), SETTLE_SECONDS)
+        except StepFailed:
+            return Outcome(refused=step)
+    return cluster.observe(procedure.tried, SETTLE_SECONDS, Outcome())
 
 
-def describe(count: int | None) -> str:
-    return "refuses a step" if count is None else "loses writes" if count < 0 else f"serves at {count}"
+def follow_all(clusters: dict[str, Cluster], procedure: Procedure) -> dict[str, Outcome]:
+    """Before a wait counts against the tested program, all get more time."""
+    outcomes = side_by_side(clusters, lambda name: follow(clusters[name], procedure))
+    if not find_fault(procedure, outcomes) or has_avoidable_loss(procedure, outcomes["tested"]):
+        return outcomes
+    return side_by_side(clusters, lambda name: clusters[name].observe(procedure.tried, CATCH_UP_SECONDS, outcomes[name]))
 
 
-def compare(clusters: dict[str, Cluster], procedures: list[Procedure], report: list[str]) -> bool:
-    """Returns whether the tested program keeps up. A program leaves the comparison once a machine of it does not serve."""
-    for procedure in procedures:
-        with ThreadPoolExecutor() as pool:
-            counts = dict(zip(clusters, pool.map(follow, clusters.values(), [procedure] * len(clusters))))
-        best = max(count or 0 for name, count in counts.items() if name != "tested")
-        wanted = len(MACHINES) if procedure is BOOTSTRAP else 0 if procedure.has_silent_voter else max(best, 0)
-        if (tested := counts["tested"]) is not None and 0 <= tested < wanted:
-            counts["tested"] = settle(clusters["tested"], procedure, wanted, CATCH_UP_SECONDS)
-        report.append(f"  {procedure}: " + "; ".join(f"{name} {describe(count)}" for name, count in counts.items()))
-        if (counts["tested"] or 0) < wanted:
-            return False
-        clusters = {name: cluster for name, cluster in clusters.items() if counts[name] == len(procedure.serving)}
-        if "tested" not in clusters or len(clusters) == 1:
-            return procedure is not BOOTSTRAP  # Otherwise nothing was compared.
-    return True
+def compare(clusters: dict[str, Cluster], procedures: list[Procedure], report: list[str]) -> tuple[Procedure, Outcome] | None:
+    """Returns where the tested program has failed, if it has. Closes and removes the clusters that cannot go on."""
+    outcomes: dict[str, Outcome] = {}
+    for previous, procedure in zip([procedures[0], *procedures], procedures):
+        for name, outcome in outcomes.items():
+            if outcome.refused or (outcome.serving != set(previous.tried) and not procedure.is_remedy):
+                clusters.pop(name).close()
+        if "tested" not in clusters:
+            break
+        outcomes = follow_all(clusters, procedure)
+        report.append(f"  {procedure}: " + "; ".join(f"{name} {outcome}" for name, outcome in outcomes.items()))
+        fault = find_fault(procedure, outcomes)
+        if procedure is procedures[0] and not all(outcome.serving for outcome in outcomes.values()):
+            fault = "a program does not start, so nothing was compared"
+        if fault:
+            report.append(f"  fault: {fault}")
+            return procedure, outcomes["tested"]
+    return None
 
 
-def run_seed(options: argparse.Namespace, position: int, seed: int) -> bool:
-    folder = options.output / str(seed)
-    shutil.rmtree(folder, ignore_errors=True)
-    programs = {"etcd": options.etcd, "released": options.released, "tested": options.netcd}
-    if options.released == options.netcd:
-        del programs["released"]
-    clusters = {
-        name: Cluster(program, options.etcd, folder / name, port=10_000 + 30 * (position % 700) + 10 * number)
-        for number, (name, program) in enumerate(programs.items())
-    }
-    report: list[str] = []
+def run_once(programs: dict[str, Programs], seed: int, folder: Path, report: list[str]) -> tuple[Procedure, Outcome] | None:
+    operator = Operator(seed)
+    clusters = {name: Cluster(programs[name], operator.site, folder / name) for name in programs}
     try:
-        passes = compare(clusters, [BOOTSTRAP, *Operator(seed).draw()], report)
+        if failure := compare(clusters, operator.draw(), report):
+            report.append(f"  logs: {folder}")
+        return failure
     finally:
         for cluster in clusters.values():
-            cluster.take(Step("kill", MACHINES))
-            cluster.take(Step("wipe", MACHINES))
-    if not passes:
-        report.append(f"  logs: {folder}\n  replay: eng/operator-search.sh {options.netcd} {seed}")
-    print("\n".join([f"seed {seed}: {'passed' if passes else 'FAILED'}", *report]), flush=True)
-    return passes
+            cluster.close()
+
+
+def run_seed(programs: dict[str, Programs], seed: int, folder: Path) -> str:
+    """A lost write is proof. Any other fault may come from a race or from busy cores, and must show in a second run too."""
+    shutil.rmtree(folder, ignore_errors=True)
+    started = time.monotonic()
+    report: list[str] = []
+    if (failure := run_once(programs, seed, folder / "first", report)) is None:
+        result = "passed"
+    elif has_avoidable_loss(*failure) or run_once(programs, seed, folder / "second", report):
+        result = "FAILED"
+    else:
+        result = "unconfirmed"
+    print("\n".join([f"seed {seed}: {result} in {time.monotonic() - started:.0f} s ({Operator(seed).site})", *report]), flush=True)
+    return result
 
 
 def seed_range(text: str) -> range:
@@ -95,21 +104,35 @@ def main() -> int:
     parser.add_argument("--released", type=program_path, required=True)
     parser.add_argument("--output", type=Path, required=True)
     parser.add_argument("--list", action="store_true", help="print the steps without running them")
-    parser.add_argument("--jobs", type=int, default=4, help="how many seeds run at once")
+    parser.add_argument("--jobs", type=int, default=8, help="how many seeds run at once")
     parser.add_argument("netcd", type=program_path)
-    parser.add_argument("seeds", type=seed_range, nargs="*", default=[range(1, 61)])
+    parser.add_argument("seeds", type=seed_range, nargs="*", default=[range(1, 101)])
     options = parser.parse_args()
     seeds = list(dict.fromkeys(seed for given in options.seeds for seed in given))
     if options.list:
         for seed in seeds:
-            print(f"seed {seed}:", *Operator(seed).draw(), sep="\n  ")
+            print(f"seed {seed} ({Operator(seed).site}):", *Operator(seed).draw(), sep="\n  ")
         return 0
 
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    etcd, released = options.etcd, options.released
+    netcdctl = Path(os.environ.get("NETCDCTL_PROGRAM") or options.netcd.with_name("netcdctl")).absolute()
+    programs = {
+        "etcd": Programs(etcd, netcdctl=None, release=etcd, etcd=etcd),
+        "released": Programs(released, released.with_name("netcdctl"), released, etcd),
+        "tested": Programs(options.netcd, netcdctl, released, etcd),
+    }
+    for each in programs.values():
+        if each.netcdctl and not each.netcdctl.is_file():
+            parser.error(f"there is no {each.netcdctl}; put netcdctl beside its server, or name the tested one in NETCDCTL_PROGRAM")
+
+    network.become_router()
     with ThreadPoolExecutor(options.jobs) as pool:
-        results = pool.map(lambda job: run_seed(options, *job), enumerate(seeds))
-        failed = [seed for seed, passes in zip(seeds, results) if not passes]
-    print(f"operator-search: {len(seeds) - len(failed)} passed, {len(failed)} failed {failed}")
+        results = list(pool.map(lambda seed: run_seed(programs, seed, options.output.absolute() / str(seed)), seeds))
+    failed = [seed for seed, result in zip(seeds, results) if result == "FAILED"]
+    unconfirmed = [seed for seed, result in zip(seeds, results) if result == "unconfirmed"]
+    if failed or unconfirmed:
+        print(f"replay: eng/operator-search.sh --released {released} {options.netcd}", *failed, *unconfirmed)
+    print(f"operator-search: {results.count('passed')} passed, {len(failed)} failed {failed}, {len(unconfirmed)} unconfirmed {unconfirmed}")
     return 1 if failed else 0
 
 

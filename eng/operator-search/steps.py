@@ -1,9 +1,23 @@
 """Draws an operator's procedures for three machines. The draw depends on the seed alone."""
 import random
+from collections.abc import Callable
 from dataclasses import dataclass
 
-MACHINES = (1, 2, 3)
-PROCEDURES_PER_SEED = 3
+Machines = tuple[int, ...]
+MACHINES: Machines = (1, 2, 3)
+
+
+@dataclass(frozen=True)
+class Site:
+    """What holds for all procedures of a seed."""
+
+    has_supervisor: bool
+    has_backup: bool
+    has_mount_points: bool  # A wipe then leaves the data directory itself.
+
+    def __str__(self) -> str:
+        parts = {"supervisor": self.has_supervisor, "backup": self.has_backup, "mount points": self.has_mount_points}
+        return ", ".join(name if is_there else f"no {name}" for name, is_there in parts.items())
 
 
 @dataclass(frozen=True)
@@ -11,7 +25,7 @@ class Step:
     """One of the actions of Cluster.take, on some machines."""
 
     action: str
-    machines: tuple[int, ...] = ()
+    machines: Machines = ()
 
     def __str__(self) -> str:
         return " ".join([self.action, *map(str, self.machines)])
@@ -19,20 +33,28 @@ class Step:
 
 @dataclass(frozen=True)
 class Procedure:
-    """Steps after which the operator expects some machines to serve."""
+    """Steps after which clients try some machines."""
 
     name: str
     steps: list[Step]
-    serving: tuple[int, ...]
-    has_silent_voter: bool = False
+    tried: Machines
+    may_lose: Machines = ()  # They start empty while no member with data runs, so they cannot know of any write.
+    has_silent_voter: bool = False  # It could have newer writes, for which etcd does not wait.
+    must_serve: bool = False  # The manual promises it, whatever the other programs do.
+    is_remedy: bool = False  # It is taken even if the procedure before has left machines that do not serve.
 
     def __str__(self) -> str:
         return f"{self.name} ({', '.join(map(str, self.steps))})"
 
 
-def each(machines: tuple[int, ...], *actions: str) -> list[Step]:
+def each(machines: Machines, *actions: str) -> list[Step]:
     """Takes all actions on one machine before the next."""
     return [Step(action, (machine,)) for machine in machines for action in actions]
+
+
+def together(machines: Machines, *actions: str) -> list[Step]:
+    """Takes one action on all machines before the next."""
+    return [Step(action, machines) for action in actions]
 
 
 class Operator:
@@ -40,67 +62,165 @@ class Operator:
 
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)
-        self.members: tuple[int, ...] = MACHINES
+        self.site = Site(has_supervisor=self.chance(0.6), has_backup=self.chance(0.5), has_mount_points=self.chance(0.5))
+        self.members = MACHINES
+        self.forced: Machines = ()
 
     def draw(self) -> list[Procedure]:
-        kinds = [self.restart, self.wipe, self.wipe, self.replace, self.fail_over, self.restore, self.reinstall]
-        procedures: list[Procedure] = []
-        while len(procedures) < PROCEDURES_PER_SEED and (not procedures or len(procedures[-1].serving) == len(self.members)):
-            procedures.append(self.random.choice(kinds)())
+        procedures = self.install()
+        for _ in range(self.random.choice([2, 2, 3])):
+            if len(procedures[-1].tried) < len(self.members):
+                break
+            leader = Step("lead", self.shuffled()[:1])
+            drawn = self.random.choice(self.list_kinds())()
+            drawn[0].steps.insert(0, leader)
+            procedures += drawn
         return procedures
 
-    def shuffled(self) -> tuple[int, ...]:
+    def list_kinds(self) -> list[Callable[[], list[Procedure]]]:
+        kinds = [self.restart, self.copy, self.wipe, self.wipe, self.replace, self.fail_over, self.fail_over, self.restore,
+                 self.reinstall, self.start_over]
+        if self.forced:  # Leftover flags matter only at a start.
+            kinds += [self.restart, self.cut_off, self.cut_off] * 4
+        if len(self.members) == len(MACHINES):
+            kinds += [self.cut_off, self.fork, self.fork, self.outdate, self.lose_majority, self.lose_majority]
+        if self.site.has_backup:
+            kinds.append(self.lose_all)
+        return kinds
+
+    def chance(self, probability: float) -> bool:
+        return self.random.random() < probability
+
+    def maybe(self, steps: list[Step]) -> list[Step]:
+        return steps if self.chance(0.5) else []
+
+    def shuffled(self) -> Machines:
         return tuple(self.random.sample(self.members, len(self.members)))
 
-    def restart(self) -> Procedure:
-        first, *later = self.shuffled()
-        ending = self.random.choice([[Step("kill", self.members)], each(self.shuffled(), "stop")])
-        delay = [Step("wait")] * self.random.choice([0, 4])
-        return Procedure("restart", [*ending, Step("start", (first,)), *delay, *each(tuple(later), "start")], self.members)
+    def one_and_others(self) -> tuple[Machines, Machines]:
+        order = self.shuffled()
+        return order[:1], order[1:]
 
-    def wipe(self) -> Procedure:
+    def install(self) -> list[Procedure]:
+        origin = self.random.choice(["own", "own", "etcd", "etcd", "release"])
+        steps = [Step(f"install-{origin}"), Step("start", MACHINES), Step("write")]
+        if origin != "own":
+            steps += [*self.maybe([Step("save"), *together(MACHINES, "kill", "wipe", "restore", "start")]), Step("install-own")]
+        bootstrap = Procedure("bootstrap", steps, MACHINES, must_serve=True)
+        if origin == "own":
+            return [bootstrap]
+        if self.chance(0.15):
+            return [bootstrap, *self.fork()]
+        swap = self.random.choice([each(self.shuffled(), "stop", "start", "write"), together(self.shuffled(), "stop", "start")])
+        return [bootstrap, Procedure("swap", swap, MACHINES, must_serve=True)]
+
+    def restart(self) -> list[Procedure]:
+        first, later = self.one_and_others()
+        ending = self.random.choice([[Step("kill", self.members)], each(self.shuffled(), "stop")])
+        return [Procedure("restart", [*ending, Step("start", first), *self.maybe([Step("wait")] * 4), Step("start", later)], self.members)]
+
+    def copy(self) -> list[Procedure]:
+        copied = self.shuffled()[:self.random.randint(1, len(self.members))]
+        return [Procedure("copy", self.random.choice([each, together])(copied, "stop", "copy", "start"), self.members)]
+
+    def wipe(self) -> list[Procedure]:
         order = self.shuffled()
         count = self.random.randrange(1, len(order))
         wiped, others = order[:count], order[count:]
-        steps = [Step("kill", wiped), Step("wipe", wiped), Step("wait")]
-        if count == 1 and self.random.random() < 0.5:
-            returning = others[:self.random.randint(1, len(others))]
-            steps += [Step("kill", others), Step("start", wiped), *each(returning, "start")]
-            return Procedure("wipe", steps, wiped + returning, has_silent_voter=returning != others)
-        return Procedure("wipe", steps + each(wiped, self.random.choice(["start", "join", "join"])), self.members)
+        steps = [*together(wiped, "kill", "wipe"), Step("wait")]
+        if count == 1 and self.chance(0.7):
+            returning = others[:self.random.choice([1, 2, 2])]
+            steps += [Step("kill", others), Step("start", wiped), Step("wait"), Step("start", returning)]
+            return [Procedure("wipe", steps, wiped + returning, has_silent_voter=returning != others)]
+        return [Procedure("wipe", steps + each(wiped, self.random.choice(["start", "join", "join"])), self.members)]
 
-    def replace(self) -> Procedure:
-        return Procedure("replace", each(self.shuffled()[:1], "remove", "stop", "wipe", "add", "join"), self.members)
+    def replace(self) -> list[Procedure]:
+        return [Procedure("replace", each(self.shuffled()[:1], "remove", "stop", "wipe", "add", "join"), self.members)]
 
-    def fail_over(self) -> Procedure:
+    def fail_over(self) -> list[Procedure]:
         survivor = self.shuffled()[:1]
         others = tuple(machine for machine in MACHINES if machine not in survivor)
         steps = []
         for _ in range(self.random.randint(1, 2)):
-            added = others[:self.random.randint(1, 2)]
-            steps += [Step("kill", others), Step("wipe", others), *each(survivor, "stop", "force"), *each(added, "add", "join")]
-            steps.append(Step("wait"))
+            steps += [*together(others, "kill", "wipe"), Step("stop", survivor)]
+            if survivor == self.forced and len(self.members) > 2:  # Leftover flags take effect again only with two voters.
+                steps += each(survivor, "remove-flags", "start", "wait", "stop")
+            added = others[:self.random.choice([1, 2, 2])]
+            steps += [Step("force", survivor), *each(added, "add", "join"), Step("wait")]
             self.members = survivor + added
-        return Procedure("fail over", steps, self.members)
+            self.forced = survivor
+        return [Procedure("fail over", steps, self.members)]
 
-    def restore(self) -> Procedure:
+    def cut_off(self) -> list[Procedure]:
+        lone = self.forced or self.shuffled()[:1]
+        steps = [Step("cut", lone), Step("wait"), Step("wait")]
+        if len(self.members) > 2:
+            steps.append(Step("write"))
+        if self.chance(0.8):
+            steps += each(lone, self.random.choice(["stop", "kill"]), "start")
+        return [Procedure("cut off", steps, self.members), Procedure("reconnect", [Step("reconnect", lone)], self.members, is_remedy=True)]
+
+    def restore(self) -> list[Procedure]:
         steps = [Step("save")]
         for _ in range(self.random.randint(1, 2)):
             order = self.shuffled()
             steps.append(Step("delete-keys"))
-            if self.random.random() < 0.5:
+            if self.chance(0.5):
                 steps += each(order, "stop", "wipe", "restore", "start", "wait")
             else:
                 restored = order[:self.random.randint(2, len(order))]
-                steps += [Step("stop", order), Step("wipe", order), Step("restore", restored), *each(self.shuffled(), "start")]
-        return Procedure("restore", steps, self.members)
+                steps += [*together(order, "stop", "wipe"), Step("restore", restored), Step("start", self.shuffled())]
+        self.forced = ()
+        return [Procedure("restore", steps, self.members)]
 
-    def reinstall(self) -> Procedure:
+    def reinstall(self) -> list[Procedure]:
         self.members = MACHINES
-        order = self.shuffled()
-        old, new = order[:1], order[1:]
-        if self.random.random() < 0.5:
-            steps = [Step("stop", order), Step("wipe", order), *each(old, "start-alone", "wait"), *each(new, "start")]
+        old, new = self.one_and_others()
+        if self.chance(0.5):
+            steps = [*together(MACHINES, "stop", "wipe"), *each(old, "start-alone", "wait"), Step("start", new)]
         else:
             steps = [*each(new, "stop", "wipe", "start"), Step("stop", old)]
-        return Procedure("reinstall", [Step("new-token"), *steps], new)
+        return [Procedure("reinstall", [Step("give-up-keys"), Step("new-token"), *steps], new)]
+
+    def start_over(self) -> list[Procedure]:
+        """Stop all, empty all, start all. Before that, the operator may have tried it member by member."""
+        attempt = each(self.shuffled()[self.random.choice([1, 1, 2, 3]):], "stop", "wipe", "start", "wait")
+        steps = [Step("give-up-keys"), *attempt, *together(self.members, "stop", "wipe"), *each(self.shuffled(), "start", "wait")]
+        self.forced = ()
+        return [Procedure("start over", steps, self.members)]
+
+    def fork(self) -> list[Procedure]:
+        """A majority bootstraps again while the survivor is down. Its log stays shorter than the survivor's, or gets longer."""
+        survivor, lost = self.one_and_others()
+        steps = [Step("kill", MACHINES), *self.maybe([Step("copy", survivor)]), *together(lost, "wipe", "start")]
+        steps += [Step(self.random.choice(["write-few-uncounted", "write-many-uncounted"])), Step("start", survivor)]
+        return [Procedure("fork", steps, MACHINES, may_lose=lost), self.recover(survivor)]
+
+    def outdate(self) -> list[Procedure]:
+        """The survivor has missed writes. They count only if the backup has them."""
+        survivor, lost = self.one_and_others()
+        writes = [Step("write"), Step("await-backup")] if self.site.has_backup else [Step("write-few-uncounted")]
+        steps = [Step("stop", survivor), *(writes if self.chance(0.75) else []), *together(lost, "kill", "wipe")]
+        outdate = Procedure("outdate", [*steps, *each(survivor, "start", "wait"), Step("join", lost)], MACHINES)
+        return [outdate, self.recover(survivor=())] if Step("await-backup") in steps else [outdate]
+
+    def lose_majority(self) -> list[Procedure]:
+        survivor, lost = self.one_and_others()
+        loss = together(lost, "kill", "wipe")
+        if self.chance(0.5):
+            return [Procedure("lose a majority", loss + self.recover(survivor).steps, MACHINES, must_serve=True)]
+        return [
+            Procedure("lose machines", [*loss, *each(survivor, "stop", "recover-alone", "start")], survivor, must_serve=True),
+            Procedure("boot replacements", [Step("start-as-at-first", lost)], MACHINES),
+            Procedure("grow", [*together(lost, "stop", "wipe"), *each(lost, "add", "join")], MACHINES, must_serve=True, is_remedy=True),
+        ]
+
+    def lose_all(self) -> list[Procedure]:
+        steps = [Step("write"), Step("await-backup"), *together(self.members, "kill", "wipe", "start")]
+        steps += [*self.maybe([Step("write-few-uncounted")]), Step("wait")]
+        self.forced = ()
+        return [Procedure("lose all", steps, self.members, may_lose=self.members), self.recover(survivor=())]
+
+    def recover(self, survivor: Machines) -> Procedure:
+        steps = [Step("stop", self.members), Step("recover", survivor), Step("start", self.shuffled())]
+        return Procedure("recover", steps, self.members, must_serve=True, is_remedy=True)

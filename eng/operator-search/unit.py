@@ -1,33 +1,37 @@
-"""One machine: a server process under a supervisor, and its JSON API."""
+"""One machine: a server process, its data directory, and its JSON API."""
 import http.client
 import json
+import shutil
 import signal
 import subprocess
 import threading
 from pathlib import Path
 from typing import Any
 
+from network import Link
+
 RESTART_SECONDS = 5
 STOP_SECONDS = 20
+CLIENT_PORT, PEER_PORT = 2379, 2380
 
 
 class Unit:
-    """Starts the server again after each failure, as netcd.service does."""
+    """With a supervisor, it starts the server again after each failure, as netcd.service does."""
 
-    def __init__(self, program: Path, directory: Path, port: int) -> None:
-        self.program = program
+    def __init__(self, directory: Path, is_supervised: bool) -> None:
         self.directory = directory
-        self.port = port
-        self.client_url = f"http://127.0.0.1:{port}"
-        self.peer_url = f"http://127.0.0.1:{port + 1}"
+        self.is_supervised = is_supervised
+        self.link = Link()
+        self.client_url = f"http://{self.link.address}:{CLIENT_PORT}"
+        self.peer_url = f"http://{self.link.address}:{PEER_PORT}"
         self.has_exited = False
         self.stop_signal = signal.SIGKILL
         self.stopping = threading.Event()
         self.supervisor: threading.Thread | None = None
 
-    def start(self, flags: list[str]) -> None:
+    def start(self, server: Path, flags: list[str]) -> None:
         command = [
-            str(self.program), f"--name={self.directory.name}", f"--data-dir={self.directory}",
+            *self.link.launcher, str(server), f"--name={self.directory.name}", f"--data-dir={self.directory}",
             f"--listen-client-urls={self.client_url}", f"--advertise-client-urls={self.client_url}",
             f"--listen-peer-urls={self.peer_url}", f"--initial-advertise-peer-urls={self.peer_url}", *flags,
         ]
@@ -55,18 +59,30 @@ class Unit:
                 except subprocess.TimeoutExpired:
                     process.kill()
             self.has_exited = True
-            self.stopping.wait(RESTART_SECONDS if process.returncode else None)
+            self.stopping.wait(RESTART_SECONDS if process.returncode and self.is_supervised else None)
+
+    def wipe(self, keeps_directory: bool) -> None:
+        for path in list(self.directory.glob("*")) if keeps_directory else [self.directory]:
+            subprocess.run(["rm", "-rf", path], check=True)
+
+    def copy_without_dot_files(self) -> None:
+        """Replaces the directory by a copy, which has no extended attributes either."""
+        original = self.directory.rename(self.directory.with_suffix(".original"))
+        subprocess.run(["cp", "--recursive", "--sparse=always", original, self.directory], check=True)
+        shutil.rmtree(original)
+        for hidden in list(self.directory.rglob(".*")):
+            hidden.unlink()
 
     def has_started_or_exited(self) -> bool:
-        return self.has_exited or request(self.port + 1, "GET", "/version", None) is not None
+        return self.has_exited or request(self.link.address, PEER_PORT, "GET", "/version", None) is not None
 
     def call(self, method: str, **fields: object) -> dict[str, Any] | None:
         """Returns the response to a v3 request, or None after any failure."""
-        return request(self.port, "POST", f"/v3/{method}", json.dumps(fields))
+        return request(self.link.address, CLIENT_PORT, "POST", f"/v3/{method}", json.dumps(fields))
 
 
-def request(port: int, verb: str, path: str, body: str | None) -> dict[str, Any] | None:
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=3)
+def request(address: str, port: int, verb: str, path: str, body: str | None) -> dict[str, Any] | None:
+    connection = http.client.HTTPConnection(address, port, timeout=3)
     try:
         connection.request(verb, path, body)
         response = connection.getresponse()

@@ -1,0 +1,48 @@
+"""Runs command-line tools as an operator would, and follows what netcdctl recover prints."""
+import re
+import shlex
+import subprocess
+import time
+from pathlib import Path
+
+TOOL_SECONDS = 90
+MUST_CHOOSE = 5
+
+
+class StepFailed(Exception):
+    """The cluster does not let the operator go on."""
+
+
+class Terminal:
+    """Works in a cluster's folder, and keeps all steps and output in its operator.log."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+
+    def note(self, text: str) -> None:
+        with (self.folder / "operator.log").open("a") as log:
+            print(time.strftime("%T"), text, file=log)
+
+    def run(self, tool: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
+        command = ["timeout", str(TOOL_SECONDS), str(tool), *arguments]
+        result = subprocess.run(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.note(f"{tool.name} {shlex.join(arguments)}\n{result.stdout}exit code {result.returncode}")
+        return result
+
+    def succeed(self, tool: Path, *arguments: str) -> str:
+        result = self.run(tool, *arguments)
+        if result.returncode:
+            raise StepFailed
+        return result.stdout
+
+    def recover(self, netcdctl: Path, arguments: list[str], best_copy: str, initial_cluster: str) -> None:
+        """Runs the printed commands. If it must choose, it obeys a last line that names one copy, and else takes the best one."""
+        result = self.run(netcdctl, "recover", *arguments)
+        plan = result.stdout
+        if result.returncode == MUST_CHOOSE:
+            proposed = re.findall(r"--from (m\d|backup|[0-9a-f]{8})\b", plan.splitlines()[-1])
+            plan = self.succeed(netcdctl, "recover", *arguments, "--from", proposed[0] if len(proposed) == 1 else best_copy)
+        elif result.returncode:
+            raise StepFailed
+        for command in re.findall(r", run: netcdctl (.*)", plan):
+            self.succeed(netcdctl, *shlex.split(command.replace("NAME=PEER-URL,...", initial_cluster)))

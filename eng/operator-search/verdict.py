@@ -1,0 +1,39 @@
+"""Judges what clients see after a procedure: first that no write is lost, and then that the machines serve."""
+from dataclasses import dataclass
+
+from steps import Procedure, Step
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """A machine in neither set waits, or has exited."""
+
+    serving: frozenset[int] = frozenset()  # They have every acknowledged key, and take a write.
+    losing: frozenset[int] = frozenset()  # They have responded to a linearizable read without such a key.
+    refused: Step | None = None
+
+    def __str__(self) -> str:
+        if self.refused:
+            return f"refuses '{self.refused}'"
+        sets = {"serves": self.serving, "lacks writes": self.losing}
+        return " and ".join(f"{verb} at {' '.join(map(str, sorted(at)))}" for verb, at in sets.items() if at) or "waits"
+
+
+def has_avoidable_loss(procedure: Procedure, outcome: Outcome) -> bool:
+    return not outcome.losing <= set(procedure.may_lose)
+
+
+def find_fault(procedure: Procedure, outcomes: dict[str, Outcome]) -> str | None:
+    """Returns what is wrong with the outcome "tested". "released" and "etcd" are absent once they have left the comparison."""
+    tested = outcomes["tested"]
+    if "released" in outcomes and tested.losing - outcomes["released"].losing:
+        return "it serves without acknowledged writes, where the release does not"
+    if has_avoidable_loss(procedure, tested):
+        return "it serves without acknowledged writes"
+    if procedure.must_serve and tested.serving != set(procedure.tried):
+        return "it does not serve, although the manual says so"
+    for name, other in outcomes.items():
+        is_unsafe = other.losing or (name == "etcd" and procedure.has_silent_voter)
+        if not is_unsafe and len(other.serving) > len(tested.serving):
+            return f"it serves at fewer machines than {'etcd' if name == 'etcd' else 'the release'}"
+    return None

@@ -4,12 +4,13 @@ import itertools
 import re
 import shutil
 import signal
-import time
+import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from clock import wait, within
 from steps import MACHINES, Machines, Site, Step
 from tools import StepFailed, Terminal
 from unit import Unit
@@ -31,23 +32,15 @@ class Programs:
     etcd: Path
 
 
-def within(seconds: float, condition: Callable[[], object]) -> bool:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.3)
-    return True
-
-
 class Cluster:
-    def __init__(self, programs: Programs, site: Site, folder: Path) -> None:
-        folder.mkdir(parents=True)
+    def __init__(self, programs: Programs, site: Site, logs: Path) -> None:
+        logs.mkdir(parents=True)
+        folder = Path(tempfile.mkdtemp(dir="/run"))  # A tmpfs: on one disk, the servers would wait for each other's syncs.
         self.programs = programs
         self.site = site
         self.folder = folder
-        self.terminal = Terminal(folder)
-        self.units = {machine: Unit(folder / f"m{machine}", site.has_supervisor) for machine in MACHINES}
+        self.terminal = Terminal(folder, logs / "operator.log")
+        self.units = {machine: Unit(folder / f"m{machine}", logs / f"m{machine}.log", site.has_supervisor) for machine in MACHINES}
         self.installed = programs.own
         self.backup_flags = [f"--backup-url={folder / 'backup'}"] if site.has_backup else []
         self.timeline = ""  # The one that had all writes at the last await-backup.
@@ -60,16 +53,15 @@ class Cluster:
 
     def close(self) -> None:
         self.take(Step("kill", MACHINES))
-        shutil.rmtree(self.folder / "backup", ignore_errors=True)
+        shutil.rmtree(self.folder)
         for unit in self.units.values():
-            unit.wipe(keeps_directory=False)
             unit.link.close()
 
     def take(self, step: Step) -> None:
         self.terminal.note(f"step: {step}")
         match step.action:
             case "wait":
-                time.sleep(WAIT_SECONDS)
+                wait(WAIT_SECONDS)
             case "install-own":
                 self.installed = self.programs.own
             case "install-release":
@@ -122,9 +114,9 @@ class Cluster:
                 self.start(machine, self.members, "new")
             case "remove-flags":
                 self.forced.discard(machine)
-            case "wipe":
+            case "wipe" | "empty":
                 self.forced.discard(machine)
-                unit.wipe(keeps_directory=self.site.has_mount_points)
+                unit.wipe(keeps_directory=action == "empty" or self.site.has_mount_points)
             case "copy":
                 unit.copy_without_dot_files()
             case "cut" | "reconnect":
@@ -186,7 +178,15 @@ class Cluster:
         return ",".join(f"m{machine}={self.units[machine].peer_url}" for machine in sorted(members))
 
     def write(self, count: int, is_counted: bool) -> None:
-        self.retry(lambda unit: all(self.put(unit, is_counted) for _ in range(count)))
+        missing = count
+
+        def put_missing(unit: Unit) -> bool:
+            nonlocal missing
+            while missing and self.put(unit, is_counted):
+                missing -= 1
+            return not missing
+
+        self.retry(put_missing)
 
     def put(self, unit: Unit, is_counted: bool) -> bool:
         key = base64.b64encode(f"key{next(self.key_numbers)}".encode()).decode()

@@ -11,7 +11,6 @@ def ip(*commands: str, namespace: str | None = None) -> None:
 
 
 def become_router() -> None:
-    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)  # ip keeps the names of namespaces there.
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
     ip("link set lo up", "netns add first")  # The first one mounts /run/netns, which two must not do at once.
 

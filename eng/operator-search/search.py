@@ -2,6 +2,7 @@
 import argparse
 import os
 import shutil
+import subprocess
 import sys
 import time
 from collections.abc import Callable, Collection
@@ -125,6 +126,7 @@ def main() -> int:
         if each.netcdctl and not each.netcdctl.is_file():
             parser.error(f"there is no {each.netcdctl}; put netcdctl beside its server, or name the tested one in NETCDCTL_PROGRAM")
 
+    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)  # For the names of namespaces, and the members' files.
     network.become_router()
     with ThreadPoolExecutor(options.jobs) as pool:
         results = list(pool.map(lambda seed: run_seed(programs, seed, options.output.absolute() / str(seed)), seeds))

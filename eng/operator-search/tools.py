@@ -14,13 +14,14 @@ class StepFailed(Exception):
 
 
 class Terminal:
-    """Works in a cluster's folder, and keeps all steps and output in its operator.log."""
+    """Works in a cluster's folder, and keeps all steps and output in a log."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, log: Path) -> None:
         self.folder = folder
+        self.log = log
 
     def note(self, text: str) -> None:
-        with (self.folder / "operator.log").open("a") as log:
+        with self.log.open("a") as log:
             print(time.strftime("%T"), text, file=log)
 
     def run(self, tool: Path, *arguments: str) -> subprocess.CompletedProcess[str]:

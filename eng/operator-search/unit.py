@@ -18,8 +18,9 @@ CLIENT_PORT, PEER_PORT = 2379, 2380
 class Unit:
     """With a supervisor, it starts the server again after each failure, as netcd.service does."""
 
-    def __init__(self, directory: Path, is_supervised: bool) -> None:
+    def __init__(self, directory: Path, log: Path, is_supervised: bool) -> None:
         self.directory = directory
+        self.log = log
         self.is_supervised = is_supervised
         self.link = Link()
         self.client_url = f"http://{self.link.address}:{CLIENT_PORT}"
@@ -50,7 +51,7 @@ class Unit:
 
     def supervise(self, command: list[str]) -> None:
         while not self.stopping.is_set():
-            with self.directory.with_suffix(".log").open("ab") as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
+            with self.log.open("ab") as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
                 while process.poll() is None and not self.stopping.wait(0.2):
                     pass
                 process.send_signal(self.stop_signal)

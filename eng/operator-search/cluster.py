@@ -50,6 +50,8 @@ class Cluster:
         self.key_numbers = itertools.count()
         self.acknowledged: set[str] = set()
         self.revision = 0
+        self.uncounted: set[str] = set()
+        self.new_side: Machines = ()  # During a fork, the machines that have acknowledged the uncounted keys.
 
     def close(self) -> None:
         self.take(Step("kill", MACHINES))
@@ -75,10 +77,10 @@ class Cluster:
                     self.units[machine].await_stop()
             case "write":
                 self.write(count=10, is_counted=True)
-            case "write-few-uncounted":  # Nobody can keep both these writes and the earlier ones.
-                self.write(count=3, is_counted=False)
-            case "write-many-uncounted":
-                self.write(count=len(self.acknowledged) + 40, is_counted=False)
+            case "write-few-uncounted" | "write-many-uncounted":  # Nobody can keep both these writes and the earlier ones.
+                self.uncounted.clear()
+                self.new_side = step.machines
+                self.write(count=3 if step.action == "write-few-uncounted" else len(self.acknowledged) + 40, is_counted=False)
             case "await-backup":
                 if self.programs.netcdctl and not within(CALL_SECONDS, self.find_timeline):
                     raise StepFailed
@@ -143,23 +145,32 @@ class Cluster:
             return earlier
         serving: set[int] = set()
         losing = set(earlier.losing)
+        mixing = set(earlier.mixing)
 
         def has_all_keys(machine: int) -> bool:
-            listed = self.units[machine].call("kv/range", **ALL_KEYS)
-            if listed and (missing := self.acknowledged - {pair["key"] for pair in listed.get("kvs", [])}):
+            if (listed := self.units[machine].call("kv/range", **ALL_KEYS)) is None:
+                return False
+            keys = {pair["key"] for pair in listed.get("kvs", [])}
+            if self.is_mixed(machine, keys):
+                mixing.add(machine)
+            if machine not in losing and (missing := self.acknowledged - keys):
                 self.terminal.note(f"m{machine} lacks {len(missing)} of {len(self.acknowledged)} keys")
                 losing.add(machine)
-            return listed is not None and machine not in losing
+            return machine not in losing
 
         def is_settled() -> bool:
-            readable = filter(has_all_keys, sorted(set(machines) - losing))
-            writable = [machine for machine in readable if self.put(self.units[machine], is_counted=True)]
+            writable = [machine for machine in machines if has_all_keys(machine) and self.put(self.units[machine], is_counted=True)]
             serving.clear()
             serving.update(filter(has_all_keys, writable))  # Now each has the others' puts too, so any may be the next survivor.
             return serving | losing == set(machines)
 
         within(seconds, is_settled)
-        return Outcome(frozenset(serving), frozenset(losing))
+        return Outcome(frozenset(serving), frozenset(losing), frozenset(mixing))
+
+    def is_mixed(self, machine: int, keys: set[str]) -> bool:
+        if machine in self.new_side:
+            return bool(keys & self.acknowledged or self.uncounted - keys)
+        return bool(self.new_side and keys & self.uncounted)
 
     def start(self, machine: int, members: set[int], state: str) -> None:
         is_netcd = self.installed != self.programs.etcd
@@ -194,6 +205,8 @@ class Cluster:
         if response and is_counted:
             self.acknowledged.add(key)
             self.revision = int(response["header"]["revision"])
+        elif response:
+            self.uncounted.add(key)
         return response is not None
 
     def try_save(self, unit: Unit) -> bool:
@@ -215,6 +228,7 @@ class Cluster:
         if gone:
             arguments += ["--without", ",".join(f"m{machine}" for machine in sorted(gone))]
         self.members -= gone
+        self.new_side = ()
         self.terminal.recover(self.netcdctl(), arguments, f"m{survivor[0]}" if survivor else self.timeline, self.list_peers(self.members))
         output = self.folder / "recovered"
         for unit in self.units.values():

@@ -40,6 +40,7 @@ class Procedure:
     tried: Machines
     may_lose: Machines = ()  # They start empty while no member with data runs, so they cannot know of any write.
     has_silent_voter: bool = False  # It could have newer writes, for which etcd does not wait.
+    may_force_again: bool = False  # One of two voters starts with leftover flags, and its peer is silent.
     must_serve: bool = False  # The manual promises it, whatever the other programs do.
     is_remedy: bool = False  # It is taken even if the procedure before has left machines that do not serve.
 
@@ -101,6 +102,9 @@ class Operator:
         order = self.shuffled()
         return order[:1], order[1:]
 
+    def is_forced_one_of_two(self, machine: Machines) -> bool:
+        return machine == self.forced and len(self.members) == 2
+
     def install(self) -> list[Procedure]:
         origin = self.random.choice(["own", "own", "etcd", "etcd", "release"])
         steps = [Step(f"install-{origin}"), Step("start", MACHINES), Step("write")]
@@ -117,7 +121,9 @@ class Operator:
     def restart(self) -> list[Procedure]:
         first, later = self.one_and_others()
         ending = self.random.choice([[Step("kill", self.members)], each(self.shuffled(), "stop")])
-        return [Procedure("restart", [*ending, Step("start", first), *self.maybe([Step("wait")] * 4), Step("start", later)], self.members)]
+        delay = self.maybe([Step("wait")] * 4)
+        steps = [*ending, Step("start", first), *delay, Step("start", later)]
+        return [Procedure("restart", steps, self.members, may_force_again=bool(delay) and self.is_forced_one_of_two(first))]
 
     def copy(self) -> list[Procedure]:
         copied = self.shuffled()[:self.random.randint(1, len(self.members))]
@@ -156,9 +162,14 @@ class Operator:
         steps = [Step("cut", lone), Step("wait"), Step("wait")]
         if len(self.members) > 2:
             steps.append(Step("write"))
-        if self.chance(0.8):
+        restarts = self.chance(0.8)
+        if restarts:
             steps += each(lone, self.random.choice(["stop", "kill"]), "start")
-        return [Procedure("cut off", steps, self.members), Procedure("reconnect", [Step("reconnect", lone)], self.members, is_remedy=True)]
+        may_force_again = restarts and self.is_forced_one_of_two(lone)
+        return [
+            Procedure("cut off", steps, self.members),
+            Procedure("reconnect", [Step("reconnect", lone)], self.members, may_force_again=may_force_again, is_remedy=True),
+        ]
 
     def restore(self) -> list[Procedure]:
         steps = [Step("save")]
@@ -193,7 +204,7 @@ class Operator:
         """A majority bootstraps again while the survivor is down. Its log stays shorter than the survivor's, or gets longer."""
         survivor, lost = self.one_and_others()
         steps = [Step("kill", MACHINES), *self.maybe([Step("copy", survivor)]), *together(lost, "wipe", "start")]
-        steps += [Step(self.random.choice(["write-few-uncounted", "write-many-uncounted"])), Step("start", survivor)]
+        steps += [Step(self.random.choice(["write-few-uncounted", "write-many-uncounted"]), lost), Step("start", survivor)]
         return [Procedure("fork", steps, MACHINES, may_lose=lost), self.recover(survivor)]
 
     def outdate(self) -> list[Procedure]:

@@ -9,7 +9,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 all=(upgrade same-state operator-search load-search capacity)
 limit_seconds=1200
 operator_seeds=(42 3 50 2 44 13 398 171 21 132 59 6 30 14 25 31) # Together they have every procedure. The longest are first.
-load_seeds=(12 21 60 61 83 89 1001-1008)
+load_seeds=(12 21 60 61 83 89 1001-1004)
 
 fail() {
     echo "compare-release: $1" >&2

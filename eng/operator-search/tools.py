@@ -2,8 +2,11 @@
 import re
 import shlex
 import subprocess
+import tempfile
 import time
 from pathlib import Path
+
+from clock import within
 
 TOOL_SECONDS = 90
 MUST_CHOOSE = 5
@@ -25,8 +28,12 @@ class Terminal:
             print(time.strftime("%T"), text, file=log)
 
     def run(self, tool: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
-        command = ["timeout", str(TOOL_SECONDS), str(tool), *arguments]
-        result = subprocess.run(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        with tempfile.TemporaryFile("w+") as output:
+            with subprocess.Popen([tool, *arguments], cwd=self.folder, stdout=output, stderr=output) as process:
+                if not within(TOOL_SECONDS, lambda: process.poll() is not None):
+                    process.kill()
+            output.seek(0)
+            result = subprocess.CompletedProcess(process.args, process.returncode, output.read())
         self.note(f"{tool.name} {shlex.join(arguments)}\n{result.stdout}exit code {result.returncode}")
         return result
 

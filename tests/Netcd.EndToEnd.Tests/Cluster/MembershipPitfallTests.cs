@@ -106,6 +106,7 @@ public sealed class MembershipPitfallTests
         await member.WaitForLogAsync("This member waits until you start that one");
         using var client = new TcpClient();
         await Assert.ThrowsAsync<SocketException>(() => client.ConnectAsync(IPAddress.Loopback, new Uri(member.Options.ClientUrl).Port));
+        Assert.False(Directory.Exists(Path.Combine(member.Options.DataDir, "member"))); // Or a restore would refuse the directory.
         other.Wipe();
         other.Launch();
 

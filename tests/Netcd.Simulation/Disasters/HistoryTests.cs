@@ -353,18 +353,6 @@ public sealed class HistoryTests
         _cluster.Await("all to serve", () => Hosts.TrueForAll(static host => host.Member is { Published.IsCompletedSuccessfully: true }));
     }
 
-    [Fact]
-    public void A_waiting_member_leaves_its_directory_empty_for_a_restore()
-    {
-        Wipe(1);
-        Start(0, 1);
-        Hosts[0].TurnOff(disk: null);
-        _cluster.Pass(seconds: 15);
-
-        Assert.NotNull(Hosts[1].Process);
-        Assert.False(Hosts[1].Files.DirectoryExists("/data/member"));
-    }
-
     /// <summary>Makes a directory like one of 0.5.0.</summary>
     internal static void ForgetHistory(MemoryFileSystem disk)
     {

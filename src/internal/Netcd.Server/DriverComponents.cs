@@ -58,7 +58,6 @@ internal sealed class DriverComponents
                 node, membership, peers, shared.Successors, () => shared.Receiver.IsReceivingSnapshot, options, logger),
             Snapshots, shared.Mixed.Prober, options, shared.Time, logger);
 
-
         // The snapshot of a member without v3 data would lack what the log has.
         var joins = directory.KeepsV3Data ? new JoinSnapshots(node, membership, log, transfers) : null;
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);

@@ -190,6 +190,7 @@ public sealed class HistoryTests
 
         _cluster.Await("it to serve", () => Hosts[0].HasPublished && KeysOf(0).Contains("later"));
         Assert.Equal([.. wasRestored ? SavedKeys : [], "later"], KeysOf(0));
+        Assert.Contains(Hosts[0].Files.List("/data/member/snap"), static name => name.EndsWith(".snap", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -17,7 +17,9 @@ internal sealed class JoinSnapshots(RaftNode node, ClusterMembership membership,
 
     public void BeforeStep(Message message)
     {
-        if (message is { Type: MessageType.AppendResponse, Reject: true, RejectHint: 0 } && node.Role == RaftRole.Leader)
+        // After a swap or an upgrade, a member with only the entries of a bootstrap rejects those too (decision 87).
+        if (message is { Type: MessageType.AppendResponse, Reject: true } and ({ RejectHint: 0 } or { Previous.Index: 1 })
+            && node.Role == RaftRole.Leader)
         {
             log.DiscardThrough(index: 1); // Raft sends a snapshot to a follower that lacks a discarded entry.
         }

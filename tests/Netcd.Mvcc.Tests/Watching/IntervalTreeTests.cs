@@ -54,6 +54,19 @@ public sealed class IntervalTreeTests
         Assert.True(_index.IsEmpty);
     }
 
+    [Theory]
+    [InlineData(7, 7)]
+    [InlineData((1L << 55) - 2, (1L << 55) - 2)]
+    [InlineData(1L << 60, long.MaxValue)]
+    public void A_range_keeps_its_height_and_never_reports_an_earlier_change(long revision, long reported)
+    {
+        var range = new RangeItems<string>(new("a"u8.ToArray(), default)) { Height = 30, ChangedAt = revision };
+
+        range.Height--;
+
+        Assert.Equal((29, reported), (range.Height, range.ChangedAt));
+    }
+
     [Fact]
     public void A_range_shares_a_key_of_its_own_and_copies_one_out_of_a_larger_buffer()
     {

@@ -164,7 +164,7 @@ public sealed class V3Components
     /// <summary>Compares the v3 keys with those of other members.</summary>
     internal CorruptionMonitor Corruption { get; }
 
-    /// <summary>Has what the other members compare with their own state.</summary>
+    /// <summary>Samples what the other members compare with their own state.</summary>
     internal StateSampler Sampler { get; }
 
     /// <summary>Expires leases while this member is the leader.</summary>

@@ -9,6 +9,7 @@ using Netcd.Client.V3.Members;
 using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Transactions;
 using Netcd.Client.V3.Watching;
+using Netcd.SharedSource.Clients;
 
 namespace Netcd.Client.V3;
 
@@ -30,7 +31,7 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
     }
 
     /// <summary>Creates a client.</summary>
-    /// <exception cref="ArgumentException">There is no endpoint, one has an unknown scheme, or the sync interval is invalid.</exception>
+    /// <exception cref="ArgumentException">There is no endpoint, one has an unknown scheme, or an interval is invalid.</exception>
     public NetcdV3Client(NetcdV3ClientOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -39,6 +40,7 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
             throw new ArgumentException("AutoSyncInterval must be from a second to a day, or null for fixed endpoints.", nameof(options));
         }
 
+        ProbeTiming.Validate(options.HealthCheckInterval, nameof(options));
         Options = options;
         _invoker = new FailoverInvoker(options);
         _keys = new V3KeysClient(_invoker, requiresLeader: true);
@@ -155,29 +157,24 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
     }
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<V3WatchBatch> WatchAsync(
-        V3KeyRange range, V3WatchOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<V3WatchBatch> WatchAsync(
+        V3KeyRange range, V3WatchOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new();
         ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision);
-        var watch = Watch(new WatchCreateRequest
+        var request = new WatchCreateRequest
         {
             Key = range.Key,
             RangeEnd = range.End,
             StartRevision = options.StartRevision,
             PrevKv = options.IncludePrevious,
             ProgressNotify = true, // Keeps the resume revision of an idle watch ahead of compactions.
-        });
-        var revision = options.StartRevision - 1;
-        await foreach (var response in watch.WithCancellation(cancellationToken).ConfigureAwait(false))
-        {
-            if (!response.Created || options.StartRevision == 0)
-            {
-                revision = Math.Max(revision, response.Events is [.., var last] ? last.Kv.ModRevision : response.Header.Revision);
-            }
-
-            yield return new V3WatchBatch(revision, [.. response.Events.Select(V3Change.Of)]);
-        }
+        };
+        var watch = new ResumingWatch(_invoker, request) { ReadRevision = options.ContinuesRead ? options.StartRevision - 1 : 0 };
+        return watch.SelectAsync(
+            static (position, response) => new V3WatchBatch(
+                position.NextRevision - 1, response.Events.Count == 0 ? [] : (V3Change[])[.. response.Events.Select(V3Change.Of)]),
+            cancellationToken);
     }
 
     /// <summary>Defines a watch with the protocol's messages. It starts when it is enumerated.</summary>

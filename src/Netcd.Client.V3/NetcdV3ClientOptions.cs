@@ -29,17 +29,32 @@ public sealed record NetcdV3ClientOptions
     /// <summary>The password of <see cref="UserName"/>.</summary>
     public string? Password { get; init; }
 
+    /// <summary>Returns the password at each login, in place of <see cref="Password"/>; null for none.</summary>
+    /// <remarks>Sessions and watches keep trying while it throws, or returns a password that the cluster refuses.</remarks>
+    public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; init; }
+
     /// <summary>A token to send instead of logging in, for netcdctl. A refusal of it is final.</summary>
     internal string? Token { get; init; }
 
     /// <summary>The CAs that are trusted to sign member certificates; null to use the system trust store.</summary>
-    public X509Certificate2Collection? Authorities { get; init; }
+    public X509Certificate2Collection? Authorities { get; init => (field, AuthoritiesProvider) = (value, null); }
+
+    /// <summary>Returns <see cref="Authorities"/> before each new connection; null for none. Setting those removes it.</summary>
+    /// <remarks>While it throws, the last good result stays in use.</remarks>
+    public Func<X509Certificate2Collection>? AuthoritiesProvider { get; init; }
 
     /// <summary>The client certificate, with its private key; null for none.</summary>
-    public X509Certificate2? Certificate { get; init; }
+    public X509Certificate2? Certificate { get; init => (field, CertificateProvider) = (value, null); }
 
     /// <summary>The intermediate CAs between <see cref="Certificate"/> and the CA that members trust; null if there are none.</summary>
-    public X509Certificate2Collection? Intermediates { get; init; }
+    public X509Certificate2Collection? Intermediates { get; init => (field, CertificateProvider) = (value, null); }
+
+    /// <summary>
+    /// Returns <see cref="Certificate"/>, followed by <see cref="Intermediates"/>, before each new connection; null for none. Setting
+    /// either removes it.
+    /// </summary>
+    /// <remarks>While it throws, the last good result stays in use.</remarks>
+    public Func<X509Certificate2Collection>? CertificateProvider { get; init; }
 
     /// <summary>The name that member certificates must hold; null for the host of each endpoint.</summary>
     public string? ServerName { get; init; }
@@ -55,6 +70,12 @@ public sealed record NetcdV3ClientOptions
     /// a quorum reports that after 7 s. Watches have no timeout.
     /// </summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// How long a watch may be silent before the client checks, with a linearizable read, that its member still serves. Default 1.5 s.
+    /// Infinite turns all health checks off, also those for calls that wait.
+    /// </summary>
+    public TimeSpan HealthCheckInterval { get; init; } = TimeSpan.FromSeconds(1.5);
 
     /// <summary>The silence after which a connection in use is pinged. Default 10 s; members refuse less than 5 s by default.</summary>
     public TimeSpan KeepAliveTime { get; init; } = TimeSpan.FromSeconds(10);
@@ -81,6 +102,7 @@ public sealed record NetcdV3ClientOptions
     public Action<NetcdV3Exception>? OnTransientFailure { get; init; }
 
     /// <summary>Wraps the HTTP handler of each endpoint, for example to count or trace requests. Null for none.</summary>
+    /// <remarks>It is called again when the client connects anew after a failed health check, or with new certificates.</remarks>
     public Func<HttpMessageHandler, HttpMessageHandler>? Wrap { get; init; }
 
     /// <summary>Parses a connection string, as <see cref="NetcdV3ClientSettings.Parse"/> describes, and reads its PEM files.</summary>

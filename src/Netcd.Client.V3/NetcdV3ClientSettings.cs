@@ -1,7 +1,5 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Netcd.Client.V3.Connections;
-using Netcd.SharedSource.X509;
+using Netcd.SharedSource.Clients;
 
 namespace Netcd.Client.V3;
 
@@ -45,6 +43,9 @@ public sealed class NetcdV3ClientSettings
     /// <inheritdoc cref="NetcdV3ClientOptions.RequestTimeout"/>
     public TimeSpan? RequestTimeout { get; set; }
 
+    /// <inheritdoc cref="NetcdV3ClientOptions.HealthCheckInterval"/>
+    public TimeSpan? HealthCheckInterval { get; set; }
+
     /// <inheritdoc cref="NetcdV3ClientOptions.KeepAliveTime"/>
     public TimeSpan? KeepAliveTime { get; set; }
 
@@ -58,7 +59,7 @@ public sealed class NetcdV3ClientSettings
     /// <exception cref="FormatException">The string is malformed. The message shows no part of it.</exception>
     public static NetcdV3ClientSettings Parse(string connectionString) => V3ConnectionString.Parse(connectionString);
 
-    /// <summary>Checks the settings and reads the PEM files.</summary>
+    /// <summary>Checks the settings and reads the PEM files. A client reads them again before each new connection.</summary>
     /// <exception cref="FormatException">A setting or the content of a file is invalid.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public NetcdV3ClientOptions ToOptions()
@@ -78,7 +79,8 @@ public sealed class NetcdV3ClientSettings
         Require(
             !usesTls || endpoints.Any(static url => url.Scheme is "https" or "unixs"),
             "TLS is configured, but no endpoint uses it; use https:// endpoints, or remove the TLS settings.");
-        var chain = certFile is null ? null : Load(nameof(CertFile), certFile, ParseCertificates);
+        var own = certFile is null ? null : PemFiles.OfCertificate(certFile, keyFile ?? certFile);
+        var authorities = caFile is null ? null : PemFiles.OfAuthorities(caFile);
         var syncInterval = Check(nameof(AutoSyncInterval), AutoSyncInterval ?? parsed.AutoSyncInterval, minMs: 1000);
         var defaults = new NetcdV3ClientOptions();
         return defaults with
@@ -87,15 +89,17 @@ public sealed class NetcdV3ClientSettings
             AutoSyncInterval = syncInterval == Timeout.InfiniteTimeSpan ? null : syncInterval,
             UserName = user,
             Password = password,
-            Authorities = caFile is null ? null : Load(nameof(CaFile), caFile, ParseCertificates),
-            Certificate = chain is null
-                ? null
-                : Load(nameof(KeyFile), keyFile ?? certFile!, key => X509Certificate2.CreateFromPem(chain[0].ExportCertificatePem(), key)),
-            Intermediates = chain is { Count: > 1 } ? [.. chain.Skip(1)] : null,
+            Authorities = authorities?.First,
+            AuthoritiesProvider = authorities is null ? null : authorities.Read,
+            Certificate = own?.First[0],
+            Intermediates = own?.First is { Count: > 1 } chain ? [.. chain.Skip(1)] : null,
+            CertificateProvider = own is null ? null : own.Read,
             ServerName = serverName,
             InsecureSkipTlsVerify = skipsVerify,
             ConnectTimeout = Check(nameof(ConnectTimeout), ConnectTimeout ?? parsed.ConnectTimeout, minMs: 1) ?? defaults.ConnectTimeout,
             RequestTimeout = Check(nameof(RequestTimeout), RequestTimeout ?? parsed.RequestTimeout, minMs: 1) ?? defaults.RequestTimeout,
+            HealthCheckInterval = Check(nameof(HealthCheckInterval), HealthCheckInterval ?? parsed.HealthCheckInterval, minMs: 100)
+                ?? defaults.HealthCheckInterval,
             KeepAliveTime = Check(nameof(KeepAliveTime), KeepAliveTime ?? parsed.KeepAliveTime, minMs: 1000) ?? defaults.KeepAliveTime,
             KeepAliveTimeout =
                 Check(nameof(KeepAliveTimeout), KeepAliveTimeout ?? parsed.KeepAliveTimeout, minMs: 1000) ?? defaults.KeepAliveTimeout,
@@ -132,30 +136,5 @@ public sealed class NetcdV3ClientSettings
             ? url
             : throw new FormatException(
                 $"Endpoint {number} is not a URL like http://host:2379, https://host:2379 or unix:///path; it takes no user and no query.");
-    }
-
-    private static X509Certificate2Collection ParseCertificates(string pem)
-    {
-        var certificates = new X509Certificate2Collection();
-        certificates.ImportFromPem(pem);
-        return certificates.Count > 0
-            ? new MarkedCas(certificates, TrustMarks.ListDistrusted(TrustMarks.ListBlocks(pem)))
-            : throw new CryptographicException("It holds no certificate.");
-    }
-
-    private static T Load<T>(string setting, string path, Func<string, T> parse)
-    {
-        try
-        {
-            return parse(File.ReadAllText(path));
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            throw new IOException($"Cannot read {setting} {path}: {failure.Message}", failure);
-        }
-        catch (Exception failure) when (failure is CryptographicException or ArgumentException)
-        {
-            throw new FormatException($"Cannot use {setting} {path}, which must be unencrypted PEM: {failure.Message}", failure);
-        }
     }
 }

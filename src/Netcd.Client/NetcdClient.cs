@@ -49,8 +49,8 @@ public sealed class NetcdClient : IDisposable
     /// </summary>
     public IReadOnlyList<Uri> Endpoints
     {
-        get => _cluster.Endpoints;
-        set => _cluster.Endpoints = value;
+        get => _cluster.Members.Endpoints;
+        set => _cluster.Members.Endpoints = value;
     }
 
     /// <summary>
@@ -79,5 +79,5 @@ public sealed class NetcdClient : IDisposable
     internal TimeSpan LongestBackOff { get; }
 
     /// <summary>Makes the next request start with another endpoint.</summary>
-    internal void SkipEndpoint(Uri endpoint) => _cluster.SkipEndpoint(endpoint);
+    internal void SkipEndpoint(Uri endpoint) => _cluster.Members.Skip(endpoint);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.Client;
 
 namespace Netcd.Extensions.Hosting;
 
@@ -7,7 +8,8 @@ internal sealed class TelemetryHandler(HttpMessageHandler inner) : DelegatingHan
 {
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        if (request.RequestUri?.Query.Contains("wait=true", StringComparison.Ordinal) == true)
+        if (request.RequestUri?.Query.Contains("wait=true", StringComparison.Ordinal) == true
+            || request.Options.TryGetValue(NetcdClientOptions.HealthCheck, out _))
         {
             return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
         }

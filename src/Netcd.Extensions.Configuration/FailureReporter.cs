@@ -21,6 +21,13 @@ internal sealed class FailureReporter(IKeySource source, Action<Exception>? onEr
             ? $"netcd configuration {Subject} cannot be read, so settings may be missing or outdated: {failure.Message}"
             : null);
 
+    /// <summary>Reports that the cluster has lost the keys. That gets its own line, also in the middle of an outage.</summary>
+    public void ReportLoss(Exception failure)
+    {
+        Volatile.Write(ref _isFailing, 1);
+        Report(failure);
+    }
+
     /// <summary>Records that the keys were read.</summary>
     public void ReportRecovery()
     {

@@ -32,6 +32,10 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
 
         // Read the cache first, so that a key whose value is now invalid keeps its last good settings.
         var cached = _lastGood?.Read() is { } cachedValues ? _settings.ToSettings(cachedValues) : null;
+        if (cached is { Count: > 0 } && _source.Losses.Revision == 0)
+        {
+            _source.Losses.Revision = _lastGood!.ReadRevision();
+        }
 
         // Run on the thread pool: blocking here could deadlock the caller's synchronization context.
         var (values, failure) = Task.Run(() => _source.ReadAsync(_options.LoadTimeout, _stopping.Token)).GetAwaiter().GetResult();
@@ -41,7 +45,7 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         }
         else if (failure is not null)
         {
-            _reporter.ReportOutage(failure);
+            ReportOutage(failure);
             if (Data.Count == 0 && cached is not null)
             {
                 Data = cached;
@@ -83,7 +87,7 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
     {
         try
         {
-            await _source.WatchAsync(Reload, _reporter.ReportOutage, stopping).ConfigureAwait(false);
+            await _source.WatchAsync(Reload, ReportOutage, stopping).ConfigureAwait(false);
         }
 #pragma warning disable CA1031 // Top-level handler of the task. After a stop, the reporter drops the failure.
         catch (Exception failure)
@@ -93,12 +97,26 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         }
     }
 
+    private void ReportOutage(Exception failure)
+    {
+        if (failure is KeysLostException)
+        {
+            _lastGood?.WriteRevision(_source.Losses.Revision);
+            _reporter.ReportLoss(failure);
+        }
+        else
+        {
+            _reporter.ReportOutage(failure);
+        }
+    }
+
     /// <summary>Replaces the settings. Returns whether they changed.</summary>
     private bool UpdateSettings(IReadOnlyDictionary<string, string> values)
     {
         _reporter.ReportRecovery();
         var settings = _settings.ToSettings(values);
         _lastGood?.Write(_settings.GoodValues);
+        _lastGood?.WriteRevision(_source.Losses.Revision);
         if (settings.Count == Data.Count && settings.All(one => Data.TryGetValue(one.Key, out var old) && old == one.Value))
         {
             return false;

@@ -3,7 +3,7 @@ using Netcd.Client.V3.Transactions;
 
 namespace Netcd.Client.V3.Concurrency;
 
-/// <summary>A lock that this process has acquired. Disposing releases it; if no member is reachable, it expires instead.</summary>
+/// <summary>A lock that this process has acquired. Disposing releases it; without a member, as soon as there is one.</summary>
 public interface IV3Lock : IAsyncDisposable
 {
     /// <summary>The key that represents the holder: the name, a slash, and the lease ID in hex.</summary>

@@ -9,6 +9,9 @@ namespace Netcd.Client.V3.Concurrency;
 /// <summary>This process's key in a <see cref="LeaseKeyQueue"/>, with the session that keeps it: a lock or a leadership.</summary>
 internal sealed class LeaseKeyHolder : IV3Leadership
 {
+    /// <summary>Enough for a healthy cluster, so that a program that then exits leaves no key behind.</summary>
+    private static readonly TimeSpan RevokeWaitAfterCancel = TimeSpan.FromMilliseconds(200);
+
     private readonly NetcdV3Client _client;
     private readonly string _name;
     private readonly LeaseSession _session;
@@ -65,7 +68,10 @@ internal sealed class LeaseKeyHolder : IV3Leadership
         {
             if (holder is null)
             {
-                await session.DisposeAsync().ConfigureAwait(false);
+                var closing = session.DisposeAsync().AsTask();
+                await closing.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await closing.WaitAsync(RevokeWaitAfterCancel, client.Options.Time, CancellationToken.None)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

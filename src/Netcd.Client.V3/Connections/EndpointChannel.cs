@@ -1,45 +1,44 @@
 using System.Collections.Concurrent;
-using System.Net.Security;
-using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Netcd.SharedSource;
-using Netcd.SharedSource.X509;
+using Netcd.Client.V3.Watching;
+using Netcd.SharedSource.Clients;
 
 namespace Netcd.Client.V3.Connections;
 
-/// <summary>The connections to one endpoint, created at their first use. Unary calls and streams share them.</summary>
-internal sealed class EndpointChannel : IDisposable
+/// <summary>The connections to one endpoint, from their first use until the client leaves them. Calls and streams share them.</summary>
+internal sealed class EndpointChannel : IProbedConnection, IDisposable
 {
-    private const int StreamWindowBytes = 2 * 1024 * 1024;
-
+    private readonly FailoverInvoker _invoker;
     private readonly string _address;
     private readonly ConcurrentDictionary<string, Uri> _methodUrls = new();
-    private readonly Lazy<(HttpMessageHandler Handler, HttpMessageInvoker Invoker)> _http;
+    private readonly Lazy<ConnectionPool> _http;
     private readonly Lazy<GrpcChannel> _channel;
     private int _isFailing;
 
-    public EndpointChannel(Uri endpoint, NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
+    public EndpointChannel(Uri endpoint, FailoverInvoker invoker)
     {
+        var options = invoker.Options;
         if (endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" or "unix" or "unixs" })
         {
+#pragma warning disable CA2208 // It is the parameter of the client's constructor.
             throw new ArgumentException(
                 $"The endpoint {NameOf(endpoint)} must start with http://, https://, unix:// or unixs://.", nameof(options));
+#pragma warning restore CA2208
         }
 
+        _invoker = invoker;
+        _address = EndpointHandler.AddressOf(endpoint);
         Endpoint = endpoint;
         BytesMax = (options.RequestBytesMax, options.ResponseBytesMax);
-        _address = $"{(UsesTls(endpoint) ? "https" : "http")}://{(SocketPathOf(endpoint) is null ? endpoint.Authority : "localhost")}";
-        _http = new(() =>
-        {
-            var handler = CreateHandler(endpoint, options, certificate);
-            return (handler, new HttpMessageInvoker(handler));
-        });
+        Monitor = new HealthMonitor(this, invoker.Timing);
+        Watches = new WatchStreams(this, invoker);
+        _http = new(() => EndpointHandler.Create(endpoint, options, invoker.Certificates));
         _channel = new(() => GrpcChannel.ForAddress(
             _address,
             new GrpcChannelOptions
             {
-                HttpHandler = _http.Value.Handler,
+                HttpHandler = _http.Value,
                 MaxSendMessageSize = BytesMax.Request,
                 MaxReceiveMessageSize = BytesMax.Response,
             }));
@@ -49,6 +48,10 @@ internal sealed class EndpointChannel : IDisposable
 
     /// <summary>The limits of a message; null for none.</summary>
     public (int? Request, int? Response) BytesMax { get; }
+
+    public HealthMonitor Monitor { get; }
+
+    public WatchStreams Watches { get; }
 
     public string Name => NameOf(Endpoint);
 
@@ -71,8 +74,26 @@ internal sealed class EndpointChannel : IDisposable
         return Volatile.Read(ref _isFailing) != state && Interlocked.Exchange(ref _isFailing, state) != state;
     }
 
+    public Task<bool> ProbeAsync(bool isCallWaiting, CancellationToken cancellationToken) =>
+        _invoker.Probe.SendAsync(this, cancellationToken);
+
+    public (IProbedConnection Connection, bool IsNew) FindAlternative(int round) => _invoker.Endpoints.FindAlternative(this, round);
+
+    public void LeaveFor(IProbedConnection alternative) => _invoker.Leave(this, (EndpointChannel)alternative);
+
+    /// <summary>Closes the connections once their calls have ended.</summary>
+    public void Close()
+    {
+        Monitor.Stop();
+        if (_http.IsValueCreated)
+        {
+            _http.Value.Drain();
+        }
+    }
+
     public void Dispose()
     {
+        Monitor.Stop();
         if (_channel.IsValueCreated)
         {
             _channel.Value.Dispose();
@@ -80,96 +101,7 @@ internal sealed class EndpointChannel : IDisposable
 
         if (_http.IsValueCreated)
         {
-            Http.Dispose();
-        }
-    }
-
-    private static bool UsesTls(Uri endpoint) => endpoint.Scheme is "https" or "unixs";
-
-    private static HttpMessageHandler CreateHandler(Uri endpoint, NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
-    {
-        var path = SocketPathOf(endpoint);
-        var usesTls = UsesTls(endpoint);
-        var handler = new SocketsHttpHandler
-        {
-            UseProxy = options.Proxy is not null && endpoint.Scheme == "https",
-            Proxy = options.Proxy,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-            ConnectTimeout = options.ConnectTimeout,
-            EnableMultipleHttp2Connections = true,
-            InitialHttp2StreamWindowSize = StreamWindowBytes,
-            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
-            KeepAlivePingDelay = options.KeepAliveTime,
-            KeepAlivePingTimeout = options.KeepAliveTimeout,
-            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-            SslOptions = usesTls ? CreateTlsOptions(options, certificate) : new SslClientAuthenticationOptions(),
-            ConnectCallback = (context, cancellationToken) => path is null
-                ? ConnectAsync(context.DnsEndPoint, cancellationToken)
-                : ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken),
-
-            // The tunnel to a proxy is HTTP/1.1.
-            PlaintextStreamFilter = (context, _) => ValueTask.FromResult(context.NegotiatedHttpVersion.Major == 2
-                ? new HandshakeStream(context.PlaintextStream, usesTls, hasCertificate: options.Certificate is not null)
-                : context.PlaintextStream),
-        };
-
-        var secured = usesTls ? TlsClientCertificate.AttachOwnTls(options.Certificate, handler, isHttp2: true) : handler;
-
-        // The TLS server name is that of the URL, unless the request has a Host header.
-        var named = usesTls && options.ServerName is { } name ? new HostHeaderHandler(name, secured) : secured;
-        return options.Wrap?.Invoke(named) ?? named;
-    }
-
-    /// <summary>Returns the socket path, or null for a network endpoint.</summary>
-    private static string? SocketPathOf(Uri endpoint)
-    {
-        var rest = endpoint.OriginalString[(endpoint.Scheme.Length + 1)..];
-        return endpoint.Scheme is not ("unix" or "unixs") ? null : rest.StartsWith("//", StringComparison.Ordinal) ? rest[2..] : rest;
-    }
-
-    private static async ValueTask<Stream> ConnectAsync(System.Net.DnsEndPoint host, CancellationToken cancellationToken) =>
-        new NetworkStream(await TcpConnector.ConnectAsync(host, cancellationToken).ConfigureAwait(false), ownsSocket: true);
-
-    private static async ValueTask<Stream> ConnectAsync(UnixDomainSocketEndPoint address, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            await socket.ConnectAsync(address, cancellationToken).ConfigureAwait(false);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch (SocketException) when (!File.Exists(address.ToString()))
-        {
-            socket.Dispose();
-            throw new SocketException((int)SocketError.AddressNotAvailable, $"there is no socket file {address}");
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    private static SslClientAuthenticationOptions CreateTlsOptions(NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
-    {
-        var tls = TrustedCas.OfServers(options.Authorities).CreateClientOptions(certificate);
-        if (options.InsecureSkipTlsVerify)
-        {
-#pragma warning disable CA5359 // The caller opted out of verification.
-            tls.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-#pragma warning restore CA5359
-        }
-
-        return tls;
-    }
-
-    private sealed class HostHeaderHandler(string host, HttpMessageHandler next) : DelegatingHandler(next)
-    {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            request.Headers.Host = host;
-            return base.SendAsync(request, cancellationToken);
+            _http.Value.Dispose();
         }
     }
 }

@@ -4,8 +4,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Client.V3.Diagnostics;
-using Netcd.Client.V3.Messages;
-using Netcd.SharedSource.X509;
+using Netcd.SharedSource.Clients;
 
 namespace Netcd.Client.V3.Connections;
 
@@ -20,12 +19,8 @@ internal sealed class FailoverInvoker : IDisposable
     /// <summary>etcd sends this with the status Unknown when its leader is being deposed, or has not taken over the leases yet.</summary>
     private const string NotPrimaryLessor = "not a primary lessor";
 
-    private readonly TlsClientCertificate? _certificate;
     private readonly CancellationTokenSource _disposed = new();
-    private readonly SemaphoreSlim _loginLock = new(initialCount: 1);
-
-    /// <summary>Null before the first login; empty if authentication was disabled at the last one.</summary>
-    private volatile string? _token;
+    private readonly Login _login;
 
     public FailoverInvoker(NetcdV3ClientOptions options)
     {
@@ -36,13 +31,26 @@ internal sealed class FailoverInvoker : IDisposable
 
         Options = options;
         Logger = options.LoggerFactory?.CreateLogger("Netcd.Client.V3") ?? NullLogger.Instance;
-        _certificate = TlsClientCertificate.Of(options.Certificate, options.Intermediates, nameof(options));
-        Endpoints = new EndpointRotation(options, _certificate?.Context);
+        Timing = new ProbeTiming(options.Time, options.HealthCheckInterval, options.ConnectTimeout);
+        Certificates = new ClientTlsSource(
+            (options.Authorities, options.AuthoritiesProvider), (options.Certificate, options.Intermediates, options.CertificateProvider))
+        {
+            OnFailure = failure => V3ClientLog.ReloadFailed(Logger, failure.Message),
+        };
+        _login = new Login(this);
+        Probe = new MemberProbe(_login);
+        Endpoints = new EndpointRotation(this);
     }
 
     public NetcdV3ClientOptions Options { get; }
 
     public ILogger Logger { get; }
+
+    public ProbeTiming Timing { get; }
+
+    public ClientTlsSource Certificates { get; }
+
+    public MemberProbe Probe { get; }
 
     public EndpointRotation Endpoints { get; }
 
@@ -60,8 +68,11 @@ internal sealed class FailoverInvoker : IDisposable
         failure.StatusCode is StatusCode.Unknown or StatusCode.Internal or StatusCode.ResourceExhausted;
 
     public Task<T> UnaryAsync<T>(string service, string name, IMessage request, RpcPolicy policy, CancellationToken cancellationToken)
-        where T : class, IMessage<T>, new() =>
-        InvokeAsync(name, (attempt, token) => attempt.UnaryAsync<T>(service, name, request, token), policy, cancellationToken);
+        where T : class, IMessage<T>, new()
+    {
+        Probe.NoteKeyOf(request);
+        return InvokeAsync(name, (attempt, token) => attempt.UnaryAsync<T>(service, name, request, token), policy, cancellationToken);
+    }
 
     public Task LoginAsync(CancellationToken cancellationToken) =>
         InvokeAsync("Authenticate", static (_, _) => Task.FromResult(true), RpcPolicy.Read, cancellationToken);
@@ -104,7 +115,14 @@ internal sealed class FailoverInvoker : IDisposable
                 Endpoint = history.Channel.Endpoint,
                 MayHaveBeenApplied = history.MayHaveBeenApplied,
             };
-            FailOver(history.Channel, failure);
+
+            // A read is slow by itself if its member has served others meanwhile.
+            if (!policy.IsIdempotent || history.Channel.Monitor.Proofs == history.ProofsBefore)
+            {
+                Endpoints.MoveOnFrom(history.Channel);
+            }
+
+            Report(history.Channel, failure);
             throw failure;
         }
         finally
@@ -120,29 +138,40 @@ internal sealed class FailoverInvoker : IDisposable
         return Task.Delay(TimeSpan.FromMilliseconds(ms), Options.Time, cancellationToken);
     }
 
+    /// <summary>Leaves a channel whose member has failed its health check.</summary>
+    public void Leave(EndpointChannel channel, EndpointChannel alternative)
+    {
+        Endpoints.Leave(channel, alternative);
+        var serving = alternative.Endpoint == channel.Endpoint ? "a new connection" : alternative.Name;
+        var reason = $"the member serves no linearizable read, but {serving} does";
+        Report(channel, new NetcdV3Exception(StatusCode.Unavailable, reason) { Endpoint = channel.Endpoint });
+    }
+
     public void Dispose()
     {
         _disposed.Cancel(); // Not disposed: requests in progress still link to it.
         Endpoints.Dispose();
-        _certificate?.Dispose();
+        Certificates.Dispose();
     }
 
     private async Task<T> RetryAsync<T>(
         Func<RpcAttempt, CancellationToken, Task<T>> send, RpcPolicy policy, AttemptHistory history, CancellationToken cancellationToken)
     {
         var (logins, failures, learners) = (0, 0, 0);
-        var token = policy.IsLogin || Options.UserName is null
-            ? Options.Token ?? ""
-            : _token ?? await RenewTokenAsync(refused: null, policy, history, cancellationToken).ConfigureAwait(false);
+        var token = policy.IsLogin ? "" : _login.Token ?? await RenewTokenAsync(refused: null, policy, history, cancellationToken)
+            .ConfigureAwait(false);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var channel = history.Channel = Endpoints.Current;
-            var attempt = new RpcAttempt(channel, token, policy.RequiresLeader);
+            history.ProofsBefore = channel.Monitor.Proofs;
+            var call = new MonitoredCall(policy.IsLongRunning ? null : channel.Monitor, policy.IsIdempotent, cancellationToken);
+            var attempt = new RpcAttempt(channel, token, policy.RequiresLeader, call);
             RpcException failure;
             try
             {
-                var response = await send(attempt, cancellationToken).ConfigureAwait(false);
+                var response = await send(attempt, call.Token).ConfigureAwait(false);
+                call.IsAnswered = true;
                 if (channel.Record(isFailing: false))
                 {
                     V3ClientLog.EndpointRecovered(Logger, channel.Name);
@@ -152,17 +181,25 @@ internal sealed class FailoverInvoker : IDisposable
             }
             catch (RpcException caught)
             {
-                failure = caught;
+                call.IsAnswered = !IsTransient(caught);
+                failure = call is { IsAborted: true, IsAnswered: false }
+                    ? new RpcException(new Status(StatusCode.Unavailable, MonitoredCall.Reason))
+                    : caught;
+            }
+            finally
+            {
+                call.Dispose();
             }
 
-            var (wasSent, detail) = (attempt.Abandon(), failure.Status.Detail);
+            var (wasSent, detail) = (call.Abandon(), failure.Status.Detail);
             var isLearner = detail == V3Errors.Learner;
-            var isTransient = IsTransient(failure) || isLearner || (policy.RetriesMemberFaults && IsMemberFault(failure));
+            var isTransient = IsTransient(failure) || isLearner
+                || (policy.RetriesMemberFaults && (IsMemberFault(failure) || AwaitsNewPassword(detail)));
             var isUnknown = attempt.HasResponse || MayFollowWrite(failure.Status);
             var isRefused = isLearner || (policy.RequiresLeader && detail == V3Errors.NoLeader);
             history.MayHaveBeenApplied = wasSent && !policy.IsIdempotent && !isRefused && (isTransient || isUnknown);
             cancellationToken.ThrowIfCancellationRequested();
-            if (!policy.IsLogin && Options.UserName is not null && IsTokenRefused(detail, token) && logins++ < LoginsPerRequestMax)
+            if (!policy.IsLogin && Options.UserName is not null && Login.IsTokenRefused(detail, token) && logins++ < LoginsPerRequestMax)
             {
                 token = await RenewTokenAsync(token, policy, history, cancellationToken).ConfigureAwait(false);
                 continue;
@@ -186,7 +223,13 @@ internal sealed class FailoverInvoker : IDisposable
             };
             if (isTransient)
             {
-                FailOver(history.Channel, history.LastFailure);
+                // The monitor has chosen the next endpoint, or has found that this one serves under a new leader.
+                if (!call.IsAborted)
+                {
+                    Endpoints.MoveOnFrom(channel);
+                }
+
+                Report(channel, history.LastFailure);
             }
 
             if (!isTransient || history.MayHaveBeenApplied || (isLearner && ++learners >= Endpoints.Count)
@@ -202,36 +245,15 @@ internal sealed class FailoverInvoker : IDisposable
         }
     }
 
-    /// <summary>Logs in, unless a concurrent request has already replaced the refused token.</summary>
-    private async Task<string> RenewTokenAsync(
-        string? refused, RpcPolicy policy, AttemptHistory history, CancellationToken cancellationToken)
+    private Task<string> RenewTokenAsync(string? refused, RpcPolicy policy, AttemptHistory history, CancellationToken cancellationToken)
     {
-        await _loginLock.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
+        var login = RpcPolicy.Read with
         {
-            if (_token is { } current && current != refused)
-            {
-                return current;
-            }
-
-            var request = new AuthenticateRequest { Name = Options.UserName, Password = Options.Password ?? "" };
-            var response = await RetryAsync(
-                (attempt, token) => attempt.UnaryAsync<AuthenticateResponse>("etcdserverpb.Auth", "Authenticate", request, token),
-                RpcPolicy.Read with { IsLogin = true, RetriesMemberFaults = policy.RetriesMemberFaults },
-                history,
-                cancellationToken).ConfigureAwait(false);
-            V3ClientLog.LoggedIn(Logger, Options.UserName!);
-            return _token = response.Token;
-        }
-        catch (NetcdV3Exception failure) when (failure.Message == V3Errors.AuthNotEnabled)
-        {
-            history.LastFailure = null;
-            return _token = "";
-        }
-        finally
-        {
-            _loginLock.Release();
-        }
+            IsLogin = true,
+            RequiresLeader = policy.RequiresLeader,
+            RetriesMemberFaults = policy.RetriesMemberFaults,
+        };
+        return _login.RenewAsync(refused, send => RetryAsync(send, login, history, cancellationToken), cancellationToken);
     }
 
     /// <summary>Whether a member may send this error after it has applied the write.</summary>
@@ -249,13 +271,11 @@ internal sealed class FailoverInvoker : IDisposable
         _ => false,
     };
 
-    private static bool IsTokenRefused(string detail, string token) =>
-        detail is V3Errors.InvalidToken or V3Errors.OldAuthRevision || (detail == V3Errors.UserEmpty && token.Length == 0);
+    /// <summary>The cluster and the provider do not get a new password at the same moment.</summary>
+    private bool AwaitsNewPassword(string detail) => detail == Login.Failed && Options.PasswordProvider is not null;
 
-    /// <summary>Reports a transient failure, and moves on from its endpoint unless a concurrent request already has.</summary>
-    private void FailOver(EndpointChannel channel, NetcdV3Exception failure)
+    private void Report(EndpointChannel channel, NetcdV3Exception failure)
     {
-        Endpoints.MoveOnFrom(channel);
         var level = channel.Record(isFailing: true) ? LogLevel.Warning : LogLevel.Debug;
         V3ClientLog.EndpointFailed(Logger, level, channel.Name, failure.Message);
         V3Instruments.EndpointFailures.Add(1, V3Instruments.TagsOf(channel.Endpoint));
@@ -265,6 +285,8 @@ internal sealed class FailoverInvoker : IDisposable
     private sealed class AttemptHistory
     {
         public required EndpointChannel Channel { get; set; }
+
+        public long ProofsBefore { get; set; }
 
         public NetcdV3Exception? LastFailure { get; set; }
 

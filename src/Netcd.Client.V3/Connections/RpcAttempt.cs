@@ -1,36 +1,24 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
 using Grpc.Core;
+using Netcd.SharedSource.Clients;
 
 namespace Netcd.Client.V3.Connections;
 
-/// <summary>One attempt of a request at one endpoint. It records whether the request may have left this process.</summary>
+/// <summary>One attempt of a request at one endpoint.</summary>
 /// <remarks>A request is serialized only once there is a connection. One that was never serialized was never sent.</remarks>
-internal sealed class RpcAttempt(EndpointChannel channel, string token, bool requiresLeader)
+internal sealed class RpcAttempt(EndpointChannel channel, string token, bool requiresLeader, MonitoredCall call)
 {
-    private const int Unsent = 0;
-    private const int Sent = 1;
-    private const int Abandoned = 2;
-
     private static readonly Marshaller<Outgoing> RequestMarshaller = new(Serialize, static _ => throw new NotSupportedException());
 
-    private int _state;
+    public EndpointChannel Channel => channel;
+
+    public string Token => token;
+
+    public MonitoredCall Call => call;
 
     /// <summary>Whether the member has begun a response message, which it does only for a request that it has executed.</summary>
     public bool HasResponse { get; set; }
-
-    /// <summary>Prevents a late send, and returns whether the request was sent before.</summary>
-    public bool Abandon() => Interlocked.CompareExchange(ref _state, Abandoned, Unsent) == Sent;
-
-    /// <summary>Records that the request is about to be written to a connection.</summary>
-    /// <exception cref="OperationCanceledException">The attempt was abandoned, so the request must not be written.</exception>
-    public void MarkSent()
-    {
-        if (Interlocked.CompareExchange(ref _state, Sent, Unsent) == Abandoned)
-        {
-            throw new OperationCanceledException("The attempt was abandoned.");
-        }
-    }
 
     public void AddHeaders<THeaders>(THeaders headers, Action<THeaders, string, string> add)
     {
@@ -50,34 +38,32 @@ internal sealed class RpcAttempt(EndpointChannel channel, string token, bool req
         where T : class, IMessage<T>, new() =>
         UnaryGrpcCall.SendAsync<T>(channel, channel.UrlOf(service, name), this, request, cancellationToken);
 
-    /// <summary>Opens a stream, sends the request and waits for the first response. The token covers only these steps.</summary>
-    public async Task<RpcStream<T>> OpenAsync<T>(string service, string name, IMessage request, CancellationToken cancellationToken)
+    /// <summary>Opens a stream in both directions. Its reader reports a failure.</summary>
+    public RpcStream<T> Open<T>(string service, string name, CancellationToken lifetime)
         where T : class, IMessage<T>, new()
     {
-        var call = channel.Streams.AsyncDuplexStreamingCall(
-            MethodOf<T>(MethodType.DuplexStreaming, service, name), host: null, CreateOptions());
-        var stream = new RpcStream<T>(
-            call.ResponseStream, message => call.RequestStream.WriteAsync(new Outgoing(this, message), CancellationToken.None), call);
-
-        // A failed write is reported by the read, which has the status of the call.
-        _ = stream.TrySendAsync(request);
-        return await stream.StartAsync(cancellationToken).ConfigureAwait(false);
+        var duplex = channel.Streams.AsyncDuplexStreamingCall(
+            MethodOf<T>(MethodType.DuplexStreaming, service, name), host: null, CreateOptions(lifetime));
+        return new RpcStream<T>(
+            duplex.ResponseStream, message => duplex.RequestStream.WriteAsync(new Outgoing(this, message), CancellationToken.None), duplex);
     }
 
-    /// <summary>Sends the only request of a server stream and waits for the first response.</summary>
-    public Task<RpcStream<T>> DownloadAsync<T>(string service, string name, IMessage request, CancellationToken cancellationToken)
+    /// <summary>Sends the only request of a server stream and waits for the first response. The second token covers only that.</summary>
+    public Task<RpcStream<T>> DownloadAsync<T>(
+        string service, string name, IMessage request, CancellationToken lifetime, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new()
     {
-        var call = channel.Streams.AsyncServerStreamingCall(
-            MethodOf<T>(MethodType.ServerStreaming, service, name), host: null, CreateOptions(), new(this, request));
-        return new RpcStream<T>(call.ResponseStream, static _ => throw new NotSupportedException(), call).StartAsync(cancellationToken);
+        var download = channel.Streams.AsyncServerStreamingCall(
+            MethodOf<T>(MethodType.ServerStreaming, service, name), host: null, CreateOptions(lifetime), new(this, request));
+        return new RpcStream<T>(download.ResponseStream, static _ => throw new NotSupportedException(), download)
+            .StartAsync(cancellationToken);
     }
 
-    private CallOptions CreateOptions()
+    private CallOptions CreateOptions(CancellationToken lifetime)
     {
         var metadata = new Metadata();
         AddHeaders(metadata, static (headers, name, value) => headers.Add(name, value));
-        return new CallOptions(metadata);
+        return new CallOptions(metadata, cancellationToken: lifetime);
     }
 
     /// <summary>Returns the same instance for each call of a method, because gRPC caches the method's URI by instance.</summary>
@@ -89,7 +75,7 @@ internal sealed class RpcAttempt(EndpointChannel channel, string token, bool req
 
     private static void Serialize(Outgoing outgoing, SerializationContext context)
     {
-        outgoing.Attempt.MarkSent();
+        outgoing.Attempt.Call.MarkSent();
         context.SetPayloadLength(outgoing.Message.CalculateSize());
         outgoing.Message.WriteTo(context.GetBufferWriter());
         context.Complete();

@@ -8,6 +8,10 @@ internal readonly record struct RpcPolicy(bool IsIdempotent)
 
     public static RpcPolicy Write => new(IsIdempotent: false);
 
+    public static RpcPolicy LongRead => Read with { IsLongRunning = true };
+
+    public static RpcPolicy LongWrite => Write with { IsLongRunning = true };
+
     /// <summary>Replaces the request timeout of the options.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -22,6 +26,9 @@ internal readonly record struct RpcPolicy(bool IsIdempotent)
     /// instead, because it may come from an endpoint that is no member at all.
     /// </summary>
     public bool RetriesMemberFaults { get; init; }
+
+    /// <summary>Whether the request is slow by nature, or stalls its member. It starts no health check, and none ends it.</summary>
+    public bool IsLongRunning { get; init; }
 
     /// <summary>Whether the request is the login, which has no token.</summary>
     public bool IsLogin { get; init; }

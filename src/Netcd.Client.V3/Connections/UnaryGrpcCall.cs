@@ -5,6 +5,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using Google.Protobuf;
 using Grpc.Core;
+using Netcd.Client.V3.Messages;
 
 namespace Netcd.Client.V3.Connections;
 
@@ -50,6 +51,11 @@ internal static class UnaryGrpcCall
                 status = StatusIn(response.TrailingHeaders);
             }
 
+            if (QuorumHeaderOf(message, result) is { } header)
+            {
+                channel.Monitor.RecordService(header.RaftTerm);
+            }
+
             return status is { StatusCode: not StatusCode.OK } ? throw new RpcException(status.Value, ReasonIn(response.Headers))
                 : status is not null && result is not null ? result
                 : throw new RpcException(new Status(StatusCode.Unavailable, "the member ended the call without a whole response"));
@@ -59,6 +65,19 @@ internal static class UnaryGrpcCall
             throw new RpcException(new Status(StatusCode.Internal, failure.Message, failure));
         }
     }
+
+    /// <summary>Returns the header of a response for which the member has needed its quorum; null for any other.</summary>
+    private static ResponseHeader? QuorumHeaderOf(IMessage request, IMessage? response) => response switch
+    {
+        RangeResponse range when request is RangeRequest { Serializable: false } => range.Header,
+        MemberListResponse list when request is MemberListRequest { Linearizable: true } => list.Header,
+        PutResponse put => put.Header,
+        DeleteRangeResponse delete => delete.Header,
+        TxnResponse txn => txn.Header,
+        LeaseGrantResponse grant => grant.Header,
+        AuthenticateResponse login => login.Header,
+        _ => null,
+    };
 
     /// <summary>Reads the only message, and on to the trailers. Returns null if there is no message.</summary>
     private static async ValueTask<T?> ReadAsync<T>(Stream body, RpcAttempt attempt, int? bytesMax, CancellationToken cancellationToken)
@@ -83,6 +102,7 @@ internal static class UnaryGrpcCall
             throw TooLarge("grpc: received", length, bytesMax.Value);
         }
 
+        attempt.Call.RecordTransfer(length);
         var buffer = ArrayPool<byte>.Shared.Rent(length);
         var message = new T();
         try
@@ -142,8 +162,9 @@ internal static class UnaryGrpcCall
 
         protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
         {
-            attempt.MarkSent();
+            attempt.Call.MarkSent();
             var length = message.CalculateSize();
+            attempt.Call.RecordTransfer(length);
 
             // Not pooled: after a cancellation, the connection's writer may still read it.
             var frame = new byte[FrameHeaderBytes + length];

@@ -104,6 +104,9 @@ internal static class V3ConnectionString
             case "REQUESTTIMEOUT":
                 settings.RequestTimeout = ParseTime(value);
                 break;
+            case "HEALTHCHECKINTERVAL":
+                settings.HealthCheckInterval = ParseTime(value);
+                break;
             case "KEEPALIVETIME":
                 settings.KeepAliveTime = ParseTime(value);
                 break;
@@ -113,7 +116,7 @@ internal static class V3ConnectionString
             default:
                 throw new FormatException(
                     "its key is none of Endpoints, User, Password, CaFile, CertFile, KeyFile, ServerName, InsecureSkipTlsVerify, "
-                    + "ConnectTimeout, RequestTimeout, KeepAliveTime, KeepAliveTimeout and AutoSyncInterval");
+                    + "ConnectTimeout, RequestTimeout, HealthCheckInterval, KeepAliveTime, KeepAliveTimeout and AutoSyncInterval");
         }
     }
 

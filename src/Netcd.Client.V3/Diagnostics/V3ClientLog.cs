@@ -29,4 +29,7 @@ internal static partial class V3ClientLog
 
     [LoggerMessage(EventId = 6307, Level = LogLevel.Warning, Message = "Cannot read the member list, so the endpoints stay: {Reason}")]
     public static partial void SyncFailed(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 6308, Level = LogLevel.Warning, Message = "Cannot reload certificates, so the last good ones stay: {Reason}")]
+    public static partial void ReloadFailed(ILogger logger, string reason);
 }

@@ -36,7 +36,7 @@ public sealed class V3KeysClient
 
     /// <summary>Discards the history before a revision.</summary>
     public Task<CompactionResponse> CompactAsync(CompactionRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<CompactionResponse>(Service, "Compact", request, RpcPolicy.Write, cancellationToken);
+        _invoker.UnaryAsync<CompactionResponse>(Service, "Compact", request, RpcPolicy.LongWrite, cancellationToken);
 
     /// <summary>Reads a range in key order, in pages that all show the same revision.</summary>
     /// <param name="request">The range. Its limit applies to all pages together; without a revision, the current one is read.</param>
@@ -81,8 +81,8 @@ public sealed class V3KeysClient
         "RangeStream",
         async (attempt, token) =>
         {
-            using var chunks =
-                await attempt.DownloadAsync<RangeStreamResponse>(Service, "RangeStream", request, token).ConfigureAwait(false);
+            using var chunks = await attempt.DownloadAsync<RangeStreamResponse>(Service, "RangeStream", request, _invoker.Disposed, token)
+                .ConfigureAwait(false);
             var merged = new RangeResponse();
             do
             {
@@ -91,7 +91,7 @@ public sealed class V3KeysClient
             while (await chunks.MoveNextAsync(token).ConfigureAwait(false));
             return merged;
         },
-        PolicyOf(request),
+        PolicyOf(request) with { IsLongRunning = true },
         cancellationToken);
 
     /// <summary>

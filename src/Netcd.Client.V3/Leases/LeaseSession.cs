@@ -10,7 +10,7 @@ internal sealed class LeaseSession : ILeaseSession
     /// <summary>The rest of the TTL covers clock drift and a late timer.</summary>
     private const double TrustedFraction = 0.9;
 
-    private static readonly TimeSpan RevokeTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RevokeWaitMax = TimeSpan.FromSeconds(10);
 
     /// <summary>Timers stop while the machine sleeps, so none may run for long.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
@@ -19,10 +19,12 @@ internal sealed class LeaseSession : ILeaseSession
     private readonly FailoverInvoker _invoker;
     private readonly CancellationTokenSource _lost = new();
     private readonly ITimer _timer;
-    private readonly Task _renewing;
+    private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Task _running;
     private readonly Lazy<Task> _closing;
     private volatile LeaseRenewal _last;
     private int _isEnded;
+    private bool _isLeaseGone;
 
     public LeaseSession(V3LeasesClient leases, FailoverInvoker invoker, LeaseRenewal grant)
     {
@@ -32,7 +34,7 @@ internal sealed class LeaseSession : ILeaseSession
         _closing = new Lazy<Task>(CloseAsync);
         _timer = invoker.Options.Time.CreateTimer(_ => CheckDeadline(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         CheckDeadline();
-        _renewing = RenewAsync();
+        _running = RunAsync();
     }
 
     public long Id { get; }
@@ -71,7 +73,7 @@ internal sealed class LeaseSession : ILeaseSession
         }
     }
 
-    /// <summary>Stops the renewals and revokes the lease. If that fails, the lease expires after its TTL.</summary>
+    /// <summary>Stops the renewals and revokes the lease. If no member serves in time, that goes on in the background.</summary>
     public ValueTask DisposeAsync() => new(_closing.Value);
 
     private bool End()
@@ -91,9 +93,28 @@ internal sealed class LeaseSession : ILeaseSession
         }
     }
 
-    private async Task RenewAsync()
+    /// <remarks>
+    /// A restart or an election gives a lease its whole TTL again, so a lost one is revoked too. Its holder first gets the rest of the
+    /// TTL to stop its work.
+    /// </remarks>
+    private async Task RunAsync()
     {
         Activity.Current = null; // Renewals are no part of the caller's trace.
+        var time = _invoker.Options.Time;
+        await RenewAsync().ConfigureAwait(false);
+        if (_last.Ttl - _last.SentAt.Elapsed(time) is { Ticks: > 0 } remaining)
+        {
+            await _released.Task.WaitAsync(remaining, time, _invoker.Disposed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (!_isLeaseGone)
+        {
+            await _leases.TryRevokeAsync(Id).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RenewAsync()
+    {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Lost, _invoker.Disposed);
         var reason = "it has expired or was revoked";
         try
@@ -102,6 +123,8 @@ internal sealed class LeaseSession : ILeaseSession
             {
                 _last = renewal;
             }
+
+            _isLeaseGone = TrustedTime > TimeSpan.Zero; // Otherwise the renewals have only run out of time.
         }
         catch (Exception failure) when (failure is NetcdV3Exception or OperationCanceledException or ObjectDisposedException)
         {
@@ -116,10 +139,15 @@ internal sealed class LeaseSession : ILeaseSession
     private async Task CloseAsync()
     {
         End();
-        await _renewing.ConfigureAwait(false);
+        _released.SetResult();
         if (TrustedTime is { Ticks: > 0 } remaining)
         {
-            await _leases.TryRevokeAsync(Id, remaining < RevokeTimeout ? remaining : RevokeTimeout).ConfigureAwait(false);
+            await _running.WaitAsync(remaining < RevokeWaitMax ? remaining : RevokeWaitMax, _invoker.Options.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!_running.IsCompleted)
+            {
+                V3ClientLog.RevokeFailed(_invoker.Logger, Id, "no member serves. The client keeps trying until it is disposed");
+            }
         }
     }
 }

@@ -71,8 +71,8 @@ public sealed class V3LeasesClient : IV3LeasesClient
             cancellationToken);
     }
 
-    /// <summary>Revokes the lease of a session, and logs a failure. A repeated revocation is harmless.</summary>
-    internal async Task TryRevokeAsync(long id, TimeSpan timeout)
+    /// <summary>Revokes the lease of a session as soon as a member serves, and logs a failure. A repetition is harmless.</summary>
+    internal async Task TryRevokeAsync(long id)
     {
         try
         {
@@ -80,7 +80,7 @@ public sealed class V3LeasesClient : IV3LeasesClient
                 Service,
                 "LeaseRevoke",
                 new LeaseRevokeRequest { ID = id },
-                RpcPolicy.Read with { Timeout = timeout, RequiresLeader = true },
+                RpcPolicy.Read with { Timeout = Timeout.InfiniteTimeSpan, RequiresLeader = true },
                 CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is NetcdV3Exception or ObjectDisposedException)

@@ -24,15 +24,15 @@ public sealed class V3MaintenanceClient : IV3MaintenanceClient
 
     /// <inheritdoc/>
     public Task<HashKVResponse> HashKVAsync(HashKVRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<HashKVResponse>(Service, "HashKV", request, RpcPolicy.Read, cancellationToken);
+        _invoker.UnaryAsync<HashKVResponse>(Service, "HashKV", request, RpcPolicy.LongRead, cancellationToken);
 
     /// <inheritdoc/>
     public Task<DefragmentResponse> DefragmentAsync(CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<DefragmentResponse>(Service, "Defragment", new DefragmentRequest(), RpcPolicy.Write, cancellationToken);
+        _invoker.UnaryAsync<DefragmentResponse>(Service, "Defragment", new DefragmentRequest(), RpcPolicy.LongWrite, cancellationToken);
 
     /// <inheritdoc/>
     public Task<MoveLeaderResponse> MoveLeaderAsync(MoveLeaderRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<MoveLeaderResponse>(Service, "MoveLeader", request, RpcPolicy.Write, cancellationToken);
+        _invoker.UnaryAsync<MoveLeaderResponse>(Service, "MoveLeader", request, RpcPolicy.LongWrite, cancellationToken);
 
     /// <inheritdoc/>
     public Task<DowngradeResponse> DowngradeAsync(DowngradeRequest request, CancellationToken cancellationToken = default) =>
@@ -53,8 +53,9 @@ public sealed class V3MaintenanceClient : IV3MaintenanceClient
     {
         using var stream = await _invoker.InvokeAsync(
             "Snapshot",
-            static (attempt, token) => attempt.DownloadAsync<SnapshotResponse>(Service, "Snapshot", new SnapshotRequest(), token),
-            RpcPolicy.Read,
+            (attempt, token) =>
+                attempt.DownloadAsync<SnapshotResponse>(Service, "Snapshot", new SnapshotRequest(), _invoker.Disposed, token),
+            RpcPolicy.LongRead,
             cancellationToken).ConfigureAwait(false);
         var (written, version) = (0L, stream.Current.Version);
         try

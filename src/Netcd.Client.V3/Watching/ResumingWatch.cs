@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Netcd.Client.V3.Connections;
 using Netcd.Client.V3.Diagnostics;
@@ -14,15 +15,11 @@ namespace Netcd.Client.V3.Watching;
 /// </remarks>
 public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
 {
-    /// <summary>The watch ID of a response to a progress request.</summary>
-    private const long AllWatches = -1;
-
     private static readonly string[] TokenErrors = [V3Errors.InvalidToken, V3Errors.OldAuthRevision, V3Errors.UserEmpty];
 
     private readonly FailoverInvoker _invoker;
     private readonly WatchCreateRequest _request;
-    private volatile RpcStream<WatchResponse>? _stream;
-    private int _callerProgressRequests; // Only their responses are passed on.
+    private volatile WatchSubscription? _subscription;
 
     internal ResumingWatch(FailoverInvoker invoker, WatchCreateRequest request)
     {
@@ -37,88 +34,111 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
     internal long ReadRevision { get; init; }
 
     /// <summary>Requests a response without events that holds the current revision. Does nothing while the watch is disconnected.</summary>
-    public Task RequestProgressAsync()
-    {
-        Interlocked.Increment(ref _callerProgressRequests);
-        return _stream?.TrySendAsync(ProgressRequests.Message) ?? Task.CompletedTask;
-    }
+    public Task RequestProgressAsync() => _subscription?.RequestProgressAsync() ?? Task.CompletedTask;
 
     /// <summary>Starts the watch.</summary>
-    public async IAsyncEnumerator<WatchResponse> GetAsyncEnumerator(CancellationToken cancellationToken = default)
+    public IAsyncEnumerator<WatchResponse> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
+        SelectAsync(static (_, response) => response, cancellationToken).GetAsyncEnumerator(CancellationToken.None);
+
+    /// <summary>Starts the watch, and converts its responses. Each further iterator would add to the memory of an idle watch.</summary>
+    internal async IAsyncEnumerable<T> SelectAsync<T>(
+        Func<WatchPosition, WatchResponse, T> select, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var position = new WatchPosition(_request.StartRevision, ReadRevision);
-        var policy = RpcPolicy.Read with
+        for (var (isFirst, isExclusive, failures) = (true, false, 0); ; isFirst = false)
         {
-            Timeout = Timeout.InfiniteTimeSpan,
-            RequiresLeader = true,
-            FailsWithoutLeader = FailsWithoutLeader,
-        };
-        for (var (isFirst, failures) = (true, 0); ; isFirst = false, policy = policy with { RetriesMemberFaults = true })
-        {
-            using var stream = await OpenAsync(new(_request) { StartRevision = position.NextRevision }, policy, cancellationToken)
-                .ConfigureAwait(false);
-            Volatile.Write(ref _callerProgressRequests, 0);
-            _stream = stream;
-            await CheckHistoryAsync(stream.Current.Header, position, policy, cancellationToken).ConfigureAwait(false);
-            position.OnCreated(stream.Current.Header);
-            if (isFirst)
+            using var subscription = await OpenAsync(position, isFirst, isExclusive, cancellationToken).ConfigureAwait(false);
+            _subscription = subscription;
+            using var onCanceled = cancellationToken.UnsafeRegister(static state => ((WatchSubscription)state!).Dispose(), subscription);
+            while (await subscription.ReadAsync().ConfigureAwait(false) is { } response)
             {
-                yield return stream.Current;
-            }
-
-            var progress = _request.ProgressNotify ? new ProgressRequests(_invoker, stream) : null;
-            while (true)
-            {
-                var reading = ReadAsync(stream, position, cancellationToken);
-                await (progress?.SendUntilAsync(reading, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
-                if (await reading.ConfigureAwait(false) is not { } response)
+                cancellationToken.ThrowIfCancellationRequested();
+                if (response.Canceled || response.CompactRevision != 0)
                 {
-                    break;
+                    position.OnIdle(subscription.IdleRevision);
+                    if (position.TrySkip(response.CompactRevision))
+                    {
+                        break;
+                    }
+
+                    throw new WatchCanceledException(response);
                 }
 
-                failures = 0;
-                if (response.WatchId != AllWatches)
+                if (response.Created && !isFirst)
                 {
+                    continue;
+                }
+
+                if (!response.Created && response.WatchId != WatchStream.AllWatches)
+                {
+                    failures = 0;
                     position.OnDelivered(response);
-                    yield return response;
                 }
-                else if (Volatile.Read(ref _callerProgressRequests) > 0)
-                {
-                    Interlocked.Decrement(ref _callerProgressRequests);
-                    yield return response;
-                }
-                else
-                {
-                    position.OnProgress(response.Header.Revision);
-                }
+
+                yield return select(position, response);
             }
 
+            cancellationToken.ThrowIfCancellationRequested();
+            ThrowUnlessResumable(subscription.Failure);
+            position.OnIdle(subscription.IdleRevision);
+            failures = subscription.IdleRevision > 0 ? 0 : failures;
+
+            // One watch's response that is too large must not end the stream of the others again and again.
+            isExclusive |= subscription.Failure?.StatusCode == StatusCode.ResourceExhausted;
             V3ClientLog.WatchResumes(_invoker.Logger, position.NextRevision);
             V3Instruments.WatchResumes.Add(1);
             await _invoker.BackOffAsync(failures++, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private Task<RpcStream<WatchResponse>> OpenAsync(WatchCreateRequest request, RpcPolicy policy, CancellationToken cancellationToken) =>
-        _invoker.InvokeAsync(
-            "Watch",
-            async (attempt, token) =>
-            {
-                var stream = await attempt.OpenAsync<WatchResponse>(
-                    "etcdserverpb.Watch", "Watch", new WatchRequest { CreateRequest = request }, token).ConfigureAwait(false);
-                if (stream.Current is not { Canceled: true } refusal)
-                {
-                    return stream;
-                }
+    private async Task<WatchSubscription> OpenAsync(
+        WatchPosition position, bool isFirst, bool isExclusive, CancellationToken cancellationToken)
+    {
+        var policy = RpcPolicy.Read with
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+            RequiresLeader = true,
+            FailsWithoutLeader = FailsWithoutLeader,
+            RetriesMemberFaults = !isFirst,
+        };
+        _invoker.Probe.NoteKeyOf(_request);
+        var (subscription, created) = await _invoker.InvokeAsync("Watch", CreateAsync, policy, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await CheckHistoryAsync(created.Header, position, policy, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            subscription.Dispose();
+            throw;
+        }
 
-                stream.Dispose();
-                throw _invoker.Options.UserName is not null
-                    && TokenErrors.FirstOrDefault(error => refusal.CancelReason.EndsWith(error, StringComparison.Ordinal)) is { } refused
-                    ? new RpcException(new Status(StatusCode.Unauthenticated, refused))
-                    : new WatchCanceledException(refusal);
-            },
-            policy,
-            cancellationToken);
+        position.OnCreated(created.Header);
+
+        // Newer etcds report no progress on a stream while one of its watches waits for a future revision.
+        if (position.NextRevision > position.SeenRevision + 1)
+        {
+            subscription.MoveToOwnStream(position.NextRevision);
+        }
+
+        return subscription;
+
+        async Task<(WatchSubscription, WatchResponse)> CreateAsync(RpcAttempt attempt, CancellationToken token)
+        {
+            var (made, first) = await attempt.Channel.Watches
+                .SubscribeAsync(_request, position.NextRevision, attempt.Token, isExclusive, token).ConfigureAwait(false);
+            if (!first.Canceled)
+            {
+                return (made, first);
+            }
+
+            made.Dispose();
+            throw _invoker.Options.UserName is not null
+                && TokenErrors.FirstOrDefault(error => first.CancelReason.EndsWith(error, StringComparison.Ordinal)) is { } refused
+                ? new RpcException(new Status(StatusCode.Unauthenticated, refused))
+                : new WatchCanceledException(first);
+        }
+    }
 
     /// <summary>Throws if the cluster was restored. The server would wait silently until it reaches the watch's revision again.</summary>
     private async Task CheckHistoryAsync(
@@ -139,40 +159,18 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
         }
     }
 
-    /// <summary>Reads a response and joins its fragments. Returns null if the stream has ended and the watch can resume.</summary>
-    private async Task<WatchResponse?> ReadAsync(
-        RpcStream<WatchResponse> stream, WatchPosition position, CancellationToken cancellationToken)
+    private void ThrowUnlessResumable(RpcException? failure)
     {
-        try
+        if (failure is null)
         {
-            WatchResponse? whole = null;
-            while (await stream.MoveNextAsync(cancellationToken).ConfigureAwait(false))
-            {
-                var part = stream.Current;
-                if (part.Canceled || part.CompactRevision != 0)
-                {
-                    return position.TrySkip(part.CompactRevision) ? null : throw new WatchCanceledException(part);
-                }
-
-                whole?.Events.AddRange(part.Events);
-                whole ??= part;
-                if (!part.Fragment)
-                {
-                    whole.Fragment = false;
-                    return whole;
-                }
-            }
-
-            return null;
+            return;
         }
-        catch (RpcException failure)
+
+        var canResume = FailoverInvoker.IsTransient(failure) || FailoverInvoker.IsMemberFault(failure)
+            || (_invoker.Options.UserName is not null && TokenErrors.Contains(failure.Status.Detail));
+        if (!canResume || (FailsWithoutLeader && failure.Status.Detail == V3Errors.NoLeader))
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var canResume = FailoverInvoker.IsTransient(failure) || FailoverInvoker.IsMemberFault(failure)
-                || (_invoker.Options.UserName is not null && TokenErrors.Contains(failure.Status.Detail));
-            return canResume && !(FailsWithoutLeader && failure.Status.Detail == V3Errors.NoLeader)
-                ? null
-                : throw new NetcdV3Exception(failure.StatusCode, failure.Status.Detail, failure.Status.DebugException);
+            throw new NetcdV3Exception(failure.StatusCode, failure.Status.Detail, failure.Status.DebugException);
         }
     }
 }

@@ -3,13 +3,8 @@ using Netcd.Client.V3.Messages;
 namespace Netcd.Client.V3.Watching;
 
 /// <summary>How far a watch has come, and so where it resumes. Not thread-safe.</summary>
-/// <remarks>
-/// Before 3.4.25 and 3.5.13, etcd responds to a progress request ahead of events that it has yet to send. So such a response counts only
-/// once the next one has arrived with no event between them, and only if the revision after the last event is compacted.
-/// </remarks>
 internal sealed class WatchPosition(long startRevision, long seenRevision)
 {
-    private long _reportedRevision;
     private long _idleRevision;
     private ulong _clusterId;
 
@@ -27,7 +22,7 @@ internal sealed class WatchPosition(long startRevision, long seenRevision)
     public void OnCreated(ResponseHeader header)
     {
         NextRevision = NextRevision == 0 ? header.Revision + 1 : NextRevision;
-        (SeenRevision, _clusterId, _reportedRevision) = (Math.Max(SeenRevision, header.Revision), header.ClusterId, 0);
+        (SeenRevision, _clusterId) = (Math.Max(SeenRevision, header.Revision), header.ClusterId);
     }
 
     /// <summary>Records events, or a periodic progress notification.</summary>
@@ -35,11 +30,11 @@ internal sealed class WatchPosition(long startRevision, long seenRevision)
     {
         var delivered = response.Events is [.., var last] ? last.Kv.ModRevision : response.Header.Revision;
         NextRevision = Math.Max(NextRevision, delivered + 1);
-        (SeenRevision, _reportedRevision, _idleRevision) = (Math.Max(SeenRevision, delivered), 0, 0);
+        (SeenRevision, _idleRevision) = (Math.Max(SeenRevision, delivered), 0);
     }
 
-    /// <summary>Records the response to a progress request that was sent after a pause.</summary>
-    public void OnProgress(long revision) => (_idleRevision, _reportedRevision) = (Math.Max(_idleRevision, _reportedRevision), revision);
+    /// <summary>Records that the watch has had no event up to a revision. It counts only if the resume revision is compacted.</summary>
+    public void OnIdle(long revision) => _idleRevision = Math.Max(_idleRevision, revision);
 
     /// <summary>Moves past a compaction if the watch was idle during all revisions that it discarded.</summary>
     public bool TrySkip(long compactRevision)

@@ -1,5 +1,5 @@
 using System.Net;
-using Netcd.SharedSource.X509;
+using Netcd.SharedSource.Clients;
 
 namespace Netcd.Client.Connections;
 
@@ -12,30 +12,19 @@ internal sealed class ClusterConnection : IDisposable
     private static readonly string[] KeptHeaders = ["X-Etcd-Index", "X-Raft-Index", "X-Raft-Term", "X-Etcd-Cluster-Id"];
 
     private readonly NetcdClientOptions _options;
-    private readonly HttpMessageInvoker _http;
     private readonly BasicAuthHeader? _login;
-    // Cancels requests in flight: disposing of the connection pool closes only idle connections.
-    private readonly TlsClientCertificate? _certificate;
+
+    /// <summary>Cancels requests in flight: disposing of the connection pool closes only idle connections.</summary>
     private readonly CancellationTokenSource _disposed = new();
-    private volatile EndpointOrder _endpoints;
 
     public ClusterConnection(NetcdClientOptions options)
     {
         _options = options;
-        _endpoints = EndpointOrder.Of(options.Endpoints);
-        _login = options.UserName is { } name ? new BasicAuthHeader(name, options.Password ?? "") : null;
-        _certificate = TlsClientCertificate.Of(options.Certificate, options.Intermediates, nameof(options));
-        var sockets = TlsClientCertificate.AttachOwnTls(
-            options.Certificate, SocketsHandlerFactory.Create(options, _certificate), isHttp2: false);
-        _http = new HttpMessageInvoker(options.Wrap?.Invoke(sockets) ?? sockets);
+        _login = options.UserName is { } name ? new BasicAuthHeader(name, options.Password, options.PasswordProvider) : null;
+        Members = new MemberConnections(options);
     }
 
-    /// <summary>The client URLs in the order they are tried, starting with the one that responded last.</summary>
-    public IReadOnlyList<Uri> Endpoints
-    {
-        get => [.. _endpoints.InOrder()];
-        set => _endpoints = EndpointOrder.Of(value).StartingWith(_endpoints.InOrder().First());
-    }
+    public MemberConnections Members { get; }
 
     /// <summary>
     /// Sends a request. Fails over to the next member if the request is a read, or if the failed member cannot have received it.
@@ -45,22 +34,26 @@ internal sealed class ClusterConnection : IDisposable
     public async Task<ClusterResponse> SendAsync(ClusterRequest request, CancellationToken cancellationToken)
     {
         var failures = new List<EndpointFailure>();
-        Uri[] endpoints = [.. _endpoints.InOrder()];
-        foreach (var endpoint in endpoints)
+        List<Uri> endpoints = [.. Members.Endpoints];
+        for (var position = 0; position < endpoints.Count; position++)
         {
+            var endpoint = endpoints[position];
+            var member = Members.To(endpoint);
             using var timeout = new CancellationTokenSource(_options.RequestTimeout, _options.Time);
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token, _disposed.Token);
+            using var call = new MonitoredCall(member.Monitor, isIdempotent: !request.IsWrite, linked.Token);
+            var isWithdrawn = false;
             try
             {
-                using var response = await SendStreamingAsync(endpoint, request, linked.Token).ConfigureAwait(false);
+                using var response = await SendStreamingAsync(member, request, call, call.Token).ConfigureAwait(false);
                 var reply = new ClusterResponse(
                     endpoint,
                     response.StatusCode,
                     HeadersOf(response),
-                    await ReadBodyAsync(response.Content, timeout, linked.Token).ConfigureAwait(false));
+                    await ReadBodyAsync(response.Content, timeout, call).ConfigureAwait(false));
                 if (!IsUnavailable(reply))
                 {
-                    _endpoints = _endpoints.StartingWith(endpoint);
+                    Record(member, request, reply, call);
                     return reply;
                 }
 
@@ -70,7 +63,7 @@ internal sealed class ClusterConnection : IDisposable
             }
             catch (OperationCanceledException cancelled) when (cancellationToken.IsCancellationRequested)
             {
-                failures.AddRange(endpoints.Skip(failures.Count).Select(late => TimedOut(
+                failures.AddRange(endpoints.Skip(position).Select(late => TimedOut(
                     late, late == endpoint ? "no response before the timeout" : "not tried before the timeout")));
                 throw new OperationCanceledException(
                     cancelled.Message, new ClusterUnavailableException(failures, mayBeDone: request.IsWrite), cancellationToken);
@@ -78,84 +71,84 @@ internal sealed class ClusterConnection : IDisposable
             catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
             {
                 ThrowIfDisposed();
-                failures.Add(Failure(endpoint, failure));
+                failures.Add(call.IsAborted ? TimedOut(endpoint, MonitoredCall.Reason) : Failure(endpoint, failure));
+                isWithdrawn = call.IsAborted && !call.Abandon();
             }
 
-            if (request.IsWrite && !IsUnsent(failures[^1].Exception))
+            if (request.IsWrite && !isWithdrawn && !IsUnsent(failures[^1].Exception))
             {
-                SkipEndpoint(endpoint);
+                Members.Skip(endpoint);
                 throw new ClusterUnavailableException(failures, mayBeDone: true);
+            }
+
+            if (isWithdrawn && endpoints.Count == 1)
+            {
+                endpoints.Add(endpoint); // Its address now leads to a member that serves.
             }
         }
 
         throw new ClusterUnavailableException(failures, mayBeDone: false);
     }
 
-    /// <summary>Sends a request to one member. The response is streamed and has no timeout.</summary>
+    /// <summary>Sends a request to one member, and again if the password has changed. The response is streamed without a timeout.</summary>
     /// <exception cref="HttpRequestException">The member did not respond.</exception>
     /// <exception cref="ObjectDisposedException">The client has been disposed.</exception>
-    public async Task<HttpResponseMessage> SendStreamingAsync(Uri endpoint, ClusterRequest question, CancellationToken cancellationToken)
+    public async Task<HttpResponseMessage> SendStreamingAsync(
+        MemberConnection member, ClusterRequest question, MonitoredCall? call, CancellationToken cancellationToken)
     {
         ThrowIfDisposed();
-        var file = UnixSocketEndpoint.PathOf(endpoint);
-
-        // Disable canonicalization, which would alter keys that contain dots or escapes.
-        var target = new Uri(
-            (file is null ? endpoint.OriginalString.TrimEnd('/') : UnixSocketEndpoint.UrlOf(endpoint, file)) + question.Target,
-            new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
-        using var request = new HttpRequestMessage(question.Method, target);
-        if (file is not null)
+        var login = _login is null ? null : await _login.GetAsync(refused: null, cancellationToken).ConfigureAwait(false);
+        var response = await SendOnceAsync().ConfigureAwait(false);
+        if (response.StatusCode != HttpStatusCode.Unauthorized || _login is null)
         {
-            request.Options.Set(NetcdClientOptions.SocketFile, file);
-            request.Headers.Host = UnixSocketEndpoint.Host;
+            return response;
         }
 
-        if (question.Content is { } content)
+        var refused = login;
+        try
         {
-            request.Content = new ReadOnlyMemoryContent(content);
-            request.Content.Headers.TryAddWithoutValidation("Content-Type", question.ContentType);
+            login = await _login.GetAsync(refused, cancellationToken).ConfigureAwait(false);
+            if (login.Equals(refused))
+            {
+                return response;
+            }
+        }
+        catch
+        {
+            response.Dispose();
+            throw;
         }
 
-        if (_login is { } login)
-        {
-            request.Headers.Authorization = login.Header;
-        }
+        response.Dispose();
+        return await SendOnceAsync().ConfigureAwait(false);
 
-        return await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        async Task<HttpResponseMessage> SendOnceAsync()
+        {
+            using var request = member.CreateRequest(question);
+            if (question.Content is { } content)
+            {
+                request.Content = new RequestBody(content, call);
+                request.Content.Headers.TryAddWithoutValidation("Content-Type", question.ContentType);
+            }
+
+            request.Headers.Authorization = login;
+            try
+            {
+                return await member.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            }
+            catch (ObjectDisposedException closed) when (!_disposed.IsCancellationRequested)
+            {
+                throw new HttpRequestException(HttpRequestError.ConnectionError, "the client has just left this member", closed);
+            }
+        }
     }
 
     /// <summary>Wraps a failure of <see cref="SendStreamingAsync"/> in an exception that names the endpoint.</summary>
     public ClusterUnavailableException WrapFailure(Uri endpoint, Exception failure) => new([Failure(endpoint, failure)], mayBeDone: false);
 
-    /// <summary>Makes the next request start with another endpoint.</summary>
-    public void SkipEndpoint(Uri endpoint) => _endpoints = _endpoints.StartingAfter(endpoint);
-
-    /// <summary>
-    /// Switches to another endpoint if this member hangs or has no leader, and another member has one. Returns whether it switched.
-    /// </summary>
-    public async Task<bool> FailOverIfIsolatedAsync(Uri endpoint, CancellationToken cancellationToken)
-    {
-        Uri[] others = [.. _endpoints.InOrder().Where(other => other != endpoint)];
-        if (others.Length == 0 || await HasLeaderAsync(endpoint, cancellationToken).ConfigureAwait(false))
-        {
-            return false;
-        }
-
-        foreach (var other in others)
-        {
-            if (await HasLeaderAsync(other, cancellationToken).ConfigureAwait(false))
-            {
-                _endpoints = _endpoints.StartingWith(other);
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <summary>Creates a linked token source that is also canceled when the client is disposed.</summary>
-    public CancellationTokenSource LinkToDisposal(CancellationToken cancellationToken) =>
-        CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposed.Token);
+    /// <summary>Creates a linked token source that is also canceled when the client leaves a member, or is disposed.</summary>
+    public CancellationTokenSource LinkTo(MemberConnection member, CancellationToken cancellationToken) =>
+        CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, member.Monitor.Left, _disposed.Token);
 
     /// <exception cref="ObjectDisposedException">The client has been disposed.</exception>
     public void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(NetcdClient));
@@ -163,8 +156,7 @@ internal sealed class ClusterConnection : IDisposable
     public void Dispose()
     {
         _disposed.Cancel();
-        _http.Dispose();
-        _certificate?.Dispose();
+        Members.Dispose();
     }
 
     internal static Dictionary<string, string> HeadersOf(HttpResponseMessage response)
@@ -181,36 +173,35 @@ internal sealed class ClusterConnection : IDisposable
         return headers;
     }
 
-    private async Task<bool> HasLeaderAsync(Uri endpoint, CancellationToken cancellationToken)
+    /// <summary>Records what a response says about its member.</summary>
+    private void Record(MemberConnection member, ClusterRequest request, ClusterResponse reply, MonitoredCall call)
     {
-        using var timeout = new CancellationTokenSource(_options.RequestTimeout, _options.Time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-        try
+        Members.Prefer(member);
+        call.IsAnswered = reply.Status < HttpStatusCode.InternalServerError;
+        if (request.IsLocalRead)
         {
-            using var response = await SendStreamingAsync(endpoint, new ClusterRequest(HttpMethod.Get, "/v2/members/leader"), linked.Token)
-                .ConfigureAwait(false);
-            return response.StatusCode < HttpStatusCode.InternalServerError;
+            member.Monitor.RecordLocalRead();
         }
-        catch (Exception failure) when (failure is HttpRequestException or IOException
-            || (failure is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        else if (reply is { IsSuccess: true, RaftTerm: > 0 })
         {
-            return false;
+            member.Monitor.RecordService(reply.RaftTerm); // Only the keys API sends the term.
         }
     }
 
     /// <summary>
     /// Reads the whole body. The timeout restarts with each chunk, so a large directory may take long to transfer but must not stall.
     /// </summary>
-    private async Task<byte[]> ReadBodyAsync(HttpContent content, CancellationTokenSource timeout, CancellationToken cancellationToken)
+    private async Task<byte[]> ReadBodyAsync(HttpContent content, CancellationTokenSource timeout, MonitoredCall call)
     {
         using var body = new MemoryStream();
-        var stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        var stream = await content.ReadAsStreamAsync(call.Token).ConfigureAwait(false);
         await using (stream.ConfigureAwait(false))
         {
             var buffer = new byte[Math.Clamp(content.Headers.ContentLength ?? ReadBufferBytesMax, 1, ReadBufferBytesMax)];
-            while (await stream.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and var length)
+            while (await stream.ReadAsync(buffer, call.Token).ConfigureAwait(false) is > 0 and var length)
             {
                 body.Write(buffer, 0, length);
+                call.RecordTransfer(body.Length);
                 timeout.CancelAfter(_options.RequestTimeout);
             }
         }

@@ -18,5 +18,8 @@ internal sealed record ClusterRequest(HttpMethod Method, string Target)
 
     public string ContentType { get; init; } = Form;
 
+    /// <summary>Whether it reads keys without a quorum. A member that is cut off answers that, with old values.</summary>
+    public bool IsLocalRead { get; init; }
+
     public bool IsWrite => Method != HttpMethod.Get;
 }

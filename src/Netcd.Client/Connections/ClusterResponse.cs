@@ -17,6 +17,8 @@ internal sealed class ClusterResponse(Uri endpoint, HttpStatusCode status, IRead
     /// <summary>The store index; 0 if the response has none.</summary>
     public ulong StoreIndex => Number("X-Etcd-Index");
 
+    public bool HasStoreIndex => headers.ContainsKey("X-Etcd-Index");
+
     public ulong RaftIndex => Number("X-Raft-Index");
 
     public ulong RaftTerm => Number("X-Raft-Term");

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.SharedSource;
+using Netcd.SharedSource.Clients;
 using Netcd.SharedSource.X509;
 
 namespace Netcd.Client.Connections;
@@ -13,14 +14,14 @@ internal static class SocketsHandlerFactory
     private const int ProbesMax = 3;
     private const double ConnectTimeoutFraction = 0.9;
 
-    public static SocketsHttpHandler Create(NetcdClientOptions options, TlsClientCertificate? certificate) => new()
+    public static SocketsHttpHandler Create(NetcdClientOptions options, ClientTls tls) => new()
     {
         UseProxy = options.Proxy is not null,
         Proxy = options.Proxy,
         UseCookies = false,
         AllowAutoRedirect = false,
         ConnectTimeout = ConnectTimeoutOf(options),
-        SslOptions = TrustedCas.OfServers(options.Authorities).CreateClientOptions(certificate?.Context),
+        SslOptions = TrustedCas.OfServers(tls.Authorities).CreateClientOptions(tls.Prepared?.Context),
         ConnectCallback = static (context, cancellationToken) =>
             context.InitialRequestMessage.Options.TryGetValue(NetcdClientOptions.SocketFile, out var file)
                 ? UnixSocketEndpoint.ConnectAsync(file, cancellationToken)

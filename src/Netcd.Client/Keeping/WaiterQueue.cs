@@ -11,6 +11,9 @@ namespace Netcd.Client.Keeping;
 /// </remarks>
 internal sealed class WaiterQueue(NetcdClient client, string directory, TimeSpan timeToLive)
 {
+    /// <summary>Enough for a healthy cluster, so that a program that then exits leaves no key behind.</summary>
+    private static readonly TimeSpan DeleteWaitAfterCancel = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Joins the queue and waits until all earlier keys are gone. Retries through cluster outages.</summary>
     /// <exception cref="NetcdException">The cluster returned a permanent error.</exception>
     public async Task<KeepAliveKey> AcquireAsync(string name, CancellationToken cancellationToken)
@@ -59,6 +62,14 @@ internal sealed class WaiterQueue(NetcdClient client, string directory, TimeSpan
             {
                 return own;
             }
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            using var removed = new CancellationTokenSource();
+            var waiting = ClockDelay.WaitAsync(DeleteWaitAfterCancel, client.Time, removed.Token);
+            await Task.WhenAny(own.DisposeAsync().AsTask(), waiting).ConfigureAwait(false);
+            removed.Cancel();
+            throw;
         }
         catch
         {

@@ -31,7 +31,8 @@ public sealed class KeysClient
             .AddIfTrue("recursive", options.Recursive)
             .AddIfTrue("sorted", options.Sorted)
             .AddIfTrue("quorum", options.Quorum);
-        return SendAsync(new ClusterRequest(HttpMethod.Get, TargetOf(key) + query.ToQuery()), cancellationToken);
+        var request = new ClusterRequest(HttpMethod.Get, TargetOf(key) + query.ToQuery()) { IsLocalRead = !options.Quorum };
+        return SendAsync(request, cancellationToken);
     }
 
     /// <summary>Gets the value of a key, or null if the key does not exist.</summary>

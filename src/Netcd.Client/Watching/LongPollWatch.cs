@@ -9,9 +9,10 @@ namespace Netcd.Client.Watching;
 /// <remarks>Does not use streaming watches, because etcd's stop sending after they deliver an event from history.</remarks>
 internal sealed class LongPollWatch(ClusterConnection cluster, NetcdClientOptions options, string target, WatchOptions watchOptions)
 {
-    private static readonly TimeSpan IsolationCheckInterval = TimeSpan.FromSeconds(15);
-
     private readonly ExponentialBackOff _backOff = new(options.Time, options.LongestBackOff);
+
+    /// <summary>The index of the last change that was reported. The caller's index may lie in the future on purpose.</summary>
+    private ulong _seenIndex;
 
     public async IAsyncEnumerable<KeyChange> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -28,7 +29,7 @@ internal sealed class LongPollWatch(ClusterConnection cluster, NetcdClientOption
             }
 
             _backOff.Reset();
-            after = change.Index;
+            after = _seenIndex = change.Index;
             yield return change;
         }
     }
@@ -37,20 +38,26 @@ internal sealed class LongPollWatch(ClusterConnection cluster, NetcdClientOption
     /// <exception cref="NetcdException">A permanent error, such as missing read permission.</exception>
     private async Task<KeyChange?> PollAsync(ulong after, CancellationToken cancellationToken)
     {
-        var endpoint = cluster.Endpoints[0];
+        var endpoint = cluster.Members.Endpoints[0];
+        var member = cluster.Members.To(endpoint);
         var query = new FormBuilder().AddIfTrue("wait", value: true).AddIfTrue("recursive", watchOptions.Recursive).Add(
             "waitIndex", after + 1);
         var request = new ClusterRequest(HttpMethod.Get, target + query.ToQuery());
-        using var poll = cluster.LinkToDisposal(cancellationToken);
-        var isolationCheck = CancelIfIsolatedAsync(endpoint, poll);
+        using var poll = cluster.LinkTo(member, cancellationToken);
+        member.Monitor.AddWatches(1);
         try
         {
-            using var response = await cluster.SendStreamingAsync(endpoint, request, poll.Token).ConfigureAwait(false);
+            using var response = await cluster.SendStreamingAsync(member, request, call: null, poll.Token).ConfigureAwait(false);
+            var headers = ClusterConnection.HeadersOf(response);
+            if (new ClusterResponse(endpoint, response.StatusCode, headers, body: []) is { IsSuccess: true, HasStoreIndex: true } head
+                && head.StoreIndex < _seenIndex
+                && await FindRestoreAsync(_seenIndex, poll.Token).ConfigureAwait(false) is { } restored)
+            {
+                return restored;
+            }
+
             var reply = new ClusterResponse(
-                endpoint,
-                response.StatusCode,
-                ClusterConnection.HeadersOf(response),
-                await response.Content.ReadAsByteArrayAsync(poll.Token).ConfigureAwait(false));
+                endpoint, response.StatusCode, headers, await response.Content.ReadAsByteArrayAsync(poll.Token).ConfigureAwait(false));
             if (reply.IsSuccess)
             {
                 // A member that is stopping, or whose client is too slow, closes the response without an event.
@@ -78,30 +85,23 @@ internal sealed class LongPollWatch(ClusterConnection cluster, NetcdClientOption
         }
         finally
         {
-            poll.Cancel();
-            await isolationCheck.ConfigureAwait(false);
+            member.Monitor.AddWatches(-1);
         }
 
-        cluster.SkipEndpoint(endpoint);
+        cluster.Members.Skip(endpoint);
         return null;
     }
 
-    /// <summary>Cancels a poll if its member is isolated. Otherwise that would be indistinguishable from an idle key.</summary>
-    private async Task CancelIfIsolatedAsync(Uri endpoint, CancellationTokenSource poll)
+    /// <summary>Returns the state of a cluster that has gone back below an index. Its member would wait silently for that index.</summary>
+    private async Task<KeyChange?> FindRestoreAsync(ulong seen, CancellationToken cancellationToken)
     {
-        try
+        var loss = new NetcdException($"The cluster was restored or emptied: it is below index {seen}, which it had reached.", inner: null)
         {
-            do
-            {
-                await ClockDelay.WaitAsync(IsolationCheckInterval, options.Time, poll.Token).ConfigureAwait(false);
-            }
-            while (!await cluster.FailOverIfIsolatedAsync(endpoint, poll.Token).ConfigureAwait(false));
-            poll.Cancel();
-        }
-        catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
-        {
-            // The poll has completed, or the client was disposed.
-        }
+            ErrorCode = NetcdErrorCode.HistoryCleared,
+        };
+
+        // The member may only lag, so ask the quorum.
+        return await ResyncAsync(loss, cancellationToken).ConfigureAwait(false) is { } state && state.Index < seen ? state : null;
     }
 
     private static KeyChanged ToChange(KeyAnswer response) => new(response.Node.ModifiedIndex, response);
@@ -118,7 +118,7 @@ internal sealed class LongPollWatch(ClusterConnection cluster, NetcdClientOption
             var error = response.IsSuccess ? default : ErrorJson.Read(response.Body);
             if (error.Code == NetcdErrorCode.RaftInternal)
             {
-                cluster.SkipEndpoint(response.Endpoint); // It may be partitioned from the others.
+                cluster.Members.Skip(response.Endpoint); // It may be partitioned from the others.
                 return null;
             }
 

@@ -4,6 +4,7 @@ using Netcd.Client;
 using Netcd.Ctl.CommandLine;
 using Netcd.Platform;
 using Netcd.Platform.Tls;
+using Netcd.SharedSource.Clients;
 using Netcd.SharedSource.X509;
 
 namespace Netcd.Ctl.Connections;
@@ -12,7 +13,7 @@ namespace Netcd.Ctl.Connections;
 /// Loads certificates from <c>--ca-file</c>, <c>--cert-file</c> and <c>--key-file</c>, from their v3 etcdctl aliases, or from their
 /// environment variables.
 /// </summary>
-/// <remarks>Each file is read only once, because it may be a pipe.</remarks>
+/// <remarks>The files are read again for each new connection, unless they are pipes.</remarks>
 internal static class CertificateFlags
 {
     private const string RsaOid = "1.2.840.113549.1.1.1";
@@ -43,15 +44,18 @@ internal static class CertificateFlags
 
         if (certificate.Length > 0)
         {
-            var (chain, keyPem) = (Read(certificate), Read(key));
-            options = options with
-            {
-                Certificate = LoadPair(chain, keyPem, $"[key: {key}, cert: {certificate}]"),
-                Intermediates = [.. LoadAll(chain, certificate).Skip(1)],
-            };
+            var own = new PemFiles([certificate, key], [Read(certificate), Read(key)], texts =>
+                [LoadPair(texts[0], texts[1], $"[key: {key}, cert: {certificate}]"), .. LoadAll(texts[0], certificate).Skip(1)]);
+            options = options with { Certificate = own.First[0], Intermediates = [.. own.First.Skip(1)], CertificateProvider = own.Read };
         }
 
-        return caFile.Length == 0 ? options : options with { Authorities = LoadAll(Read(caFile), caFile) };
+        if (caFile.Length == 0)
+        {
+            return options;
+        }
+
+        var authorities = new PemFiles([caFile], [Read(caFile)], texts => LoadAll(texts[0], caFile));
+        return options with { Authorities = authorities.First, AuthoritiesProvider = authorities.Read };
     }
 
     private static string FileOf(Invocation call, params string[] flags) =>

@@ -8,6 +8,11 @@ internal sealed class CurlPrinter(HttpMessageHandler next, TextWriter output) : 
 {
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        if (request.Options.TryGetValue(NetcdClientOptions.HealthCheck, out _))
+        {
+            return await base.SendAsync(request, cancellationToken);
+        }
+
         var body = request.Content is { } content
             ? $" -d {GoQuote.Quote(await content.ReadAsByteArrayAsync(cancellationToken))}"
             : "";

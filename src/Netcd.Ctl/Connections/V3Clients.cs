@@ -21,6 +21,8 @@ internal static class V3Clients
         Authorities = v3.Options.Authorities,
         Certificate = v3.Options.Certificate,
         Intermediates = v3.Options.Intermediates,
+        AuthoritiesProvider = v3.Options.AuthoritiesProvider,
+        CertificateProvider = v3.Options.CertificateProvider,
         Proxy = v3.Options.Proxy,
     });
 
@@ -37,6 +39,8 @@ internal static class V3Clients
             Authorities = v2.Authorities,
             Certificate = v2.Certificate,
             Intermediates = v2.Intermediates,
+            AuthoritiesProvider = v2.AuthoritiesProvider,
+            CertificateProvider = v2.CertificateProvider,
             ConnectTimeout = v2.ConnectTimeout,
             Proxy = v2.Proxy,
             Time = v2.Time,

@@ -9,6 +9,9 @@ internal interface IKeySource : IDisposable
     /// <summary>The members that it reads from.</summary>
     IReadOnlyList<Uri> Endpoints { get; }
 
+    /// <summary>Tells a deletion of all keys from a cluster that has lost them.</summary>
+    KeyLossDetector Losses { get; }
+
     /// <summary>Reads the keys once. Reports a failure or a timeout in the result.</summary>
     Task<KeySnapshot> ReadAsync(TimeSpan timeout, CancellationToken cancellationToken);
 

@@ -14,6 +14,8 @@ internal sealed class V2KeySource(string directory, NetcdClientOptions options) 
 
     public IReadOnlyList<Uri> Endpoints => options.Endpoints;
 
+    public KeyLossDetector Losses { get; } = new();
+
     public async Task<KeySnapshot> ReadAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var deadline = new CancellationTokenSource(timeout, options.Time);
@@ -22,11 +24,16 @@ internal sealed class V2KeySource(string directory, NetcdClientOptions options) 
         {
             var readOptions = new ReadOptions { Recursive = true, Quorum = true };
             var response = await _client.Keys.GetAsync(Root, readOptions, linked.Token).ConfigureAwait(false);
-            return new KeySnapshot(ValuesOf(DirectoryContent.Empty.After(new KeyResync(response.StoreIndex, response.Node, Loss: null))));
+            return SnapshotOf(DirectoryContent.Empty.After(new KeyResync(response.StoreIndex, response.Node, Loss: null)));
+        }
+        catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
+        {
+            var snapshot = SnapshotOf(DirectoryContent.Empty.After(new KeyResync(missing.Index, Node: null, Loss: null)));
+            return snapshot with { Failure = snapshot.Failure ?? missing };
         }
         catch (NetcdException failure)
         {
-            return new KeySnapshot(failure.ErrorCode == NetcdErrorCode.KeyNotFound ? ValuesOf(DirectoryContent.Empty) : null, failure);
+            return new KeySnapshot(Values: null, failure);
         }
         catch (OperationCanceledException)
         {
@@ -46,7 +53,15 @@ internal sealed class V2KeySource(string directory, NetcdClientOptions options) 
                 await foreach (var change in _client.Keys.WatchAsync(Root, watchOptions, cancellationToken).ConfigureAwait(false))
                 {
                     content = content.After(change);
-                    onKeys(ValuesOf(content));
+                    var (values, loss) = SnapshotOf(content);
+                    if (values is not null)
+                    {
+                        onKeys(values);
+                    }
+                    else if (change is KeyResync)
+                    {
+                        onFailure(loss!);
+                    }
                 }
             }
             catch (NetcdException error)
@@ -61,6 +76,7 @@ internal sealed class V2KeySource(string directory, NetcdClientOptions options) 
 
     public void Dispose() => _client.Dispose();
 
-    private static Dictionary<string, string> ValuesOf(DirectoryContent content) =>
-        content.Keys.ToDictionary(key => key.Key, key => key.Value.Value ?? "", StringComparer.Ordinal);
+    private KeySnapshot SnapshotOf(DirectoryContent content) => Losses.Check(content.Keys.Count, (long)content.Index) is { } loss
+        ? new KeySnapshot(Values: null, loss)
+        : new KeySnapshot(content.Keys.ToDictionary(key => key.Key, key => key.Value.Value ?? "", StringComparer.Ordinal));
 }

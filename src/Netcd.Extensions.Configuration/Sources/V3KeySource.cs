@@ -40,6 +40,8 @@ internal sealed class V3KeySource : IKeySource
 
     public IReadOnlyList<Uri> Endpoints => _client.Options.Endpoints;
 
+    public KeyLossDetector Losses { get; } = new();
+
     public async Task<KeySnapshot> ReadAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var deadline = new CancellationTokenSource(timeout, _client.Options.Time);
@@ -47,7 +49,9 @@ internal sealed class V3KeySource : IKeySource
         var failedAttempt = (_failedAttempt = NewSignal()).Task;
         try
         {
-            return new KeySnapshot((await ListAsync(linked.Token).ConfigureAwait(false)).Values);
+            var (revision, values) = await ListAsync(revision: 0, linked.Token).ConfigureAwait(false);
+            var loss = await FindLossAsync(revision, values, linked.Token).ConfigureAwait(false);
+            return new KeySnapshot(loss is null ? values : null, loss);
         }
         catch (NetcdV3Exception failure)
         {
@@ -69,9 +73,18 @@ internal sealed class V3KeySource : IKeySource
         {
             try
             {
-                var (revision, values) = await ListAsync(cancellationToken).ConfigureAwait(false);
-                onKeys(values);
-                await FollowAsync(revision, values, onKeys, cancellationToken).ConfigureAwait(false);
+                var failedAttempt = (_failedAttempt = NewSignal()).Task; // Also for a restart between the listing and the watch.
+                var (revision, values) = await ListAsync(revision: 0, cancellationToken).ConfigureAwait(false);
+                if (await FindLossAsync(revision, values, cancellationToken).ConfigureAwait(false) is { } loss)
+                {
+                    onFailure(loss);
+                }
+                else
+                {
+                    onKeys(values);
+                }
+
+                await FollowAsync(revision, values, onKeys, failedAttempt, cancellationToken).ConfigureAwait(false);
                 backoff = BackoffMin;
             }
             catch (NetcdV3Exception failure) when (
@@ -94,10 +107,33 @@ internal sealed class V3KeySource : IKeySource
 
     private static TaskCompletionSource<NetcdV3Exception> NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Sorts the keys, so that two keys for one setting give the same result after a watch as after a listing.</summary>
-    private async Task<(long Revision, SortedDictionary<string, string> Values)> ListAsync(CancellationToken cancellationToken)
+    /// <summary>A new cluster may have passed the old one's revision. Then it shows no keys at a revision that had some.</summary>
+    private async Task<Exception?> FindLossAsync(
+        long revision, SortedDictionary<string, string> values, CancellationToken cancellationToken)
     {
-        var listing = await _client.ListAsync(_children, cancellationToken: cancellationToken).ConfigureAwait(false);
+        if (values.Count == 0 && Losses.Revision is > 0 and var last && last <= revision)
+        {
+            try
+            {
+                if ((await ListAsync(last, cancellationToken).ConfigureAwait(false)).Values.Count == 0)
+                {
+                    return Losses.RecordLoss(revision);
+                }
+            }
+            catch (NetcdV3Exception failure) when (failure.Message == V3Errors.Compacted)
+            {
+                // Without proof of a loss, it is a deletion.
+            }
+        }
+
+        return Losses.Check(values.Count, revision);
+    }
+
+    /// <summary>Sorts the keys, so that two keys for one setting give the same result after a watch as after a listing.</summary>
+    private async Task<(long Revision, SortedDictionary<string, string> Values)> ListAsync(
+        long revision, CancellationToken cancellationToken)
+    {
+        var listing = await _client.ListAsync(_children, new V3RangeOptions { Revision = revision }, cancellationToken).ConfigureAwait(false);
         var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var entry in listing.Entries)
         {
@@ -127,11 +163,11 @@ internal sealed class V3KeySource : IKeySource
         long revision,
         SortedDictionary<string, string> values,
         Action<IReadOnlyDictionary<string, string>> onKeys,
+        Task failedAttempt,
         CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var failedAttempt = (_failedAttempt = NewSignal()).Task;
-        var options = new V3WatchOptions { StartRevision = revision + 1 };
+        var options = new V3WatchOptions { StartRevision = revision + 1, ContinuesRead = true };
         List<Task> watches = [ApplyChangesAsync(_client.WatchAsync(_children, options, stop.Token), values, onKeys, stop.Token)];
         if (_rootKey is { } key)
         {
@@ -183,7 +219,10 @@ internal sealed class V3KeySource : IKeySource
             if (batch.Changes.Count > 0)
             {
                 await ReadRootKeyAsync(batch.Revision, values, cancellationToken).ConfigureAwait(false);
-                onKeys(values); // A batch has whole revisions, so a transaction is never seen in part.
+                if (Losses.Check(values.Count, batch.Revision) is null)
+                {
+                    onKeys(values); // A batch has whole revisions, so a transaction is never seen in part.
+                }
             }
         }
     }

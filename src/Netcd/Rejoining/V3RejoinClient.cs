@@ -79,6 +79,7 @@ internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login
             ConnectTimeout = timeout,
             RequestTimeout = timeout,
             ResponseBytesMax = RejoinClient.ResponseBytesMax,
+            HealthCheckInterval = Timeout.InfiniteTimeSpan,
             Wrap = UseOwnTls,
             OnTransientFailure = failure =>
             {

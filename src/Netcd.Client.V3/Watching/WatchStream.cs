@@ -1,0 +1,262 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using Grpc.Core;
+using Netcd.Client.V3.Connections;
+using Netcd.Client.V3.Messages;
+using Netcd.SharedSource.Clients;
+
+namespace Netcd.Client.V3.Watching;
+
+/// <summary>One gRPC stream with its watches. It ends with the last of them, and when the client leaves its member. Thread-safe.</summary>
+/// <remarks>
+/// A shared stream never waits for a reader: a watch whose queue is full moves to a stream of its own, which does. The client chooses the
+/// IDs on a shared stream, so that it can send many requests at once. It sends only one until the member has accepted an ID.
+/// </remarks>
+[SuppressMessage("Design", "CA1001", Justification = "Close releases them.")]
+internal sealed class WatchStream
+{
+    /// <summary>The watch ID of a response to a progress request, and of a refusal.</summary>
+    public const long AllWatches = -1;
+
+    /// <summary>Far above the IDs that a proxy would choose.</summary>
+    private const long FirstId = 1L << 30;
+
+    private readonly object _gate = new();
+    private readonly EndpointChannel _channel;
+    private readonly FailoverInvoker _invoker;
+    private readonly Dictionary<long, WatchSubscription> _watches = [];
+    private readonly Queue<long> _creating = []; // The IDs whose requests are sent. Members respond in this order.
+    private readonly Queue<long> _unsent = [];
+    private RpcStream<WatchResponse>? _stream;
+    private ProgressRequests? _progress;
+    private long _nextId = FirstId;
+    private bool _isShared;
+    private bool _acceptsIds;
+    private bool _isClosed;
+
+    private WatchStream(EndpointChannel channel, FailoverInvoker invoker, string token, bool isShared) =>
+        (_channel, _invoker, Token, _isShared) = (channel, invoker, token, isShared);
+
+    public string Token { get; }
+
+    /// <summary>Opens a stream with its first watch. A failure ends that watch.</summary>
+    public static WatchStream Open(EndpointChannel channel, FailoverInvoker invoker, string token, bool isShared, WatchSubscription first)
+    {
+        var stream = new WatchStream(channel, invoker, token, isShared);
+        _ = stream.RunAsync(first);
+        return stream;
+    }
+
+    /// <summary>Returns false if the stream takes no more watches.</summary>
+    public bool TryAdd(WatchSubscription subscription)
+    {
+        lock (_gate)
+        {
+            if (_isClosed || !_isShared)
+            {
+                return false;
+            }
+
+            Add(subscription);
+            return true;
+        }
+    }
+
+    /// <summary>Cancels a watch. Returns false if it is not on this stream.</summary>
+    public bool Remove(long id)
+    {
+        lock (_gate)
+        {
+            if (!_watches.Remove(id))
+            {
+                return false;
+            }
+
+            if (_watches.Count > 0)
+            {
+                _ = _stream!.TrySendAsync(new WatchRequest { CancelRequest = new() { WatchId = id } });
+                return true;
+            }
+
+            _isClosed = true;
+        }
+
+        _stream!.Dispose(); // A watch is added only to an open stream.
+        return true;
+    }
+
+    /// <summary>Moves a watch from a shared stream to its own, unless it has received events from that revision on.</summary>
+    public void MoveOut(long id, long revision)
+    {
+        WatchSubscription? subscription;
+        lock (_gate)
+        {
+            if (!_isShared || !_watches.TryGetValue(id, out subscription) || !subscription.TryDetach(revision))
+            {
+                return;
+            }
+        }
+
+        Remove(id);
+        Open(_channel, _invoker, Token, isShared: false, subscription);
+    }
+
+    public Task RequestProgressAsync() => _stream!.TrySendAsync(ProgressRequests.Message);
+
+    private void Add(WatchSubscription subscription)
+    {
+        var id = _nextId++;
+        _isClosed = !subscription.TryAttach(this, id) && _watches.Count == 0;
+        _watches.Add(id, subscription);
+        _unsent.Enqueue(id);
+        SendRequests();
+    }
+
+    private void SendRequests()
+    {
+        while ((_acceptsIds || _creating.Count == 0) && _unsent.TryDequeue(out var id))
+        {
+            if (_watches.TryGetValue(id, out var subscription))
+            {
+                var request = subscription.CreateRequest();
+                request.WatchId = _isShared ? id : request.WatchId;
+                _creating.Enqueue(id);
+                _ = _stream!.TrySendAsync(new WatchRequest { CreateRequest = request });
+            }
+        }
+    }
+
+    /// <summary>Adds the first watch before it returns to its caller.</summary>
+    private async Task RunAsync(WatchSubscription first)
+    {
+        Activity.Current = null; // The stream outlives the caller's trace.
+        using var lifetime = CancellationTokenSource.CreateLinkedTokenSource(_invoker.Disposed, _channel.Monitor.Left);
+        using var call = new MonitoredCall(monitor: null, isIdempotent: true, CancellationToken.None);
+        var failure = new RpcException(new Status(StatusCode.Unavailable, "the member closed the stream"));
+        _channel.Monitor.AddWatches(1);
+        try
+        {
+            _stream = new RpcAttempt(_channel, Token, requiresLeader: true, call)
+                .Open<WatchResponse>("etcdserverpb.Watch", "Watch", lifetime.Token);
+            _progress = new ProgressRequests(_invoker, _stream, FindProgressNeed);
+            lock (_gate)
+            {
+                Add(first);
+            }
+
+            while (!Volatile.Read(ref _isClosed) && await _stream.MoveNextAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                await Dispatch(_stream.Current).WaitAsync(lifetime.Token).ConfigureAwait(false);
+            }
+        }
+#pragma warning disable CA1031 // The top of a background task. The watches report the failure.
+        catch (Exception caught)
+#pragma warning restore CA1031
+        {
+            failure = caught as RpcException ?? new RpcException(new Status(StatusCode.Internal, caught.Message, caught));
+        }
+
+        if (_progress is null)
+        {
+            first.End(failure);
+        }
+
+        Close(failure);
+    }
+
+    /// <summary>Returns a task that completes when the next response may be read.</summary>
+    private Task Dispatch(WatchResponse response)
+    {
+        if (response.Events.Count > 0)
+        {
+            _channel.Monitor.RecordService(term: 0);
+        }
+
+        long id;
+        lock (_gate)
+        {
+            if (response is { WatchId: AllWatches, Created: false, Canceled: false, Events.Count: 0 })
+            {
+                DispatchProgress(response);
+                return Task.CompletedTask;
+            }
+
+            id = response.Created ? OnCreated(response) : _isShared ? response.WatchId : _watches.Keys.FirstOrDefault();
+            if (!_watches.TryGetValue(id, out var subscription))
+            {
+                return Task.CompletedTask;
+            }
+
+            if (!_isShared || !subscription.IsFull || response.Events.Count == 0)
+            {
+                subscription.Deliver(response);
+                return _isShared ? Task.CompletedTask : subscription.WaitForRoomAsync();
+            }
+        }
+
+        MoveOut(id, response.Events[0].Kv.ModRevision);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Returns the ID of the watch that was created or refused.</summary>
+    private long OnCreated(WatchResponse response)
+    {
+        if (!_creating.TryDequeue(out var id))
+        {
+            return AllWatches;
+        }
+
+        if (_isShared && !response.Canceled && !_acceptsIds)
+        {
+            _acceptsIds = _isShared = response.WatchId == id;
+            _channel.Watches.IgnoresWatchIds = !_acceptsIds;
+        }
+
+        while (!_isShared && _unsent.TryDequeue(out var waiting))
+        {
+            _watches.Remove(waiting, out var subscription);
+            subscription?.End(failure: null);
+        }
+
+        _isClosed |= _watches.Count == 0;
+        SendRequests();
+        return id;
+    }
+
+    private void DispatchProgress(WatchResponse response)
+    {
+        var followsPause = _progress!.OnResponse();
+        foreach (var subscription in _watches.Values)
+        {
+            subscription.OnProgress(response, followsPause);
+        }
+    }
+
+    private ProgressNeed FindProgressNeed()
+    {
+        lock (_gate)
+        {
+            return !_watches.Values.Any(static subscription => subscription.WantsProgress) ? ProgressNeed.None
+                : _acceptsIds ? ProgressNeed.FromMember
+                : ProgressNeed.FromMemberOrProxy;
+        }
+    }
+
+    private void Close(RpcException failure)
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            foreach (var subscription in _watches.Values.Where(subscription => subscription.IsOn(this)))
+            {
+                subscription.End(failure);
+            }
+
+            _watches.Clear();
+        }
+
+        _progress?.Dispose();
+        _stream?.Dispose();
+        _channel.Monitor.AddWatches(-1);
+    }
+}

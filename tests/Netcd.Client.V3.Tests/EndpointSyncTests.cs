@@ -21,7 +21,8 @@ public sealed class EndpointSyncTests
     [Fact]
     public void The_endpoint_in_use_changes_only_when_it_is_dropped()
     {
-        using var endpoints = new EndpointRotation(new NetcdV3ClientOptions { Endpoints = UrlsOf("http://b:1") }, certificate: null);
+        using var invoker = new FailoverInvoker(new NetcdV3ClientOptions { Endpoints = UrlsOf("http://b:1") });
+        var endpoints = invoker.Endpoints;
         var used = endpoints.Current;
 
         Assert.True(endpoints.Replace(UrlsOf("http://a:1 http://b:1 http://c:1")));

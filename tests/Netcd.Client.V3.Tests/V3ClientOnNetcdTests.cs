@@ -24,6 +24,12 @@ public static class V3ClientOnNetcdTests
     public sealed class Locks(Shared server) : V3LockContract(server);
 
     [Collection(Name)]
+    public sealed class Watches(Shared server) : V3WatchContract(server);
+
+    [Collection(Name)]
+    public sealed class Failover(Shared server) : V3FailoverContract(server);
+
+    [Collection(Name)]
     public sealed class Namespaces(Shared server) : V3NamespaceContract(server);
 
     [Collection(Name)]

@@ -85,6 +85,7 @@ public abstract class V3LockContract(SharedV3Server server) : V3ClientOnServer(s
 
         await impatient.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
+        await UntilContendersAsync(3);
         Assert.Null(await Client.TryLockAsync(Name, Long));
         Assert.Equal((3, false), (await CountContendersAsync(), second.IsCompleted));
         await first.DisposeAsync();

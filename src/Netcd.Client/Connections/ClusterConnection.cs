@@ -51,6 +51,11 @@ internal sealed class ClusterConnection : IDisposable
                     response.StatusCode,
                     HeadersOf(response),
                     await ReadBodyAsync(response.Content, timeout, call).ConfigureAwait(false));
+                if (reply.Status >= HttpStatusCode.InternalServerError)
+                {
+                    Members.OnServerError();
+                }
+
                 if (!IsUnavailable(reply))
                 {
                     Record(member, request, reply, call);

@@ -55,7 +55,6 @@ internal sealed class MemberConnection : IProbedConnection
             using var request = CreateRequest(isCallWaiting ? Health : Leader);
             request.Options.Set(NetcdClientOptions.HealthCheck, value: true);
             using var response = await SendAsync(request, cancellationToken).ConfigureAwait(false);
-            await response.Content.CopyToAsync(Stream.Null, cancellationToken).ConfigureAwait(false);
             return response.StatusCode < HttpStatusCode.InternalServerError;
         }
 #pragma warning disable CA1031 // The application's handlers run here too, in the background.

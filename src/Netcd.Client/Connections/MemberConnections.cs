@@ -12,6 +12,7 @@ internal sealed class MemberConnections : IDisposable
     private readonly Dictionary<Uri, MemberConnection> _connections = [];
     private Lazy<ConnectionPool> _pool; // For all endpoints.
     private volatile EndpointOrder _order;
+    private long? _renewedAt;
     private bool _isDisposed;
 
     public MemberConnections(NetcdClientOptions options)
@@ -62,6 +63,21 @@ internal sealed class MemberConnections : IDisposable
             if (_connections.GetValueOrDefault(connection.Endpoint) == connection)
             {
                 _order = _order.StartingWith(connection.Endpoint);
+            }
+        }
+    }
+
+    /// <summary>Connects anew after a server error at the only address, at most once a second.</summary>
+    /// <remarks>Behind a load balancer, each connection may lead to another member. So a probe says nothing about the others.</remarks>
+    public void OnServerError()
+    {
+        lock (_gate)
+        {
+            if (_order.All.Length == 1 && Timing.IsEnabled && !_isDisposed
+                && (_renewedAt is not { } last || _options.Time.GetElapsedTime(last) >= TimeSpan.FromSeconds(1)))
+            {
+                _renewedAt = _options.Time.GetTimestamp();
+                _pool.Value.Renew();
             }
         }
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.TestKit.Time;
 
 namespace Netcd.Client.Tests.Connections;
 
@@ -57,6 +58,27 @@ public sealed class FailOverTests
 
         Assert.False(failure.MayBeDone);
         Assert.Equal("http://a:1: error:0A000412:SSL routines::sslv3 alert bad certificate", failure.Message);
+    }
+
+    [Theory]
+    [InlineData(500)]
+    [InlineData(503)]
+    public async Task Behind_one_address_a_server_error_leads_to_a_new_connection(int status)
+    {
+        using var cutOff = new FakeMembers(("a", () => FakeMembers.Respond((HttpStatusCode)status, "")));
+        using var healthy = new FakeMembers(("a", FakeMembers.Found));
+        var balancer = new Queue<FakeMembers>([cutOff, healthy]);
+        using var client = new NetcdClient(new NetcdClientOptions
+        {
+            Endpoints = [new Uri("http://a:1")],
+            Time = new TestClock(DateTimeOffset.UnixEpoch),
+            Wrap = _ => balancer.Dequeue(),
+        });
+
+        await Assert.ThrowsAnyAsync<NetcdException>(() => client.Keys.SetAsync("/a", "1"));
+        await client.Keys.SetAsync("/a", "1");
+
+        Assert.Equal((1, 1), (cutOff.CalledHosts.Count, healthy.CalledHosts.Count));
     }
 
     [Fact]

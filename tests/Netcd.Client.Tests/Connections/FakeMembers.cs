@@ -30,6 +30,7 @@ internal sealed class FakeMembers(params IEnumerable<(string Host, Func<HttpResp
     public NetcdClient Connect() => new(new NetcdClientOptions
     {
         Endpoints = [.. _members.Keys.Select(host => new Uri($"http://{host}:1"))],
+        HealthCheckInterval = Timeout.InfiniteTimeSpan, // Probes would appear among the calls.
         Wrap = _ => this,
     });
 

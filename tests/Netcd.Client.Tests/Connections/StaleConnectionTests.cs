@@ -15,7 +15,11 @@ public sealed class StaleConnectionTests
         using var listener = new TcpListener(IPAddress.Loopback, port);
         listener.Start();
         var serving = Task.Run(async () => await ServeOneRequestAsync(listener) + await ServeOneRequestAsync(listener));
-        using var client = new NetcdClient(new Uri($"http://127.0.0.1:{port}"));
+        using var client = new NetcdClient(new NetcdClientOptions
+        {
+            Endpoints = [new Uri($"http://127.0.0.1:{port}")],
+            HealthCheckInterval = Timeout.InfiniteTimeSpan, // The listener expects exactly these connections.
+        });
 
         Assert.Equal("1", await client.Keys.FindValueAsync("/a"));
         Assert.Equal("1", await client.Keys.FindValueAsync("/a"));

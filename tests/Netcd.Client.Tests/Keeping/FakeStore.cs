@@ -18,6 +18,12 @@ internal sealed class FakeStore(ClientSimulation simulation, Random random)
     /// <summary>Responds to a request: immediately, or for a watch when its event occurs.</summary>
     public void Handle(HttpMethod method, Uri target, string form, Action<HttpResponseMessage> respond)
     {
+        if (target.AbsolutePath is "/health" or "/v2/members/leader")
+        {
+            respond(new HttpResponseMessage(HttpStatusCode.OK));
+            return;
+        }
+
         var key = target.AbsolutePath["/v2/keys".Length..];
         var query = HttpUtility.ParseQueryString(method == HttpMethod.Get || method == HttpMethod.Delete ? target.Query : form);
         if (query["wait"] == "true")

@@ -26,23 +26,13 @@ internal sealed class ConnectionPool : HttpMessageHandler
 
     public HttpMessageInvoker Invoker { get; }
 
+    /// <summary>Sends later requests on new connections. Those in progress go on.</summary>
+    public void Renew() => Replace(_current);
+
     /// <summary>Closes each connection once its requests have ended. The application's handlers stay: it may use them again.</summary>
     public void Drain() => _current.Sockets.Dispose();
 
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-        _tls.CanChange ? SendWithCurrentTlsAsync(request, cancellationToken) : _current.Invoker.SendAsync(request, cancellationToken);
-
-    protected override void Dispose(bool disposing)
-    {
-        if (disposing)
-        {
-            _current.Invoker.Dispose();
-        }
-
-        base.Dispose(disposing);
-    }
-
-    private async Task<HttpResponseMessage> SendWithCurrentTlsAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -62,11 +52,21 @@ internal sealed class ConnectionPool : HttpMessageHandler
         }
     }
 
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            _current.Invoker.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
     private void Replace(Handlers outdated)
     {
         lock (_gate)
         {
-            if (_current != outdated)
+            if (_current != outdated || outdated.IsFinal)
             {
                 return;
             }
@@ -78,7 +78,7 @@ internal sealed class ConnectionPool : HttpMessageHandler
             }
             catch (InvalidOperationException failure)
             {
-                outdated.IsFinal = true; // The application's handler can be used only once, so the old certificates stay.
+                outdated.IsFinal = true; // The application's handler can be used only once, so it stays.
                 _tls.OnFailure?.Invoke(failure);
             }
         }

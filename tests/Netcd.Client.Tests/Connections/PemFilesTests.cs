@@ -1,0 +1,60 @@
+using Netcd.SharedSource.Clients;
+using Netcd.TestKit.Certificates;
+
+namespace Netcd.Client.Tests.Connections;
+
+/// <summary>Certificate files that change under a running client.</summary>
+public sealed class PemFilesTests : IDisposable
+{
+    private readonly CertificateFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void No_half_written_state_replaces_the_last_good_certificates()
+    {
+        var (own, renewed) = (_folder.Good, _folder.Authority.Issue("renewed"));
+        var options = new NetcdClientOptions().WithCaFile(_folder.Authority.File).WithCertificateFiles(own.CertFile, own.KeyFile);
+        using var source = SourceOf(options);
+        var first = source.Refresh();
+        var bundle = $"{_folder.UntrustedAuthority.Pem}\n{_folder.Authority.Pem}";
+
+        foreach (var (file, text) in (IEnumerable<(string, string?)>)
+        [
+            (_folder.Authority.File, ""), (_folder.Authority.File, null), (_folder.Authority.File, bundle[..^100]),
+            (own.CertFile, File.ReadAllText(renewed.CertFile)[..200]), (own.CertFile, File.ReadAllText(renewed.CertFile)),
+            (own.KeyFile, File.ReadAllText(renewed.KeyFile)[..60]),
+        ])
+        {
+            File.Delete(file);
+            if (text is not null)
+            {
+                File.WriteAllText(file, text);
+            }
+
+            Assert.Same(first, source.Refresh());
+        }
+
+        own.ReplaceBy(renewed);
+        File.WriteAllText(_folder.Authority.File, bundle);
+        var second = source.Refresh();
+
+        Assert.Equal(("CN=renewed", 2), (second.Certificate!.Subject, second.Authorities!.Count));
+        Assert.Same(second, source.Refresh());
+    }
+
+    [Fact]
+    public void Certificates_that_are_set_later_replace_the_files()
+    {
+        var options = new NetcdClientOptions().WithCaFile(_folder.Authority.File)
+            .WithCertificateFiles(_folder.Good.CertFile, _folder.Good.KeyFile);
+
+        using var copied = SourceOf(options with { UserName = "app" });
+        using var replaced = SourceOf(options with { Authorities = null, Certificate = null });
+
+        Assert.Equal((true, false), (copied.CanChange, replaced.CanChange));
+    }
+
+    private static ClientTlsSource SourceOf(NetcdClientOptions options) => new(
+        (options.Authorities, options.AuthoritiesProvider), (options.Certificate, options.Intermediates, options.CertificateProvider));
+}

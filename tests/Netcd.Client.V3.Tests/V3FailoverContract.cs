@@ -1,0 +1,143 @@
+using Netcd.Client.V3.Concurrency;
+using Netcd.Client.V3.Keys;
+using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Client.V3.Tests;
+
+/// <summary>A member that goes silent, and credentials that change. No timeout and no ping comes to the client's help.</summary>
+public abstract class V3FailoverContract(SharedV3Server server) : V3ClientOnServer(server)
+{
+    private static readonly V3LockOptions Long = new() { Ttl = TimeSpan.FromHours(1) };
+
+    [Fact]
+    public async Task Calls_that_end_by_their_own_token_leave_a_frozen_member()
+    {
+        using var relay = new FreezingRelay(Server.Port);
+        var client = OpenWithoutTimeouts(relay.Url, Server.Url);
+        await client.PutAsync(Prefix, "1");
+        relay.Freeze();
+
+        await Poll.UntilAsync("a get succeeds", TryGetAsync, () => "");
+
+        // Only a call to the frozen member is still pending at the next poll.
+        async Task<string?> TryGetAsync()
+        {
+            using var impatient = new CancellationTokenSource(TimeSpan.FromMilliseconds(300));
+            var get = client.GetStringAsync(Prefix, impatient.Token);
+            await ((Task)get).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            return get.IsCanceled ? null : await get;
+        }
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Watches_and_locks_move_with_the_client_and_a_write_is_not_repeated(int addresses)
+    {
+        using var relay = new FreezingRelay(Server.Port);
+        var client = addresses == 1 ? OpenWithoutTimeouts(relay.Url) : OpenWithoutTimeouts(relay.Url, Server.Url);
+        var held = await Client.LockAsync(Prefix + "lock", Long);
+        var waiting = client.LockAsync(Prefix + "lock", Long, Deadline);
+        await using var watch = client.WatchAsync(Prefix + "key", cancellationToken: Deadline).GetAsyncEnumerator();
+        await NextAsync(watch);
+        await Poll.UntilAsync(
+            "both contend", async () => (await Client.ListAsync(V3KeyRange.Prefix(Prefix))).Entries.Count == 2 ? "" : null, () => "");
+
+        (addresses == 1 ? relay.FreezeOpenConnections : (Action)relay.Freeze)();
+        var write = client.PutAsync(Prefix + "lost", "1", cancellationToken: Deadline);
+        await Client.PutAsync(Prefix + "key", "1");
+        await held.DisposeAsync();
+
+        Assert.Equal("1", Assert.Single((await NextAsync(watch)).Changes).Entry.Value);
+        await using var next = await waiting;
+        Assert.True((await Assert.ThrowsAsync<NetcdV3Exception>(() => write)) is { MayHaveBeenApplied: true, IsTransient: true });
+        Assert.Null(await client.GetAsync(Prefix + "lost", Deadline));
+    }
+
+    [Fact]
+    public async Task A_lost_lease_is_revoked_once_its_TTL_is_over_and_a_member_is_back()
+    {
+        using var relay = new TcpRelay(Server.Port);
+        var lost = await Open(OptionsOf(relay.Url) with { Time = Clock }).LockAsync(Prefix, Long);
+        await relay.CutAsync();
+        Clock.Jump(Long.Ttl * 0.95);
+        await UntilCanceledAsync(lost.Lost);
+        relay.Restore();
+
+        // Its holder may still be stopping.
+        await Clock.WaitForTimersAsync(Long.Ttl * 0.05);
+        Assert.NotNull(await Client.GetAsync(lost.Key));
+        Clock.Jump(Long.Ttl * 0.05);
+
+        await Poll.UntilAsync("the key is gone", FindGoneAsync, () => "");
+
+        async Task<string?> FindGoneAsync()
+        {
+            Clock.Advance(TimeSpan.FromMilliseconds(10)); // For a backoff.
+            return await Client.GetAsync(lost.Key) is null ? "" : null;
+        }
+    }
+
+    [Fact]
+    public async Task A_canceled_waiter_returns_without_a_member_and_leaves_the_queue_later()
+    {
+        using var relay = new TcpRelay(Server.Port);
+        using var impatient = new CancellationTokenSource();
+        await using var held = await Client.LockAsync(Prefix, Long);
+        var waiting = Open(OptionsOf(relay.Url)).LockAsync(Prefix, Long, impatient.Token);
+        await UntilKeysAsync(2);
+        await relay.CutAsync();
+
+        await impatient.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
+        relay.Restore();
+
+        await UntilKeysAsync(1);
+
+        Task UntilKeysAsync(int count) => Poll.UntilAsync(
+            $"{count} contend", async () => (await Client.ListAsync(V3KeyRange.Prefix(Prefix))).Entries.Count == count ? "" : null, () => "");
+    }
+
+    [Fact]
+    public async Task A_running_client_takes_new_certificate_files_and_a_new_password()
+    {
+        using var certificates = new CertificateFolder();
+        var (good, own, port) = (certificates.Good, certificates.UntrustedAuthority.Issue("own"), FreePorts.Take());
+        using var member = await ServerProcess.StartAsync(Server.Program, new ServerOptions
+        {
+            DataDir = certificates.Child("data"),
+            SecureClientPort = port,
+            Extra =
+            [
+                "--cert-file", good.CertFile, "--key-file", good.KeyFile, "--client-cert-auth", "--trusted-ca-file",
+                certificates.Authority.File, "--bcrypt-cost", "4",
+            ],
+        });
+        await member.EnableRootAsync("first");
+        var (caFile, refusals) = (certificates.Child("trusted.pem"), 0);
+        var passwords = new Queue<string?>([null, "first", "second"]);
+        File.Copy(certificates.UntrustedAuthority.File, caFile);
+        var client = Open(NetcdV3ClientOptions.Parse($"127.0.0.1:{port};CaFile={caFile};CertFile={own.CertFile};KeyFile={own.KeyFile}") with
+        {
+            UserName = "root",
+            PasswordProvider = _ => new(passwords.Peek() ?? throw new IOException(passwords.Dequeue())),
+            RequestTimeout = Timeout.InfiniteTimeSpan,
+            OnTransientFailure = _ => Interlocked.Increment(ref refusals),
+        });
+        var put = client.PutAsync("key", "1", cancellationToken: Deadline);
+        await Poll.UntilAsync("the provider and the handshake have failed", () => Volatile.Read(ref refusals) >= 2);
+
+        own.ReplaceBy(certificates.Authority.Issue("renewed"));
+        File.Copy(certificates.Authority.File, caFile, overwrite: true);
+        await put;
+        await client.Auth.UserChangePasswordAsync(new() { Name = "root", Password = "second" }, Deadline);
+        passwords.Dequeue();
+
+        Assert.Equal(1, (await client.GetAsync("key", Deadline))!.Version);
+    }
+
+    private NetcdV3Client OpenWithoutTimeouts(params string[] urls) =>
+        Open(OptionsOf(urls) with { RequestTimeout = Timeout.InfiniteTimeSpan, KeepAliveTime = Timeout.InfiniteTimeSpan });
+}

@@ -1,0 +1,142 @@
+using Netcd.Client.V3.Contents;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Transactions;
+using Netcd.Client.V3.Watching;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Client.V3.Tests;
+
+/// <summary>Watches that share a stream, and the live copy of a prefix, against any server.</summary>
+public abstract class V3WatchContract(SharedV3Server server) : V3ClientOnServer(server)
+{
+    private int _streams;
+
+    [Fact]
+    public async Task Many_watches_share_one_stream_and_each_gets_its_own_events()
+    {
+        var client = OpenCounting(Server.Url);
+
+        await CheckOwnEventsAsync(client, count: 200);
+
+        Assert.Equal(1, _streams);
+    }
+
+    /// <summary>etcd's gRPC proxy chooses the IDs itself, and may confirm watches in any order.</summary>
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task Behind_a_proxy_each_watch_gets_its_own_events()
+    {
+        using var directory = new TemporaryDirectory();
+        var address = $"127.0.0.1:{FreePorts.Take()}";
+        using var proxy = ChildProcess.Start(
+            ServerProgram.Etcd.Path,
+            ["grpc-proxy", "start", $"--endpoints={Server.Url}", $"--listen-addr={address}", $"--data-dir={directory.Path}"],
+            new Dictionary<string, string>());
+        var client = OpenCounting($"http://{address}");
+        await client.GetAsync(Prefix);
+
+        await CheckOwnEventsAsync(client, count: 10);
+
+        Assert.InRange(_streams, 10, 11);
+    }
+
+    [Fact]
+    public async Task A_reader_that_stops_delays_no_other_and_loses_no_event()
+    {
+        var (client, all) = (OpenCounting(Server.Url), V3KeyRange.Prefix(Prefix));
+        await using var stopped = client.WatchAsync(all, cancellationToken: Deadline).GetAsyncEnumerator();
+        await using var running = client.WatchAsync(all, cancellationToken: Deadline).GetAsyncEnumerator();
+        await Task.WhenAll(NextAsync(stopped), NextAsync(running));
+        var revisions = new List<long>();
+
+        for (var count = 0; count < 24; count++)
+        {
+            revisions.Add(await Client.PutAsync(Prefix + "large", new byte[300_000]));
+            Assert.Equal(revisions[^1], (await NextAsync(running)).Revision);
+        }
+
+        var seen = new List<long>();
+        while (seen.Count < revisions.Count)
+        {
+            seen.AddRange((await NextAsync(stopped)).Changes.Select(change => change.Entry.ModRevision));
+        }
+
+        Assert.Equal(revisions, seen);
+        Assert.Equal(2, _streams);
+    }
+
+    [Fact]
+    public async Task A_refused_compacted_or_future_watch_does_not_disturb_the_others()
+    {
+        var client = OpenCounting(Server.Url);
+        var old = await Client.PutAsync(Prefix, "1");
+        var now = await Client.PutAsync(Prefix, "2");
+        await Client.Keys.CompactAsync(new() { Revision = now });
+        await using var plain = client.WatchAsync(Prefix, cancellationToken: Deadline).GetAsyncEnumerator();
+        await using var future = client.WatchAsync(Prefix, new() { StartRevision = now + 2 }, Deadline).GetAsyncEnumerator();
+        var refused = client.Watch(new() { Key = V3KeyRange.Of("b").Key, RangeEnd = V3KeyRange.Of("a").Key }).CountAsync(Deadline).AsTask();
+        var compacted = client.WatchAsync(Prefix, new() { StartRevision = old }, Deadline).CountAsync().AsTask();
+        var emptied = client.WatchAsync(Prefix, new() { StartRevision = now + 9, ContinuesRead = true }, Deadline).CountAsync().AsTask();
+        await Task.WhenAll(NextAsync(plain), NextAsync(future));
+
+        Assert.Equal(0, (await Assert.ThrowsAsync<WatchCanceledException>(() => refused)).CompactRevision);
+        Assert.Equal(now, (await Assert.ThrowsAsync<WatchCanceledException>(() => compacted)).CompactRevision);
+        Assert.Contains("restored", (await Assert.ThrowsAsync<WatchCanceledException>(() => emptied)).Message, StringComparison.Ordinal);
+        await Client.PutAsync(Prefix, "3");
+        await Client.PutAsync(Prefix, "4");
+
+        Assert.Equal("3", (await NextAsync(plain)).Changes[0].Entry.Value);
+        Assert.Equal("4", (await NextAsync(future)).Changes[0].Entry.Value);
+    }
+
+    [Fact]
+    public async Task A_live_copy_shows_whole_transactions_and_outlasts_a_compaction()
+    {
+        using var relay = new TcpRelay(Server.Port);
+        await Client.PutAsync(Prefix + "b", "1");
+        var view = Open(OptionsOf(relay.Url)).WithNamespace(Prefix);
+        await using var contents = PrefixContent.WatchAsync(view, prefix: "", Deadline).GetAsyncEnumerator();
+        var first = await NextAsync(contents);
+
+        var moved = await Client.CommitAsync(new V3Transaction().Then(
+            V3Operation.Delete(Prefix + "b"), V3Operation.Put(Prefix + "c", "2"), V3Operation.Put(Prefix + "a", "3")));
+        var second = await NextAsync(contents);
+        await relay.CutAsync();
+        await Client.DeleteAsync(Prefix + "c");
+        await Client.Keys.CompactAsync(new() { Revision = await Client.PutAsync(Prefix + "d", "4") });
+        relay.Restore();
+        var third = await NextAsync(contents);
+
+        Assert.Equal(["b=1", "a=3 c=2", "a=3 d=4"], ((PrefixContent[])[first, second, third]).Select(Describe));
+        Assert.Equal(moved.Revision, second.Revision);
+
+        static string Describe(PrefixContent content) =>
+            string.Join(' ', content.Entries.Values.Select(entry => $"{entry.Key}={entry.Value}"));
+    }
+
+    /// <summary>Starts the watches at once, ends every second one, and writes to the others.</summary>
+    private async Task CheckOwnEventsAsync(NetcdV3Client client, int count)
+    {
+        var start = new V3WatchOptions { StartRevision = await Client.PutAsync(Prefix, "") + 1 };
+        var watches = Enumerable.Range(0, count).Select(n => client.WatchAsync($"{Prefix}{n}", start, Deadline).GetAsyncEnumerator())
+            .ToArray();
+        await Task.WhenAll(watches.Select(NextAsync));
+        var kept = Enumerable.Range(0, count / 2).Select(half => 2 * half).ToArray();
+        await Task.WhenAll(kept.Select(n => watches[n + 1].DisposeAsync().AsTask()));
+
+        await Client.CommitAsync(new V3Transaction().Then([.. kept.Select(n => V3Operation.Put($"{Prefix}{n}", $"{n}"))]));
+
+        foreach (var n in kept)
+        {
+            Assert.Equal($"{n}", Assert.Single((await NextAsync(watches[n])).Changes).Entry.Value);
+            await watches[n].DisposeAsync();
+        }
+    }
+
+    /// <summary>On a busy machine, a health check could move the watches to a new stream.</summary>
+    private NetcdV3Client OpenCounting(string url) => Open(OptionsOf(url) with
+    {
+        HealthCheckInterval = Timeout.InfiniteTimeSpan,
+        Wrap = next => new InterceptingHandler(next, "Watch/Watch", () => Interlocked.Increment(ref _streams) < 0),
+    });
+}

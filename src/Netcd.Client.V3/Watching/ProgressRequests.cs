@@ -13,7 +13,7 @@ internal enum ProgressNeed
 }
 
 /// <summary>Asks for the revision on a watch stream. Members report it only every ten minutes, and may compact more often.</summary>
-internal sealed class ProgressRequests : IDisposable
+internal sealed class ProgressRequests(FailoverInvoker invoker, RpcStream<WatchResponse> stream, Func<ProgressNeed> findNeed)
 {
     public static readonly WatchRequest Message = new() { ProgressRequest = new WatchProgressRequest() };
 
@@ -23,63 +23,46 @@ internal sealed class ProgressRequests : IDisposable
     /// <summary>The gRPC proxy of an older etcd crashes at a progress request. It reports the version of the members behind it.</summary>
     private static readonly Version SafeFrom = new(3, 4, 19);
 
-    private readonly FailoverInvoker _invoker;
-    private readonly RpcStream<WatchResponse> _stream;
-    private readonly Func<ProgressNeed> _findNeed;
-    private readonly ITimer _timer;
-    private TimeSpan _pause = Interval;
-    private long? _respondedAt;
+    private volatile TaskCompletionSource? _response;
     private bool? _isSafe;
 
-    public ProgressRequests(FailoverInvoker invoker, RpcStream<WatchResponse> stream, Func<ProgressNeed> findNeed)
+    /// <summary>Sends a request after each pause, until the stream is closed. Never throws.</summary>
+    public async Task RunAsync(CancellationToken closed)
     {
-        (_invoker, _stream, _findNeed) = (invoker, stream, findNeed);
-        _timer = invoker.Options.Time.CreateTimer(state => _ = SendAsync(), state: null, Interval, Timeout.InfiniteTimeSpan);
-    }
-
-    /// <summary>Records a response. Returns whether the member has had time since the last one to send what it had left.</summary>
-    public bool OnResponse()
-    {
-        var time = _invoker.Options.Time;
-        if (_respondedAt is { } last && time.GetElapsedTime(last) < Interval / 2)
+        var time = invoker.Options.Time;
+        while (!closed.IsCancellationRequested)
         {
-            return false;
-        }
+            await Task.Delay(Interval, time, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var need = closed.IsCancellationRequested ? ProgressNeed.None : findNeed();
+            if (need == ProgressNeed.None
+                || (need == ProgressNeed.FromMemberOrProxy && (_isSafe ??= await IsSafeAsync(closed).ConfigureAwait(false)) != true))
+            {
+                continue;
+            }
 
-        (_respondedAt, _pause) = (time.GetTimestamp(), Interval);
-        _timer.Change(Interval, Timeout.InfiniteTimeSpan);
-        return true;
-    }
-
-    public void Dispose() => _timer.Dispose();
-
-    private async Task SendAsync()
-    {
-        var need = _findNeed();
-        if (need == ProgressNeed.FromMemberOrProxy)
-        {
-            _isSafe ??= await IsSafeAsync().ConfigureAwait(false);
-
-            // Back off while there is no response: a gRPC proxy sends none, and logs each request.
-            _pause = _pause * 2 < IntervalMax ? _pause * 2 : IntervalMax;
-        }
-
-        _timer.Change(_pause, Timeout.InfiniteTimeSpan);
-        if (need == ProgressNeed.FromMember || (need == ProgressNeed.FromMemberOrProxy && _isSafe == true))
-        {
-            await _stream.TrySendAsync(Message).ConfigureAwait(false);
+            // An etcd drops the request while a watch is catching up. A gRPC proxy drops and logs each, so that one gets fewer and fewer.
+            var response = (_response = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            for (var wait = Interval * 2; !response.IsCompleted && !closed.IsCancellationRequested;)
+            {
+                await stream.TrySendAsync(Message).ConfigureAwait(false);
+                await response.WaitAsync(wait, time, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                wait *= need == ProgressNeed.FromMemberOrProxy && wait < IntervalMax ? 2 : 1;
+            }
         }
     }
+
+    /// <summary>Records a response. Returns whether a pause precedes it, in which the member could send what it had left.</summary>
+    public bool OnResponse() => _response?.TrySetResult() == true;
 
     /// <summary>Returns null if the member did not respond.</summary>
-    private async Task<bool?> IsSafeAsync()
+    private async Task<bool?> IsSafeAsync(CancellationToken cancellationToken)
     {
         try
         {
-            var status = await new V3MaintenanceClient(_invoker).StatusAsync(CancellationToken.None).ConfigureAwait(false);
+            var status = await new V3MaintenanceClient(invoker).StatusAsync(cancellationToken).ConfigureAwait(false);
             return !Version.TryParse(status.Version, out var version) || version >= SafeFrom;
         }
-        catch (Exception failure) when (failure is NetcdV3Exception or ObjectDisposedException)
+        catch (Exception failure) when (failure is NetcdV3Exception or OperationCanceledException or ObjectDisposedException)
         {
             return failure.Message == V3Errors.PermissionDenied ? true : null; // Only later releases ask for a permission.
         }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
 using Netcd.Client.V3.Connections;
 using Netcd.Client.V3.Messages;
@@ -12,7 +11,6 @@ namespace Netcd.Client.V3.Watching;
 /// A shared stream never waits for a reader: a watch whose queue is full moves to a stream of its own, which does. The client chooses the
 /// IDs on a shared stream, so that it can send many requests at once. It sends only one until the member has accepted an ID.
 /// </remarks>
-[SuppressMessage("Design", "CA1001", Justification = "Close releases them.")]
 internal sealed class WatchStream
 {
     /// <summary>The watch ID of a response to a progress request, and of a refusal.</summary>
@@ -144,6 +142,7 @@ internal sealed class WatchStream
                 Add(first);
             }
 
+            _ = _progress.RunAsync(lifetime.Token);
             while (!Volatile.Read(ref _isClosed) && await _stream.MoveNextAsync(CancellationToken.None).ConfigureAwait(false))
             {
                 await Dispatch(_stream.Current).WaitAsync(lifetime.Token).ConfigureAwait(false);
@@ -162,6 +161,7 @@ internal sealed class WatchStream
         }
 
         Close(failure);
+        await lifetime.CancelAsync().ConfigureAwait(false);
     }
 
     /// <summary>Returns a task that completes when the next response may be read.</summary>
@@ -255,7 +255,6 @@ internal sealed class WatchStream
             _watches.Clear();
         }
 
-        _progress?.Dispose();
         _stream?.Dispose();
         _channel.Monitor.AddWatches(-1);
     }

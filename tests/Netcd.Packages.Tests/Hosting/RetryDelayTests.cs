@@ -44,6 +44,7 @@ public sealed class RetryDelayTests
             Endpoints = Endpoints,
             Time = _clock,
             RequestTimeout = Hour,
+            HealthCheckInterval = Timeout.InfiniteTimeSpan,
             Wrap = static _ => new Responder(static () => new(HttpStatusCode.Unauthorized)
             {
                 Content = new StringContent("""{"errorCode":110,"message":"The request requires user authentication","index":1}"""),
@@ -97,10 +98,11 @@ public sealed class RetryDelayTests
         Endpoints = Endpoints,
         Time = _clock,
         RequestTimeout = Hour,
+        HealthCheckInterval = Timeout.InfiniteTimeSpan,
         Wrap = _ => new Responder(respond),
     });
 
-    /// <summary>Waits until so many retries are scheduled. Timeouts are longer.</summary>
+    /// <summary>Waits until so many retries are scheduled. Timeouts are longer, and health checks are off.</summary>
     private async Task<TimeSpan[]> DelaysAsync(int count)
     {
         TimeSpan[] delays = [];

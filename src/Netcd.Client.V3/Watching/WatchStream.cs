@@ -209,7 +209,14 @@ internal sealed class WatchStream
         if (_isShared && !response.Canceled && !_acceptsIds)
         {
             _acceptsIds = _isShared = response.WatchId == id;
-            _channel.Watches.IgnoresWatchIds = !_acceptsIds;
+            _channel.Watches.CanShare &= _acceptsIds;
+        }
+
+        // An etcd whose refusal has the ID may be older than 3.4.8, and then reads no further request.
+        if (_isShared && response.Canceled && response.WatchId == id)
+        {
+            _channel.Watches.CanShare = false;
+            _isClosed = true;
         }
 
         while (!_isShared && _unsent.TryDequeue(out var waiting))

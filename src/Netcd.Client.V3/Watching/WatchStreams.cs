@@ -11,8 +11,8 @@ internal sealed class WatchStreams(EndpointChannel channel, FailoverInvoker invo
     private readonly object _gate = new();
     private WatchStream? _shared;
 
-    /// <summary>Whether the endpoint has shown that it chooses the IDs of watches itself, as etcd's gRPC proxy does.</summary>
-    public bool IgnoresWatchIds { get; set; }
+    /// <summary>False once the endpoint has shown that it needs a stream for each watch, as etcd's gRPC proxy does.</summary>
+    public bool CanShare { get; set; } = true;
 
     /// <summary>Asks the member for a watch, and waits for its first response. That stays unread.</summary>
     /// <exception cref="RpcException">The stream has ended first, or the wait was canceled.</exception>
@@ -47,7 +47,7 @@ internal sealed class WatchStreams(EndpointChannel channel, FailoverInvoker invo
 
     private void Add(WatchSubscription subscription, string token, bool isExclusive)
     {
-        if (isExclusive || IgnoresWatchIds)
+        if (isExclusive || !CanShare)
         {
             WatchStream.Open(channel, invoker, token, isShared: false, subscription);
             return;

@@ -108,6 +108,7 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "archive dismiss --backup-url s3://bucket/prod --history NAME",
         "undo /app/ --backup-url s3://bucket/prod --at 10m --dry-run",
         "undo /registry/ --namespace shop --backup-url s3://bucket/prod",
+        "undo /registry/ --namespace shop --only deployments/web --snapshot undo.db",
         "restore --backup-url s3://bucket/prod --output-dir new --initial-cluster n1=http://10.0.0.1:2380",
         "verify --data-dir /var/lib/etcd/default",
         "repair --data-dir /var/lib/etcd/default",

@@ -32,6 +32,9 @@ internal sealed class Terminal(Stream input, TextWriter output, TextWriter error
 
     public TextWriter Errors => errors;
 
+    /// <summary>Whether standard input is a terminal, so that a question may be asked.</summary>
+    public bool IsInputTerminal { get => field || (IsProcessConsole && !Console.IsInputRedirected); init; }
+
     /// <summary>Whether standard error is a terminal, so that progress may be shown.</summary>
     public bool IsErrorTerminal { get; init; }
 

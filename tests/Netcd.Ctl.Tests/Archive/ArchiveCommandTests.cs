@@ -479,6 +479,10 @@ public sealed class ArchiveCommandTests : IDisposable
     [InlineData("undo /registry/ --at 1h --namespace=", "takes one name")]
     [InlineData("undo /registry/ --namespace a,b", "takes one name")]
     [InlineData("undo /registry/ --namespace a --exact", "cannot be combined")]
+    [InlineData("undo /registry/ --namespace a --namespace b", "more than once")]
+    [InlineData("undo /registry/ --at 1h --only deployments/web", "--only needs --namespace")]
+    [InlineData("undo /registry/ --namespace a --only web", "a kind and a name")]
+    [InlineData("undo key --snapshot file", "cannot be combined")]
     [InlineData("undo /registry/ --at 1h --allow-conflicts", "needs --namespace")]
     public async Task A_mistake_is_named(string command, string message)
     {

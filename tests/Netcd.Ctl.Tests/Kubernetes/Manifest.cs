@@ -16,6 +16,16 @@ internal sealed class Manifest(params (int Number, string Name, object? Value)[]
         return new((1, "metadata", metadata), (2, "spec", spec), (3, "status", status));
     }
 
+    public static Manifest Service(string uid, int port) => Of(uid, spec: new((1, "ports[]", new Manifest((5, "nodePort", port)))));
+
+    public static Manifest Claim(string uid, string volume, bool isTerminating = false) =>
+        Of(uid, spec: new((3, "volumeName", volume)), isTerminating: isTerminating);
+
+    /// <summary>It is bound to a claim in prod.</summary>
+    public static Manifest Volume(string policy, string claim, string claimUid) => Of($"of-{claimUid}", spec: new(
+        (4, "claimRef", new Manifest((2, "namespace", "prod"), (3, "name", claim), (4, "uid", claimUid))),
+        (5, "persistentVolumeReclaimPolicy", policy)));
+
     public byte[] Encode(bool isJson) => isJson
         ? Encoding.UTF8.GetBytes($"{{\"apiVersion\":\"example.com/v1\",{ToJson()[1..]}\n")
         : [.. "k8s\0"u8, .. new Manifest((1, "typeMeta", new Manifest((1, "apiVersion", "v1"))), (2, "raw", this)).ToProtobuf()];

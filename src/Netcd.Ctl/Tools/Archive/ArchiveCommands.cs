@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive.Sources;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
@@ -11,6 +12,9 @@ namespace Netcd.Ctl.Tools.Archive;
 internal static class ArchiveCommands
 {
     private static readonly CommandFlag Api = new(FlagKind.Text, "api", "the API of the keys: v3 or v2", "v3") { Choices = ["v2", "v3"] };
+
+    private static readonly CommandFlag Snapshot =
+        new(FlagKind.Text, "snapshot", "read this `file` from snapshot save; without it and --backup-url, the cluster's old revisions");
 
     public static Command Group { get; } = new("archive", "read the continuous backup of --backup-url")
     {
@@ -38,7 +42,9 @@ internal static class ArchiveCommands
                 Flags =
                 [
                     .. ArchiveFlags.Source,
+                    Snapshot,
                     Api,
+                    new(FlagKind.Text, "namespace", "list the objects of this Kubernetes namespace, by kind and name"),
                     new(FlagKind.Text, "since", "the start: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
                     new(FlagKind.Text, "until", "the end, in the same form"),
                 ],
@@ -54,7 +60,7 @@ internal static class ArchiveCommands
         ],
     };
 
-    public static Command Undo { get; } = new("undo", "put the keys with a prefix back as a continuous backup has them")
+    public static Command Undo { get; } = new("undo", "put keys back from a continuous backup, a snapshot file or old revisions")
     {
         Arguments = "<prefix>",
         Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone. "
@@ -62,12 +68,14 @@ internal static class ArchiveCommands
         IsEtcdctlCommand = false,
         Flags =
         [
-            .. ArchiveFlags.Source, .. ArchiveFlags.PointInTime, Api,
+            .. ArchiveFlags.Source, Snapshot, .. ArchiveFlags.PointInTime, Api,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
             new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
             new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
-            new(FlagKind.Switch, "allow-conflicts", "with --namespace, also put back an object whose address, port or volume is taken"),
-            new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup does not come from"),
+            new(FlagKind.List, "only", "with --namespace, put back only this object, such as `deployments/web`, and what it owns"),
+            new(FlagKind.Switch, "allow-conflicts", "also put back a Kubernetes object that a check holds back, as for a taken port"),
+            new(FlagKind.Switch, "yes", "do not ask before Kubernetes objects are rewound without --namespace"),
+            new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup or the snapshot does not come from"),
             new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),
         ],
         Run = UndoCommand.RunAsync,
@@ -79,6 +87,14 @@ internal static class ArchiveCommands
         "v3" or "3" => false,
         var other => throw ArchiveFlags.Error($"--api is v2 or v3, not {other}"),
     };
+
+    public static void RequireSourceOfApi(Invocation call)
+    {
+        if (!UndoSource.NamesBackup(call) && IsV2(call))
+        {
+            throw ArchiveFlags.Error("--backup-url is missing: only a continuous backup has old v2 keys");
+        }
+    }
 
     public static void WritePoint(Utf8JsonWriter json, ArchivePoint point)
     {

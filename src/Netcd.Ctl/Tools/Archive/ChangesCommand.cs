@@ -1,8 +1,12 @@
+using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive.Sources;
+using Netcd.Ctl.Tools.Kubernetes;
+using Netcd.Ctl.Tools.Kubernetes.Objects;
 using Netcd.Ctl.Tools.Recovery;
-using Netcd.Mvcc.Requests;
 using Netcd.Server.Backup.Archive;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
@@ -10,22 +14,79 @@ using Netcd.Store.V2.Tree;
 namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>The <c>archive changes</c> command. Only a replay shows what a transaction or a lease has done.</summary>
-internal static class ChangesCommand
+internal sealed class ChangesCommand
 {
+    private readonly Invocation _call;
+    private readonly byte[] _prefix;
+    private readonly KeySelection _keys;
+    private readonly RegistryKeys? _registry;
+
+    private ChangesCommand(Invocation call)
+    {
+        _call = call;
+        if (NamespaceFlags.NamespaceOf(call) is not { } space)
+        {
+            _prefix = ArgumentBytes.Encode(call.Argument(index: 0, "a key or a prefix is required"));
+            _keys = KeySelection.Of(V3KeyRange.Prefix(_prefix));
+            return;
+        }
+
+        _registry = ArchiveCommands.IsV2(call)
+            ? throw ArchiveFlags.Error("--namespace cannot be combined with --api v2")
+            : RegistryKeys.Of(ArgumentBytes.Encode(call.Arguments is [var typed, ..] ? typed : "/registry/"));
+        _prefix = ArgumentBytes.Encode(_registry.Prefix);
+        _keys = _registry.Select(key => key == space || (key.Namespace == space.Name && !key.IsEphemeral));
+    }
+
     public static Task<int> RunAsync(Invocation call)
     {
-        var prefix = ArgumentBytes.Encode(call.Argument(index: 0, "a key or a prefix is required"));
-        var since = ArchiveFlags.TimeOf(call, "since");
-        var until = new PointInTime { Time = ArchiveFlags.TimeOf(call, "until"), MayBeEarly = true };
-        var isV2 = ArchiveCommands.IsV2(call);
-        return ArchiveSession.RunAsync(call, session =>
+        var command = new ChangesCommand(call);
+        ArchiveCommands.RequireSourceOfApi(call);
+        return UndoSource.NamesBackup(call) ? command.ListBackupAsync() : command.ListRevisionsAsync();
+    }
+
+    private async Task<int> ListRevisionsAsync()
+    {
+        if (_call.Flags.IsGiven("since") || _call.Flags.IsGiven("until"))
+        {
+            throw ArchiveFlags.Error("--since and --until need --backup-url: only a continuous backup has times");
+        }
+
+        using var client = V3Clients.Open(_call);
+        try
+        {
+            return await UndoSource.RunAsync(_call, client, _prefix, async source =>
+            {
+                await source.OpenAsync(new UndoReport(_call));
+                await source.MoveToAsync(source.Oldest);
+                await source.ReadLaterAsync(_keys, change =>
+                {
+                    var point = UndoPoint.Of(change.Pair.ModRevision);
+                    Print(point, user: "", ArgumentBytes.Decode(change.Pair.Key.Span), change.IsDeletion, ObjectChangeOf(change));
+                    return true;
+                });
+                return ExitCode.Success;
+            });
+        }
+        catch (NetcdV3Exception problem)
+        {
+            throw ApiChoice.ErrorOf(problem);
+        }
+    }
+
+    private Task<int> ListBackupAsync()
+    {
+        var since = ArchiveFlags.TimeOf(_call, "since");
+        var until = new PointInTime { Time = ArchiveFlags.TimeOf(_call, "until"), MayBeEarly = true };
+        var isV2 = ArchiveCommands.IsV2(_call);
+        return ArchiveSession.RunAsync(_call, session =>
         {
             ArchivePoint? previous = null;
             foreach (var span in session.ReadHistory())
             {
                 if (previous is { } end && !(span.First.Time < since) && !until.IsBefore(end))
                 {
-                    call.Console.Errors.WriteLine($"The backup lacks the changes between {end} and {span.First}.");
+                    _call.Console.Errors.WriteLine($"The backup lacks the changes between {end} and {span.First}.");
                 }
 
                 previous = span.Last;
@@ -33,16 +94,16 @@ internal static class ChangesCommand
                 {
                     var start = until with { Time = (since ?? DateTimeOffset.UnixEpoch).AddMilliseconds(-1) };
                     using var replay = session.Replay(span, start, ArchiveSession.ScratchFolder);
-                    foreach (var (key, isDeletion) in isV2 ? ReadV2(replay, prefix, until) : ReadV3(replay, prefix, until))
+                    foreach (var (key, isDeletion, ofObject) in isV2 ? ReadV2(replay, _prefix, until) : ReadV3(replay, until))
                     {
                         session.EndProgress();
-                        Print(call, replay, isV2, key, isDeletion ? "DELETE" : "PUT");
+                        Print(UndoPoint.Of(replay.Point), replay.User, key, isDeletion, ofObject);
                     }
                 }
 
                 if (span.Damage is { } damage && !until.IsBefore(span.Last))
                 {
-                    call.Console.Errors.WriteLine($"The changes right after {span.Last} cannot be read. {damage}");
+                    _call.Console.Errors.WriteLine($"The changes right after {span.Last} cannot be read. {damage}");
                 }
             }
 
@@ -50,24 +111,15 @@ internal static class ChangesCommand
         });
     }
 
-    private static IEnumerable<(string Key, bool IsDeletion)> ReadV3(ArchiveReplay replay, byte[] prefix, PointInTime until)
-    {
-        var range = V3KeyRange.Prefix(prefix);
-        var keys = new KeyRange(range.Key.Memory, range.End.Memory);
-        for (var seen = replay.V3Store.CurrentRevision; replay.MoveNext(until);)
-        {
-            while (seen < replay.V3Store.CurrentRevision && replay.V3Store.ReadChanges(keys, seen + 1, 1, withPrevious: false) is { } batch)
-            {
-                seen = batch.Next - 1;
-                foreach (var (record, _) in batch.Changes)
-                {
-                    yield return (ArgumentBytes.Decode(record.Key), record.IsTombstone);
-                }
-            }
-        }
-    }
+    private IEnumerable<(string Key, bool IsDeletion, ObjectChange? OfObject)> ReadV3(ArchiveReplay replay, PointInTime until) =>
+        ReplayedChange.Read(replay, _keys, replay.Point.Revision, until).Select(change => (
+            ArgumentBytes.Decode(change.Record.Key), change.Record.IsTombstone,
+            _registry is null ? null : ObjectChangeOf(change.ReadValues())));
 
-    private static IEnumerable<(string Key, bool IsDeletion)> ReadV2(ArchiveReplay replay, byte[] directory, PointInTime until)
+    private ObjectChange? ObjectChangeOf(PastChange change) => _registry is null ? null : ObjectChange.Of(_registry, change);
+
+    private static IEnumerable<(string Key, bool IsDeletion, ObjectChange? OfObject)> ReadV2(
+        ArchiveReplay replay, byte[] directory, PointInTime until)
     {
         var path = V2Undo.PathOf(directory);
         for (var before = replay.V2Store.Peek(path); replay.MoveNext(until); before = replay.V2Store.Peek(path))
@@ -83,7 +135,7 @@ internal static class ChangesCommand
 
                 if (old?.ModifiedIndex != now?.ModifiedIndex)
                 {
-                    yield return (ArgumentBytes.Decode(node.Path.Span[KeySpaces.Client.Span.Length..]), now is null);
+                    yield return (ArgumentBytes.Decode(node.Path.Span[KeySpaces.Client.Span.Length..]), now is null, null);
                 }
 
                 var removed = (old?.Children ?? []).Where(child => now?.Child(child.Path.Name) is null);
@@ -93,17 +145,33 @@ internal static class ChangesCommand
         }
     }
 
-    private static void Print(Invocation call, ArchiveReplay replay, bool isV2, string key, string type)
+    private void Print(UndoPoint point, string user, string key, bool isDeletion, ObjectChange? ofObject)
     {
-        var (point, user) = (replay.Point, replay.User);
-        var line = $"{point.TimeText}  {(isV2 ? $"v2 index {point.V2Index}" : $"revision {point.Revision}")}  "
-            + $"{type} {SingleLine.Escape(key)}" + (user.Length > 0 ? $"  by {SingleLine.Escape(user)}" : "");
-        ResultPrinter.Print(call, line, json =>
+        var type = isDeletion ? "DELETE" : "PUT";
+        var position = point.Archived is not { } archived ? $"revision {point.Revision}"
+            : $"{archived.TimeText}  {(ArchiveCommands.IsV2(_call) ? $"v2 index {archived.V2Index}" : $"revision {archived.Revision}")}";
+        var line = $"{position}  {ofObject?.Type ?? type} {SingleLine.Escape(ofObject?.Key.KindAndName ?? key)}"
+            + (user.Length > 0 ? $"  by {SingleLine.Escape(user)}" : "");
+        ResultPrinter.Print(_call, line, json =>
         {
-            ArchiveCommands.WritePoint(json, point);
+            if (point.Archived is { } timed)
+            {
+                ArchiveCommands.WritePoint(json, timed);
+            }
+            else
+            {
+                json.WriteNumber("revision", point.Revision);
+            }
+
             json.WriteString("type", type);
             json.WriteString("key", RawText.Printable(key));
             json.WriteString("user", RawText.Printable(user));
+            if (ofObject is not null)
+            {
+                json.WriteString("change", ofObject.Type);
+                json.WriteString("kind", RawText.Printable(ofObject.Key.Kind));
+                json.WriteString("name", RawText.Printable(ofObject.Key.Name));
+            }
         });
     }
 }

@@ -1,23 +1,16 @@
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
-using Netcd.Mvcc;
+using Netcd.Ctl.Tools.Archive.Sources;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Archive;
 
-/// <summary>What every undo checks before it writes: that the backup is this cluster's, has the point in time, and fits.</summary>
+/// <summary>What every undo checks before it writes: that the source is this cluster's, has the point in time, and fits.</summary>
 internal static class UndoChecks
 {
-    public static async Task RequireOwnV3Async(
-        Invocation call, ArchiveSession session, (ArchiveSpan Span, MvccReader Store) archived, NetcdV3Client client, byte[] prefix,
-        UndoReport report)
-    {
-        if (!call.Flags.Switch("other-cluster") && !await UndoOrigin.IsOwnV3Async(session, archived.Span, archived.Store, client, prefix))
-        {
-            RefuseOtherCluster(report, archived.Span);
-        }
-    }
+    public static Task RequireOwnAsync(Invocation call, UndoSource source, NetcdV3Client client, byte[] prefix, UndoReport report) =>
+        call.Flags.Switch("other-cluster") ? Task.CompletedTask : source.RequireOwnAsync(client, prefix, report);
 
     public static void RefuseOtherCluster(UndoReport report, ArchiveSpan span) => report.Refuse(
         ExitCode.BadArguments,

@@ -1,9 +1,10 @@
-using System.Text;
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Tools.Archive.Sources;
 using Netcd.Ctl.Tools.Kubernetes;
+using Netcd.Ctl.Tools.Kubernetes.Objects;
 using Netcd.Server.Backup.Archive;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
@@ -11,43 +12,74 @@ using Netcd.Store.V2.Tree;
 namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>The <c>undo</c> command: writes the keys of a point in time into the running cluster, as new changes.</summary>
-/// <remarks>It reads the cluster before the backup, since a replay may take minutes. What changes from then on is left alone.</remarks>
+/// <remarks>It reads the cluster before the source, since a replay may take minutes. What changes from then on is left alone.</remarks>
 internal static class UndoCommand
 {
     private const string Repeat = "The command can be repeated.\n";
 
-    public static Task<int> RunAsync(Invocation call)
+    public static async Task<int> RunAsync(Invocation call)
     {
         var prefix = call.Argument(index: 0, "a key or a prefix is required") is { Length: > 0 } text
             ? ArgumentBytes.Encode(text)
             : throw ArchiveFlags.Error("the prefix is empty. To put back all keys, use restore");
         var (pointInTime, isV2) = (ArchiveFlags.PointInTimeOf(call), ArchiveCommands.IsV2(call));
-        var space = NamespaceUndo.NamespaceOf(call);
-        if (space is null ? call.Flags.Switch("allow-conflicts") : isV2 || call.Flags.Switch("exact"))
+        var space = NamespaceFlags.NamespaceOf(call);
+        RequireFittingFlags(call, pointInTime, isV2, hasNamespace: space is not null);
+        try
         {
-            throw ArchiveFlags.Error(
-                space is null ? "--allow-conflicts needs --namespace" : "--namespace cannot be combined with --exact or --api v2");
+            return await (isV2
+                ? ArchiveSession.RunAsync(call, session => RunV2Async(call, session, pointInTime, prefix))
+                : RunV3Async(call, pointInTime, prefix, space));
+        }
+        catch (NetcdV3Exception problem)
+        {
+            throw ApiChoice.ErrorOf(problem, Repeat);
+        }
+        catch (NetcdException problem)
+        {
+            throw new CommandException(ExitCode.ServerError, Repeat + FailureMessages.Describe(call, problem));
+        }
+    }
+
+    private static void RequireFittingFlags(Invocation call, PointInTime pointInTime, bool isV2, bool hasNamespace)
+    {
+        var isExact = call.Flags.Switch("exact");
+        if (hasNamespace && (isV2 || isExact))
+        {
+            throw ArchiveFlags.Error("--namespace cannot be combined with --exact or --api v2");
         }
 
-        return pointInTime == new PointInTime() && space is null
-            ? throw ArchiveFlags.Error("give the moment with --at, --revision or --v2-index; \"netcdctl archive changes\" helps to find it")
-            : ArchiveSession.RunAsync(call, async session =>
-            {
-                try
-                {
-                    return await (space is { } key ? NamespaceUndo.RunAsync(call, session, pointInTime, prefix, key)
-                        : isV2 ? RunV2Async(call, session, pointInTime, prefix)
-                        : RunV3Async(call, session, pointInTime, prefix));
-                }
-                catch (NetcdV3Exception problem)
-                {
-                    throw ApiChoice.ErrorOf(problem, Repeat);
-                }
-                catch (NetcdException problem)
-                {
-                    throw new CommandException(ExitCode.ServerError, Repeat + FailureMessages.Describe(call, problem));
-                }
-            });
+        if (!hasNamespace && call.Flags.IsGiven("only"))
+        {
+            throw ArchiveFlags.Error("--only needs --namespace");
+        }
+
+        if (!hasNamespace && (isV2 || !isExact) && call.Flags.Switch("allow-conflicts"))
+        {
+            throw ArchiveFlags.Error("--allow-conflicts needs --namespace, or --exact with a v3 key");
+        }
+
+        ArchiveCommands.RequireSourceOfApi(call);
+        if (!hasNamespace && pointInTime == new PointInTime() && !call.Flags.IsGiven("snapshot"))
+        {
+            throw ArchiveFlags.Error("give the moment with --at, --revision or --v2-index; \"netcdctl archive changes\" helps to find it");
+        }
+    }
+
+    private static async Task<int> RunV3Async(Invocation call, PointInTime pointInTime, byte[] prefix, ObjectKey? space)
+    {
+        var options = V2Session.OptionsOf(call);
+        using var client = V3Clients.Open(options);
+        if (space is not { } key)
+        {
+            return await UndoSource.RunAsync(
+                call, client, prefix, source => new V3UndoCommand(call, client, source, prefix).RunAsync(pointInTime, options));
+        }
+
+        var registry = new Registry(client, RegistryKeys.Of(prefix));
+        return await UndoSource.RunAsync(
+            call, client, ArgumentBytes.Encode(registry.Prefix),
+            source => new NamespaceUndo(call, UndoContext.Of(call, registry, source), key).RunAsync(pointInTime, options));
     }
 
     private static async Task<int> RunV2Async(Invocation call, ArchiveSession session, PointInTime pointInTime, byte[] prefix)
@@ -73,9 +105,14 @@ internal static class UndoCommand
 
         var latest = ReadLatestV2(session, prefix, report);
         await UndoChecks.RequireRoomAsync(
-            call, cluster.Client, $"{undo.TopKey.TrimEnd('/')}/", report, room => report.RehearseAsync(room, UndoAsync));
+            call, cluster.Client, $"{undo.TopKey.TrimEnd('/')}/", report, room => report.RehearseAsync(room.Add, UndoAsync));
         await UndoAsync();
-        return report.Finish(point);
+        if (wanted is null && !undo.ExistedAtStart)
+        {
+            report.NoteNeverExisted("the backup", undo.TopKey, UndoPoint.Of(point));
+        }
+
+        return report.Finish(UndoPoint.Of(point), lastStep: null);
 
         Task UndoAsync() => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time);
     }
@@ -115,26 +152,5 @@ internal static class UndoCommand
             report.Note($"Hidden keys that were created after the moment are left alone. {damage.Message}");
             return null;
         }
-    }
-
-    private static async Task<int> RunV3Async(Invocation call, ArchiveSession session, PointInTime pointInTime, byte[] prefix)
-    {
-        var options = V2Session.OptionsOf(call);
-        using var client = V3Clients.Open(options);
-        var report = new UndoReport(call);
-        var undo = new V3Undo(client, prefix, call.Flags.Switch("exact"), report, call.Clock);
-        var revision = await undo.ReadStartAsync();
-        using var guest = V3Clients.OpenV2AsGuest(client);
-        await UndoChecks.ChooseTimelineAsync(session, guest, report);
-        var span = UndoChecks.FindSpan(session, pointInTime, end => revision > end.Revision);
-        using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
-        await UndoChecks.RequireOwnV3Async(call, session, (span, replay.V3Store), client, prefix, report);
-        using var user = new NetcdClient(options);
-        await UndoChecks.RequireRoomAsync(
-            call, user, Encoding.UTF8.GetString(prefix), report, room => report.RehearseAsync(room, UndoAsync));
-        await UndoAsync();
-        return report.Finish(replay.Point);
-
-        Task UndoAsync() => undo.RunAsync(replay.V3Store);
     }
 }

@@ -1,17 +1,21 @@
 using Netcd.Client.V3;
+using Netcd.Ctl.Tools.Archive.Sources;
 using Netcd.Ctl.Tools.Batches;
-using Netcd.Mvcc;
 
 namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>Finds the leases of the keys that an undo puts back.</summary>
 /// <param name="client">The cluster.</param>
-/// <param name="archived">The state of the point in time.</param>
+/// <param name="source">It is at the point in time.</param>
 /// <param name="renewer">Grants the new leases.</param>
-internal sealed class UndoLeases(NetcdV3Client client, MvccReader archived, LeaseRenewer renewer)
+internal sealed class UndoLeases(NetcdV3Client client, UndoSource source, LeaseRenewer renewer)
 {
     private readonly Dictionary<long, long> _chosen = [];
     private readonly Dictionary<long, long> _grantedTtls = [];
+    private readonly HashSet<long> _ended = [];
+
+    /// <summary>Whether a key can get its lease, or a new one with the same TTL.</summary>
+    public async Task<bool> IsKnownAsync(long lease) => lease == 0 || await ReadGrantedTtlAsync(lease) > 0 || TtlOf(lease) > 0;
 
     /// <summary>A lease that has ended would be replaced, so another one with its TTL is as good.</summary>
     public async Task<bool> IsAsWantedAsync(long present, long wanted) => present == wanted
@@ -34,11 +38,11 @@ internal sealed class UndoLeases(NetcdV3Client client, MvccReader archived, Leas
         if (_chosen.TryGetValue(lease, out var chosen) && (await client.Leases.TimeToLiveAsync(new() { ID = chosen })).TTL <= 0)
         {
             _chosen.Remove(lease);
-            _grantedTtls[lease] = 0;
+            _ended.Add(lease);
         }
     }
 
-    private long TtlOf(long lease) => archived.Leases.TryFind(lease, out var old) ? old.TtlSeconds : 1;
+    private long TtlOf(long lease) => source.TtlOf(lease) ?? _grantedTtls.GetValueOrDefault(lease);
 
     /// <summary>Returns 0 for a lease that has ended.</summary>
     private async Task<long> ReadGrantedTtlAsync(long lease)
@@ -49,6 +53,6 @@ internal sealed class UndoLeases(NetcdV3Client client, MvccReader archived, Leas
             _grantedTtls[lease] = ttl = found.TTL > 0 ? found.GrantedTTL : 0;
         }
 
-        return ttl;
+        return _ended.Contains(lease) ? 0 : ttl;
     }
 }

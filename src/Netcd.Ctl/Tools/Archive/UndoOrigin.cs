@@ -32,19 +32,11 @@ internal static class UndoOrigin
         }
 
         // Keys keep their revisions. Unless those were raised, two young clusters may have an identical one.
-        var old = (await SampleAsync(V3KeyRange.All) ?? await SampleAsync(range))?.Kvs ?? [];
-        var matches = old.OrderBy(static pair => pair.ModRevision).Select(IsArchived).OfType<bool>().ToList();
-
-        // After the restore of a snapshot file, the cluster's own writes take revisions that the backup has used too.
-        var shared = matches.TakeWhile(static isArchived => isArchived).Count();
-        return matches.Contains(true) && (header.Revision >= span.First.Revision + Margin || shared == matches.Count
-            || (shared >= SharedKeysMin && shared > matches.Count / 2));
+        var matches = (await SampleAsync(client, prefix, archived.CurrentRevision)).Select(IsArchived).OfType<bool>().ToList();
+        return matches.Contains(true) && (header.Revision >= span.First.Revision + Margin || AreShared(matches));
 
         async Task<bool> HasAsync(long revision) =>
             await TryReadAsync(client, new() { Key = range.Key, Revision = revision, CountOnly = true }) is not null;
-
-        Task<RangeResponse?> SampleAsync(V3KeyRange keys) => TryReadAsync(
-            client, new() { Key = keys.Key, RangeEnd = keys.End, MaxModRevision = archived.CurrentRevision, Limit = SampleKeys });
 
         // Null if a compaction has taken what could be compared.
         bool? IsArchived(KeyValue pair) => archived.Range(new(KeyRange.Of(pair.Key.Memory)) { Revision = pair.ModRevision }) switch
@@ -57,6 +49,24 @@ internal static class UndoOrigin
 
         static KeyValue? PairOf(V3Result result) =>
             result is V3Result.Found { Keys: [var record] } ? KeyValue.Parser.ParseFrom(record.ReadStored()) : null;
+    }
+
+    /// <summary>Reads a few keys that have not changed after a revision, oldest first. With 0, it takes any.</summary>
+    public static async Task<List<KeyValue>> SampleAsync(NetcdV3Client client, byte[] prefix, long revisionMax)
+    {
+        var response = await ReadAsync(V3KeyRange.All) ?? await ReadAsync(V3KeyRange.Prefix(prefix));
+        return [.. response?.Kvs.OrderBy(static pair => pair.ModRevision) ?? Enumerable.Empty<KeyValue>()];
+
+        Task<RangeResponse?> ReadAsync(V3KeyRange keys) =>
+            TryReadAsync(client, new() { Key = keys.Key, RangeEnd = keys.End, MaxModRevision = revisionMax, Limit = SampleKeys });
+    }
+
+    /// <summary>After the restore of a snapshot file, the cluster's own writes take revisions that the source has used too.</summary>
+    /// <param name="matches">Whether the source has each key of a sample.</param>
+    public static bool AreShared(List<bool> matches)
+    {
+        var shared = matches.TakeWhile(static isArchived => isArchived).Count();
+        return shared == matches.Count || (shared >= SharedKeysMin && shared > matches.Count / 2);
     }
 
     /// <param name="session">The backup.</param>

@@ -1,7 +1,7 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive.Sources;
 using Netcd.Ctl.Tools.Recovery;
-using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Archive;
 
@@ -10,10 +10,13 @@ internal sealed class UndoReport(Invocation call)
 {
     private const int ValueCharsMax = 60;
 
-    private long _changes;
     private long _conflicts;
     private long _tooLarge;
-    private UndoSpace? _rehearsal;
+    private long _leasesEnded;
+    private Action<string, byte[]?, byte[]?>? _rehearsal;
+
+    /// <summary>The keys that were changed, or would be.</summary>
+    public long Changes { get; private set; }
 
     public bool IsDryRun => _rehearsal is not null || call.Flags.Switch("dry-run");
 
@@ -30,17 +33,17 @@ internal sealed class UndoReport(Invocation call)
     public void Refuse(int exitCode, string reason) =>
         Note(IsDryRun ? $"Note: {reason}" : throw new CommandException(exitCode, $"Error:  {reason}\nNothing was changed."));
 
-    /// <summary>Makes a silent dry run, whose changes go to <paramref name="room"/>.</summary>
-    public async Task RehearseAsync(UndoSpace room, Func<Task> undo)
+    /// <summary>Makes a silent dry run, which passes each key with its present and its wanted value to a function.</summary>
+    public async Task RehearseAsync(Action<string, byte[]?, byte[]?> onChange, Func<Task> undo)
     {
-        _rehearsal = room;
+        _rehearsal = onChange;
         await undo();
         _rehearsal = null;
     }
 
     /// <param name="key">The key.</param>
     /// <param name="present">Its value in the cluster; null if it has none.</param>
-    /// <param name="wanted">Its value in the backup; null if it has none.</param>
+    /// <param name="wanted">Its value in the source; null if it has none.</param>
     /// <param name="isConflict">Whether it was left alone.</param>
     public void Add(string key, byte[]? present, byte[]? wanted, bool isConflict)
     {
@@ -48,13 +51,13 @@ internal sealed class UndoReport(Invocation call)
         {
             if (!isConflict)
             {
-                _rehearsal.Add(key, present, wanted);
+                _rehearsal(key, present, wanted);
             }
 
             return;
         }
 
-        (_changes, _conflicts) = isConflict ? (_changes, _conflicts + 1) : (_changes + 1, _conflicts);
+        (Changes, _conflicts) = isConflict ? (Changes, _conflicts + 1) : (Changes + 1, _conflicts);
         var (sign, action) = isConflict ? ('!', "conflict")
             : present is null ? ('+', "create") : wanted is null ? ('-', "delete") : ('~', "update");
         var detail = isConflict ? ": changed meanwhile, and left alone"
@@ -71,9 +74,25 @@ internal sealed class UndoReport(Invocation call)
         Print('!', "tooLarge", key, ": too large for a request, and left alone");
     }
 
-    public int Finish(ArchivePoint point)
+    /// <summary>Reports a key that would never expire without its lease.</summary>
+    public void AddLeaseEnded(string key)
     {
-        var keys = Pluralizer.Keys(_changes);
+        if (_rehearsal is null)
+        {
+            _leasesEnded++;
+            Print('!', "leaseEnded", key, ": its lease has ended, and its TTL is unknown");
+        }
+    }
+
+    public void NoteNeverExisted(string source, string key, UndoPoint point) => Note(
+        $"Note: {SingleLine.Escape(key)} is neither in {source} at {point}, nor in the cluster now. Check the name, --api and the point "
+            + "in time.");
+
+    /// <param name="point">The point in time.</param>
+    /// <param name="lastStep">Ends the output; null for none.</param>
+    public int Finish(UndoPoint point, string? lastStep)
+    {
+        var keys = Pluralizer.Keys(Changes);
         if (!call.WantsJson)
         {
             call.Console.Output.WriteLine(
@@ -92,7 +111,30 @@ internal sealed class UndoReport(Invocation call)
                 + "for v3 raise --max-request-bytes and repeat the command.");
         }
 
-        return errors is [] ? ExitCode.Success : throw new CommandException(ExitCode.ServerError, string.Join('\n', errors));
+        if (_leasesEnded > 0 && !IsDryRun)
+        {
+            errors.Add($"Error:  {Pluralizer.Keys(_leasesEnded)} had a lease of unknown TTL. Give --backup-url, or --snapshot with a file "
+                + "from before the lease ended.");
+        }
+
+        return End(errors, lastStep);
+    }
+
+    /// <summary>Returns success if there are no errors. The last step goes to standard error, after all else.</summary>
+    public int End(IReadOnlyList<string> errors, string? lastStep)
+    {
+        call.Console.Output.Flush();
+        if (errors is not [])
+        {
+            throw new CommandException(ExitCode.ServerError, string.Join('\n', lastStep is null ? errors : [.. errors, lastStep]));
+        }
+
+        if (lastStep is not null)
+        {
+            Note(lastStep);
+        }
+
+        return ExitCode.Success;
     }
 
     private void Print(char sign, string action, string key, string detail) =>

@@ -28,12 +28,15 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
     /// <summary>Whether the cluster had a directory there, at <see cref="ReadStartAsync"/>.</summary>
     public bool IsDirectory { get; private set; }
 
+    public bool ExistedAtStart { get; private set; }
+
     public static KeyPath PathOf(byte[] key) => KeySpaces.Client.Append(KeyPath.Parse(key).Span);
 
     /// <summary>Reads which keys exist, so that later changes can be detected. Returns the cluster's index.</summary>
     public async Task<ulong> ReadStartAsync()
     {
         (var node, _startIndex) = await ReadAsync(TopKey);
+        ExistedAtStart = node is not null;
         IsDirectory = node is { IsDirectory: true };
         for (var pending = new Stack<KeyNode>(node is null ? [] : [node]); pending.TryPop(out var next);)
         {

@@ -4,10 +4,8 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive.Sources;
 using Netcd.Ctl.Tools.Batches;
-using Netcd.Mvcc;
-using Netcd.Mvcc.Records;
-using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Archive;
 
@@ -16,17 +14,20 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
 {
     public const int BatchKeys = 50;
 
-    private const int PageKeys = 1000;
     private const int AttemptsMax = 5;
 
-    private readonly V3KeyRange _range = isExact ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
     private readonly Dictionary<ByteString, long> _startRevisions = [];
+
+    public V3KeyRange Range { get; } = isExact ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
+
+    /// <summary>The keys that the cluster had at the start.</summary>
+    public IReadOnlyCollection<ByteString> StartKeys => _startRevisions.Keys;
 
     /// <summary>Reads the revisions that the keys must still have when they are written. Returns that of the cluster.</summary>
     public async Task<long> ReadStartAsync()
     {
         long? revision = null;
-        await foreach (var page in client.Keys.RangePagesAsync(new() { Key = _range.Key, RangeEnd = _range.End, KeysOnly = true }))
+        await foreach (var page in client.Keys.RangePagesAsync(new() { Key = Range.Key, RangeEnd = Range.End, KeysOnly = true }))
         {
             revision ??= page.Header.Revision;
             foreach (var pair in page.Kvs)
@@ -38,10 +39,10 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
         return revision ?? 0;
     }
 
-    public async Task RunAsync(MvccReader archived)
+    public async Task RunAsync(UndoSource source, IEnumerable<KeyValue> archived)
     {
         await using var renewer = new LeaseRenewer(client, clock);
-        var leases = new UndoLeases(client, archived, renewer);
+        var leases = new UndoLeases(client, source, renewer);
 
         // The condition takes space, so a value that a plain put has stored may not fit.
         var writer = new BatchWriter<(KeyValue? Present, KeyValue? Wanted)>(
@@ -54,7 +55,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
         var isWarningDue = false;
         await foreach (var (present, wanted) in PairAsync(archived))
         {
-            var isArgument = KeyOf(present, wanted) == _range.Key; // It is the first of its prefix.
+            var isArgument = KeyOf(present, wanted) == Range.Key; // It is the first of its prefix.
             isWarningDue |= isArgument;
             if (present is not null && wanted is not null && present.Value == wanted.Value
                 && await leases.IsAsWantedAsync(present.Lease, wanted.Lease))
@@ -69,6 +70,12 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
                     + "other keys change too. For that key alone, add --exact.");
             }
 
+            if (wanted is not null && !await leases.IsKnownAsync(wanted.Lease))
+            {
+                report.AddLeaseEnded(ArgumentBytes.Decode(wanted.Key.Span));
+                continue;
+            }
+
             await writer.AddAsync((present, wanted));
         }
 
@@ -76,33 +83,12 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
         await renewer.RenewAllAsync();
     }
 
-    /// <summary>Reads a range page by page; at the newest revision if that is 0.</summary>
-    public static IEnumerable<KeyRecord> ReadArchived(MvccReader archived, V3KeyRange range, long revision)
-    {
-        for (var from = range.Key.Memory; ;)
-        {
-            var page = (V3Result.Found)archived.Range(new(new KeyRange(from, range.End.Memory)) { Limit = PageKeys, Revision = revision });
-            foreach (var record in page.Keys)
-            {
-                yield return record;
-            }
-
-            if (!page.HasMore)
-            {
-                yield break;
-            }
-
-            from = (byte[])[.. page.Keys[^1].Key, 0];
-        }
-    }
-
     /// <summary>Yields the keys that either side has, in order.</summary>
-    private async IAsyncEnumerable<(KeyValue? Present, KeyValue? Wanted)> PairAsync(MvccReader archived)
+    private async IAsyncEnumerable<(KeyValue? Present, KeyValue? Wanted)> PairAsync(IEnumerable<KeyValue> archived)
     {
-        using var wanted = ReadArchived(archived, _range, revision: 0)
-            .Select(static record => KeyValue.Parser.ParseFrom(record.ReadStored())).GetEnumerator();
+        using var wanted = archived.GetEnumerator();
         var hasWanted = wanted.MoveNext();
-        await foreach (var page in client.Keys.RangePagesAsync(new() { Key = _range.Key, RangeEnd = _range.End }))
+        await foreach (var page in client.Keys.RangePagesAsync(new() { Key = Range.Key, RangeEnd = Range.End }))
         {
             foreach (var present in page.Kvs)
             {

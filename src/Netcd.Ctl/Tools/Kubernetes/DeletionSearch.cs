@@ -1,101 +1,101 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Archive.Sources;
 using Netcd.Ctl.Tools.Kubernetes.Objects;
-using Netcd.Mvcc;
-using Netcd.Server.Backup.Archive;
-using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Kubernetes;
 
-/// <summary>Finds the last deletion of a namespace in a backup, and reads the namespace as it was just before.</summary>
-/// <remarks>It replays the writes after the newest base, then those after the base before, and so on.</remarks>
-/// <param name="session">The backup.</param>
-/// <param name="registry">The cluster.</param>
-/// <param name="space">The namespace.</param>
-/// <param name="createdAt">The revision at which the cluster's present namespace of that name was created; null if it has none.</param>
-internal sealed class DeletionSearch(ArchiveSession session, Registry registry, ObjectKey space, long? createdAt)
+/// <summary>Finds the point in time just before the last deletion of a namespace, or of some of its objects.</summary>
+/// <remarks>A snapshot may have been saved before the deletion. Its end is then that point.</remarks>
+internal sealed class DeletionSearch(UndoSource source, Registry registry, ObjectKey space)
 {
-    private ArchivePoint? _lastActive;
+    private readonly Dictionary<ObjectKey, Deletion> _found = [];
 
-    /// <summary>The point in time before an earlier deletion, if the search has passed one.</summary>
-    public ArchivePoint? Earlier { get; private set; }
+    /// <summary>All from some minutes before the result on.</summary>
+    public NamespaceHistory History { get; } = new(registry, space);
 
-    /// <param name="checkOrigin">Gets the first store that was replayed.</param>
-    public async Task<ArchivedNamespace> RunAsync(Func<ArchiveSpan, MvccReader, Task> checkOrigin)
+    /// <summary>Whether the result is the end of a source that lacks the deletion.</summary>
+    public bool IsAtEnd { get; private set; }
+
+    /// <exception cref="CommandException">The source has no such point.</exception>
+    public async Task<UndoPoint> RunAsync(IReadOnlyList<ObjectKey> targets)
     {
-        var spans = session.ReadHistory();
-        var isChecked = false;
-        foreach (var span in spans.Reverse().Where(span => !(createdAt <= span.First.Revision && span == spans[0])))
+        var createdAt = await registry.GetAsync(targets).Where(static one => !one.IsTerminating)
+            .ToDictionaryAsync(static one => one.Key, static one => one.Pair.CreateRevision);
+        if (source.IsCurrent && createdAt.FirstOrDefault(one => one.Value <= source.Oldest.Revision) is { Value: > 0 } neverDeleted)
         {
-            var until = new PointInTime();
-            for (var position = span.Bases.Count - 1; position >= 0; position--)
+            throw NotFound(neverDeleted.Key, exists: true);
+        }
+
+        await foreach (var start in source.ReadPeriodsAsync(History.Keys, History.Add))
+        {
+            await ExamineAsync([.. targets.Except(_found.Keys)], createdAt);
+            if (_found.Count == targets.Count && !(start.Time > _found.Values.Min(StartTimeOf) - NamespaceHistory.Mistake))
             {
-                using var replay = OpenBase(span, position);
-                if (replay is null)
-                {
-                    continue;
-                }
-
-                var start = new PointInTime { Revision = replay.Point.Revision };
-                var found = Scan(replay, until);
-                await (isChecked ? Task.CompletedTask : checkOrigin(span, replay.V3Store));
-                (isChecked, until) = (true, start);
-                if (_lastActive is { } last)
-                {
-                    throw ArchiveFlags.Error(
-                        $"the backup has namespace {space.Name} until {last}, but not its deletion. If that was just now, repeat the "
-                            + $"command. To take the namespace as it was then, give --revision {last.Revision}");
-                }
-
-                if (found is not null)
-                {
-                    return found;
-                }
+                return ChoosePoint();
             }
         }
 
-        throw ArchiveFlags.Error(createdAt is null
-            ? $"the backup has no deletion of {registry.Prefix}{space} since {spans[0].First}. Check the name and the API server's "
-                + "--etcd-prefix"
-            : $"namespace {space.Name} exists, and the backup has no deletion of it. To put back objects that were deleted from it, give "
-                + "a point in time before that with --at or --revision; \"netcdctl archive changes\" helps to find it");
+        return targets.Except(_found.Keys).ToList() is [var lacking, ..]
+            ? throw NotFound(lacking, createdAt.ContainsKey(lacking))
+            : ChoosePoint();
+
+        DateTimeOffset? StartTimeOf(Deletion deletion) => StartOf(deletion).Time;
     }
 
-    /// <summary>Returns null for a damaged base, whose writes also follow the base before it.</summary>
-    private ArchiveReplay? OpenBase(ArchiveSpan span, int position)
-    {
-        try
-        {
-            var rest = span with { Bases = [.. span.Bases.Skip(position)] };
-            return session.Replay(rest, new() { Revision = 0 }, ArchiveSession.ScratchFolder);
-        }
-        catch (ArchiveException) when (position > 0)
-        {
-            return null;
-        }
-    }
+    private static string Describe(ObjectKey key) => key.Namespace == "" ? $"namespace {key.Name}" : SingleLine.Escape(key.KindAndName);
 
-    private ArchivedNamespace? Scan(ArchiveReplay replay, PointInTime until)
+    /// <summary>Looks at the period that was just read, and at its end.</summary>
+    private async Task ExamineAsync(List<ObjectKey> targets, Dictionary<ObjectKey, long> createdAt)
     {
-        var (store, key) = (replay.V3Store, KeyRange.Of(registry.Encode(space).Memory));
-        var state = ArchivedNamespace.Get(store, registry, space, revision: 0);
-        ArchivedNamespace? found = null;
-        for (var before = replay.Point; replay.MoveNext(until); before = replay.Point)
+        var active = targets is [] ? [] : (await registry.Keys.ReadAsync(source, registry.Keys.Select(targets)))
+            .Where(static one => !one.IsTerminating).ToDictionary(static one => one.Key);
+        foreach (var key in targets)
         {
-            var revision = store.Range(new(key)) is V3Result.Found { Keys: [var record] } ? record.Revision.Main : (long?)null;
-            if (revision != state?.Pair.ModRevision)
+            var last = active.GetValueOrDefault(key);
+            var isDeletedLater = last is not null && last.Pair.CreateRevision != createdAt.GetValueOrDefault(key);
+            if (isDeletedLater && source.IsCurrent)
             {
-                var wasActive = state is { IsTerminating: false };
-                state = ArchivedNamespace.Get(store, registry, space, revision: 0);
-                if (wasActive && state is not { IsTerminating: false })
-                {
-                    Earlier = found?.Point;
-                    found = ArchivedNamespace.Read(store, registry, space, before);
-                }
+                throw ArchiveFlags.Error(
+                    $"{source.Name} has {Describe(key)} until {source.Point}, but not its deletion. If that was just now, repeat the "
+                        + $"command. To take it as it was then, give --revision {source.Point.Revision}");
+            }
+
+            if (!isDeletedLater && History.DeletionsOf(key).FirstOrDefault() is { } deletion)
+            {
+                _found[key] = deletion;
+            }
+            else if (last is not null && !source.IsCurrent)
+            {
+                _found[key] = Deletion.Of(last, source.Point);
+                IsAtEnd = true;
             }
         }
-
-        session.EndProgress();
-        _lastActive = state is { IsTerminating: false } && state.Pair.CreateRevision != createdAt ? replay.Point : null;
-        return found;
     }
+
+    /// <summary>What an object owns may have gone before it, if the whole namespace was deleted.</summary>
+    private UndoPoint StartOf(Deletion deletion) => (History.NamespaceDeletionAt(deletion.Before) ?? deletion).Before;
+
+    private UndoPoint ChoosePoint()
+    {
+        var point = _found.Values.Select(StartOf).OrderBy(static start => start.Revision).First();
+        return _found.Values.FirstOrDefault(one => StartOf(one).Revision > point.Revision && one.ModRevision > point.Revision) is { } later
+            ? throw ArchiveFlags.Error(
+                $"{Describe(later.Key)} was changed after the first of these objects was deleted, so no point in time has the last "
+                    + $"version of all. Give it a command of its own, or give --revision {point.Revision}")
+            : point;
+    }
+
+    private CommandException NotFound(ObjectKey key, bool exists) => ArchiveFlags.Error((exists, key.Namespace) switch
+    {
+        (true, "") => $"namespace {space.Name} exists, and {source.Name} has no deletion of it. To put back objects that were deleted "
+            + "from it, name them with --only, or give a point in time before that with --at or --revision; "
+            + $"\"netcdctl archive changes --namespace {space.Name}\" lists both",
+        (true, _) => $"{Describe(key)} exists, and {source.Name} has no deletion of it. To revert a change, undo its key with --exact",
+        (false, "") => $"{source.Name} has no deletion of {registry.Prefix}{space} since {source.Oldest}. Check the name and the API "
+            + "server's --etcd-prefix",
+        _ => $"{source.Name} has no deletion of {Describe(key)} since {source.Oldest}. Check the kind and the name against "
+            + $"\"netcdctl archive changes --namespace {space.Name}\"",
+    } + source.OtherSources);
 }

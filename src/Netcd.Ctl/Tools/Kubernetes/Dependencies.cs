@@ -1,9 +1,11 @@
+using Netcd.Ctl.Tools.Kubernetes.Objects;
+
 namespace Netcd.Ctl.Tools.Kubernetes;
 
 /// <summary>Holds back the objects of a plan that need one which does not come back, and links the others.</summary>
 /// <remarks>The garbage collector deletes an object whose owners are all gone. A stateful set without its claim starts empty.</remarks>
 /// <param name="objects">The plan.</param>
-/// <param name="missingUids">The objects of the backup that the cluster lacks.</param>
+/// <param name="missingUids">The objects of the source that the cluster lacks.</param>
 internal sealed class Dependencies(List<PlannedObject> objects, HashSet<string> missingUids)
 {
     private readonly Dictionary<string, PlannedObject> _byUid =
@@ -11,7 +13,12 @@ internal sealed class Dependencies(List<PlannedObject> objects, HashSet<string> 
             .ToDictionary(static one => one.Wanted.Uid);
 
     private readonly Dictionary<string, PlannedObject> _statefulSets =
-        objects.Where(static one => one.Key.Resource == "statefulsets").ToDictionary(static one => one.Key.Name);
+        objects.Where(static one => one.Key.Resource == ObjectKey.StatefulSets).ToDictionary(static one => one.Key.Name);
+
+    /// <summary>Returns the objects by the UIDs of their owners.</summary>
+    public static ILookup<string, PlannedObject> ByOwner(IEnumerable<PlannedObject> objects) =>
+        objects.SelectMany(static one => one.Wanted.Owners, static (one, owner) => (owner.Uid, Dependent: one))
+            .ToLookup(static edge => edge.Uid, static edge => edge.Dependent);
 
     public void Apply()
     {
@@ -21,11 +28,17 @@ internal sealed class Dependencies(List<PlannedObject> objects, HashSet<string> 
         {
             var owners = planned.Wanted.Owners.Where(owner => !IsGone(owner.Uid))
                 .Select(owner => _byUid.GetValueOrDefault(owner.Uid)).OfType<PlannedObject>().ToList();
-            planned.Needs.AddRange(owners.Where(static owner => owner.State == UndoState.Create));
-            planned.DefersOwners = (planned.DefersOwners || planned.State == UndoState.Create)
-                && (owners.Exists(static owner => owner.State != UndoState.Kept && owner.Wanted.Owners.Count > 0)
-                    || planned.Wanted.Owners.Any(owner => !_byUid.ContainsKey(owner.Uid) && unreadable.Contains(owner.Name)));
-            if (planned.State == UndoState.Create)
+            var isCreated = planned.State == UndoState.Create;
+
+            // A partitioned set that is seen before its old revision takes the new one for it, and gives that to all pods.
+            var isOfPartition = planned.Key.Resource == "controllerrevisions"
+                && owners.Exists(static owner => ResourceRules.PartitionRevisionOf(owner.Wanted) is not null);
+            var isInChain = owners.Exists(static owner => owner.State != UndoState.Kept && owner.Wanted.Owners.Count > 0)
+                || planned.Wanted.Owners.Any(owner => !_byUid.ContainsKey(owner.Uid) && unreadable.Contains(owner.Name));
+            planned.PrecedesWorkloads = isCreated && isOfPartition;
+            planned.DefersOwners = (planned.DefersOwners || isCreated) && (isOfPartition || isInChain);
+            planned.Needs.AddRange(owners.Where(owner => owner.State == UndoState.Create && !isOfPartition));
+            if (isCreated)
             {
                 SetsOf(planned).Except(owners).ToList().ForEach(set => set.Needs.Add(planned));
             }
@@ -38,8 +51,7 @@ internal sealed class Dependencies(List<PlannedObject> objects, HashSet<string> 
 
     private void HoldBack()
     {
-        var dependents = objects.SelectMany(static one => one.Wanted.Owners, static (one, owner) => (owner.Uid, Dependent: one))
-            .ToLookup(static edge => edge.Uid, static edge => edge.Dependent);
+        var dependents = ByOwner(objects);
         var pending = new Queue<PlannedObject>(objects);
         while (pending.TryDequeue(out var next))
         {
@@ -56,9 +68,10 @@ internal sealed class Dependencies(List<PlannedObject> objects, HashSet<string> 
                 Hold(next, state, reason);
             }
 
-            foreach (var set in next.State == UndoState.Failed ? SetsOf(next) : [])
+            foreach (var set in next.State is UndoState.Failed or UndoState.LeftOut or UndoState.NotAsked ? SetsOf(next) : [])
             {
-                Hold(set, UndoState.Failed, $"it would start on an empty volume without its claim {next.Key.Name}");
+                var advice = next.State == UndoState.NotAsked ? $". Add --only {next.Key.KindAndName}" : "";
+                Hold(set, UndoState.Failed, $"it would start on an empty volume without its claim {next.Key.Name}{advice}");
             }
         }
 
@@ -73,7 +86,7 @@ internal sealed class Dependencies(List<PlannedObject> objects, HashSet<string> 
 
     /// <summary>Returns the stateful sets to create that a claim may be of. They name their claims <c>template-set-ordinal</c>.</summary>
     private IEnumerable<PlannedObject> SetsOf(PlannedObject claim) =>
-        claim.Key.Resource == "persistentvolumeclaims" && claim.Key.Name.Split('-') is [_, .. var parts, var ordinal]
+        claim.Key.Resource == ObjectKey.Claims && claim.Key.Name.Split('-') is [_, .. var parts, var ordinal]
         && ordinal.All(char.IsAsciiDigit)
             ? parts.Select((_, first) => _statefulSets.GetValueOrDefault(string.Join('-', parts[first..]))).OfType<PlannedObject>()
                 .Where(static set => set.State == UndoState.Create)

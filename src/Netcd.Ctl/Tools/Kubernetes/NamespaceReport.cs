@@ -1,10 +1,11 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive;
 
 namespace Netcd.Ctl.Tools.Kubernetes;
 
 /// <summary>Prints the objects of a namespace by kind, with what an undo has done to each, or would do. It prints no value.</summary>
-internal sealed class NamespaceReport(Invocation call, string prefix)
+internal sealed class NamespaceReport(Invocation call, UndoContext context, UndoReport checks)
 {
     /// <summary>With JSON, the output has only the objects.</summary>
     public void Say(string line)
@@ -14,7 +15,7 @@ internal sealed class NamespaceReport(Invocation call, string prefix)
         output.Flush();
     }
 
-    public int Finish(List<PlannedObject> objects, bool isDryRun)
+    public int Finish(List<PlannedObject> objects)
     {
         if (call.WantsJson)
         {
@@ -32,10 +33,21 @@ internal sealed class NamespaceReport(Invocation call, string prefix)
         }
 
         Say("This restores objects, not the contents of volumes.");
-        Say(isDryRun ? $"{Count(created.Count)} would be put back. Nothing was changed." : $"{Count(created.Count)} put back.");
-        return !isDryRun && objects.Count(static one => one.State == UndoState.Failed) is > 0 and var failed
-            ? throw new CommandException(ExitCode.ServerError, $"Error:  {Count(failed)} could not be put back. The output says why.")
-            : ExitCode.Success;
+        Say(checks.IsDryRun ? $"{Count(created.Count)} would be put back. Nothing was changed." : $"{Count(created.Count)} put back.");
+        context.Steps.Lines.ToList().ForEach(checks.Note);
+        if (checks.IsDryRun)
+        {
+            return ExitCode.Success;
+        }
+
+        var failed = objects.Count(static one => one.State == UndoState.Failed);
+        string[] errors = failed > 0 ? [$"Error:  {Count(failed)} could not be put back. The output says why."]
+            : context.Steps.AreRequired ? ["Error:  not everything is back. The output has the steps."]
+            : [];
+
+        // An earlier run may have been interrupted before it said so.
+        var isRestartDue = objects.Exists(static one => one.CreatedAt > 0 || (one.State == UndoState.Exists && one.IsSameObject));
+        return checks.End(errors, isRestartDue ? UndoSteps.Restart : null);
     }
 
     private static string Count(int objects) => Pluralizer.Of(objects, "object", "objects");
@@ -75,7 +87,7 @@ internal sealed class NamespaceReport(Invocation call, string prefix)
             UndoState.LeftOut => "leftOut",
             _ => "failed",
         });
-        json.WriteString("key", RawText.Printable($"{prefix}{planned.Key}"));
+        json.WriteString("key", RawText.Printable($"{context.Registry.Prefix}{planned.Key}"));
         json.WriteString("kind", RawText.Printable(planned.Key.Kind));
         json.WriteString("name", RawText.Printable(planned.Key.Name));
         json.WriteString("note", RawText.Printable(planned.Note));

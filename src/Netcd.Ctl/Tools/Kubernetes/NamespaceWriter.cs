@@ -37,15 +37,14 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
                 static one => one.Set(
                     UndoState.Failed, "it is too large for a request. Raise --max-request-bytes, and repeat the command"));
 
-            // An encrypted object cannot go without its owner references. So it waits, if its owner may have an owner.
-            var isPauseDue = groups.Exists(static group => group.Rank == Rank.OwnedCustom) && groups[^1].Rank == Rank.Last;
+            var pausesAfter = new Queue<Rank>(PausesOf(groups));
             foreach (var (rank, members) in groups)
             {
-                if (isPauseDue && rank > Rank.OwnedCustom)
+                while (pausesAfter.TryPeek(out var last) && rank > last)
                 {
                     await writer.FlushAsync();
                     await Task.Delay(Pause, call.Clock);
-                    isPauseDue = false;
+                    pausesAfter.Dequeue();
                 }
 
                 await writer.AddAsync(members);
@@ -57,6 +56,21 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
 
         await Task.Delay(Pause, call.Clock);
         await FinishAsync();
+    }
+
+    /// <summary>Yields the ranks that the controllers must have seen before a higher one is written.</summary>
+    private IEnumerable<Rank> PausesOf(List<(Rank Rank, List<PlannedObject> Objects)> groups)
+    {
+        if (objects.Exists(static one => one.PrecedesWorkloads))
+        {
+            yield return Rank.Plain;
+        }
+
+        // An encrypted object cannot go without its owner references. So it waits, if its owner may have an owner.
+        if (groups.Exists(static group => group.Rank == Rank.OwnedCustom) && groups[^1].Rank == Rank.Last)
+        {
+            yield return Rank.OwnedCustom;
+        }
     }
 
     private async Task ReadNamespaceAsync(bool mayBeMissing) =>
@@ -103,7 +117,10 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
     {
         RequestTxn = new()
         {
-            Compare = { planned.FreeAddresses.Append(planned.Key).Select(key => Registry.HasRevision(registry.Encode(key), revision: 0)) },
+            Compare =
+            {
+                planned.FreeAddresses.Append(planned.Key).Select(key => Registry.HasRevision(registry.Keys.Encode(key), revision: 0)),
+            },
             Success = { Registry.Put(planned.DefersOwners ? planned.Wanted.WithOwnersOf(null) : planned.Wanted) },
         },
     };
@@ -121,6 +138,10 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
             {
                 missing.Remove(present.Key);
                 orphans.AddRange(planned.DefersOwners ? [(present, planned.Wanted)] : []);
+                if (ResourceRules.PartitionRevisionOf(planned.Wanted) is { } old && ResourceRules.PartitionRevisionOf(present) != old)
+                {
+                    planned.Warn($"its pods below the partition no longer get the revision {old}; \"kubectl rollout undo\" goes back");
+                }
             }
         }
 
@@ -131,7 +152,7 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
             var hasExpired = ResourceRules.MayHaveExpired(planned.Wanted);
             planned.Set(
                 hasExpired ? UndoState.LeftOut : UndoState.Failed,
-                hasExpired ? "they had finished, and have expired" : "a controller has deleted it again, as when its owner is missing");
+                hasExpired ? ResourceRules.Expired : "a controller has deleted it again, as when its owner is missing");
         }
     }
 

@@ -2,7 +2,7 @@ using Netcd.Ctl.Tools.Kubernetes.Objects;
 
 namespace Netcd.Ctl.Tools.Kubernetes;
 
-/// <summary>What an undo does with an object of the backup.</summary>
+/// <summary>What an undo does with an object of the source.</summary>
 internal enum UndoState
 {
     Create,
@@ -18,6 +18,9 @@ internal enum UndoState
 
     /// <summary>It should come back, but cannot.</summary>
     Failed,
+
+    /// <summary>It is missing, and <c>--only</c> does not name it.</summary>
+    NotAsked,
 }
 
 internal sealed class PlannedObject(StoredObject archived)
@@ -26,6 +29,15 @@ internal sealed class PlannedObject(StoredObject archived)
     public StoredObject Wanted { get; set; } = archived;
 
     public ObjectKey Key => Wanted.Key;
+
+    /// <summary>What the cluster has under its key; null if that is nothing.</summary>
+    public StoredObject? Present { get; set; }
+
+    /// <summary>Whether the cluster has this very object, and no other of its name.</summary>
+    public bool IsSameObject => Present is { IsReadable: true } ? Present.Uid == Wanted.Uid : Present?.Pair.Value == Wanted.Pair.Value;
+
+    /// <summary>False if <c>--only</c> names neither it nor an owner.</summary>
+    public bool IsSelected { get; private set; } = true;
 
     public UndoState State { get; private set; }
 
@@ -38,6 +50,9 @@ internal sealed class PlannedObject(StoredObject archived)
     /// <summary>Whether it gets its owner references only at the end. See <see cref="NamespaceWriter"/>.</summary>
     public bool DefersOwners { get; set; }
 
+    /// <summary>Whether the controllers must have seen it before any workload comes back, its owner included.</summary>
+    public bool PrecedesWorkloads { get; set; }
+
     /// <summary>The revision at which this run has created it.</summary>
     public long CreatedAt { get; set; }
 
@@ -45,6 +60,13 @@ internal sealed class PlannedObject(StoredObject archived)
     public List<ObjectKey> FreeAddresses { get; } = [];
 
     public void Set(UndoState state, string reason) => (State, Note) = (state, reason);
+
+    public void Deselect()
+    {
+        IsSelected = false;
+        DefersOwners = false;
+        State = State == UndoState.Create ? UndoState.NotAsked : State;
+    }
 
     public void Warn(string warning) => Note = Note == "" ? warning : $"{Note}; {warning}";
 

@@ -26,7 +26,7 @@ internal sealed class ServiceAddresses(Registry registry)
         }
 
         // The API server allocates before it stores a service, so the services are read last.
-        var allocated = await registry.ListAsync(IpAddresses).Select(static address => address.Key.Name).ToHashSetAsync();
+        var allocated = await registry.ListAsync(IpAddresses, space: "").Select(static address => address.Key.Name).ToHashSetAsync();
         string[] names = allocated.Count > 0 ? ["servicenodeports"] : ["servicenodeports", "serviceips", "secondaryserviceips"];
         await foreach (var stored in registry.GetAsync(names.Select(static name => new ObjectKey("ranges", "", name))))
         {
@@ -129,7 +129,7 @@ internal sealed class ServiceAddresses(Registry registry)
     {
         var held = new List<(string Value, ObjectKey Holder)>();
         var isComplete = true;
-        await foreach (var service in registry.ListAsync(ObjectKey.Services))
+        await foreach (var service in registry.ListAsync(ObjectKey.Services, space: ""))
         {
             held.AddRange(ClaimsOf(service).Select(value => (value, service.Key)));
             isComplete &= service.IsReadable;

@@ -81,8 +81,7 @@ internal static class WriteOrder
         _ when !planned.Wanted.IsReadable => Rank.Last,
         { Resource: "secrets" } when planned.Wanted.Root[new(3, "type")]?.Text == "kubernetes.io/service-account-token" => Rank.Last,
         { IsCustom: true } => planned.Wanted.Owners.Count > 0 ? Rank.OwnedCustom : Rank.Custom,
-        { Resource: "deployments" or "replicasets" or "statefulsets" or "daemonsets" or "controllers" or "jobs" or "cronjobs" or "pods" } =>
-            Rank.Workload,
+        { IsWorkload: true } => Rank.Workload,
         _ => Rank.Plain,
     };
 }

@@ -10,19 +10,40 @@ internal readonly record struct ObjectKey(string Resource, string Namespace, str
     public const string Services = "services/specs";
     public const string Endpoints = "services/endpoints";
     public const string Events = "events";
+    public const string Nodes = "minions";
+    public const string Claims = "persistentvolumeclaims";
+    public const string Volumes = "persistentvolumes";
+    public const string StatefulSets = "statefulsets";
+    public const string Definitions = "apiextensions.k8s.io/customresourcedefinitions";
+
+    private static readonly (string Resource, string Kind)[] Renamed =
+    [
+        (Services, "services"), (Endpoints, "endpoints"), ("controllers", "replicationcontrollers"), ("ingress", "ingresses"),
+        (Nodes, "nodes"),
+    ];
 
     /// <summary>Whether a resource definition or an aggregated API server defines it. Only a group's name has a dot.</summary>
     public bool IsCustom => Resource.Contains('.', StringComparison.Ordinal);
 
+    /// <summary>Whether it makes containers run.</summary>
+    public bool IsWorkload =>
+        Resource is "deployments" or "replicasets" or StatefulSets or "daemonsets" or "controllers" or "jobs" or "cronjobs" or "pods";
+
+    /// <summary>Whether it changes all the time, and never comes back.</summary>
+    public bool IsEphemeral => Resource is Events or "leases";
+
     /// <summary>The resource as kubectl names it.</summary>
-    public string Kind => Resource switch
-    {
-        Services => "services",
-        Endpoints => "endpoints",
-        "controllers" => "replicationcontrollers",
-        "ingress" => "ingresses",
-        _ => string.Join('.', Enumerable.Reverse(Resource.Split('/'))),
-    };
+    public string Kind => KindOf(Resource);
+
+    /// <summary>Such as <c>deployments/web</c>.</summary>
+    public string KindAndName => $"{Kind}/{Name}";
+
+    /// <summary>The resource definition of a custom resource.</summary>
+    public ObjectKey Definition => new(Definitions, "", Kind);
+
+    /// <summary>The reverse of <see cref="Kind"/>.</summary>
+    public static string ResourceOf(string kind) =>
+        Array.Find(Renamed, one => one.Kind == kind).Resource ?? string.Join('/', Enumerable.Reverse(kind.Split('.', count: 2)));
 
     /// <summary>Returns null for any other key, such as that of an API server with a longer prefix.</summary>
     public static ObjectKey? Parse(string path)
@@ -35,4 +56,7 @@ internal readonly record struct ObjectKey(string Resource, string Namespace, str
     }
 
     public override string ToString() => Namespace == "" ? $"{Resource}/{Name}" : $"{Resource}/{Namespace}/{Name}";
+
+    private static string KindOf(string resource) =>
+        Array.Find(Renamed, one => one.Resource == resource).Kind ?? string.Join('.', Enumerable.Reverse(resource.Split('/')));
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using Google.Protobuf;
 using Netcd.Client.V3.Messages;
 
@@ -8,6 +9,8 @@ internal sealed record OwnerReference(string Kind, string Name, string Uid, bool
 /// <summary>An object as the API server stores it. Of one that is encrypted at rest, or in CBOR, only the key is known.</summary>
 internal sealed class StoredObject
 {
+    private const int HeaderBytesMax = 512;
+
     public static readonly Field StatusField = new(3, "status");
 
     private static readonly Field Raw = new(2, "raw"); // Of runtime.Unknown, which follows the magic number.
@@ -49,11 +52,20 @@ internal sealed class StoredObject
 
     public IReadOnlyList<OwnerReference> Owners { get; }
 
+    public OwnerReference? Controller => Owners.FirstOrDefault(static owner => owner.IsController);
+
+    /// <summary>The provider and the key, such as <c>aesgcm:v1:key1</c>, which stand in clear text before an encrypted value.</summary>
+    public string? EncryptionKey => Pair.Value.Span.StartsWith(Encrypted)
+        ? string.Join(':', Encoding.UTF8.GetString(Pair.Value.Span[..Math.Min(Pair.Value.Length, HeaderBytesMax)]).Split(':')[2..].Take(3))
+        : null;
+
     public ObjectNode? Spec => Root[new(2, "spec")];
 
     public ObjectNode? Status => Root[StatusField];
 
     private static ReadOnlySpan<byte> Magic => "k8s\0"u8;
+
+    private static ReadOnlySpan<byte> Encrypted => "k8s:enc:"u8;
 
     public StoredObject With(ObjectNode root) => new(Key, new KeyValue(Pair)
     {

@@ -1,0 +1,136 @@
+using System.Security.Cryptography;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Tests.Kubernetes;
+using Netcd.TestKit.Fixtures;
+
+namespace Netcd.Ctl.Tests.Archive;
+
+/// <summary>An undo without a continuous backup: from the cluster's old revisions, and from a snapshot file.</summary>
+[Trait("Tier", "Integration")]
+public sealed class UndoSourceTests : IDisposable
+{
+    private readonly TestRegistry _cluster = new();
+
+    private BothApisFixture.TestMember Member => _cluster.Member;
+
+    private string[] Snapshot => ["--snapshot", _cluster.SnapshotFile];
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Keys_come_back_from_old_revisions_and_after_a_compaction_from_the_snapshot_that_was_advised(bool isEtcd)
+    {
+        await (isEtcd ? _cluster.StartEtcdAsync(SourceKind.Cluster) : _cluster.StartAsync(SourceKind.Cluster));
+        await Member.PutAsync("app/b", "1");
+        var revision = $"{(await Member.PutAsync("app/a", "1")).Header.Revision}";
+        await Member.DeleteAsync("app/a");
+        await Member.PutAsync("app/b", "2");
+        await Member.PutAsync("app/c", "2");
+        await _cluster.DeleteNamespaceAsync();
+        await _cluster.SaveSnapshotAsync();
+
+        Assert.Contains(
+            "\"netcdctl snapshot save undo.db\"", await UndoAsync(exitCode: 0, "--revision", revision), StringComparison.Ordinal);
+        Assert.Equal("a=1 b=1", await Member.ListAsync("app/"));
+
+        await Member.V3.Keys.CompactAsync(new() { Revision = (await Member.PutAsync("app/a", "3")).Header.Revision });
+        Assert.All(
+            [await UndoAsync(exitCode: 1, "--revision", revision), await _cluster.UndoAsync(exitCode: 1)],
+            refusal => Assert.Matches("are compacted. Give --snapshot .* or --backup-url", refusal));
+        await UndoAsync(exitCode: 0, Snapshot);
+        Assert.Equal("b=2 c=2", await Member.ListAsync("app/"));
+        await UndoAsync(exitCode: 0, [.. Snapshot, "--revision", revision]);
+        Assert.Equal("a=1 b=1", await Member.ListAsync("app/"));
+        Assert.EndsWith("\n1 object put back.\n", await _cluster.UndoAsync(exitCode: 0, Snapshot), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_is_damaged_foreign_or_lacks_the_revision_is_refused_before_any_write()
+    {
+        await _cluster.StartAsync(SourceKind.Cluster);
+        await Member.V3.Keys.CompactAsync(new() { Revision = (await Member.PutAsync("app/a", "saved")).Header.Revision });
+        await _cluster.SaveSnapshotAsync();
+        await Member.PutAsync("app/a", "later");
+        using var other = new TestRegistry();
+        await other.StartAsync(SourceKind.Cluster);
+        await other.PutAsync("namespaces/prod", Manifest.Of("foreign"));
+        await other.SaveSnapshotAsync();
+
+        await RefuseAsync("does not have revision 2, only 3 to 3", [.. Snapshot, "--revision", "2"]);
+        await RefuseAsync("does not have revision 4", [.. Snapshot, "--revision", "4"]);
+        await RefuseAsync("has neither times", [.. Snapshot, "--at", "1m"]);
+        await RefuseAsync("only a continuous backup has old v2 keys", [.. Snapshot, "--api", "v2"]);
+        await RefuseAsync("--snapshot needs a file", "--snapshot=");
+        await RefuseAsync("--backup-url is missing", "--backup-url=", "--revision", "3");
+        await RefuseAsync("add --other-cluster", "--snapshot", other.SnapshotFile);
+        var bytes = await File.ReadAllBytesAsync(_cluster.SnapshotFile);
+        bytes[bytes.AsSpan().IndexOf("saved"u8)] ^= 1;
+        await File.WriteAllBytesAsync(_cluster.SnapshotFile, bytes);
+        await RefuseAsync("is damaged", Snapshot);
+        await File.WriteAllBytesAsync(_cluster.SnapshotFile, bytes[..4096]);
+        await RefuseAsync("is not a complete file", Snapshot);
+
+        async Task RefuseAsync(string reason, params string[] flags)
+        {
+            Assert.Contains(reason, await UndoAsync(exitCode: 1, flags), StringComparison.Ordinal);
+            Assert.Equal("a=later", await Member.ListAsync("app/"));
+        }
+    }
+
+    [Fact]
+    public async Task What_a_source_cannot_know_is_said_and_not_guessed()
+    {
+        await _cluster.StartAsync(SourceKind.Cluster);
+        var lease = (await Member.V3.Leases.GrantAsync(new LeaseGrantRequest { TTL = 600 })).ID;
+        await Member.PutAsync("app/leased", "1", lease);
+        var revision = $"{await _cluster.PutAsync("jobs/prod/nightly", Manifest.Of("nightly"))}";
+        await _cluster.SaveSnapshotAsync();
+        await Member.V3.Leases.RevokeAsync(new LeaseRevokeRequest { ID = lease });
+        await _cluster.DeleteNamespaceAsync();
+
+        Assert.Contains(
+            "! app/leased: its lease has ended", await UndoAsync(exitCode: 4, "--revision", revision), StringComparison.Ordinal);
+        Assert.Contains("deleted after it is unknown", await UndoAsync(exitCode: 0, Snapshot), StringComparison.Ordinal);
+        Assert.Equal("leased=1*", await Member.ListAsync("app/"));
+        Assert.Contains(
+            "! nightly: the snapshot cannot tell", await _cluster.UndoAsync(exitCode: 4, Snapshot), StringComparison.Ordinal);
+        Assert.Equal("", await _cluster.ListProdAsync());
+        Assert.Contains(
+            "typo is neither in the cluster at revision 2, nor",
+            await _cluster.RunAsync(exitCode: 0, "undo", "typo", "--exact", "--revision", "2"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("etcd-3.4.23-v3-snapshot")]
+    [InlineData("etcd-3.5.30-v3-snapshot")]
+    [InlineData("etcd-3.6.4-v3-snapshot")]
+    [InlineData("etcd-3.7.1-v3")]
+    public async Task The_file_of_each_etcd_gives_the_keys_that_it_has_served(string name)
+    {
+        using var fixture = EtcdFixture.Unpack(name);
+        var file = Directory.GetFiles(fixture.Root, "*db", SearchOption.AllDirectories).Single();
+        var bytes = await File.ReadAllBytesAsync(file);
+        await File.WriteAllBytesAsync( // A snapshot is the db, and then its hash.
+            _cluster.SnapshotFile, Path.GetFileName(file) == "db" ? [.. bytes, .. SHA256.HashData(bytes)] : bytes);
+        await _cluster.StartAsync(SourceKind.Cluster);
+        var served = fixture.Facts.GetProperty("answers").GetProperty("keys").EnumerateArray()
+            .Select(static pair => pair.GetRawText())
+            .Where(static pair => !pair.Contains("sha256:", StringComparison.Ordinal)) // Of a large value, only the hash was recorded.
+            .Select(KeyValue.Parser.ParseJson).ToList();
+
+        foreach (var prefix in new[] { "app/", "lease/" })
+        {
+            await _cluster.RunAsync(exitCode: 0, ["undo", prefix, .. Snapshot, "--other-cluster"]);
+
+            var expected = served.FindAll(pair => pair.Key.ToStringUtf8().StartsWith(prefix, StringComparison.Ordinal));
+            Assert.NotEmpty(expected);
+            Assert.Equal(expected.Select(Essence), (await Member.RangeAsync(prefix)).Select(Essence));
+        }
+
+        static (string, string, bool) Essence(KeyValue pair) => (pair.Key.ToBase64(), pair.Value.ToBase64(), pair.Lease != 0);
+    }
+
+    private Task<string> UndoAsync(int exitCode, params string[] flags) => _cluster.RunAsync(exitCode, ["undo", "app/", .. flags]);
+}

@@ -1,0 +1,132 @@
+using Google.Protobuf;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Tests.Differential;
+using Netcd.TestKit.Processes;
+
+using TestMember = Netcd.Ctl.Tests.BothApisFixture.TestMember;
+
+namespace Netcd.Ctl.Tests.Kubernetes;
+
+public enum SourceKind
+{
+    Backup,
+    Snapshot,
+    Cluster,
+}
+
+/// <summary>A real member with the keys of an API server, and the namespace prod. The tests play the controllers.</summary>
+internal sealed class TestRegistry : IDisposable
+{
+    public const string Prefix = "/registry/";
+    public const string Definitions = "apiextensions.k8s.io/customresourcedefinitions";
+
+    private readonly TemporaryDirectory _directory = new();
+    private SourceKind _source;
+
+    public TestMember Member { get; private set; } = null!;
+
+    public bool IsJson { get; set; }
+
+    public string[] Backup => ["--backup-url", _directory.Child("backup")];
+
+    public string SnapshotFile => _directory.Child("undo.db");
+
+    public async Task StartAsync(SourceKind source, params string[] flags)
+    {
+        _source = source;
+        Member = await TestMember.StartNetcdAsync(_directory.Child("data"), source == SourceKind.Backup ? [.. Backup, .. flags] : flags);
+        await (source == SourceKind.Backup ? WaitForBackupAsync() : Task.CompletedTask);
+        await PutAsync("namespaces/prod", Manifest.Of("prod"));
+    }
+
+    public async Task StartEtcdAsync(SourceKind source)
+    {
+        _source = source;
+        Member = await TestMember.StartAsync(ServerProgram.Etcd35 with { Arguments = [] }, _directory.Child("data"));
+        await PutAsync("namespaces/prod", Manifest.Of("prod"));
+    }
+
+    public async Task<long> PutAsync(string key, Manifest value) => (await Member.V3.Keys.PutAsync(new PutRequest
+    {
+        Key = ByteString.CopyFromUtf8(Prefix + key),
+        Value = ByteString.CopyFrom(value.Encode(IsJson || key.Split('/')[0].Contains('.', StringComparison.Ordinal))),
+    })).Header.Revision;
+
+    public Task<long> DefineAsync(string plural, string version) => PutAsync(
+        $"{Definitions}/{plural}.example.com", Manifest.Of(plural, spec: new((7, "versions[]", new Manifest((1, "name", version))))));
+
+    public async Task DeleteAsync(params string[] keys)
+    {
+        foreach (var key in keys)
+        {
+            Assert.Equal(1, (await Member.DeleteAsync(Prefix + key)).Deleted);
+        }
+    }
+
+    public async Task<Dictionary<string, KeyValue>> ListAsync() =>
+        (await Member.RangeAsync(Prefix)).ToDictionary(static pair => pair.Key.ToStringUtf8()[Prefix.Length..]);
+
+    /// <summary>The keys in prod, without that part.</summary>
+    public async Task<string> ListProdAsync() => string.Join(' ', (await ListAsync()).Keys
+        .Where(static key => key.Contains("/prod/", StringComparison.Ordinal))
+        .Select(static key => key.Replace("/prod/", "/", StringComparison.Ordinal)));
+
+    public async Task DeleteNamespaceAsync()
+    {
+        await PutAsync("namespaces/prod", Manifest.Of("prod", isTerminating: true));
+        await DeleteAsync([.. (await ListAsync()).Keys.Where(static key => key.Contains("/prod/", StringComparison.Ordinal))]);
+        await DeleteAsync("namespaces/prod");
+    }
+
+    public async Task SaveSnapshotAsync() => Check(await Member.RunAsync("snapshot", "save", SnapshotFile), exitCode: 0);
+
+    public Task<string> UndoAsync(int exitCode, params string[] flags) =>
+        RunAsync(exitCode, ["undo", "/registry", "--namespace", "prod", .. flags]);
+
+    /// <summary>Runs a command on the source, once that has all writes. Returns standard error, and then standard output.</summary>
+    public async Task<string> RunAsync(int exitCode, params string[] arguments)
+    {
+        await (_source switch
+        {
+            SourceKind.Backup => WaitForBackupAsync(),
+            SourceKind.Snapshot => SaveSnapshotAsync(),
+            _ => Task.CompletedTask,
+        });
+        string[] source = _source switch { SourceKind.Backup => Backup, SourceKind.Snapshot => ["--snapshot", SnapshotFile], _ => [] };
+        return Check(await Member.RunAsync([.. arguments, .. source]), exitCode);
+    }
+
+    /// <summary>Runs the netcdctl commands of an output as they are printed. Each must succeed.</summary>
+    public static async Task FollowAsync(string output)
+    {
+        var commands = output.Split('\n').Where(static line => line.StartsWith("  netcdctl ", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(commands);
+        foreach (var words in commands.Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
+        {
+            Check(await Netcdctl.RunAsync("netcdctl", [.. Netcdctl.TimeoutFlags, .. words[1..]], input: ""), exitCode: 0);
+        }
+    }
+
+    public void Dispose()
+    {
+        Member?.Dispose();
+        _directory.Dispose();
+    }
+
+    private static string Check(CtlResult result, int exitCode)
+    {
+        Assert.True(result.ExitCode == exitCode, result.ToString());
+        return result.Errors + result.Output;
+    }
+
+    private async Task WaitForBackupAsync()
+    {
+        var wanted = $"(revision {(await Member.V3.Keys.RangeAsync(new RangeRequest { Key = ByteString.CopyFrom(1) })).Header.Revision},";
+        var listed = "";
+        await Poll.UntilAsync(
+            $"the backup has {wanted}",
+            async () => (listed = (await Member.RunAsync(["archive", "list", .. Backup])).Output)
+                .Contains(wanted, StringComparison.Ordinal) ? listed : null,
+            () => listed);
+    }
+}

@@ -53,7 +53,8 @@ run_check() {
     backup)
         [ -x artifacts/seaweedfs/bin/weed ] ||
             micromamba create --yes --quiet --prefix "$PWD/artifacts/seaweedfs" --override-channels --channel conda-forge seaweedfs
-        run_tests backup tests/Netcd.EndToEnd.Tests 'FullyQualifiedName~EndToEnd.Tests.Backup.' && eng/kubernetes.sh backup
+        run_tests backup tests/Netcd.EndToEnd.Tests 'FullyQualifiedName~EndToEnd.Tests.Backup.' && eng/kubernetes.sh backup &&
+            eng/kubernetes.sh mistakes etcd && eng/kubernetes.sh mistakes netcd
         ;;
     alerts) run_tests alerts tests/Netcd.EndToEnd.Tests 'FullyQualifiedName~EndToEnd.Tests.Alerts.' ;;
     kubernetes-soak) eng/kubernetes.sh soak ;;

@@ -9,9 +9,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from api import Api, send
-from machine import EXTRA_FLAGS, MEMBER_VARIABLES, Machine, ProofError, require, wait_until
+from machine import EXTRA_FLAGS, Machine, ProofError, require, wait_until
 from proof import connect, isolate, report
-from undo import UndoProof, encrypt_secrets
+from undo import CONTROLLER_FLAGS, KUBECONFIG, UndoProof, encrypt_secrets
 
 NAMESPACE = "/api/v1/namespaces/proof"
 CONFIG_MAP = f"{NAMESPACE}/configmaps/precious"
@@ -21,6 +21,9 @@ def prove(machine: Machine, backup: Path) -> None:
     netcdctl, pki = os.environ["NETCDCTL_PROGRAM"], "/etc/kubernetes/pki/etcd"
     machine.follow("A new cluster with stacked members")
     api = connect(machine)
+    machine.follow("Turn on the backup", lambda commands: commands.replace("/mnt/netcd-backup", str(backup)))
+    require(f'"mountPath": "{backup}"' in machine.started_manifests()["etcd"], "the member's pod does not mount the backup")
+    wait_until("the API server", lambda: machine.shell(f"{KUBECONFIG}kubectl get --raw /readyz || true") == "ok")
     UndoProof(machine, api, backup, job_image=None).run()
     created = api.call("POST", f"{NAMESPACE}/configmaps", {"metadata": {"name": "precious"}, "data": {"a": "1"}})
     moment = f"--backup-url {backup} --at {datetime.now(UTC).isoformat(timespec='milliseconds')}"
@@ -66,8 +69,8 @@ def main() -> int:
     arguments = parser.parse_args()
     isolate(arguments.work)
     backup = arguments.work / "backup"
-    machine = Machine(1, arguments.work, arguments.netcd, member_variables=MEMBER_VARIABLES | {"ETCD_BACKUP_URL": str(backup)},
-                      extra_flags=encrypt_secrets(arguments.work, EXTRA_FLAGS))
+    backup.mkdir()
+    machine = Machine(1, arguments.work, arguments.netcd, extra_flags=encrypt_secrets(arguments.work, EXTRA_FLAGS | CONTROLLER_FLAGS))
     try:
         prove(machine, backup)
         machine.check_pods()

@@ -220,8 +220,9 @@ class Machine:
         if "/netcd/" in container["image"]:
             program = str(self._netcd)
         command = [*(self._member_prefix if pod == "etcd" else ()), program, *flags, *self._extra_flags.get(pod, [])]
+        variables = self._variables() | self._member_variables | {one["name"]: one["value"] for one in container.get("env", [])}
         with (self.home / f"{pod}.log").open("ab") as log:
-            return subprocess.Popen(self._inside(command), env=self._variables() | self._member_variables, stdout=log, stderr=log)
+            return subprocess.Popen(self._inside(command), env=variables, stdout=log, stderr=log)
 
     def _inside(self, command: list[str]) -> list[str]:
         mounts = 'mount --bind "$HOME/kubernetes" /etc/kubernetes && mount --bind "$HOME/etcd" /var/lib/etcd && exec "$@"'

@@ -16,7 +16,10 @@ from api import Api, send
 from machine import REPOSITORY, Machine, commands_below, require, wait_until
 from proof import report
 
-HEADING = "Bring back a deleted namespace"
+PAGE = "undo.md"
+HEADING = "Bring back a namespace"
+KUBECONFIG = "export KUBECONFIG=/etc/kubernetes/super-admin.conf\n"
+CONTROLLER_FLAGS = {"kube-controller-manager": ["--leader-elect=false"]}  # After its restart, it would wait for its own lease.
 PROD = "/api/v1/namespaces/prod"
 APPS = "/apis/apps/v1/namespaces/prod"
 DATABASES = "/apis/example.com/v1/namespaces/prod/databases"
@@ -33,6 +36,18 @@ def encrypt_secrets(work: Path, flags: dict[str, list[str]]) -> dict[str, list[s
         "apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration",
         "resources": [{"resources": ["secrets"], "providers": [provider]}]}))
     return flags | {"kube-apiserver": [*flags["kube-apiserver"], f"--encryption-provider-config={work}/encryption.json"]}
+
+
+def connection() -> str:
+    """Returns the manual's lines that lead netcdctl to the member."""
+    return "".join(re.findall(r"^(?:pki=|export ).*\n", commands_below("The first minute", PAGE), re.M))
+
+
+def restart_controllers(machine: Machine) -> None:
+    log = machine.home / "kube-controller-manager.log"
+    known = log.stat().st_size
+    machine.shell(KUBECONFIG + commands_below("Restart the controller manager", PAGE))
+    wait_until("a new controller manager", lambda: b'"Starting" version' in log.read_bytes()[known:])
 
 
 def workload(name: str, replicas: object) -> dict[str, Any]:
@@ -61,6 +76,7 @@ class UndoProof:
         with self._neighbour():
             self._shell("kubectl delete namespace prod")
             self._check_manual(self._undo())
+            restart_controllers(self._machine)
             self._check_service()
             self._wait_for_pods(4)
             self._require_state(before)
@@ -136,14 +152,16 @@ class UndoProof:
         mark = self._api.call("POST", "/api/v1/namespaces/default/configmaps", {"metadata": {"generateName": "mark-"}})["metadata"]["name"]
         wait_until("the backup", lambda: self._shell(
             f"netcdctl archive changes /registry/configmaps/default/{mark} --backup-url {self._backup}"))
-        return self._shell(commands_below(HEADING).replace("s3://bucket/cluster", f"{self._backup} {flags}"))
+        commands = commands_below(HEADING, PAGE).replace("--snapshot undo.db", f"--backup-url {self._backup} {flags}")
+        return self._shell(connection() + commands)
 
     def _check_manual(self, output: str) -> None:
         def without_numbers(text: str) -> str:
             return re.sub(r"-[0-9a-z]{8,10}$|\d+", "", text, flags=re.M)
 
-        section = (REPOSITORY / "docs/kubernetes.md").read_text().split(HEADING + "\n")[1]
+        section = (REPOSITORY / "docs" / PAGE).read_text().split(HEADING + "\n")[1]
         shown = section.split("```text\n")[1].split("```")[0]
+        output = re.sub(r"at \S+ \((revision \d+).*\)", r"at \1", output)  # The manual's source has no times.
         require(without_numbers(output).endswith(without_numbers(shown)), f"the manual shows another output than:\n{output}")
 
     def _check_service(self) -> None:
@@ -197,4 +215,4 @@ class UndoProof:
         report(f"a neighbour has made {len(counting.result())} writes meanwhile; the longest took {max(counting.result()):.2f} s")
 
     def _shell(self, script: str) -> str:
-        return self._machine.shell(f"export KUBECONFIG=/etc/kubernetes/super-admin.conf\n{script}")
+        return self._machine.shell(KUBECONFIG + script)

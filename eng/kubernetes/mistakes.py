@@ -1,0 +1,190 @@
+"""Makes mistakes on an etcd or a netcd without a backup, and follows docs/undo.md and each printed step. Run by eng/kubernetes.sh."""
+
+import argparse
+import json
+import os
+import re
+import sys
+from pathlib import Path
+from typing import Any
+
+from machine import Machine, ProofError, commands_below, require, wait_until, with_etcd
+from proof import connect, isolate, report
+from undo import CONTROLLER_FLAGS, KUBECONFIG, PAGE, connection, restart_controllers, workload
+
+SNAPSHOT = " --snapshot undo.db"
+Manifest = dict[str, Any]
+
+
+def manifest(version: str, kind: str, name: str, **fields: object) -> Manifest:
+    return {"apiVersion": version, "kind": kind, "metadata": {"name": name}} | fields
+
+
+class Mistakes:
+    """Each mistake has a namespace of its own, which stands for the manual's prod."""
+
+    def __init__(self, machine: Machine) -> None:
+        self._machine = machine
+        self._space, self._source = "", ""
+        (machine.home / "bin/netcdctl").symlink_to(os.environ["NETCDCTL_PROGRAM"])
+
+    def run(self) -> None:
+        for name, self._source in (("revisions", ""), ("snapshot", SNAPSHOT)):
+            for mistake in (self._delete_namespace, self._delete_one_object, self._delete_what_hangs, self._delete_a_folder,
+                            self._create_anew, self._replace_by_force, self._delete_the_owner):
+                self._space = f"{mistake.__name__.strip('_').replace('_', '-')}-{name}"
+                mistake()
+                report(f"{self._space}: everything is back")
+        restart_controllers(self._machine)
+
+    def _delete_namespace(self) -> None:
+        before = self._install("Delete", self._web())
+        self._follow("The first minute")  # Without a kubelet, no pod would hold the claim for that minute.
+        self._shell(f"kubectl delete namespace {self._space}")
+        self._follow("The first minute")
+        if self._source:
+            self._shell("netcdctl compaction $(netcdctl get x --write-out json | grep -oP '\"revision\":\\K\\d+')")
+            require("--snapshot with a file" in self._shell(f"! netcdctl undo /registry/ --namespace {self._space} 2>&1"),
+                    "compacted revisions are not named as such")
+        self._follow("Bring back a namespace")
+        self._require_state(before)
+
+    def _delete_one_object(self) -> None:
+        before = self._install("Retain", self._web(), manifest("v1", "ConfigMap", "obsolete"))
+        self._kubectl("delete configmap/obsolete deployment/web")
+        wait_until("the garbage collector", lambda: not self._kubectl("get replicasets --output name"))
+        self._follow("The first minute")
+        require("  DELETE deployments/web\n" in self._follow("Bring back one object"), "the list of changes lacks the deletion")
+        self._require_state({line for line in before if " obsolete " not in line})
+
+    def _delete_what_hangs(self) -> None:
+        before = self._install("Delete", self._web())
+        self._kubectl("""patch pvc data-db-0 --type merge --patch '{"metadata":{"finalizers":["example.com/operator"]}}'""")
+        self._shell(f"kubectl delete namespace {self._space} --wait=false")
+        wait_until("the deletion to hang", lambda: "example.com/operator" in self._kubectl(f"get namespace {self._space} --output yaml")
+                   and not self._kubectl("get statefulsets,deployments,pods --output name"))
+        output = self._take_steps(self._undo("", status=4), status=4)
+        require(" Retain " in self._shell(f"kubectl get pv {self._space}"), "the steps have not retained the volume")
+        require("! web: it could carry out" in output, f"a workload was restarted during the deletion:\n{output}")
+        self._take_steps(output)
+        self._undo("--revision " + re.findall(r"--revision (\d+)", output)[0])
+        self._require_state(before)
+
+    def _delete_a_folder(self) -> None:
+        before = self._install("Retain", self._web(), manifest("v1", "ConfigMap", "settings"))
+        self._kubectl(f"delete configmap/settings deployment/web namespace/{self._space} pv/{self._space}")
+        self._take_steps(self._undo("", status=4))
+        self._undo("")
+        self._require_state(before)
+
+    def _create_anew(self) -> None:
+        before = self._install("Retain")
+        self._shell(f"kubectl delete namespace {self._space}")
+        self._install("Delete", volume=f"{self._space}-empty")
+        self._take_steps(self._undo("", status=4))
+        self._require_state({line for line in before if line.startswith(("PersistentVolume", "StatefulSet"))}, among_others=True)
+        self._shell(f"kubectl get pv {self._space}-empty | grep Retain")
+
+    def _replace_by_force(self) -> None:
+        before = self._install("Retain", self._web())
+        revision = json.loads(self._shell("netcdctl get x --write-out json"))["header"]["revision"]
+        self._kubectl(f"replace --force --filename - <<'END'\n{json.dumps(self._web()).replace('pause:1', 'bad:1')}\nEND")
+        wait_until("the bad image", lambda: self._kubectl("get replicasets --output jsonpath={..image}").endswith("bad:1")
+                   and len(self._kubectl("get replicasets --output name").split()) == 1)
+        self._take_steps(self._undo(f"--revision {revision}", status=4, key=f"deployments/{self._space}/web"))
+        self._require_state(before)
+
+    def _delete_the_owner(self) -> None:
+        before = self._install("Retain")
+        uid = self._shell(f"kubectl create clusterrole {self._space} --verb get --resource pods --output jsonpath={{.metadata.uid}}")
+        owner = {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "name": self._space, "uid": uid}
+        self._shell(f"""kubectl patch namespace {self._space} --patch '{json.dumps({"metadata": {"ownerReferences": [owner]}})}'
+            kubectl delete clusterrole {self._space}
+            kubectl wait --timeout 5m --for delete namespace/{self._space}""")
+        self._take_steps(self._undo("", status=4))
+        self._undo("")
+        self._require_state(before)
+
+    @staticmethod
+    def _web() -> Manifest:
+        return manifest("apps/v1", "Deployment", "web", spec=workload("web", 1))
+
+    def _install(self, policy: str, *others: Manifest, volume: str = "") -> set[str]:
+        """Creates the namespace, with a stateful set on a volume. Returns its state."""
+        disk = {"accessModes": ["ReadWriteOnce"], "storageClassName": self._space}
+        claim = {"metadata": {"name": "data"}, "spec": disk | {"resources": {"requests": {"storage": "1Gi"}}}}
+        items = [
+            manifest("v1", "Namespace", self._space),
+            manifest("v1", "PersistentVolume", volume or self._space, spec=disk | {
+                "capacity": {"storage": "1Gi"}, "csi": {"driver": "example.com", "volumeHandle": "a"},
+                "persistentVolumeReclaimPolicy": policy}),
+            manifest("apps/v1", "StatefulSet", "db", spec=workload("db", 1) | {"volumeClaimTemplates": [claim]}), *others]
+        self._kubectl(f"create --filename - <<'END'\n{json.dumps({'apiVersion': 'v1', 'kind': 'List', 'items': items})}\nEND")
+        workloads = sum(item["kind"] in ("Deployment", "StatefulSet") for item in items)
+        wait_until("the pods and the claim", lambda: len(self._kubectl("get pods --output name").split()) == workloads
+                   and "Bound" in self._kubectl("get pvc"))
+        return self._read_state()
+
+    def _undo(self, flags: str, status: int = 0, key: str = "") -> str:
+        target = f"/registry/{key} --exact" if key else f"/registry/ --namespace {self._space}"
+        save = "netcdctl snapshot save undo.db\n" if self._source else ""
+        return self._expect_status(f"{save}netcdctl undo {target} {flags}{self._source}", status)
+
+    def _take_steps(self, output: str, status: int = 0) -> str:
+        """Pastes the commands of an output. Only the last may fail."""
+        commands = re.findall(r"^  ((?:kubectl|netcdctl) .*)", output, re.M)
+        require(commands, f"there is no step in:\n{output}")
+        return self._expect_status("\n".join(commands), status)
+
+    def _expect_status(self, script: str, status: int) -> str:
+        output = self._shell(f"status=0\n{script} 2>&1 || status=$?\necho status $status")
+        require(output.endswith(f"status {status}\n"), f"expected status {status}:\n{script}\n{output}")
+        return output
+
+    def _follow(self, heading: str) -> str:
+        return self._shell(commands_below(heading, PAGE).replace("prod", self._space).replace(SNAPSHOT, self._source))
+
+    def _read_state(self) -> set[str]:
+        columns = ":.kind,:.metadata.name,:.metadata.uid,:.metadata.ownerReferences[*].uid,:.metadata.deletionTimestamp,:.status.phase"
+        get = f"get --no-headers --output 'custom-columns={columns}'"
+        text = self._kubectl(f"{get} deploy,rs,sts,pvc,cm") + self._kubectl(f"{get} --ignore-not-found pv/{self._space}")
+        return {" ".join(line.split()) for line in text.splitlines()}
+
+    def _require_state(self, wanted: set[str], among_others: bool = False) -> None:
+        wait_until(f"{self._space} to have {sorted(wanted)}",
+                   lambda: wanted <= self._read_state() if among_others else wanted == self._read_state())
+        wait_until("the pod of the stateful set", lambda: "db-0" in self._kubectl("get pods --output name"))
+
+    def _kubectl(self, arguments: str) -> str:
+        return self._shell(f"kubectl --namespace {self._space} {arguments}")
+
+    def _shell(self, script: str) -> str:
+        return self._machine.shell(f"{KUBECONFIG}{connection()}{script}")
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--netcd", type=Path, required=True)
+    parser.add_argument("--work", type=Path, required=True)
+    parser.add_argument("image", choices=("etcd", "netcd"))
+    arguments = parser.parse_args()
+    isolate(arguments.work)
+    # No compaction may fall between a mistake and its undo. One mistake makes its own.
+    flags = CONTROLLER_FLAGS | {"kube-apiserver": ["--etcd-compaction-interval=0"]}
+    machine = Machine(1, arguments.work, arguments.netcd, extra_flags=flags)
+    try:
+        machine.follow("A new cluster with stacked members", with_etcd if arguments.image == "etcd" else str)
+        connect(machine)
+        require(machine.runs_netcd() == (arguments.image == "netcd"), f"the member is no {arguments.image}")
+        Mistakes(machine).run()
+        machine.check_pods()
+    except (ProofError, OSError) as failure:
+        print(f"kubernetes: mistakes failed: {failure}\nThe logs are in {arguments.work}.", file=sys.stderr)
+        return 1
+    finally:
+        machine.stop()
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures "netcdctl undo --namespace": the time and memory for one namespace out of a large backup. Needs Linux."""
+"""Measures "netcdctl undo --namespace": the time and memory for one namespace out of a large source. Needs Linux."""
 
 import argparse
 import base64
@@ -62,6 +62,16 @@ def fill_and_delete(megabytes: int, count: int) -> str:
     return str(call("deleterange", {"key": b"/registry/namespaces/prod"})["header"]["revision"])
 
 
+def wait_for_member() -> None:
+    for _ in range(600):
+        try:
+            call("range", {"key": b"/"})
+            return
+        except (OSError, RuntimeError):
+            time.sleep(0.5)
+    raise TimeoutError("the member does not start")
+
+
 def wait_for_backup(netcdctl: Path, backup: str, revision: str) -> None:
     for _ in range(600):
         listed = subprocess.run([netcdctl, "archive", "list", "--backup-url", backup], capture_output=True, text=True).stdout
@@ -71,15 +81,32 @@ def wait_for_backup(netcdctl: Path, backup: str, revision: str) -> None:
     raise TimeoutError(f"the backup does not get to revision {revision}")
 
 
-def measure(netcdctl: Path, backup: str) -> None:
+def measure(netcdctl: Path, source: list[str]) -> None:
     began = time.monotonic()
-    command = [str(netcdctl), "--endpoints", CLIENT_URL, "undo", "/registry/", "--namespace", "prod", "--backup-url", backup]
+    command = [str(netcdctl), "--endpoints", CLIENT_URL, "undo", "/registry/", "--namespace", "prod", *source]
     with tempfile.TemporaryFile("w+") as output:
         _, status, usage = os.wait4(subprocess.Popen(command, stdout=output).pid, 0)
         if status != 0:
             raise RuntimeError("undo has failed")
         output.seek(0)
-        print(f"{output.readlines()[-1].strip()} {time.monotonic() - began:.1f} s, at most {usage.ru_maxrss >> 10} MiB.")
+        times = f"{time.monotonic() - began:.1f} s, {usage.ru_utime + usage.ru_stime:.1f} s of CPU"
+        print(f"{output.readlines()[-1].strip()} {times}, at most {usage.ru_maxrss >> 10} MiB.")
+
+
+def prepare(netcdctl: Path, work: str, arguments: argparse.Namespace) -> list[str]:
+    """Fills the member, deletes the namespace, and returns the flags that name the source."""
+    backup, snapshot = f"{work}/backup", f"{work}/undo.db"
+    if arguments.source == "backup":
+        wait_for_backup(netcdctl, backup, "1")
+        wait_for_backup(netcdctl, backup, fill_and_delete(arguments.mb, arguments.objects))
+        return ["--backup-url", backup]
+    wait_for_member()
+    fill_and_delete(arguments.mb, arguments.objects)
+    if arguments.source == "cluster":
+        return []
+    subprocess.run([netcdctl, "--endpoints", CLIENT_URL, "snapshot", "save", snapshot], capture_output=True, check=True)
+    print(f"The file has {os.path.getsize(snapshot) // 10**6} MB.")
+    return ["--snapshot", snapshot]
 
 
 def main() -> None:
@@ -87,17 +114,16 @@ def main() -> None:
     parser.add_argument("programs", type=Path, help="the folder with netcd and netcdctl")
     parser.add_argument("--mb", type=int, default=1000, help="the size of all objects")
     parser.add_argument("--objects", type=int, default=5000, help="the objects of each namespace")
+    parser.add_argument("--source", choices=("backup", "snapshot", "cluster"), default="backup", help="what the undo reads")
     arguments = parser.parse_args()
     netcdctl = arguments.programs.resolve() / "netcdctl"
     with tempfile.TemporaryDirectory() as work:
-        backup = f"{work}/backup"
+        backup = ["--backup-url", f"{work}/backup"] if arguments.source == "backup" else []
         with subprocess.Popen([
-                netcdctl.with_name("netcd"), "--data-dir", f"{work}/data", "--backup-url", backup, "--listen-peer-urls", PEER_URL,
+                netcdctl.with_name("netcd"), "--data-dir", f"{work}/data", *backup, "--listen-peer-urls", PEER_URL,
                 "--listen-client-urls", CLIENT_URL, "--advertise-client-urls", CLIENT_URL, "--log-level", "error"]) as member:
             try:
-                wait_for_backup(netcdctl, backup, "1")
-                wait_for_backup(netcdctl, backup, fill_and_delete(arguments.mb, arguments.objects))
-                measure(netcdctl, backup)
+                measure(netcdctl, prepare(netcdctl, work, arguments))
             finally:
                 member.kill()
 

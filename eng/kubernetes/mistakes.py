@@ -39,7 +39,7 @@ class Mistakes:
 
     def _delete_namespace(self) -> None:
         before = self._install("Delete", self._web())
-        self._follow("The first minute")  # Without a kubelet, no pod would hold the claim for that minute.
+        self._follow("The first minute")  # Also before: without a kubelet, no pod holds the claim for that minute.
         self._shell(f"kubectl delete namespace {self._space}")
         self._follow("The first minute")
         if self._source:
@@ -148,7 +148,7 @@ class Mistakes:
         columns = ":.kind,:.metadata.name,:.metadata.uid,:.metadata.ownerReferences[*].uid,:.metadata.deletionTimestamp,:.status.phase"
         get = f"get --no-headers --output 'custom-columns={columns}'"
         text = self._kubectl(f"{get} deploy,rs,sts,pvc,cm") + self._kubectl(f"{get} --ignore-not-found pv/{self._space}")
-        return {" ".join(line.split()) for line in text.splitlines()}
+        return {" ".join(line.split()) for line in text.splitlines() if "kube-root-ca.crt" not in line}  # An active namespace gets one.
 
     def _require_state(self, wanted: set[str], among_others: bool = False) -> None:
         wait_until(f"{self._space} to have {sorted(wanted)}",
@@ -168,14 +168,15 @@ def main() -> int:
     parser.add_argument("--work", type=Path, required=True)
     parser.add_argument("image", choices=("etcd", "netcd"))
     arguments = parser.parse_args()
+    is_etcd = arguments.image == "etcd"
     isolate(arguments.work)
     # No compaction may fall between a mistake and its undo. One mistake makes its own.
     flags = CONTROLLER_FLAGS | {"kube-apiserver": ["--etcd-compaction-interval=0"]}
     machine = Machine(1, arguments.work, arguments.netcd, extra_flags=flags)
     try:
-        machine.follow("A new cluster with stacked members", with_etcd if arguments.image == "etcd" else str)
+        machine.follow("A new cluster with stacked members", lambda commands: with_etcd(commands) if is_etcd else commands)
         connect(machine)
-        require(machine.runs_netcd() == (arguments.image == "netcd"), f"the member is no {arguments.image}")
+        require(machine.runs_netcd() != is_etcd, f"the member is no {arguments.image}")
         Mistakes(machine).run()
         machine.check_pods()
     except (ProofError, OSError) as failure:

@@ -53,7 +53,8 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         }
 
         await (exact is null || _report.IsDryRun ? UndoAsync() : exact.WriteAsync(UndoAsync));
-        var isRestartDue = !_report.IsDryRun && _report.Changes > 0 && (isRewind || exact is { RestoresUid: true } or { CancelsDeletion: true });
+        var isRestartDue = !_report.IsDryRun && _report.Changes > 0
+            && (isRewind || exact is { RestoresUid: true } or { CancelsDeletion: true });
         return _report.Finish(source.Point, isRestartDue ? UndoSteps.Restart : null);
 
         Task UndoAsync() => undo.RunAsync(source, wanted);

@@ -31,8 +31,9 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         }
 
         // Read the cache first, so that a key whose value is now invalid keeps its last good settings.
-        var cached = _lastGood?.Read() is { } cachedValues ? _settings.ToSettings(cachedValues) : null;
-        if (cached is { Count: > 0 } && _source.Losses.Revision == 0)
+        var cachedValues = _lastGood?.Read();
+        var cached = cachedValues is null ? null : _settings.ToSettings(cachedValues);
+        if (cachedValues?.Keys.Any(IsBelowRoot) == true && _source.Losses.Revision == 0)
         {
             _source.Losses.Revision = _lastGood!.ReadRevision();
         }
@@ -82,6 +83,11 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
     }
 
     public override string ToString() => $"{nameof(NetcdConfigurationProvider)} for {_source.Root}";
+
+    /// <summary>The cache may be that of another prefix, whose keys this one has never had.</summary>
+    private bool IsBelowRoot(string key) => _source.Root is "" or [.., '/' or ':']
+        ? key.StartsWith(_source.Root, StringComparison.Ordinal)
+        : $"{key}/".StartsWith($"{_source.Root}/", StringComparison.Ordinal);
 
     private async Task WatchAsync(CancellationToken stopping)
     {

@@ -90,6 +90,30 @@ public abstract class V3WatchContract(SharedV3Server server) : V3ClientOnServer(
     }
 
     [Fact]
+    public async Task A_watch_from_the_next_revision_does_not_hold_up_the_progress_of_another()
+    {
+        var client = Open(OptionsOf(Server.Url) with { Time = Clock, HealthCheckInterval = Timeout.InfiniteTimeSpan });
+        var asking = client.Watch(new() { Key = V3KeyRange.Of(Prefix).Key });
+        await using var responses = asking.GetAsyncEnumerator(Deadline);
+        await NextAsync(responses);
+        var revision = await Client.PutAsync(Prefix + "next", "1");
+        await using var next = client.WatchAsync(Prefix + "next", new() { StartRevision = revision + 1 }, Deadline).GetAsyncEnumerator();
+        await NextAsync(next);
+
+        await asking.RequestProgressAsync();
+        var progress = NextAsync(responses);
+        await Poll.UntilAsync("progress is reported", () =>
+        {
+            Clock.Advance(TimeSpan.FromSeconds(1));
+            return progress.IsCompleted;
+        });
+        await Client.PutAsync(Prefix + "next", "2");
+
+        Assert.Equal(revision, (await progress).Header.Revision);
+        Assert.Equal("2", Assert.Single((await NextAsync(next)).Changes).Entry.Value);
+    }
+
+    [Fact]
     public async Task A_live_copy_shows_whole_transactions_and_outlasts_a_compaction()
     {
         using var relay = new TcpRelay(Server.Port);

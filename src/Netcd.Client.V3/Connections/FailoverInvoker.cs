@@ -106,6 +106,7 @@ internal sealed class FailoverInvoker : IDisposable
             outcome = StatusCode.DeadlineExceeded;
             var reason = history.LastFailure is { Endpoint: { } at } last
                 ? $"; last failure at {EndpointChannel.NameOf(at)}: {last.Message}"
+                : _login.LastFailure is { } login ? $"; the last login has failed: {login}"
                 : "";
             var failure = new NetcdV3Exception(
                 StatusCode.DeadlineExceeded,

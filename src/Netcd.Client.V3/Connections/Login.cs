@@ -14,10 +14,14 @@ internal sealed class Login(FailoverInvoker invoker)
 
     private readonly SemaphoreSlim _lock = new(initialCount: 1);
     private volatile string? _token;
+    private volatile string? _lastFailure;
     private string? _refusedForProbe;
 
     /// <summary>Null before the first login; empty without a user, or if authentication was disabled at the last login.</summary>
     public string? Token => invoker.Options.UserName is null ? invoker.Options.Token ?? "" : _token;
+
+    /// <summary>Why the last login has failed, for the requests that wait for it; null if it has succeeded.</summary>
+    public string? LastFailure => _lastFailure;
 
     /// <summary>An etcd logs each use of a refused token, so probes do not repeat one.</summary>
     public string TokenForProbes => Token is { } token && token != Volatile.Read(ref _refusedForProbe) ? token : "";
@@ -68,17 +72,25 @@ internal sealed class Login(FailoverInvoker invoker)
     private async Task<string> AuthenticateAsync(RpcAttempt attempt, CancellationToken cancellationToken)
     {
         var user = invoker.Options.UserName!; // Only a client with a user logs in.
-        var request = new AuthenticateRequest { Name = user, Password = await GetPasswordAsync(cancellationToken).ConfigureAwait(false) };
         try
         {
+            var password = await GetPasswordAsync(cancellationToken).ConfigureAwait(false);
+            var request = new AuthenticateRequest { Name = user, Password = password };
             var response = await attempt.UnaryAsync<AuthenticateResponse>("etcdserverpb.Auth", "Authenticate", request, cancellationToken)
                 .ConfigureAwait(false);
             V3ClientLog.LoggedIn(invoker.Logger, user);
+            _lastFailure = null;
             return response.Token;
         }
         catch (RpcException failure) when (failure.Status.Detail == V3Errors.AuthNotEnabled)
         {
+            _lastFailure = null;
             return "";
+        }
+        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            _lastFailure = failure.Status.Detail;
+            throw;
         }
     }
 

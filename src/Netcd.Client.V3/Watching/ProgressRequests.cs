@@ -13,11 +13,13 @@ internal enum ProgressNeed
 }
 
 /// <summary>Asks for the revision on a watch stream. Members report it only every ten minutes, and may compact more often.</summary>
-internal sealed class ProgressRequests(FailoverInvoker invoker, RpcStream<WatchResponse> stream, Func<ProgressNeed> findNeed)
+internal sealed class ProgressRequests(
+    FailoverInvoker invoker, RpcStream<WatchResponse> stream, Func<ProgressNeed> findNeed, Action onNoResponse)
 {
     public static readonly WatchRequest Message = new() { ProgressRequest = new WatchProgressRequest() };
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IntervalMax = TimeSpan.FromHours(1);
 
     /// <summary>The gRPC proxy of an older etcd crashes at a progress request. It reports the version of the members behind it.</summary>
@@ -29,10 +31,9 @@ internal sealed class ProgressRequests(FailoverInvoker invoker, RpcStream<WatchR
     /// <summary>Sends a request after each pause, until the stream is closed. Never throws.</summary>
     public async Task RunAsync(CancellationToken closed)
     {
-        var time = invoker.Options.Time;
         while (!closed.IsCancellationRequested)
         {
-            await Task.Delay(Interval, time, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, invoker.Options.Time, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var need = closed.IsCancellationRequested ? ProgressNeed.None : findNeed();
             if (need == ProgressNeed.None
                 || (need == ProgressNeed.FromMemberOrProxy && (_isSafe ??= await IsSafeAsync(closed).ConfigureAwait(false)) != true))
@@ -42,17 +43,29 @@ internal sealed class ProgressRequests(FailoverInvoker invoker, RpcStream<WatchR
 
             // An etcd drops the request while a watch is catching up. A gRPC proxy drops and logs each, so that one gets fewer and fewer.
             var response = (_response = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-            for (var wait = Interval * 2; !response.IsCompleted && !closed.IsCancellationRequested;)
+            var wait = need == ProgressNeed.FromMember ? FirstWait : Interval * 2;
+            while (!await SendAsync(response, wait, closed).ConfigureAwait(false))
             {
-                await stream.TrySendAsync(Message).ConfigureAwait(false);
-                await response.WaitAsync(wait, time, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                wait *= need == ProgressNeed.FromMemberOrProxy && wait < IntervalMax ? 2 : 1;
+                if (need == ProgressNeed.FromMember)
+                {
+                    onNoResponse();
+                }
+
+                wait = need == ProgressNeed.FromMember ? Interval * 2 : wait * (wait < IntervalMax ? 2 : 1);
             }
         }
     }
 
     /// <summary>Records a response. Returns whether a pause precedes it, in which the member could send what it had left.</summary>
     public bool OnResponse() => _response?.TrySetResult() == true;
+
+    /// <summary>Returns false if the stream is open and the request got no response in time.</summary>
+    private async Task<bool> SendAsync(Task response, TimeSpan wait, CancellationToken closed)
+    {
+        await stream.TrySendAsync(Message).ConfigureAwait(false);
+        await response.WaitAsync(wait, invoker.Options.Time, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return response.IsCompleted || closed.IsCancellationRequested;
+    }
 
     /// <summary>Returns null if the member did not respond.</summary>
     private async Task<bool?> IsSafeAsync(CancellationToken cancellationToken)

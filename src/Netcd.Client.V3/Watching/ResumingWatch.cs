@@ -114,13 +114,6 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
         }
 
         position.OnCreated(created.Header);
-
-        // Newer etcds report no progress on a stream while one of its watches waits for a future revision.
-        if (position.NextRevision > position.SeenRevision + 1)
-        {
-            subscription.MoveToOwnStream(position.NextRevision);
-        }
-
         return subscription;
 
         async Task<(WatchSubscription, WatchResponse)> CreateAsync(RpcAttempt attempt, CancellationToken token)

@@ -28,6 +28,7 @@ internal sealed class WatchStream
     private RpcStream<WatchResponse>? _stream;
     private ProgressRequests? _progress;
     private long _nextId = FirstId;
+    private long _lastRevision; // The highest that a response has shown.
     private bool _isShared;
     private bool _acceptsIds;
     private bool _isClosed;
@@ -60,54 +61,81 @@ internal sealed class WatchStream
         }
     }
 
-    /// <summary>Cancels a watch. Returns false if it is not on this stream.</summary>
-    public bool Remove(long id)
+    /// <summary>Cancels a watch, and ends the stream with its last one.</summary>
+    public void Remove(long id)
     {
         lock (_gate)
         {
-            if (!_watches.Remove(id))
-            {
-                return false;
-            }
-
-            if (_watches.Count > 0)
-            {
-                _ = _stream!.TrySendAsync(new WatchRequest { CancelRequest = new() { WatchId = id } });
-                return true;
-            }
-
-            _isClosed = true;
+            Cancel(id);
         }
 
-        _stream!.Dispose(); // A watch is added only to an open stream.
-        return true;
-    }
-
-    /// <summary>Moves a watch from a shared stream to its own, unless it has received events from that revision on.</summary>
-    public void MoveOut(long id, long revision)
-    {
-        WatchSubscription? subscription;
-        lock (_gate)
-        {
-            if (!_isShared || !_watches.TryGetValue(id, out subscription) || !subscription.TryDetach(revision))
-            {
-                return;
-            }
-        }
-
-        Remove(id);
-        Open(_channel, _invoker, Token, isShared: false, subscription);
+        DisposeIfClosed();
     }
 
     public Task RequestProgressAsync() => _stream!.TrySendAsync(ProgressRequests.Message);
 
+    /// <summary>A watch that moves here may have ended on its way.</summary>
     private void Add(WatchSubscription subscription)
     {
         var id = _nextId++;
-        _isClosed = !subscription.TryAttach(this, id) && _watches.Count == 0;
-        _watches.Add(id, subscription);
-        _unsent.Enqueue(id);
-        SendRequests();
+        if (subscription.TryAttach(this, id))
+        {
+            _watches.Add(id, subscription);
+            _unsent.Enqueue(id);
+            SendRequests();
+        }
+
+        _isClosed = _watches.Count == 0;
+    }
+
+    private void Cancel(long id)
+    {
+        if (_watches.Remove(id) && _watches.Count > 0)
+        {
+            _ = _stream!.TrySendAsync(new WatchRequest { CancelRequest = new() { WatchId = id } });
+        }
+
+        _isClosed |= _watches.Count == 0;
+    }
+
+    private void DisposeIfClosed()
+    {
+        if (Volatile.Read(ref _isClosed))
+        {
+            _stream?.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// Since 3.5.13, etcd reports no progress on a stream while one of its watches starts in the future, even at the next revision. So
+    /// those go on in another stream, if others wait for progress.
+    /// </summary>
+    private void MoveFutureWatches()
+    {
+        KeyValuePair<long, WatchSubscription>[] future;
+        lock (_gate)
+        {
+            if (!_watches.Values.Any(subscription => subscription.WantsProgress && !subscription.StartsAfter(_lastRevision)))
+            {
+                return;
+            }
+
+            future = [.. _watches.Where(watch => watch.Value.StartsAfter(_lastRevision))];
+            foreach (var (id, subscription) in future)
+            {
+                subscription.Detach(revision: null);
+                Cancel(id);
+            }
+        }
+
+        WatchStream? target = null;
+        foreach (var (_, subscription) in future)
+        {
+            if (target?.TryAdd(subscription) != true)
+            {
+                target = Open(_channel, _invoker, Token, isShared: true, subscription);
+            }
+        }
     }
 
     private void SendRequests()
@@ -136,7 +164,7 @@ internal sealed class WatchStream
         {
             _stream = new RpcAttempt(_channel, Token, requiresLeader: true, call)
                 .Open<WatchResponse>("etcdserverpb.Watch", "Watch", lifetime.Token);
-            _progress = new ProgressRequests(_invoker, _stream, FindProgressNeed);
+            _progress = new ProgressRequests(_invoker, _stream, FindProgressNeed, MoveFutureWatches);
             lock (_gate)
             {
                 Add(first);
@@ -172,17 +200,19 @@ internal sealed class WatchStream
             _channel.Monitor.RecordService(term: 0);
         }
 
-        long id;
+        WatchSubscription? subscription;
         lock (_gate)
         {
+            var revision = response.Events is [.., var last] ? last.Kv.ModRevision : response.Header?.Revision ?? 0;
+            _lastRevision = Math.Max(_lastRevision, revision);
             if (response is { WatchId: AllWatches, Created: false, Canceled: false, Events.Count: 0 })
             {
                 DispatchProgress(response);
                 return Task.CompletedTask;
             }
 
-            id = response.Created ? OnCreated(response) : _isShared ? response.WatchId : _watches.Keys.FirstOrDefault();
-            if (!_watches.TryGetValue(id, out var subscription))
+            var id = response.Created ? OnCreated(response) : _isShared ? response.WatchId : _watches.Keys.FirstOrDefault();
+            if (!_watches.TryGetValue(id, out subscription))
             {
                 return Task.CompletedTask;
             }
@@ -192,9 +222,12 @@ internal sealed class WatchStream
                 subscription.Deliver(response);
                 return _isShared ? Task.CompletedTask : subscription.WaitForRoomAsync();
             }
+
+            subscription.Detach(response.Events[0].Kv.ModRevision);
+            Cancel(id);
         }
 
-        MoveOut(id, response.Events[0].Kv.ModRevision);
+        Open(_channel, _invoker, Token, isShared: false, subscription);
         return Task.CompletedTask;
     }
 
@@ -254,7 +287,7 @@ internal sealed class WatchStream
         lock (_gate)
         {
             _isClosed = true;
-            foreach (var subscription in _watches.Values.Where(subscription => subscription.IsOn(this)))
+            foreach (var subscription in _watches.Values)
             {
                 subscription.End(failure);
             }

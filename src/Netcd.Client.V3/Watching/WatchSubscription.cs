@@ -22,7 +22,6 @@ internal sealed class WatchSubscription(WatchCreateRequest request, long startRe
     private int _progressRequests;
     private bool _isPeeking;
     private bool _isCreated;
-    private bool _hasEvents;
     private bool _isEnded;
 
     /// <summary>Why the stream has ended; null if it has not.</summary>
@@ -42,34 +41,27 @@ internal sealed class WatchSubscription(WatchCreateRequest request, long startRe
 
     public WatchCreateRequest CreateRequest() => new(request) { StartRevision = _startRevision };
 
-    public bool IsOn(WatchStream stream) => Volatile.Read(ref _stream) == stream;
-
     /// <summary>Returns false if the watch has ended.</summary>
     public bool TryAttach(WatchStream stream, long id)
     {
         lock (this)
         {
-            (_stream, _id) = (stream, id);
+            (_stream, _id) = (_isEnded ? null : stream, id);
             return !_isEnded;
         }
     }
 
-    /// <summary>Stops taking responses from its stream, to go on at a revision. Returns false if it is past that revision.</summary>
-    public bool TryDetach(long revision)
+    /// <summary>Stops taking responses from its stream, to go on at a revision; null for its start.</summary>
+    public void Detach(long? revision)
     {
         lock (this)
         {
-            if (_isEnded || _stream is null || (revision == _startRevision && _hasEvents))
-            {
-                return false;
-            }
-
-            (_stream, _startRevision, _reportedRevision) = (null, revision, 0);
-            return true;
+            (_stream, _startRevision, _reportedRevision) = (null, revision ?? _startRevision, 0);
         }
     }
 
-    public void MoveToOwnStream(long revision) => Volatile.Read(ref _stream)?.MoveOut(_id, revision);
+    /// <summary>Returns whether the member has confirmed the watch, and had not reached its start at a revision.</summary>
+    public bool StartsAfter(long revision) => _isCreated && _startRevision > revision;
 
     /// <summary>Requests progress for the reader. Other progress responses are not passed on.</summary>
     public Task RequestProgressAsync()
@@ -125,7 +117,6 @@ internal sealed class WatchSubscription(WatchCreateRequest request, long startRe
                 return;
             }
 
-            _hasEvents |= response.Events.Count > 0;
             (_reportedRevision, IdleRevision) = (0, 0);
             _fragments?.Events.AddRange(response.Events);
             _fragments ??= response;
@@ -177,14 +168,15 @@ internal sealed class WatchSubscription(WatchCreateRequest request, long startRe
 
     public void Dispose()
     {
-        WatchStream? stream;
+        (WatchStream? Stream, long Id) place;
         lock (this)
         {
             End(failure: null);
-            (stream, _stream, _queue) = (_stream, null, null);
+            place = (_stream, _id);
+            (_stream, _queue) = (null, null);
         }
 
-        stream?.Remove(_id);
+        place.Stream?.Remove(place.Id);
     }
 
     private void Enqueue(WatchResponse response)

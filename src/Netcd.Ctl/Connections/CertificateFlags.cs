@@ -44,7 +44,7 @@ internal static class CertificateFlags
 
         if (certificate.Length > 0)
         {
-            var own = new PemFiles([certificate, key], [Read(certificate), Read(key)], texts =>
+            var own = new PemFiles([Read(certificate), Read(key)], texts =>
                 [LoadPair(texts[0], texts[1], $"[key: {key}, cert: {certificate}]"), .. LoadAll(texts[0], certificate).Skip(1)]);
             options = options with { Certificate = own.First[0], Intermediates = [.. own.First.Skip(1)], CertificateProvider = own.Read };
         }
@@ -54,7 +54,7 @@ internal static class CertificateFlags
             return options;
         }
 
-        var authorities = new PemFiles([caFile], [Read(caFile)], texts => LoadAll(texts[0], caFile));
+        var authorities = new PemFiles([Read(caFile)], texts => LoadAll(texts[0], caFile));
         return options with { Authorities = authorities.First, AuthoritiesProvider = authorities.Read };
     }
 
@@ -63,11 +63,11 @@ internal static class CertificateFlags
             .Concat(flags.Select(flag => call.Variable($"ETCDCTL_{flag.Replace('-', '_').ToUpperInvariant()}")))
             .FirstOrDefault(file => file.Length > 0, "");
 
-    private static string Read(string file)
+    private static PemFile Read(string file)
     {
         try
         {
-            return File.ReadAllText(file);
+            return PemFile.Open(file);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

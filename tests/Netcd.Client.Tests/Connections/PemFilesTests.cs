@@ -43,6 +43,20 @@ public sealed class PemFilesTests : IDisposable
         Assert.Same(second, source.Refresh());
     }
 
+    /// <summary>This is certbot's layout, reached through a link to its folder.</summary>
+    [Fact]
+    public void Files_are_read_again_through_relative_links()
+    {
+        var live = Directory.CreateDirectory(_folder.Child("live/app")).FullName;
+        File.CreateSymbolicLink($"{live}/ca.pem", $"../../{Path.GetFileName(_folder.Authority.File)}");
+        Directory.CreateSymbolicLink(_folder.Child("tls"), live);
+        using var source = SourceOf(new NetcdClientOptions().WithCaFile(_folder.Child("tls/ca.pem")));
+
+        File.WriteAllText(_folder.Authority.File, _folder.UntrustedAuthority.Pem);
+
+        Assert.Equal("CN=stranger", Assert.Single(source.Refresh().Authorities!).Subject);
+    }
+
     [Fact]
     public void Certificates_that_are_set_later_replace_the_files()
     {

@@ -61,6 +61,17 @@ public sealed class EmptiedClusterTests : IDisposable
     }
 
     [Fact]
+    public async Task The_file_of_another_prefix_is_no_sign_of_a_loss()
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync();
+        await File.WriteAllTextAsync(LastGood, """{"/former/db":"orders"}""");
+
+        using var started = Build(cluster, api: 3);
+
+        Assert.Equal("{}", await File.ReadAllTextAsync(LastGood));
+    }
+
+    [Fact]
     public async Task A_restart_between_the_listing_and_the_watch_is_noticed()
     {
         await using var cluster = await NetcdTestCluster.StartAsync();

@@ -8,18 +8,18 @@ namespace Netcd.SharedSource.Clients;
 internal sealed class PemFiles
 {
     private readonly object _gate = new();
-    private readonly string[] _paths;
+    private readonly PemFile[] _files;
     private readonly Func<string[], X509Certificate2Collection> _parse;
     private string[] _texts;
     private X509Certificate2Collection _certificates;
 
-    /// <param name="paths">The files.</param>
-    /// <param name="texts">What they hold now.</param>
+    /// <param name="files">The files.</param>
     /// <param name="parse">Parses their texts.</param>
-    public PemFiles(string[] paths, string[] texts, Func<string[], X509Certificate2Collection> parse)
+    public PemFiles(PemFile[] files, Func<string[], X509Certificate2Collection> parse)
     {
-        (_paths, _texts, _parse) = ([.. paths.Select(Path.GetFullPath)], texts, parse);
-        _certificates = First = parse(texts);
+        (_files, _parse) = (files, parse);
+        _texts = [.. files.Select(static file => file.FirstText)];
+        _certificates = First = parse(_texts);
     }
 
     /// <summary>What the files held at first.</summary>
@@ -29,12 +29,12 @@ internal sealed class PemFiles
     /// <exception cref="FormatException">The content of a file is invalid.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public static PemFiles OfAuthorities(string caFile) =>
-        new([caFile], [ReadText("CaFile", caFile)], texts => Parse("CaFile", caFile, texts[0], ParseCertificates));
+        new([Open("CaFile", caFile)], texts => Parse("CaFile", caFile, texts[0], ParseCertificates));
 
     /// <summary>Loads a certificate with its key, followed by its intermediate CAs.</summary>
     /// <inheritdoc cref="OfAuthorities" path="/exception"/>
     public static PemFiles OfCertificate(string certFile, string keyFile) =>
-        new([certFile, keyFile], [ReadText("CertFile", certFile), ReadText("KeyFile", keyFile)], texts =>
+        new([Open("CertFile", certFile), Open("KeyFile", keyFile)], texts =>
         {
             var chain = Parse("CertFile", certFile, texts[0], ParseCertificates);
             var leaf = Parse("KeyFile", keyFile, texts[1], key => X509Certificate2.CreateFromPem(chain[0].ExportCertificatePem(), key));
@@ -46,12 +46,12 @@ internal sealed class PemFiles
     {
         lock (_gate)
         {
-            string[] texts = [.. _paths.Select((path, index) => IsPipeOrEmpty(path) ? _texts[index] : File.ReadAllText(path))];
+            string[] texts = [.. _files.Select(static file => file.ReadText())];
             if (!texts.SequenceEqual(_texts))
             {
                 if (Array.FindIndex(texts, IsCutShort) is >= 0 and var cut)
                 {
-                    throw new FormatException($"{_paths[cut]} ends in the middle of a PEM block.");
+                    throw new FormatException($"{_files[cut].Path} ends in the middle of a PEM block.");
                 }
 
                 (_certificates, _texts) = (_parse(texts), texts);
@@ -60,10 +60,6 @@ internal sealed class PemFiles
             return _certificates;
         }
     }
-
-    /// <summary>A pipe can be read only once, and has no length.</summary>
-    private static bool IsPipeOrEmpty(string path) =>
-        (File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path)) is not FileInfo { Exists: true, Length: > 0 };
 
     /// <summary>The parser would skip the last block, and so drop a CA.</summary>
     private static bool IsCutShort(string pem) =>
@@ -78,11 +74,11 @@ internal sealed class PemFiles
             : throw new CryptographicException("It holds no certificate.");
     }
 
-    private static string ReadText(string setting, string path)
+    private static PemFile Open(string setting, string path)
     {
         try
         {
-            return File.ReadAllText(path);
+            return PemFile.Open(path);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -20,6 +20,7 @@ using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Http.Routing;
 using Netcd.Server;
+using Netcd.Server.Driver;
 
 namespace Netcd.Api;
 
@@ -170,7 +171,15 @@ public sealed class ClientApi : IHttpHandler
         var path = exchange.Path;
         if (!_servesV2 && MatchesPrefix(path, "/v2"u8))
         {
-            TextPage.NotFound(exchange);
+            if (_member.FullDisk.IsActive)
+            {
+                TextPage.Write(exchange, statusCode: 404, FullDiskGuard.Reason); // doctor cannot ask over gRPC.
+            }
+            else
+            {
+                TextPage.NotFound(exchange);
+            }
+
             return ValueTask.CompletedTask;
         }
 

@@ -97,6 +97,16 @@ public sealed class RaftNode
         set => _member.IsUnfitToLead = value;
     }
 
+    /// <summary>Whether this member's disk takes no writes for now. Heartbeats and their responses say so.</summary>
+    public bool CannotWrite
+    {
+        get => _member.CannotWrite;
+        set => _member.CannotWrite = value;
+    }
+
+    /// <summary>Whether this member leads, and its followers that respond and can write are a majority.</summary>
+    public bool CanFollowersCommit => _roles.Leadership?.HasWritingQuorum(countsLeader: false) ?? false;
+
     public EntryId Last => _member.Log.Last;
 
     /// <summary>The entry just before the first one in memory.</summary>
@@ -328,6 +338,7 @@ public sealed class RaftNode
             follower.IsRecentlyActive)
         {
             AvoidsLeadership = follower.AvoidsLeadership,
+            CannotWrite = follower.CannotWrite,
             SilentTicks = follower.SilentTicks,
         }),
     ];

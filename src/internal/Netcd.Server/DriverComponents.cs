@@ -88,7 +88,8 @@ internal sealed class DriverComponents
             node,
             shared.Inbox,
             new MessageStepper(
-                node, history, shared.ClockSync, inFlight, shared.Writes, shared.Disk, Housekeeping, repairer, transfers, joins),
+                node, history, shared.ClockSync, inFlight, shared.Writes, shared.Disk, shared.FullDisk, Housekeeping, repairer, transfers,
+                joins),
             new RaftLogWriter(node, shared.Wal, installer, shared.Disk, shared.SlowDisk, pending, shared.WriteSteps, logger),
             sender,
             applied,
@@ -209,6 +210,7 @@ internal sealed class DriverComponents
             _shared.Writes.Tick,
             _shared.Prefixes.Tick,
             () => _shared.Disk.Tick(backend),
+            () => _shared.FullDisk.Tick(DiskState.Of(_shared.Disk, backend?.Failure).Problem),
             _shared.Pacer.Tick,
             _shared.Scrubber.Tick,
             TickHeap,

@@ -214,6 +214,8 @@ public sealed class Member : IAsyncDisposable
 
     public DiskState Disk => DiskState.Of(_parts.Disk, _housekeeping.BackendFailure);
 
+    public FullDiskGuard FullDisk => _parts.FullDisk;
+
     /// <summary>For how long the oldest unsynced write has waited.</summary>
     public TimeSpan DiskWait => _parts.Disk.Waited;
 

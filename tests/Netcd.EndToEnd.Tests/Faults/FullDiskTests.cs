@@ -1,5 +1,7 @@
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
 using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
 using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Faults;
@@ -12,6 +14,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     private const int FileSystemMegabytes = 48;
     private const int BallastMegabytes = 24;
     private const int FailuresPerWriter = 3;
+    private const string Patient = "--command-timeout=60s";
 
     private readonly V3CounterWriter _v3Writer = new(number: 1, valueBytes: 2000);
 
@@ -51,6 +54,37 @@ public sealed class FullDiskTests(ITestOutputHelper output)
 
         await AssertKeptAsync(restarted, writers);
         await WriteAgainAsync(restarted, writers);
+    }
+
+    [Fact]
+    public async Task A_full_member_of_three_disconnects_its_clients_and_still_names_the_cause()
+    {
+        using var cluster = await ProcessCluster.StartAsync(
+            ProcessClusterOptions.Of(TestServers.Netcd, members: 3) with { MountDisk = static _ => new MountedDisk(megabytes: 200) });
+        var leader = await cluster.LeaderAsync();
+        var full = (await cluster.FollowersAsync())[0];
+        using var idle = await full.Running.ConnectAsync();
+        var read = V3Gateway.Request("kv/range", """{"key":"aw==","serializable":true}""");
+        await idle.ExchangeAsync(read);
+
+        await cluster.FillDiskAsync(full);
+        await full.WaitForLogAsync("guard full_disk is acting");
+
+        await Assert.ThrowsAnyAsync<IOException>(() => idle.ExchangeAsync(RawRequest.Create("GET", "/version", headers: [], body: null)));
+        await Assert.ThrowsAnyAsync<IOException>(() => full.SendAsync(read));
+        await Assert.ThrowsAnyAsync<IOException>(() => full.GetAsync("/v2/keys/"));
+        Assert.Equal(0, (await RunAsync($"{full.Options.ClientUrl},{leader.Options.ClientUrl}", "put", "k", "v", Patient)).Status);
+        Assert.Contains("until there is space", (await full.GetAsync("/readyz?verbose")).Body, StringComparison.Ordinal);
+        Assert.Contains("its disk is full", (await RunAsync(full.Options.ClientUrl, "doctor")).Output, StringComparison.Ordinal);
+
+        full.Disk!.Free(); // It has one, by MountDisk.
+        await full.WaitForLogAsync("accepts clients again");
+        await full.WaitUntilHealthyAsync();
+        await full.PutV3Async("k", "again");
+
+        static Task<ChildProcess.ExitResult> RunAsync(string endpoints, params string[] command) => ChildProcess.RunAsync(
+            ServerProgram.Netcdctl(typeof(FullDiskTests).Assembly), ["--endpoints", endpoints, .. command],
+            new Dictionary<string, string>());
     }
 
     [Fact]

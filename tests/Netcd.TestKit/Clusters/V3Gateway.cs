@@ -87,6 +87,25 @@ public static class V3Gateway
         Assert.Same(wanted, await cluster.LeaderAsync());
     }
 
+    /// <summary>Takes all free space of a member's disk, and writes through another member until it has noticed.</summary>
+    public static Task FillDiskAsync(this ProcessCluster cluster, ProcessMember member)
+    {
+        var disk = member.Disk ?? throw new InvalidOperationException($"{member.Name} has no disk of its own.");
+        var other = cluster.Reachable.First(one => one != member);
+        var put = $$"""{"key":"{{Base64("filler")}}","value":"{{Convert.ToBase64String(new byte[500_000])}}"}""";
+        return Poll.UntilAsync(
+            $"the disk of {member.Name} is full",
+            async () =>
+            {
+                disk.Fill();
+                await other.TryCallAsync("kv/put", put);
+                return (await member.GetAsync("/metrics")).Body.Contains("\nnetcd_server_refuses_writes 1", StringComparison.Ordinal)
+                    ? member
+                    : null;
+            },
+            member.LogTail);
+    }
+
     public static ulong V3Id(this ProcessMember member) => ulong.Parse(member.Id, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     /// <summary>Repeats a call that an election has taken with it. It may then be refused, because the first has taken effect.</summary>

@@ -1,4 +1,5 @@
 using Netcd.Http;
+using Netcd.Server.Driver;
 
 namespace Netcd.Host.Ports;
 
@@ -12,4 +13,7 @@ public sealed record ClientHandlers(IHttpHandler Clients, IHttpHandler Console)
         : this(api, api)
     {
     }
+
+    /// <summary>Disconnects the clients of the client ports. Null without a member, as in the proxy.</summary>
+    internal FullDiskGuard? FullDisk { get; init; }
 }

@@ -1,14 +1,23 @@
 using Netcd.Http;
 using Netcd.Http.Responses;
+using Netcd.Server.Driver;
 
 namespace Netcd.Host.Ports;
 
 /// <summary>Refuses HTTP requests on a client port that serves only gRPC.</summary>
-internal sealed class GrpcOnlyHandler : IHttpHandler
+internal sealed class GrpcOnlyHandler(FullDiskGuard? fullDisk) : IHttpHandler
 {
     public ValueTask HandleAsync(HttpExchange exchange)
     {
-        TextPage.Write(exchange, statusCode: 404, "this port serves only gRPC: send HTTP requests to --listen-client-http-urls"u8);
+        if (fullDisk is { IsActive: true })
+        {
+            TextPage.Write(exchange, statusCode: 404, FullDiskGuard.Reason); // doctor cannot ask over gRPC.
+        }
+        else
+        {
+            TextPage.Write(exchange, statusCode: 404, "this port serves only gRPC: send HTTP requests to --listen-client-http-urls"u8);
+        }
+
         return ValueTask.CompletedTask;
     }
 }

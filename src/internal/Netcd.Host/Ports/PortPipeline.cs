@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Connections;
 using Netcd.Http.Accepting;
 using Netcd.Http.Tls;
+using Netcd.Server.Driver;
 
 namespace Netcd.Host.Ports;
 
@@ -14,6 +15,9 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
 
     /// <summary>Resets all connections when it is canceled.</summary>
     public CancellationToken Abort { get; init; }
+
+    /// <summary>Resets all connections when it becomes active, and then admits no gRPC. Null on a port that is not for clients.</summary>
+    public FullDiskGuard? FullDisk { get; init; }
 
     /// <summary>Null on a port that has a small limit of its own.</summary>
     public ConnectionMemory? Memory { get; init; }
@@ -33,6 +37,8 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         await using var aborting = Abort.Register(connection.Abort);
+        await using var leaving = (FullDisk?.NextStart ?? CancellationToken.None)
+            .UnsafeRegister(static state => (state as ConnectionContext)?.Abort(), connection);
         using var ticket = Memory?.Enter(connection);
         connection.Features.Set<IConnectionMemory>(ticket);
         var preface = Tls is null && Http2 is null ? Preface.Http1
@@ -43,10 +49,11 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
             await using var expiring = PlainUntil.Register(connection.Abort);
             await ServeHttpAsync(connection, preface, ticket);
         }
-        else if (preface != Preface.None && (ticket is null || await ticket.AdmitAsync(preface)))
+        else if (preface != Preface.None && !RefusesGrpc(preface) && (ticket is null || await ticket.AdmitAsync(preface)))
         {
-            // On a reserved connection, a client that offers both gets HTTP/1.1, which is smaller and always gets in.
-            var offersHttp2 = Http2 is not null && (preface == Preface.TlsOfGrpc || ticket is not { IsReserved: true });
+            // A client that offers both may get HTTP/1.1, which is smaller and always gets in.
+            var prefersHttp1 = ticket is { IsReserved: true } || FullDisk is { IsActive: true };
+            var offersHttp2 = Http2 is not null && (preface == Preface.TlsOfGrpc || !prefersHttp1);
             await Tls.ServeAsync(connection, preface, offersHttp2, async decrypted =>
                 await ServeHttpAsync(decrypted, Http2 is null ? Preface.Http1 : await PeekAsync(decrypted, FirstBytesTimeout), ticket));
         }
@@ -54,7 +61,7 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
 
     private async Task ServeHttpAsync(ConnectionContext connection, Preface preface, ConnectionMemory.Ticket? ticket)
     {
-        if (preface is Preface.None or Preface.TimedOut)
+        if (preface is Preface.None or Preface.TimedOut || RefusesGrpc(preface))
         {
             return;
         }
@@ -71,6 +78,9 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
             await connection.Transport.Output.WriteAsync(ReservedConnectionHandler.GoAway);
         }
     }
+
+    /// <summary>Before the first frame, so that the client backs off and knows that it has sent no request.</summary>
+    private bool RefusesGrpc(Preface preface) => preface is Preface.Http2 or Preface.TlsOfGrpc && FullDisk is { IsActive: true };
 
     private async Task<Preface> PeekAsync(ConnectionContext connection, TimeSpan timeout)
     {

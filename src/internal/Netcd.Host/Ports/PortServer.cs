@@ -7,6 +7,7 @@ using Netcd.Http.Accepting;
 using Netcd.Http.Bridging;
 using Netcd.Http.Tls;
 using Netcd.Server.Admission;
+using Netcd.Server.Driver;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 
@@ -36,7 +37,8 @@ public sealed class PortServer(
 
     private BodyMemoryLimiter BodyMemory => LazyInitializer.EnsureInitialized(ref field, () => new(Heap, TimeProvider.System));
 
-    public Task<HttpListeners> ServePeersAsync(IHttpHandler api) => ServeAsync(limits.Peers, (PortKind.Peer, api, Http2: null));
+    public Task<HttpListeners> ServePeersAsync(IHttpHandler api) =>
+        ServeAsync(limits.Peers, fullDisk: null, (PortKind.Peer, api, Http2: null));
 
     /// <summary>Serves the peer ports for a member that has not started. Afterwards they listen again.</summary>
     public async Task<IAsyncDisposable> ServePeersMeanwhileAsync(IHttpHandler api) =>
@@ -54,7 +56,8 @@ public sealed class PortServer(
         return new ClosedPorts(kinds, ports);
     }
 
-    public Task<HttpListeners> ServeMetricsAsync(IHttpHandler api) => ServeAsync(limits.Metrics, (PortKind.Metrics, api, Http2: null));
+    public Task<HttpListeners> ServeMetricsAsync(IHttpHandler api) =>
+        ServeAsync(limits.Metrics, fullDisk: null, (PortKind.Metrics, api, Http2: null));
 
     /// <summary>Serves the client and console ports, which share one connection limit.</summary>
     /// <param name="handlers">Handle HTTP requests.</param>
@@ -65,7 +68,8 @@ public sealed class PortServer(
         var isGrpcOnly = http2 is not null && ports[PortKind.ClientHttp].Count > 0;
         return ServeAsync(
             limits.Clients,
-            (PortKind.Client, isGrpcOnly ? new GrpcOnlyHandler() : handlers.Clients, http2),
+            handlers.FullDisk,
+            (PortKind.Client, isGrpcOnly ? new GrpcOnlyHandler(handlers.FullDisk) : handlers.Clients, http2),
             (PortKind.ClientHttp, handlers.Clients, Http2: null),
             (PortKind.Console, handlers.Console, Http2: null));
     }
@@ -80,7 +84,7 @@ public sealed class PortServer(
 
     /// <summary>Each call has its own handshake queue, so peers and scrapers never wait for clients.</summary>
     private async Task<HttpListeners> ServeAsync(
-        ConnectionLimit limit, params (PortKind Kind, IHttpHandler Api, ConnectionHandler? Http2)[] kinds)
+        ConnectionLimit limit, FullDiskGuard? fullDisk, params (PortKind Kind, IHttpHandler Api, ConnectionHandler? Http2)[] kinds)
     {
         var listeners = new HttpListeners(limit with { Guards = this }, loggers);
         var handshakes = new HandshakeQueue();
@@ -88,7 +92,7 @@ public sealed class PortServer(
         {
             foreach (var port in ports[kind])
             {
-                listeners.Add(port.Socket, CreatePipeline(port, api, http2, handshakes));
+                listeners.Add(port.Socket, CreatePipeline(port, api, http2, handshakes, kind == PortKind.Console ? null : fullDisk));
             }
         }
 
@@ -96,7 +100,8 @@ public sealed class PortServer(
         return listeners;
     }
 
-    private PortPipeline CreatePipeline(ListenPort port, IHttpHandler api, ConnectionHandler? http2, HandshakeQueue handshakes)
+    private PortPipeline CreatePipeline(
+        ListenPort port, IHttpHandler api, ConnectionHandler? http2, HandshakeQueue handshakes, FullDiskGuard? fullDisk)
     {
         var time = TimeProvider.System;
         var log = port.Kind == PortKind.Peer ? new PeerPortRejections(rejections) : rejections;
@@ -105,6 +110,7 @@ public sealed class PortServer(
         return new PortPipeline(http, time)
         {
             Abort = Abort,
+            FullDisk = fullDisk,
             Memory = port.Kind is PortKind.Peer or PortKind.Metrics ? null : Memory,
             Tls = tls is null ? null : new TlsTermination(new TlsServer(tls, time), handshakes, log, time),
             PlainUntil = tls is null || port.ServesHttp ? CancellationToken.None
@@ -115,7 +121,8 @@ public sealed class PortServer(
         };
 
         HttpConnectionHandler ServeHttp(IHttpHandler handler) =>
-            new(handler, time, loggers.CreateLogger<HttpConnectionHandler>(), log, ReserveBodyAsync);
+            new(fullDisk is null ? handler : new FullDiskHandler(handler, fullDisk),
+                time, loggers.CreateLogger<HttpConnectionHandler>(), log, ReserveBodyAsync);
     }
 
     private async ValueTask<IDisposable?> ReserveBodyAsync(long bodyBytes) =>

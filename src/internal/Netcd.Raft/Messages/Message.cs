@@ -29,6 +29,10 @@ public sealed record Message
     /// <summary>The metadata of a snapshot, whose data is sent separately. Null in all other messages.</summary>
     public SnapshotMetadata? Snapshot { get; init; }
 
+    /// <summary>
+    /// Refuses a vote or an append. In a heartbeat response, the sender cannot write. In a heartbeat to such a member, the leader cannot
+    /// commit without it. etcd and netcd up to 0.6.0 neither set nor read it in those two.
+    /// </summary>
     public bool Reject { get; init; }
 
     /// <summary>In a rejected append, the follower's last index.</summary>

@@ -48,6 +48,9 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
     /// <summary>Whether its last heartbeat response said that it avoids the leadership.</summary>
     public bool AvoidsLeadership { get; set; }
 
+    /// <summary>Whether its last heartbeat response said that its disk takes no writes.</summary>
+    public bool CannotWrite { get; set; }
+
     /// <summary>The ticks since its last heartbeat response; null before the first.</summary>
     public int? SilentTicks { get; private set; }
 

@@ -13,6 +13,9 @@ public sealed record MemberProgress(
     /// <summary>Whether it has said that it leads only when no other member can.</summary>
     public bool AvoidsLeadership { get; init; }
 
+    /// <summary>Whether its last heartbeat response said that its disk takes no writes.</summary>
+    public bool CannotWrite { get; init; }
+
     /// <summary>The ticks since its last heartbeat response; null before the first.</summary>
     public int? SilentTicks { get; init; }
 }

@@ -64,7 +64,8 @@ internal sealed class FollowerHandler(RaftNodeState member)
         {
             Context = heartbeat.Context,
             Previous = member.HasYetToShow(heartbeat.Previous.Index) ? heartbeat.Previous : EntryId.Zero,
-            AvoidsLeadership = member.Config.AvoidsLeadership || member.IsUnfitToLead,
+            AvoidsLeadership = member.Config.AvoidsLeadership || member.IsUnfitToLead || member.CannotWrite,
+            Reject = member.CannotWrite,
         });
     }
 

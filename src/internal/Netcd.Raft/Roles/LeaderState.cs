@@ -58,6 +58,11 @@ internal sealed class LeaderState
     /// <summary>The highest index that a majority has synced without this member.</summary>
     public ulong SyncedByFollowers => _followers.ReachedByQuorum(static follower => follower.Match, own: 0);
 
+    /// <summary>Whether a majority has responded within an election timeout, and can write.</summary>
+    public bool HasWritingQuorum(bool countsLeader) => _followers.ReachedByQuorum(
+        follower => !follower.CannotWrite && follower.SilentTicks <= _member.Config.ElectionTicks ? 1UL : 0,
+        own: countsLeader ? 1UL : 0) > 0;
+
     /// <summary>
     /// Appends to the log. Returns false during a leadership transfer, after this member's removal, or when too much is uncommitted.
     /// </summary>
@@ -130,6 +135,7 @@ internal sealed class LeaderState
 
         follower.IsRecentlyActive = true;
         follower.AvoidsLeadership = response.AvoidsLeadership;
+        follower.CannotWrite = response.Reject;
         if (follower.OnHeartbeatResponse(response.Context.Span))
         {
             Retransmit(follower);
@@ -197,7 +203,8 @@ internal sealed class LeaderState
             var context = _reads.BeginRound();
             foreach (var follower in _followers.All)
             {
-                _replicator.SendHeartbeat(follower, context, _reads.Early.AskedIndex);
+                var needsFollower = follower.CannotWrite && (_member.CannotWrite || !HasWritingQuorum(countsLeader: true));
+                _replicator.SendHeartbeat(follower, context, _reads.Early.AskedIndex, needsFollower);
             }
         }
 

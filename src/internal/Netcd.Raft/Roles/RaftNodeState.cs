@@ -36,6 +36,9 @@ internal sealed class RaftNodeState
     /// <inheritdoc cref="RaftNode.IsUnfitToLead"/>
     public bool IsUnfitToLead { get; set; }
 
+    /// <inheritdoc cref="RaftNode.CannotWrite"/>
+    public bool CannotWrite { get; set; }
+
     public RaftLog Log { get; }
 
     public WriteTracker Writes { get; }

@@ -14,6 +14,7 @@ internal sealed class MessageStepper(
     InFlightProposals inFlight,
     WriteScheduler writes,
     DiskWatchdog disk,
+    FullDiskGuard fullDisk,
     Housekeeping housekeeping,
     Repairer repairer,
     SnapshotTransfers transfers,
@@ -74,5 +75,6 @@ internal sealed class MessageStepper(
         clockSync.ReadVote(message);
         node.Step(message);
         clockSync.ReadHeartbeat(message);
+        fullDisk.Observe(message);
     }
 }

@@ -26,4 +26,5 @@ public enum Guard
     EmptyVoter,
     LeftoverForce,
     OtherHistory,
+    FullDisk,
 }

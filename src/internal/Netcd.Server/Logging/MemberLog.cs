@@ -589,6 +589,19 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3911, Level = LogLevel.Information, Message = "this member's disk responds again")]
     public static partial void DiskResponds(ILogger logger);
 
+    [LoggerMessage(EventId = 3930, Level = LogLevel.Warning,
+        Message = "this member's disk is full, and the leader {Leader} commits without it. It disconnects its clients, so that they use "
+            + "another member. Probes and metrics are still served")]
+    public static partial void DisconnectsClients(ILogger logger, MemberId leader);
+
+    [LoggerMessage(EventId = 3931, Level = LogLevel.Information,
+        Message = "this member accepts clients again: its disk has space, or no leader commits without it")]
+    public static partial void ServesClientsAgain(ILogger logger);
+
+    [LoggerMessage(EventId = 3932, Level = LogLevel.Warning,
+        Message = "this member's disk is full, and a quorum of the others can write. Handing the leadership to {Successor}")]
+    public static partial void FullDiskHandover(ILogger logger, MemberId successor);
+
     [LoggerMessage(EventId = 3913, Level = LogLevel.Warning,
         Message = "a commit to db in {Directory} has been running for {Seconds} s. Writes go on until too much is unsaved. "
             + "Check that disk and the kernel's log")]

@@ -1,0 +1,24 @@
+using Netcd.Http;
+using Netcd.Server.Driver;
+
+namespace Netcd.Host.Ports;
+
+/// <summary>Resets the connection of a client's request while the guard is active. Probes and an operator's requests pass.</summary>
+/// <remarks>Patroni stays with a member that responds, whatever the status.</remarks>
+internal sealed class FullDiskHandler(IHttpHandler api, FullDiskGuard guard) : IHttpHandler
+{
+    public ValueTask HandleAsync(HttpExchange exchange)
+    {
+        if (!guard.IsActive || !IsOfClient(exchange.Path))
+        {
+            return api.HandleAsync(exchange);
+        }
+
+        exchange.Abort();
+        exchange.Disconnect();
+        return ValueTask.CompletedTask;
+    }
+
+    private static bool IsOfClient(ReadOnlySpan<byte> path) => path.StartsWith("/v2/keys"u8)
+        || (path.StartsWith("/v3"u8) && path.IndexOf("/cluster/"u8) < 0 && path.IndexOf("/maintenance/"u8) < 0);
+}

@@ -12,7 +12,7 @@ internal static class ExternalCommand
     /// <summary>Returns the exit code and, unless it is zero, the failure in Go's words.</summary>
     /// <param name="words">The program and its arguments.</param>
     /// <param name="variables">Added to its environment.</param>
-    /// <param name="stop">Terminates it. The task still completes only when it has exited.</param>
+    /// <param name="stop">Terminates it and its children. The task still completes only when they have exited.</param>
     public static async Task<(int ExitCode, string? Problem)> RunAsync(
         IReadOnlyList<string> words, Dictionary<string, string> variables, CancellationToken stop)
     {
@@ -32,7 +32,7 @@ internal static class ExternalCommand
             using var process = Process.Start(start)!; // Null only with UseShellExecute.
             process.StandardInput.Close();
             await process.WaitForExitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await ProcessTerminator.TerminateAsync(process);
+            await ProcessTerminator.TerminateAsync(process, [.. variables.Select(static pair => $"{pair.Key}={pair.Value}")]);
             return (process.ExitCode, process.ExitCode == 0 ? null : $"exit status {process.ExitCode}");
         }
         catch (Win32Exception failure)

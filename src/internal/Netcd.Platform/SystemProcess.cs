@@ -38,6 +38,17 @@ public abstract class SystemProcess
     /// <summary>Asks a child to exit. Returns false if the system has no such request, so that the child must be killed.</summary>
     public abstract bool TryRequestExit(int processId);
 
+    /// <summary>Kills a process, unless it has exited or belongs to another user. Only for one of <see cref="ListProcesses"/>.</summary>
+    public virtual void Kill(int processId)
+    {
+    }
+
+    /// <summary>Lists the running processes, without zombies. Empty if the system has no such list.</summary>
+    public virtual IReadOnlyList<ProcessEntry> ListProcesses() => [];
+
+    /// <summary>Returns each "NAME=value" with which a process was started. Empty if the system does not show them.</summary>
+    public virtual IReadOnlyList<string> ReadEnvironment(int processId) => [];
+
     /// <summary>Returns the path of a program, or null. Unlike .NET, searches only PATH and never the working directory.</summary>
     public string? FindProgram(string name) => Path.GetFileName(name) != name
         ? NamesOf(Path.GetFullPath(name)).FirstOrDefault(IsExecutable, Path.GetFullPath(name))

@@ -180,6 +180,24 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
     }
 
     [Fact]
+    public async Task With_stop_on_loss_the_children_of_a_script_get_the_signal_too()
+    {
+        using var folder = new TemporaryDirectory();
+        File.WriteAllText(folder.Child("work.sh"), """trap 'echo "$1 stops"; exit' TERM; sleep 600 & echo "$1 runs"; wait""");
+        File.WriteAllText(folder.Child("job.sh"), $"cd {folder.Path}; (sh work.sh orphan &); sh work.sh child; echo finished");
+        using var holder = server.Start($"lock script --ttl 600 --stop-on-loss -- sh {folder.Child("job.sh")}");
+        await PrintsAsync(holder, "orphan runs");
+        await PrintsAsync(holder, "child runs");
+
+        await server.RunAsync("netcdctl del --prefix script/");
+
+        await PrintsAsync(holder, "orphan stops");
+        await PrintsAsync(holder, "child stops");
+        Assert.Equal(1, await holder.WaitForExitAsync());
+        Assert.DoesNotContain("finished", holder.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_response_that_is_too_large_does_not_pass_for_a_refusal()
     {
         await PutAsync("large", new string('x', 5000));

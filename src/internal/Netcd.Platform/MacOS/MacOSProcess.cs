@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Globalization;
 using System.Runtime.Versioning;
 using Netcd.Platform.Unix;
 
@@ -8,4 +10,22 @@ namespace Netcd.Platform.MacOS;
 internal sealed class MacOSProcess() : UnixProcess(openFilesResource: 8, "/dev/fd")
 {
     public override string SystemName => "darwin";
+
+    public override IReadOnlyList<ProcessEntry> ListProcesses()
+    {
+        var start = new ProcessStartInfo("/bin/ps", ["-A", "-o", "stat=", "-o", "pid=", "-o", "ppid=", "-o", "pgid=", "-o", "lstart="])
+        {
+            RedirectStandardOutput = true,
+        };
+        using var ps = Process.Start(start)!; // Null only with UseShellExecute.
+        return
+        [
+            .. from line in ps.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries)
+               let fields = line.Split(' ', count: 5, StringSplitOptions.RemoveEmptyEntries)
+               where !fields[0].StartsWith('Z')
+               select new ProcessEntry(Parse(fields[1]), Parse(fields[2]), Parse(fields[3]), fields[4]),
+        ];
+
+        static int Parse(string number) => int.Parse(number, CultureInfo.InvariantCulture);
+    }
 }

@@ -10,6 +10,7 @@ namespace Netcd.Platform.Unix;
 [UnsupportedOSPlatform("windows")]
 internal abstract class UnixProcess(int openFilesResource, string descriptorDirectory) : SystemProcess
 {
+    private const int KillSignal = 9;
     private const nint DefaultAction = 0;
     private const nint IgnoreAction = 1;
     private const int SignalActionWords = 32; // More than struct sigaction has on any system.
@@ -64,6 +65,8 @@ internal abstract class UnixProcess(int openFilesResource, string descriptorDire
         _ = UnixCalls.Kill(processId, (int)ProcessSignal.Terminate); // This fails harmlessly if the process has just exited.
         return true;
     }
+
+    public sealed override void Kill(int processId) => _ = UnixCalls.Kill(processId, KillSignal);
 
     public sealed override ProcessStartInfo ShellCommand(string command, string file) =>
         new("/bin/sh", ["-c", $"{command} \"$1\"", "sh", file]);

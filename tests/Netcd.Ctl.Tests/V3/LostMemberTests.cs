@@ -28,6 +28,35 @@ public sealed class LostMemberTests(V3CtlServer destination) : IClassFixture<V3C
     }
 
     [Fact]
+    public async Task Keep_alive_outlasts_a_restart_of_the_only_member_that_takes_longer_than_the_ttl()
+    {
+        using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(Program, members: 1));
+        var member = cluster.Members[0];
+        using var client = new NetcdV3Client($"{member.Options.ClientUrl};RequestTimeout=60s");
+        var id = (await client.Leases.GrantAsync(new() { TTL = 5 })).ID;
+        using var keeper = EtcdctlV3.Start(member.Options.ClientUrl, ["lease", "keep-alive", $"{id:x}"], NetcdctlProcess.Program);
+        await Poll.UntilAsync("it has renewed twice", () => Renewals() >= 2);
+        var longer = await client.Leases.GrantAsync(new() { TTL = 6 });
+        await using var renewals = client.Leases.KeepAliveAsync(longer.ID).GetAsyncEnumerator();
+        await renewals.MoveNextAsync();
+
+        await member.KillAsync();
+        while (await renewals.MoveNextAsync())
+        {
+            // The client gives up after the longer TTL.
+        }
+
+        var before = Renewals();
+        await member.RestartAsync();
+        await Poll.UntilAsync("it renews again", () => Renewals() > before || keeper.HasExited);
+        Assert.False(keeper.HasExited, keeper.Output);
+        await client.Leases.RevokeAsync(new() { ID = id });
+        Assert.Equal(0, await keeper.WaitForExitAsync());
+
+        int Renewals() => keeper.Output.Split("keepalived").Length - 1;
+    }
+
+    [Fact]
     public async Task A_mirror_of_a_quiet_prefix_outlasts_a_compaction_and_a_restart_of_its_source()
     {
         using var cluster = await ProcessCluster.StartAsync(

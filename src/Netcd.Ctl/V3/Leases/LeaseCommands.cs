@@ -115,10 +115,7 @@ internal static class LeaseCommands
         var client = await session.ConnectAsync();
         try
         {
-            await foreach (var renewal in client.Leases.KeepAliveAsync(id))
-            {
-                session.Output.Print(ResultOf(renewal));
-            }
+            await LeaseKeeper.RunAsync(client.Options, id, renewal => session.Output.Print(ResultOf(renewal)));
         }
         catch (NetcdV3Exception failure)
         {

@@ -1,5 +1,6 @@
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
+using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using static Microsoft.Playwright.Assertions;
 
@@ -20,6 +21,8 @@ public sealed class QuorumTests(BrowserFixture browser)
         var version = typeof(QuorumTests).Assembly.GetName().Version!.ToString(fieldCount: 3);
         await Expect(session.Page.GetByRole(AriaRole.Row, new() { Name = watched.Options.Name })).ToContainTextAsync($"netcd {version}");
 
+        await session.Cluster.V3.PutAsync("setting", "last known");
+        await watched.CallAsync("kv/range", """{"key":"AA=="}"""); // It has applied the put.
         await leader.KillAsync();
         await session.ExpectTextAsync("2 of 3 voting members are reachable");
         await Expect(session.Page.Locator(".large")).ToHaveTextAsync("0");
@@ -28,6 +31,14 @@ public sealed class QuorumTests(BrowserFixture browser)
         await session.Cluster.Running.First(member => member != watched).KillAsync();
         await session.ExpectTextAsync("Nothing can be written");
         await session.ExpectTextAsync("No quorum: a write needs 2 members, and 1 can be reached.");
+
+        await session.Page.GotoAsync(ConsoleCluster.ConsoleUrl(watched));
+        await session.Page.GetByRole(AriaRole.Treeitem, new() { Name = "setting" }).ClickAsync();
+        await session.ExpectTextAsync("These keys may be old");
+        await Expect(session.Page.Locator(".pane")).ToContainTextAsync("last known");
+
+        await leader.RestartAsync();
+        await Expect(session.Page.GetByText("These keys may be old")).ToBeHiddenAsync();
     });
 
     [Fact]

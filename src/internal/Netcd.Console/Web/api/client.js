@@ -81,14 +81,14 @@ export function explain(failure) {
 
 /** The response of a successful request, its body unread. */
 export async function open(method, path, {
-  form, json, body, signal, waitsForEver = false, isWrite = method !== 'GET', authorization = login?.header,
+  form, json, body, signal, waitsForEver = false, isWrite = method !== 'GET', authorization = login?.header, moreHeaders,
 } = {}) {
   if (isReadOnly && isWrite) {
     throw new Error(t('isReadOnly'));
   }
   const deadline = new AbortController();
   const timer = waitsForEver ? 0 : setTimeout(() => deadline.abort(), patienceMs);
-  const headers = { ...(authorization && { Authorization: authorization }), ...((json || body) && { 'Content-Type': 'application/json' }) };
+  const headers = { ...(authorization && { Authorization: authorization }), ...((json || body) && { 'Content-Type': 'application/json' }), ...moreHeaders };
   let response;
   try {
     response = await fetch(new URL(path, root), {

@@ -30,6 +30,7 @@ export { explain };
  * @property {() => void} open shows what the address names
  * @property {() => void} [draw]
  * @property {() => void} [close]
+ * @property {() => void} [oncluster] follows each look at the cluster
  * @property {() => boolean} [isUnsaved]
  */
 

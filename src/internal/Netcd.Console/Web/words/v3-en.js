@@ -80,6 +80,7 @@ export default {
   pastRevisionHint: 'Any revision since the last compaction.',
   view: 'View',
   viewAt: 'View at revision {revision}',
+  keysMayBeOld: 'These keys may be old: no leader confirms them, so they are what this member last knew.',
   viewingRevision: 'Revision {revision}, read-only',
   backToCurrent: 'Back to current',
   invalidRevision: '"{text}" is not a revision: write a whole number from 1.',

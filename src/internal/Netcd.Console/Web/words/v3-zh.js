@@ -75,6 +75,7 @@ export default {
   pastRevisionHint: '上次压缩之后的任意修订版本。',
   view: '查看',
   viewAt: '查看修订版本 {revision}',
+  keysMayBeOld: '这些键可能已过时：没有领导者确认，显示的是此成员最后已知的数据。',
   viewingRevision: '修订版本 {revision}，只读',
   backToCurrent: '返回当前',
   invalidRevision: '“{text}”不是修订版本：请输入从 1 起的整数。',

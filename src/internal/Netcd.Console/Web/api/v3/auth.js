@@ -2,6 +2,7 @@
 import { request, user } from '../client.js';
 import { encodeRange, firstKey, noEnd, prefixRange } from './bytes.js';
 import { call, callAsGuest, isV3Error, write } from './gateway.js';
+import { readRange } from './range.js';
 
 /** @import { Bytes, KeyRange } from './bytes.js' */
 /** @typedef {{ type: string, key: Bytes, rangeEnd: Bytes }} Permission `rangeEnd` is empty for one key, and `\0` for no end. */
@@ -73,7 +74,7 @@ export const setAuthEnabled = (isEnabled) => write(isEnabled ? 'auth/enable' : '
  */
 export async function readScope() {
   try {
-    const { header } = await call('kv/range', { ...encodeRange(prefixRange('')), count_only: true });
+    const { header } = await readRange({ ...encodeRange(prefixRange('')), count_only: true });
     return { scope: [prefixRange('')], revision: Number(header.revision) };
   } catch (error) {
     if (!isV3Error(error, 'denied') || !user()) {
@@ -82,7 +83,7 @@ export async function readScope() {
   }
   const roles = await Promise.all((await getUser(user())).roles.map(getRole));
   const scope = merge(roles.flatMap(({ permissions }) => permissions).filter(({ type }) => type !== 'WRITE').map(rangeOf));
-  const response = scope.length > 0 && await call('kv/range', { key: btoa(scope[0].from), count_only: true });
+  const response = scope.length > 0 && await readRange({ key: btoa(scope[0].from), count_only: true });
   return { scope, revision: response ? Number(response.header.revision) : 0 };
 }
 

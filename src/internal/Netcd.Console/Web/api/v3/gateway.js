@@ -30,7 +30,7 @@ export class V3Error extends Error {
 /** @param {unknown} error @param {...string} kinds */
 export const isV3Error = (error, ...kinds) => error instanceof V3Error && kinds.includes(error.kind);
 
-/** @typedef {{ isWrite?: boolean, signal?: AbortSignal, waitsForEver?: boolean }} CallOptions */
+/** @typedef {{ isWrite?: boolean, signal?: AbortSignal, waitsForEver?: boolean, requiresLeader?: boolean }} CallOptions */
 
 /** @type {{ login: unknown, token: Promise<string> } | null} */
 let session = null;
@@ -128,9 +128,10 @@ async function getToken() {
 }
 
 /** @param {string} path @param {string} body @param {string} authorization @param {CallOptions} options @returns {Promise<Response>} */
-async function post(path, body, authorization, { isWrite = false, signal, waitsForEver }) {
+async function post(path, body, authorization, { isWrite = false, signal, waitsForEver, requiresLeader }) {
+  const moreHeaders = requiresLeader ? { 'Grpc-Metadata-hasleader': 'true' } : {};
   try {
-    return await open('POST', `v3/${path}`, /** @type {object} */ ({ body, authorization, isWrite, signal, waitsForEver }));
+    return await open('POST', `v3/${path}`, /** @type {object} */ ({ body, authorization, isWrite, signal, waitsForEver, moreHeaders }));
   } catch (error) {
     throw error instanceof Refusal ? new V3Error(error.message) : error;
   }

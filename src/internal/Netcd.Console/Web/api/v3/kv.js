@@ -1,6 +1,7 @@
 // Reads keys in pages, and writes them with a guard on their mod revision.
 import { encodeRange, intersect, prefixRange } from './bytes.js';
 import { call, write } from './gateway.js';
+import { readRange } from './range.js';
 
 /** @import { Bytes, KeyRange } from './bytes.js' */
 
@@ -26,7 +27,7 @@ export const parseKeyValue = (json) => ({
 
 /** Returns null if the key does not exist. @param {Bytes} key @param {number} revision 0 for the current one */
 export async function get(key, revision = 0) {
-  const { kvs } = await call('kv/range', { key: btoa(key), revision });
+  const { kvs } = await readRange({ key: btoa(key), revision });
   return kvs ? parseKeyValue(kvs[0]) : null;
 }
 
@@ -41,7 +42,7 @@ export async function readPage(scope, range, { limit, revision, keysOnly = false
   if (!part) {
     return { kvs: [], next: null, revision };
   }
-  const response = await call('kv/range', { ...encodeRange(part), limit, revision, keys_only: keysOnly }, { signal });
+  const response = await readRange({ ...encodeRange(part), limit, revision, keys_only: keysOnly }, signal);
   const kvs = (response.kvs ?? []).map(parseKeyValue);
   const next = response.more ? `${kvs.at(-1).key}\0` : nextPart?.from ?? null;
   return { kvs, next, revision: revision || Number(response.header.revision) };
@@ -51,7 +52,7 @@ export async function readPage(scope, range, { limit, revision, keysOnly = false
 export async function countKeys(scope, prefix, revision = 0) {
   let count = 0;
   for (const part of intersect(scope, prefixRange(prefix))) {
-    const response = await call('kv/range', { ...encodeRange(part), revision, count_only: true });
+    const response = await readRange({ ...encodeRange(part), revision, count_only: true });
     count += Number(response.count ?? 0);
     revision ||= Number(response.header.revision);
   }

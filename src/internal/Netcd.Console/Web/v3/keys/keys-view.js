@@ -1,6 +1,8 @@
 // The v3 keys: the tree or a search on one side, and the chosen key or prefix on the other.
 import { user } from '../../api/client.js';
+import { readScope } from '../../api/v3/auth.js';
 import { isAllKeys, parseKey } from '../../api/v3/bytes.js';
+import { mayBeOld } from '../../api/v3/range.js';
 import { currentTarget, navigate } from '../address.js';
 import { button, fill, h, number, problem, t, textInput } from '../ui.js';
 import { askForRevision, askToCreate } from './key-dialogs.js';
@@ -27,13 +29,14 @@ export function v3KeysView(page) {
   });
   const status = h('p', { class: 'hint', role: 'status' });
   const pastNotice = h('div', { class: 'warning toolbar', hidden: true });
+  const oldNotice = h('p', { class: 'warning', role: 'status', hidden: true }, t('keysMayBeOld'));
   const create = button(t('new'), () => askToCreate(target.prefix || target.key.replace(/[^/]*$/, '')), 'writes');
   const paneBox = h('div', { class: 'pane' });
   const element = h('section', { class: 'keys' },
     h('div', { class: 'side' },
       h('div', { class: 'toolbar' },
         searchInput, button(t('chooseRevision'), () => askForRevision(target, list.tree?.scope ?? [])), create),
-      pastNotice, status, list.list.element),
+      oldNotice, pastNotice, status, list.list.element),
     paneBox);
 
   page.v3.listener = {
@@ -49,7 +52,7 @@ export function v3KeysView(page) {
       open(pane instanceof KeyPane && pane.isUnsaved);
     },
   };
-  return { element, open: () => open(false), draw, close, isUnsaved: () => pane instanceof KeyPane && pane.isUnsaved };
+  return { element, open: () => open(false), draw, close, oncluster, isUnsaved: () => pane instanceof KeyPane && pane.isUnsaved };
 
   /** @param {boolean} keepsPane */
   async function open(keepsPane) {
@@ -105,6 +108,7 @@ export function v3KeysView(page) {
   function draw() {
     list.list.draw();
     pane?.draw();
+    oldNotice.hidden = !mayBeOld();
     const { search: found, tree } = list;
     const isLimited = tree && !tree.scope.some(isAllKeys);
     element.classList.toggle('is-empty', !found && tree?.rows.length === 0);
@@ -113,6 +117,13 @@ export function v3KeysView(page) {
       : isLimited ? t('limitedScope', { user: user() }) : '';
     if (status.textContent !== text) {
       fill(status, text);
+    }
+  }
+
+  /** Ends the notice once a leader confirms a read. The watch brings what the member has missed. */
+  function oncluster() {
+    if (mayBeOld()) {
+      readScope().then(page.drawSoon, () => {}); // The banner reports a member that fails.
     }
   }
 

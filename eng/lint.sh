@@ -47,6 +47,8 @@ check_go_format() { # folder
 
 # Uses Debian's libraries, as eng/load-search.sh does.
 vet_go() { # folder
+    # Only the benchmark that needs etcd's client installs its many packages.
+    [ -d /usr/share/gocode/src/go.etcd.io/etcd ] || ! grep -q '"go.etcd.io/etcd/' "$1"/*.go || return 0
     (cd "$1" && GO111MODULE=off GOPATH=/usr/share/gocode GOCACHE=$config/../../artifacts/go-cache CGO_ENABLED=0 /usr/bin/go vet)
 }
 

@@ -10,7 +10,7 @@ public sealed class TcpRelay : IDisposable
 {
     private const int ChunksInFlightMax = 256;
 
-    private readonly int _target;
+    private readonly Func<int> _chooseTarget;
     private readonly Func<int, int, (ILink Requests, ILink Responses)?>? _findLinks;
     private CancellationTokenSource _stop = new();
     private Task _accepting;
@@ -18,8 +18,15 @@ public sealed class TcpRelay : IDisposable
     /// <param name="target">The port to forward to.</param>
     /// <param name="findLinks">Maps the dialer's port and the relay's to a connection's two directions. Null: bytes pass at once.</param>
     public TcpRelay(int target, Func<int, int, (ILink Requests, ILink Responses)?>? findLinks = null)
+        : this(() => target, findLinks)
     {
-        (_target, _findLinks) = (target, findLinks);
+    }
+
+    /// <param name="chooseTarget">Returns the port for each new connection, as a load balancer does.</param>
+    /// <param name="findLinks">Maps the dialer's port and the relay's to a connection's two directions. Null: bytes pass at once.</param>
+    public TcpRelay(Func<int> chooseTarget, Func<int, int, (ILink Requests, ILink Responses)?>? findLinks = null)
+    {
+        (_chooseTarget, _findLinks) = (chooseTarget, findLinks);
         _accepting = Listen();
     }
 
@@ -79,7 +86,7 @@ public sealed class TcpRelay : IDisposable
         dialer.NoDelay = true;
         var links = _findLinks?.Invoke(((IPEndPoint?)dialer.RemoteEndPoint)?.Port ?? 0, Port);
         await (links?.Requests.WaitUntilOpenAsync(stop) ?? Task.CompletedTask);
-        await target.ConnectAsync(IPAddress.Loopback, _target, stop);
+        await target.ConnectAsync(IPAddress.Loopback, _chooseTarget(), stop);
         Task[] pumps = [PumpAsync(dialer, target, links?.Requests, end), PumpAsync(target, dialer, links?.Responses, end)];
         await Task.WhenAll(pumps);
     }

@@ -27,10 +27,12 @@ internal static class Trial
         try
         {
             await Poll.UntilAsync("the counter is written", () => observer.Changes.Count > 0);
-            StartClients(Start.Connected);
-            await Poll.UntilAsync(
-                "all clients work", () => Task.FromResult(runs.TrueForAll(static run => run.HasWorked) ? runs : null),
-                () => string.Join('\n', from run in runs where !run.HasWorked select $"{run.Cell.Name}: {run.LastError}"));
+            foreach (var cell in cells.Where(static cell => cell.Start == Start.Connected))
+            {
+                var run = StartClient(cell);
+                await Poll.UntilAsync($"{cell.Name} works", () => Task.FromResult(run.HasWorked ? run : null), () => run.LastError);
+            }
+
             await Task.Delay(WarmUp);
             await cluster.MoveLeaderAsync(leader); // On busy cores, the logins may have caused an election.
 
@@ -39,19 +41,22 @@ internal static class Trial
             var faultAt = DateTime.UtcNow;
             await observer.WaitForLeaderOtherThanAsync(failing);
             var leaderAt = DateTime.UtcNow;
-            StartClients(Start.New);
+            cells.Where(static cell => cell.Start == Start.New).ToList().ForEach(cell => StartClient(cell));
             await Task.Delay(Duration + IClient.Timeout);
 
             List<Result> results = [];
             foreach (var run in runs)
             {
-                var outage = Outage.Of(run.ObservationsOf(observer.Changes), faultAt, leaderAt, leaderAt + Duration);
+                var observations = run.ObservationsOf(observer.Changes).ToList();
                 var isLock = run.Cell.Work == Work.Lock;
-                results.Add(new Result(
-                    role, fault, run.Cell,
-                    isLock && run.Cell.Start == Start.Connected ? TimeSpan.Zero : outage, // It only has to keep its lock.
-                    run.CountLostEvents(observer.Changes),
-                    isLock && run.HasWorked && (run.HasLostLock || !await observer.IsLockedAsync(run.Cell.Key))));
+                var onlyHolds = isLock && run.Cell.Start == Start.Connected;
+                results.Add(new Result(role, fault, run.Cell)
+                {
+                    Outage = onlyHolds ? TimeSpan.Zero : Outage.Of(observations, faultAt, leaderAt, leaderAt + Duration),
+                    HasProgressed = onlyHolds || observations.Exists(one => one.Due >= leaderAt && one.Done is not null),
+                    LostEvents = run.CountLostEvents(observer.Changes),
+                    HasLostLock = isLock && run.HasWorked && (run.HasLostLock || !await observer.IsLockedAsync(run.Cell.Key)),
+                });
             }
 
             return [.. cells.Select(cell => results.Single(result => result.Cell == cell))];
@@ -62,8 +67,11 @@ internal static class Trial
             await Task.WhenAll([counting, .. runs.Select(static run => run.DisposeAsync().AsTask())]);
         }
 
-        void StartClients(Start start) => runs.AddRange(
-            cells.Where(cell => cell.Start == start).Select(cell => new ClientRun(cell, target, observer.Changes[^1])));
+        ClientRun StartClient(Cell cell)
+        {
+            runs.Add(new ClientRun(cell, target, observer.Changes[^1]));
+            return runs[^1];
+        }
     }
 
     private static ProcessClusterOptions OptionsFor(Fault fault) =>

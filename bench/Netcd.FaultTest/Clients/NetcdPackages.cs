@@ -40,7 +40,11 @@ internal sealed class NetcdPackages(Target target) : IClient
     /// <summary>Loads the observer's counter as a setting, and reports it then and after each reload.</summary>
     public Task LoadSettingsAsync(Action<string> onValue)
     {
-        var loaded = new ConfigurationBuilder().AddNetcdV3(Observer.Prefix, options => options.Client = _client.Options).Build();
+        var loaded = new ConfigurationBuilder().AddNetcdV3(Observer.Prefix, options =>
+        {
+            options.Client = _client.Options;
+            options.OnError = static _ => { }; // By default it prints each.
+        }).Build();
         _settings.AddConfiguration(loaded, shouldDisposeConfiguration: true);
         ChangeToken.OnChange(loaded.GetReloadToken, Report);
         Report();

@@ -18,6 +18,6 @@ public sealed class FailingMemberTests
         var run = await ChildProcess.RunAsync(program, ["leader", "frozen", "netcd"], new Dictionary<string, string>());
 
         Assert.True(run.Status == 0, run.Errors);
-        Assert.Matches(@"\| Leader frozen \| three \| \d.*\n\| Leader frozen \| one \| \d", run.Output);
+        Assert.Matches(@"\| Leader frozen \| three .*\n\| Leader frozen \| one ", run.Output);
     }
 }

@@ -79,6 +79,7 @@ internal static class Trial
         {
             CertificatesBy = ServerProgram.Netcdctl(typeof(Trial).Assembly),
             HasUsers = true,
+            Configure = static options => options with { NetcdFlags = ["--bcrypt-cost=4"] }, // Or the logins of all clients queue up.
             UsesV2 = false,
             HasCuttableLinks = fault == Fault.Isolated,
             FaultyCalls = fault == Fault.Hanging ? DiskCalls.Syncs : DiskCalls.None,

@@ -21,6 +21,8 @@ if (selection.Cells.Any(static cell => cell.Library == Library.Go))
     await GoClient.BuildAsync();
 }
 
+var output = Console.Out;
+Console.SetOut(Console.Error); // dotnet-etcd prints its failures.
 List<Result> results = [];
 foreach (var (role, fault) in selection.Faults)
 {
@@ -31,5 +33,5 @@ foreach (var (role, fault) in selection.Faults)
     }
 }
 
-ResultTable.Print(results, Console.Out);
+ResultTable.Print(results, output);
 return results.Exists(static result => result.Cell.Library == Library.Netcd && result.HasFailed) ? 1 : 0;

@@ -8,7 +8,10 @@ namespace Netcd.FaultTest;
 internal static class Trial
 {
     /// <summary>Longer than the TTL of a lock.</summary>
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(16);
+
+    /// <summary>Between two new clients, so that the table does not measure a queue of handshakes.</summary>
+    private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(300);
 
     /// <summary>For the clients that balance to connect to every member.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(2);
@@ -41,7 +44,13 @@ internal static class Trial
             var faultAt = DateTime.UtcNow;
             await observer.WaitForLeaderOtherThanAsync(failing);
             var leaderAt = DateTime.UtcNow;
-            cells.Where(static cell => cell.Start == Start.New).ToList().ForEach(cell => StartClient(cell));
+            foreach (var cell in cells.Where(static cell => cell.Start == Start.New))
+            {
+                await Task.Delay(StartInterval);
+                StartClient(cell);
+            }
+
+            var endAt = DateTime.UtcNow + Duration;
             await Task.Delay(Duration + IClient.Timeout);
 
             List<Result> results = [];
@@ -52,7 +61,7 @@ internal static class Trial
                 var onlyHolds = isLock && run.Cell.Start == Start.Connected;
                 results.Add(new Result(role, fault, run.Cell)
                 {
-                    Outage = onlyHolds ? TimeSpan.Zero : Outage.Of(observations, faultAt, leaderAt, leaderAt + Duration),
+                    Outage = onlyHolds ? TimeSpan.Zero : Outage.Of(observations, faultAt, leaderAt, endAt),
                     HasProgressed = onlyHolds || observations.Exists(one => one.Due >= leaderAt && one.Done is not null),
                     LostEvents = run.CountLostEvents(observer.Changes),
                     HasLostLock = isLock && run.HasWorked && (run.HasLostLock || !await observer.IsLockedAsync(run.Cell.Key)),

@@ -41,7 +41,7 @@ public sealed class CatchUpTests
 
         Assert.Equal(503, (await follower.GetAsync("/health")).Status);
         Assert.Equal(200, (await follower.GetAsync("/metrics")).Status);
-        Assert.Equal(503, (await follower.GetAsync("/v2/keys/bulk")).Status);
+        Assert.Equal(503, (await follower.GetAsync("/v2/members")).Status);
         small.Free();
         await follower.WaitUntilHealthyAsync();
         await BulkLoad.AssertKeptAsync(written, follower);

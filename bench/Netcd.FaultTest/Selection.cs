@@ -13,7 +13,8 @@ internal sealed class Selection(IReadOnlyList<string> words)
 
     public IEnumerable<string> UnknownWords => words.Except(Dimensions.SelectMany(static names => names), StringComparer.OrdinalIgnoreCase);
 
-    public IEnumerable<(FailingRole Role, Fault Fault)> Faults => from fault in Pick<Fault>() from role in Pick<FailingRole>() select (role, fault);
+    public IEnumerable<(FailingRole Role, Fault Fault)> Faults =>
+        from fault in Pick<Fault>() from role in Pick<FailingRole>() select (role, fault);
 
     /// <summary>Only netcd's packages have a source of settings.</summary>
     public IReadOnlyList<Cell> Cells =>

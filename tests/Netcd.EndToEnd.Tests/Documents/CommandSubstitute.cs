@@ -34,7 +34,7 @@ internal sealed partial record CommandSubstitute(string Command, string Replacem
         new("dotnet run -c Release --project bench/Netcd.LoadTest", "check_workloads", "Its measurements take minutes."),
         new("dotnet run -c Release --project bench/Netcd.Benchmarks", "check_benchmarks", "They take an hour."),
         new("dotnet run -c Release --project bench/Netcd.FaultTest", "check_program bench/Netcd.FaultTest/Program.cs",
-            "It measures for minutes; FailingMemberTests run a part of it."),
+            "It measures for minutes; FaultTableTests run a part of it."),
         new("dotnet run -c Release --project bench/Netcd.PauseTest", "check_program bench/Netcd.PauseTest/Program.cs",
             "It fills 2.5 GB of memory."),
         new("bench/figures.py", "check_program bench/figures.py", "It measures for an hour."),

@@ -2,7 +2,6 @@ using Netcd.Raft.Roles;
 using Netcd.Server.Driver;
 using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
-using Netcd.Server.Tests.Running;
 
 namespace Netcd.Server.Tests.Faults;
 

@@ -99,9 +99,7 @@ public static class V3Gateway
             {
                 disk.Fill();
                 await other.TryCallAsync("kv/put", put);
-                return (await member.GetAsync("/metrics")).Body.Contains("\nnetcd_server_refuses_writes 1", StringComparison.Ordinal)
-                    ? member
-                    : null;
+                return member.Log.Contains("no space left", StringComparison.OrdinalIgnoreCase) ? member : null;
             },
             member.LogTail);
     }

@@ -10,14 +10,14 @@ namespace Netcd.EndToEnd.Tests.Faults;
 public sealed class FaultTableTests
 {
     [Fact]
-    public async Task With_a_frozen_leader_every_kind_of_client_works_again_and_loses_no_lock_or_event()
+    public async Task The_clients_of_a_frozen_follower_work_again_and_lose_no_lock_or_event()
     {
         var program = typeof(FaultTableTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
             .Single(static data => data.Key == "FaultTestProgram").Value!; // The project file sets it.
 
-        var run = await ChildProcess.RunAsync(program, ["leader", "frozen", "netcd"], new Dictionary<string, string>());
+        var run = await ChildProcess.RunAsync(program, ["follower", "frozen", "netcd", "connected"], new Dictionary<string, string>());
 
         Assert.True(run.Status == 0, run.Errors);
-        Assert.Matches(@"\| Leader frozen \| three .*\n\| Leader frozen \| one ", run.Output);
+        Assert.Matches(@"\| Follower frozen \| three .*\n\| Follower frozen \| one ", run.Output);
     }
 }

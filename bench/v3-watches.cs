@@ -37,7 +37,8 @@ foreach (var client in clients)
     {
         RedirectStandardOutput = true,
     })!;
-    results.Add([.. (await child.StandardOutput.ReadToEndAsync()).Split(' ').Select(text => double.Parse(text, CultureInfo.InvariantCulture))]);
+    var output = await child.StandardOutput.ReadToEndAsync();
+    results.Add([.. output.Split(' ').Select(text => double.Parse(text, CultureInfo.InvariantCulture))]);
 }
 
 Console.WriteLine($"| {sizes[0]} idle watches | {string.Join(" | ", clients)} |\n| --- | ---: | ---: | ---: |");

@@ -79,8 +79,8 @@ public sealed class NetcdV3ClientSettings
         Require(
             !usesTls || endpoints.Any(static url => url.Scheme is "https" or "unixs"),
             "TLS is configured, but no endpoint uses it; use https:// endpoints, or remove the TLS settings.");
-        var own = certFile is null ? null : PemFiles.OfCertificate(certFile, keyFile ?? certFile);
-        var authorities = caFile is null ? null : PemFiles.OfAuthorities(caFile);
+        var own = certFile is null ? null : ReloadedCertificates.OfCertificate(certFile, keyFile ?? certFile);
+        var authorities = caFile is null ? null : ReloadedCertificates.OfAuthorities(caFile);
         var syncInterval = Check(nameof(AutoSyncInterval), AutoSyncInterval ?? parsed.AutoSyncInterval, minMs: 1000);
         var defaults = new NetcdV3ClientOptions();
         return defaults with

@@ -96,7 +96,7 @@ public sealed record NetcdClientOptions
     /// <exception cref="IOException">The file cannot be read.</exception>
     public NetcdClientOptions WithCaFile(string caFile)
     {
-        var files = PemFiles.OfAuthorities(caFile);
+        var files = ReloadedCertificates.OfAuthorities(caFile);
         return this with { Authorities = files.First, AuthoritiesProvider = files.Read };
     }
 
@@ -106,7 +106,7 @@ public sealed record NetcdClientOptions
     /// <inheritdoc cref="WithCaFile" path="/exception"/>
     public NetcdClientOptions WithCertificateFiles(string certFile, string keyFile)
     {
-        var files = PemFiles.OfCertificate(certFile, keyFile);
+        var files = ReloadedCertificates.OfCertificate(certFile, keyFile);
         return this with { Certificate = files.First[0], Intermediates = [.. files.First.Skip(1)], CertificateProvider = files.Read };
     }
 

@@ -97,7 +97,9 @@ public abstract class V3FailoverContract(SharedV3Server server) : V3ClientOnServ
         await UntilKeysAsync(1);
 
         Task UntilKeysAsync(int count) => Poll.UntilAsync(
-            $"{count} contend", async () => (await Client.ListAsync(V3KeyRange.Prefix(Prefix))).Entries.Count == count ? "" : null, () => "");
+            $"{count} contend",
+            async () => (await Client.ListAsync(V3KeyRange.Prefix(Prefix))).Entries.Count == count ? "" : null,
+            () => "");
     }
 
     [Fact]

@@ -114,6 +114,27 @@ public abstract class V3WatchContract(SharedV3Server server) : V3ClientOnServer(
     }
 
     [Fact]
+    public async Task A_stream_that_never_responds_is_opened_again()
+    {
+        var client = Open(OptionsOf(Server.Url) with
+        {
+            Time = Clock,
+            HealthCheckInterval = Timeout.InfiniteTimeSpan,
+            Wrap = next => new FirstWatchStaller(next),
+        });
+        await using var watch = client.WatchAsync(Prefix, cancellationToken: Deadline).GetAsyncEnumerator();
+
+        var created = NextAsync(watch);
+
+        await Poll.UntilAsync("the watch is established", () =>
+        {
+            Clock.Advance(TimeSpan.FromMilliseconds(100));
+            return created.IsCompleted;
+        });
+        Assert.Empty((await created).Changes);
+    }
+
+    [Fact]
     public async Task A_live_copy_shows_whole_transactions_and_outlasts_a_compaction()
     {
         using var relay = new TcpRelay(Server.Port);
@@ -163,4 +184,15 @@ public abstract class V3WatchContract(SharedV3Server server) : V3ClientOnServer(
         HealthCheckInterval = Timeout.InfiniteTimeSpan,
         Wrap = next => new InterceptingHandler(next, "Watch/Watch", () => Interlocked.Increment(ref _streams) < 0),
     });
+
+    private sealed class FirstWatchStaller(HttpMessageHandler next) : DelegatingHandler(next)
+    {
+        private readonly TaskCompletionSource<HttpResponseMessage> _never = new();
+        private int _watches;
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.RequestUri!.AbsolutePath.EndsWith("/Watch", StringComparison.Ordinal) && Interlocked.Increment(ref _watches) == 1
+                ? _never.Task.WaitAsync(cancellationToken)
+                : base.SendAsync(request, cancellationToken);
+    }
 }

@@ -20,7 +20,7 @@ internal sealed class FailoverInvoker : IDisposable
     private const string NotPrimaryLessor = "not a primary lessor";
 
     private readonly CancellationTokenSource _disposed = new();
-    private readonly Login _login;
+    private readonly UserToken _login;
 
     public FailoverInvoker(NetcdV3ClientOptions options)
     {
@@ -37,8 +37,8 @@ internal sealed class FailoverInvoker : IDisposable
         {
             OnFailure = failure => V3ClientLog.ReloadFailed(Logger, failure.Message),
         };
-        _login = new Login(this);
-        Probe = new MemberProbe(_login);
+        _login = new UserToken(this);
+        Probe = new QuorumProbe(_login);
         Endpoints = new EndpointRotation(this);
     }
 
@@ -50,7 +50,7 @@ internal sealed class FailoverInvoker : IDisposable
 
     public ClientTlsSource Certificates { get; }
 
-    public MemberProbe Probe { get; }
+    public QuorumProbe Probe { get; }
 
     public EndpointRotation Endpoints { get; }
 
@@ -200,7 +200,8 @@ internal sealed class FailoverInvoker : IDisposable
             var isRefused = isLearner || (policy.RequiresLeader && detail == V3Errors.NoLeader);
             history.MayHaveBeenApplied = wasSent && !policy.IsIdempotent && !isRefused && (isTransient || isUnknown);
             cancellationToken.ThrowIfCancellationRequested();
-            if (!policy.IsLogin && Options.UserName is not null && Login.IsTokenRefused(detail, token) && logins++ < LoginsPerRequestMax)
+            if (!policy.IsLogin && Options.UserName is not null && UserToken.IsTokenRefused(detail, token)
+                && logins++ < LoginsPerRequestMax)
             {
                 token = await RenewTokenAsync(token, policy, history, cancellationToken).ConfigureAwait(false);
                 continue;
@@ -273,7 +274,7 @@ internal sealed class FailoverInvoker : IDisposable
     };
 
     /// <summary>The cluster and the provider do not get a new password at the same moment.</summary>
-    private bool AwaitsNewPassword(string detail) => detail == Login.Failed && Options.PasswordProvider is not null;
+    private bool AwaitsNewPassword(string detail) => detail == UserToken.LoginFailed && Options.PasswordProvider is not null;
 
     private void Report(EndpointChannel channel, NetcdV3Exception failure)
     {

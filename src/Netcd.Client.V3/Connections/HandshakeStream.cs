@@ -103,5 +103,6 @@ internal sealed class HandshakeStream(Stream inner, bool usesTls, bool hasCertif
     private IOException Refusal(string cause) => new($"{cause.TrimEnd('.')}. " + (
         !usesTls ? "The member may require TLS."
         : hasCertificate ? "The member may not accept the client certificate: check its issuer and expiry."
-        : "The member probably wants a client certificate: set the option Certificate, or netcdctl's --cert and --key."));
+        : "The member probably wants a client certificate: set the option Certificate, or netcdctl's --cert and --key.")
+        + " A netcd also does this while its disk is full.");
 }

@@ -69,7 +69,7 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
                     continue;
                 }
 
-                if (!response.Created && response.WatchId != WatchStream.AllWatches)
+                if (!response.Created && response.WatchId != ClientWatchStream.AllWatches)
                 {
                     failures = 0;
                     position.OnDelivered(response);

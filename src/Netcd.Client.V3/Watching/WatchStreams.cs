@@ -9,7 +9,7 @@ namespace Netcd.Client.V3.Watching;
 internal sealed class WatchStreams(EndpointChannel channel, FailoverInvoker invoker)
 {
     private readonly object _gate = new();
-    private WatchStream? _shared;
+    private ClientWatchStream? _shared;
 
     /// <summary>False once the endpoint has shown that it needs a stream for each watch, as etcd's gRPC proxy does.</summary>
     public bool CanShare { get; set; } = true;
@@ -49,7 +49,7 @@ internal sealed class WatchStreams(EndpointChannel channel, FailoverInvoker invo
     {
         if (isExclusive || !CanShare)
         {
-            WatchStream.Open(channel, invoker, token, isShared: false, subscription);
+            ClientWatchStream.Open(channel, invoker, token, isShared: false, subscription);
             return;
         }
 
@@ -57,7 +57,7 @@ internal sealed class WatchStreams(EndpointChannel channel, FailoverInvoker invo
         {
             if (_shared?.Token != token || !_shared.TryAdd(subscription))
             {
-                _shared = WatchStream.Open(channel, invoker, token, isShared: true, subscription);
+                _shared = ClientWatchStream.Open(channel, invoker, token, isShared: true, subscription);
             }
         }
     }

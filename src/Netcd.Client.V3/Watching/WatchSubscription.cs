@@ -10,7 +10,7 @@ internal sealed class WatchSubscription(WatchCreateRequest request, long startRe
     private const int QueuedBytesMax = 1024 * 1024;
     private const int ObjectBytesPerEvent = 256;
 
-    private WatchStream? _stream;
+    private ClientWatchStream? _stream;
     private long _id;
     private long _startRevision = startRevision;
     private Queue<(WatchResponse Response, int Bytes)>? _queue; // Null while it is empty, as it is for most watches.
@@ -42,7 +42,7 @@ internal sealed class WatchSubscription(WatchCreateRequest request, long startRe
     public WatchCreateRequest CreateRequest() => new(request) { StartRevision = _startRevision };
 
     /// <summary>Returns false if the watch has ended.</summary>
-    public bool TryAttach(WatchStream stream, long id)
+    public bool TryAttach(ClientWatchStream stream, long id)
     {
         lock (this)
         {
@@ -168,7 +168,7 @@ internal sealed class WatchSubscription(WatchCreateRequest request, long startRe
 
     public void Dispose()
     {
-        (WatchStream? Stream, long Id) place;
+        (ClientWatchStream? Stream, long Id) place;
         lock (this)
         {
             End(failure: null);

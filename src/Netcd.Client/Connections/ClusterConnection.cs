@@ -132,7 +132,7 @@ internal sealed class ClusterConnection : IDisposable
             using var request = member.CreateRequest(question);
             if (question.Content is { } content)
             {
-                request.Content = new RequestBody(content, call);
+                request.Content = new WriteContent(content, call);
                 request.Content.Headers.TryAddWithoutValidation("Content-Type", question.ContentType);
             }
 

@@ -44,7 +44,7 @@ internal static class CertificateFlags
 
         if (certificate.Length > 0)
         {
-            var own = new PemFiles([Read(certificate), Read(key)], texts =>
+            var own = new ReloadedCertificates([Read(certificate), Read(key)], texts =>
                 [LoadPair(texts[0], texts[1], $"[key: {key}, cert: {certificate}]"), .. LoadAll(texts[0], certificate).Skip(1)]);
             options = options with { Certificate = own.First[0], Intermediates = [.. own.First.Skip(1)], CertificateProvider = own.Read };
         }
@@ -54,7 +54,7 @@ internal static class CertificateFlags
             return options;
         }
 
-        var authorities = new PemFiles([Read(caFile)], texts => LoadAll(texts[0], caFile));
+        var authorities = new ReloadedCertificates([Read(caFile)], texts => LoadAll(texts[0], caFile));
         return options with { Authorities = authorities.First, AuthoritiesProvider = authorities.Read };
     }
 

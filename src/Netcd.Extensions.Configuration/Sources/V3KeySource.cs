@@ -133,7 +133,7 @@ internal sealed class V3KeySource : IKeySource
     private async Task<(long Revision, SortedDictionary<string, string> Values)> ListAsync(
         long revision, CancellationToken cancellationToken)
     {
-        var listing = await _client.ListAsync(_children, new V3RangeOptions { Revision = revision }, cancellationToken).ConfigureAwait(false);
+        var listing = await _client.ListAsync(_children, new() { Revision = revision }, cancellationToken).ConfigureAwait(false);
         var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var entry in listing.Entries)
         {

@@ -51,6 +51,8 @@ internal static class EndpointDiagnosis
 
         switch (problem)
         {
+            case NetcdException when problem.Message.Contains("disk is full", StringComparison.Ordinal):
+                return "Free some space on its disk. It then accepts clients again, without a restart.";
             case NetcdException { StatusCode: HttpStatusCode.NotFound }:
                 return "It serves neither the v2 nor the v3 API. Check that it is a member's client URL, and not its peer URL. "
                     + "Without v2, a URL of --listen-client-http-urls is not enough: add one of --listen-client-urls.";

@@ -4,7 +4,7 @@ using Netcd.TestKit.Certificates;
 namespace Netcd.Client.Tests.Connections;
 
 /// <summary>Certificate files that change under a running client.</summary>
-public sealed class PemFilesTests : IDisposable
+public sealed class ReloadedCertificatesTests : IDisposable
 {
     private readonly CertificateFolder _folder = new();
 

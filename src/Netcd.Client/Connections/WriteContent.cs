@@ -4,7 +4,7 @@ using Netcd.SharedSource.Clients;
 namespace Netcd.Client.Connections;
 
 /// <summary>The body of a write. HTTP asks for it only once it has a connection, which marks the attempt as sent.</summary>
-internal sealed class RequestBody(ReadOnlyMemory<byte> bytes, MonitoredCall? call) : HttpContent
+internal sealed class WriteContent(ReadOnlyMemory<byte> bytes, MonitoredCall? call) : HttpContent
 {
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
         SerializeToStreamAsync(stream, context, CancellationToken.None);

@@ -5,7 +5,7 @@ using Netcd.SharedSource.X509;
 namespace Netcd.SharedSource.Clients;
 
 /// <summary>Certificates from PEM files, which are parsed again when their text has changed. Thread-safe.</summary>
-internal sealed class PemFiles
+internal sealed class ReloadedCertificates
 {
     private readonly object _gate = new();
     private readonly PemFile[] _files;
@@ -15,7 +15,7 @@ internal sealed class PemFiles
 
     /// <param name="files">The files.</param>
     /// <param name="parse">Parses their texts.</param>
-    public PemFiles(PemFile[] files, Func<string[], X509Certificate2Collection> parse)
+    public ReloadedCertificates(PemFile[] files, Func<string[], X509Certificate2Collection> parse)
     {
         (_files, _parse) = (files, parse);
         _texts = [.. files.Select(static file => file.FirstText)];
@@ -28,12 +28,12 @@ internal sealed class PemFiles
     /// <summary>Loads trusted CAs.</summary>
     /// <exception cref="FormatException">The content of a file is invalid.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public static PemFiles OfAuthorities(string caFile) =>
+    public static ReloadedCertificates OfAuthorities(string caFile) =>
         new([Open("CaFile", caFile)], texts => Parse("CaFile", caFile, texts[0], ParseCertificates));
 
     /// <summary>Loads a certificate with its key, followed by its intermediate CAs.</summary>
     /// <inheritdoc cref="OfAuthorities" path="/exception"/>
-    public static PemFiles OfCertificate(string certFile, string keyFile) =>
+    public static ReloadedCertificates OfCertificate(string certFile, string keyFile) =>
         new([Open("CertFile", certFile), Open("KeyFile", keyFile)], texts =>
         {
             var chain = Parse("CertFile", certFile, texts[0], ParseCertificates);

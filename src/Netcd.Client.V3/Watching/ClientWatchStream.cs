@@ -11,13 +11,16 @@ namespace Netcd.Client.V3.Watching;
 /// A shared stream never waits for a reader: a watch whose queue is full moves to a stream of its own, which does. The client chooses the
 /// IDs on a shared stream, so that it can send many requests at once. It sends only one until the member has accepted an ID.
 /// </remarks>
-internal sealed class WatchStream
+internal sealed class ClientWatchStream
 {
     /// <summary>The watch ID of a response to a progress request, and of a refusal.</summary>
     public const long AllWatches = -1;
 
     /// <summary>Far above the IDs that a proxy would choose.</summary>
     private const long FirstId = 1L << 30;
+
+    /// <summary>A watch has no timeout, and a healthy member passes its checks. So nothing else would end a stream that is stuck.</summary>
+    private static readonly TimeSpan FirstResponseTimeout = TimeSpan.FromSeconds(10);
 
     private readonly object _gate = new();
     private readonly EndpointChannel _channel;
@@ -33,15 +36,16 @@ internal sealed class WatchStream
     private bool _acceptsIds;
     private bool _isClosed;
 
-    private WatchStream(EndpointChannel channel, FailoverInvoker invoker, string token, bool isShared) =>
+    private ClientWatchStream(EndpointChannel channel, FailoverInvoker invoker, string token, bool isShared) =>
         (_channel, _invoker, Token, _isShared) = (channel, invoker, token, isShared);
 
     public string Token { get; }
 
     /// <summary>Opens a stream with its first watch. A failure ends that watch.</summary>
-    public static WatchStream Open(EndpointChannel channel, FailoverInvoker invoker, string token, bool isShared, WatchSubscription first)
+    public static ClientWatchStream Open(
+        EndpointChannel channel, FailoverInvoker invoker, string token, bool isShared, WatchSubscription first)
     {
-        var stream = new WatchStream(channel, invoker, token, isShared);
+        var stream = new ClientWatchStream(channel, invoker, token, isShared);
         _ = stream.RunAsync(first);
         return stream;
     }
@@ -128,7 +132,7 @@ internal sealed class WatchStream
             }
         }
 
-        WatchStream? target = null;
+        ClientWatchStream? target = null;
         foreach (var (_, subscription) in future)
         {
             if (target?.TryAdd(subscription) != true)
@@ -156,7 +160,8 @@ internal sealed class WatchStream
     private async Task RunAsync(WatchSubscription first)
     {
         Activity.Current = null; // The stream outlives the caller's trace.
-        using var lifetime = CancellationTokenSource.CreateLinkedTokenSource(_invoker.Disposed, _channel.Monitor.Left);
+        using var silence = new CancellationTokenSource(FirstResponseTimeout, _invoker.Options.Time);
+        using var lifetime = CancellationTokenSource.CreateLinkedTokenSource(_invoker.Disposed, _channel.Monitor.Left, silence.Token);
         using var call = new MonitoredCall(monitor: null, isIdempotent: true, CancellationToken.None);
         var failure = new RpcException(new Status(StatusCode.Unavailable, "the member closed the stream"));
         _channel.Monitor.AddWatches(1);
@@ -173,6 +178,7 @@ internal sealed class WatchStream
             _ = _progress.RunAsync(lifetime.Token);
             while (!Volatile.Read(ref _isClosed) && await _stream.MoveNextAsync(CancellationToken.None).ConfigureAwait(false))
             {
+                silence.Dispose();
                 await Dispatch(_stream.Current).WaitAsync(lifetime.Token).ConfigureAwait(false);
             }
         }
@@ -180,7 +186,8 @@ internal sealed class WatchStream
         catch (Exception caught)
 #pragma warning restore CA1031
         {
-            failure = caught as RpcException ?? new RpcException(new Status(StatusCode.Internal, caught.Message, caught));
+            failure = silence.IsCancellationRequested ? new RpcException(new Status(StatusCode.Unavailable, "no response to a new watch"))
+                : caught as RpcException ?? new RpcException(new Status(StatusCode.Internal, caught.Message, caught));
         }
 
         if (_progress is null)

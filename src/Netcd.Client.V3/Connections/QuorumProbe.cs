@@ -10,7 +10,7 @@ namespace Netcd.Client.V3.Connections;
 /// It counts a key that the application has used, and so may probably read. Without one it lists the members, which etcd 3.4 does
 /// without a quorum.
 /// </remarks>
-internal sealed class MemberProbe(Login login)
+internal sealed class QuorumProbe(UserToken login)
 {
     private volatile ByteString? _key;
 

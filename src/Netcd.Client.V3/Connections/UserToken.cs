@@ -7,10 +7,10 @@ namespace Netcd.Client.V3.Connections;
 
 /// <summary>The token of a client's user. One request logs in for all. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
-internal sealed class Login(FailoverInvoker invoker)
+internal sealed class UserToken(FailoverInvoker invoker)
 {
     /// <summary>The password was refused.</summary>
-    public const string Failed = "etcdserver: authentication failed, invalid user ID or password";
+    public const string LoginFailed = "etcdserver: authentication failed, invalid user ID or password";
 
     private readonly SemaphoreSlim _lock = new(initialCount: 1);
     private volatile string? _token;

@@ -39,7 +39,7 @@ public sealed class UndoSourceTests : IDisposable
         Assert.All(
             [await UndoAsync(exitCode: 1, "--revision", revision), await _cluster.UndoAsync(exitCode: 1)],
             refusal => Assert.Matches("are compacted. Give --snapshot .* or --backup-url", refusal));
-        await UndoAsync(exitCode: 0, Snapshot);
+        Assert.Contains("before it was saved does not come back", await UndoAsync(exitCode: 0, Snapshot), StringComparison.Ordinal);
         Assert.Equal("b=2 c=2", await Member.ListAsync("app/"));
         await UndoAsync(exitCode: 0, [.. Snapshot, "--revision", revision]);
         Assert.Equal("a=1 b=1", await Member.ListAsync("app/"));
@@ -77,6 +77,30 @@ public sealed class UndoSourceTests : IDisposable
             Assert.Contains(reason, await UndoAsync(exitCode: 1, flags), StringComparison.Ordinal);
             Assert.Equal("a=later", await Member.ListAsync("app/"));
         }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_snapshot_of_a_cluster_with_the_same_member_ID_is_refused(bool isCompacted)
+    {
+        const string Peer = "http://127.0.0.1:1"; // A single member never dials it.
+        string[] flags = ["--name", "twin", "--initial-advertise-peer-urls", Peer, "--initial-cluster", $"twin={Peer}"];
+        using var twin = new TestRegistry();
+        await twin.StartAsync(SourceKind.Cluster, flags);
+        await twin.Member.PutAsync("app/b", "foreign");
+        await twin.SaveSnapshotAsync();
+        await _cluster.StartAsync(SourceKind.Cluster, flags);
+        await Member.PutAsync("app/a", "1");
+        await Member.PutAsync("app/a", "2");
+        var revision = await _cluster.PutAsync("namespaces/prod", Manifest.Of("changed"));
+        if (isCompacted)
+        {
+            await Member.V3.Keys.CompactAsync(new() { Revision = revision });
+        }
+
+        Assert.Contains("add --other-cluster", await UndoAsync(exitCode: 1, "--snapshot", twin.SnapshotFile), StringComparison.Ordinal);
+        Assert.Equal("a=2", await Member.ListAsync("app/"));
     }
 
     [Fact]

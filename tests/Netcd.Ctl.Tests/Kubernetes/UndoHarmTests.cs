@@ -177,6 +177,36 @@ public sealed class UndoHarmTests : IDisposable
             _cluster.RunAsync(exitCode, "undo", TestRegistry.Prefix + key, "--exact", "--revision", revision);
     }
 
+    [Fact]
+    public async Task An_exact_undo_deletes_a_newer_object_only_if_asked()
+    {
+        await StartAsync();
+        var revision = await _cluster.PutAsync("persistentvolumeclaims/prod/data", Manifest.Claim("data", "disk")) - 1;
+        string[] undo = ["undo", "/registry/persistentvolumeclaims/prod/data", "--exact", "--revision", $"{revision}"];
+
+        Assert.Contains("so undo would delete it", await _cluster.RunAsync(exitCode: 4, undo), StringComparison.Ordinal);
+        Assert.Equal("persistentvolumeclaims/data", await _cluster.ListProdAsync());
+        await _cluster.RunAsync(exitCode: 0, [.. undo, "--allow-conflicts"]);
+        Assert.Equal("", await _cluster.ListProdAsync());
+    }
+
+    [Fact]
+    public async Task A_printed_command_omits_the_login_of_a_URL()
+    {
+        await StartAsync();
+        await _cluster.PutAsync("namespaces/prod", Manifest.Of("prod", isTerminating: true));
+        var url = _cluster.Member.Url;
+
+        var refused = await Netcdctl.RunAsync(
+            "netcdctl",
+            [.. Netcdctl.TimeoutFlags, "--endpoints", url.Replace("://", "://root:secret@", StringComparison.Ordinal), "undo", "/registry/",
+                "--namespace", "prod"],
+            input: "");
+
+        Assert.DoesNotContain("secret", refused.Errors, StringComparison.Ordinal);
+        await TestRegistry.FollowAsync(refused.Errors);
+    }
+
     [Theory]
     [InlineData("/registry/", true, "n\n", false)]
     [InlineData("/reg", true, "", false)]

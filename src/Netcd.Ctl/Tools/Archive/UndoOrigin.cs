@@ -51,14 +51,18 @@ internal static class UndoOrigin
             result is V3Result.Found { Keys: [var record] } ? KeyValue.Parser.ParseFrom(record.ReadStored()) : null;
     }
 
-    /// <summary>Reads a few keys that have not changed after a revision, oldest first. With 0, it takes any.</summary>
-    public static async Task<List<KeyValue>> SampleAsync(NetcdV3Client client, byte[] prefix, long revisionMax)
+    /// <summary>Reads a few keys, oldest first.</summary>
+    /// <param name="client">The cluster.</param>
+    /// <param name="prefix">Where to look if the user may not read all keys.</param>
+    /// <param name="revisionMax">They have not changed after this revision; 0 for any.</param>
+    /// <param name="revision">They are read at this revision, if the cluster has it; 0 for the present.</param>
+    public static async Task<List<KeyValue>> SampleAsync(NetcdV3Client client, byte[] prefix, long revisionMax, long revision = 0)
     {
         var response = await ReadAsync(V3KeyRange.All) ?? await ReadAsync(V3KeyRange.Prefix(prefix));
         return [.. response?.Kvs.OrderBy(static pair => pair.ModRevision) ?? Enumerable.Empty<KeyValue>()];
 
-        Task<RangeResponse?> ReadAsync(V3KeyRange keys) =>
-            TryReadAsync(client, new() { Key = keys.Key, RangeEnd = keys.End, MaxModRevision = revisionMax, Limit = SampleKeys });
+        Task<RangeResponse?> ReadAsync(V3KeyRange keys) => TryReadAsync(
+            client, new() { Key = keys.Key, RangeEnd = keys.End, Revision = revision, MaxModRevision = revisionMax, Limit = SampleKeys });
     }
 
     /// <summary>After the restore of a snapshot file, the cluster's own writes take revisions that the source has used too.</summary>

@@ -25,6 +25,12 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         await source.OpenAsync(_report);
         await source.MoveToAsync(pointInTime, revision);
         await UndoChecks.RequireOwnAsync(call, source, client, prefix, _report);
+        if (pointInTime == new PointInTime())
+        {
+            _report.Note("Note: this takes the end of the snapshot, so what was deleted before it was saved does not come back. For that, "
+                + "give --revision; \"netcdctl archive changes\" helps to find it.");
+        }
+
         var wanted = await source.ReadAsync(KeySelection.Of(undo.Range));
         if (undo.StartKeys.Count == 0 && !wanted.Any())
         {
@@ -32,6 +38,11 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         }
 
         var registry = await Registry.FindAsync(client, Name);
+        if (_isExact && registry?.Keys.Decode(prefix) is { } newer && undo.StartKeys.Count > 0 && !wanted.Any())
+        {
+            RefuseDeletion(newer);
+        }
+
         var exact = _isExact && registry?.Keys.Decode(prefix) is { } key && wanted.FirstOrDefault() is { } pair
             ? new ExactUndo(UndoContext.Of(call, registry, source), new StoredObject(key, pair), _report)
             : null;
@@ -58,6 +69,18 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         return _report.Finish(source.Point, isRestartDue ? UndoSteps.Restart : null);
 
         Task UndoAsync() => undo.RunAsync(source, wanted);
+    }
+
+    /// <summary>The revision of a deletion, in place of the one before it, must not cost the object that has the name now.</summary>
+    private void RefuseDeletion(ObjectKey key)
+    {
+        if (!call.Flags.Switch("allow-conflicts"))
+        {
+            _report.Refuse(
+                ExitCode.ServerError,
+                $"{source.Name} has no {SingleLine.Escape(key.KindAndName)} at {source.Point}, so undo would delete it, past its "
+                    + "finalizers. Check the point in time. If that is meant, add --allow-conflicts.");
+        }
     }
 
     /// <summary>A forgotten <c>--namespace</c> must not cost all newer objects of the cluster.</summary>

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Kubernetes.Objects;
@@ -6,7 +7,7 @@ using Netcd.Server.Repair;
 namespace Netcd.Ctl.Tools.Kubernetes;
 
 /// <summary>What is left for the operator to do. Each step is a reason, and commands to paste.</summary>
-internal sealed class UndoSteps(Invocation call, string prefix)
+internal sealed partial class UndoSteps(Invocation call, string prefix)
 {
     /// <summary>The last step of an undo that has created an object.</summary>
     public const string Restart = "Last, restart kube-controller-manager on each control plane node, as docs/undo.md shows. Until then "
@@ -52,7 +53,10 @@ internal sealed class UndoSteps(Invocation call, string prefix)
     private static IEnumerable<string> Given(ParsedFlags flags, string[] names) =>
         from name in names
         where flags.Find(name) is not null && flags.IsGiven(name)
-        select $"--{name}={(name == "username" ? flags.Text(name).Split(':')[0] : flags.Text(name))}";
+        select $"--{name}={(name == "username" ? flags.Text(name).Split(':')[0] : UrlLogin().Replace(flags.Text(name), ""))}";
+
+    [GeneratedRegex("(?<=://)[^/,]*@")]
+    private static partial Regex UrlLogin();
 
     private string Undo(IEnumerable<string> arguments) =>
         Join(["netcdctl", .. Given(call.Global, ConnectionFlags), "undo", .. arguments, .. Given(call.Flags, SourceFlags)]);

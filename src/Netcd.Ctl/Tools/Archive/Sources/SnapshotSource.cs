@@ -38,13 +38,20 @@ internal sealed class SnapshotSource(string path) : UndoSource
         return Task.CompletedTask;
     }
 
-    /// <summary>The file does not name its cluster. But a key that the cluster has not changed since must be in it.</summary>
+    /// <summary>The file does not name its cluster. But what the cluster had at the file's last revision must be in it.</summary>
+    /// <remarks>The members come last, since clusters that were started with the same flags have the same IDs.</remarks>
     public override async Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report)
     {
-        var old = (await UndoOrigin.SampleAsync(cluster, prefix, revisionMax: 0)).FindAll(pair => pair.ModRevision <= LastRevision);
-        var names = old.Select(static pair => pair.Key).ToHashSet();
+        var sample = await UndoOrigin.SampleAsync(cluster, prefix, revisionMax: 0, LastRevision) is { Count: > 0 } then
+            ? then
+            : (await UndoOrigin.SampleAsync(cluster, prefix, revisionMax: 0)).FindAll(pair => pair.CreateRevision <= LastRevision);
+        var old = sample.FindAll(pair => pair.ModRevision <= LastRevision);
+        var names = sample.Select(static pair => pair.Key).ToHashSet();
         var saved = Read(new KeySelection(V3KeyRange.All, key => names.Contains(ByteString.CopyFrom(key))), LastRevision);
-        var isOwn = old.Count > 0 ? UndoOrigin.AreShared(old.ConvertAll(saved.Contains)) : await HasMemberAsync(cluster, prefix);
+        var isOwn = old.Count > 0
+            ? UndoOrigin.AreShared(old.ConvertAll(saved.Contains))
+            : sample.TrueForAll(pair => saved.Exists(one => one.Key == pair.Key && one.CreateRevision == pair.CreateRevision))
+                && await HasMemberAsync(cluster, prefix);
         if (!isOwn)
         {
             report.Refuse(

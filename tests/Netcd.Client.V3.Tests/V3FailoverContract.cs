@@ -81,6 +81,36 @@ public abstract class V3FailoverContract(SharedV3Server server) : V3ClientOnServ
     }
 
     [Fact]
+    public async Task A_first_renewal_that_has_waited_for_a_whole_TTL_is_not_the_last()
+    {
+        using var relay = new TcpRelay(Server.Port);
+        await relay.CutAsync();
+        var lease = await Client.Leases.GrantAsync(new() { TTL = 300 });
+        var failures = 0;
+        var client = Open(OptionsOf(relay.Url) with
+        {
+            Time = Clock,
+            RequestTimeout = Timeout.InfiniteTimeSpan,
+            OnTransientFailure = _ => Interlocked.Increment(ref failures),
+        });
+        await using var renewals = client.Leases.KeepAliveAsync(lease.ID, Deadline).GetAsyncEnumerator();
+        var first = NextAsync(renewals);
+        await Poll.UntilAsync("an attempt has failed", () => Volatile.Read(ref failures) > 0);
+        Clock.Jump(TimeSpan.FromHours(1));
+        relay.Restore();
+        await Poll.UntilAsync("it is renewed", () =>
+        {
+            Clock.Advance(TimeSpan.FromMilliseconds(10)); // For a backoff.
+            return first.IsCompleted;
+        });
+
+        var second = NextAsync(renewals);
+        Clock.Jump(TimeSpan.FromSeconds(100));
+
+        Assert.Equal(300, (await second).TTL);
+    }
+
+    [Fact]
     public async Task A_canceled_waiter_returns_without_a_member_and_leaves_the_queue_later()
     {
         using var relay = new TcpRelay(Server.Port);

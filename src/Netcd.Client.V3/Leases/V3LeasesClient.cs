@@ -34,7 +34,7 @@ public sealed class V3LeasesClient : IV3LeasesClient
 
     /// <inheritdoc/>
     public async Task<LeaseKeepAliveResponse> KeepAliveOnceAsync(long id, CancellationToken cancellationToken = default) =>
-        await RenewAsync(id, RpcPolicy.Read, cancellationToken).ConfigureAwait(false) is { TTL: > 0 } response
+        await RenewAsync(id, RpcPolicy.Read, cancellationToken).ConfigureAwait(false) is { Response: { TTL: > 0 } response }
             ? response
             : throw new NetcdV3Exception(StatusCode.NotFound, V3Errors.LeaseNotFound);
 
@@ -116,12 +116,11 @@ public sealed class V3LeasesClient : IV3LeasesClient
                 timeout = endpoints > 1 && share < remaining ? share : remaining;
             }
 
-            var sentAt = DualTimestamp.Now(time);
-            LeaseKeepAliveResponse response;
+            LeaseRenewal renewal;
             try
             {
                 var policy = RpcPolicy.Read with { Timeout = timeout, RetriesMemberFaults = last is not null };
-                response = await RenewAsync(id, policy, cancellationToken).ConfigureAwait(false);
+                renewal = await RenewAsync(id, policy, cancellationToken).ConfigureAwait(false);
             }
             catch (NetcdV3Exception failure) when (failure.IsTransient && last is not null)
             {
@@ -129,18 +128,26 @@ public sealed class V3LeasesClient : IV3LeasesClient
                 continue;
             }
 
-            if (response.TTL <= 0)
+            if (renewal.Response.TTL <= 0)
             {
                 yield break;
             }
 
-            (last, failures) = (new LeaseRenewal(sentAt, response), 0);
+            (last, failures) = (renewal, 0);
             yield return last;
         }
     }
 
-    /// <summary>On the wire, a stream with one request and one response is a unary call.</summary>
-    private Task<LeaseKeepAliveResponse> RenewAsync(long id, RpcPolicy policy, CancellationToken cancellationToken) =>
-        _invoker.UnaryAsync<LeaseKeepAliveResponse>(
-            Service, "LeaseKeepAlive", new LeaseKeepAliveRequest { ID = id }, policy with { RequiresLeader = true }, cancellationToken);
+    /// <summary>On the wire, a stream with one request and one response is a unary call. The TTL counts from the last attempt.</summary>
+    private Task<LeaseRenewal> RenewAsync(long id, RpcPolicy policy, CancellationToken cancellationToken) => _invoker.InvokeAsync(
+        "LeaseKeepAlive",
+        async (attempt, token) =>
+        {
+            var sentAt = DualTimestamp.Now(_invoker.Options.Time);
+            var request = new LeaseKeepAliveRequest { ID = id };
+            var renewing = attempt.UnaryAsync<LeaseKeepAliveResponse>(Service, "LeaseKeepAlive", request, token);
+            return new LeaseRenewal(sentAt, await renewing.ConfigureAwait(false));
+        },
+        policy with { RequiresLeader = true },
+        cancellationToken);
 }

@@ -3,9 +3,7 @@ using Netcd.Platform;
 
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>
-/// Stops a child and what it has started with SIGTERM, and kills those that do not exit in time. On Windows, kills them at once.
-/// </summary>
+/// <summary>Stops processes with SIGTERM, and kills those that do not exit in time. On Windows, kills them at once.</summary>
 internal static class ProcessTerminator
 {
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
@@ -13,9 +11,30 @@ internal static class ProcessTerminator
     /// <summary>Only a parent is told of an exit.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Stops a child, which may then stop its own children in its own way.</summary>
+    public static async Task TerminateAsync(Process program)
+    {
+        if (program.HasExited)
+        {
+            return;
+        }
+
+        using var timeout = new CancellationTokenSource(SystemProcess.Current.TryRequestExit(program.Id) ? GracePeriod : TimeSpan.Zero);
+        try
+        {
+            await program.WaitForExitAsync(timeout.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            program.Kill(entireProcessTree: true);
+            await program.WaitForExitAsync(CancellationToken.None);
+        }
+    }
+
+    /// <summary>Stops a child and all that it has started.</summary>
     /// <param name="program">Nothing is stopped if it has exited by itself.</param>
     /// <param name="variables">See <see cref="ProcessTree"/>.</param>
-    public static async Task TerminateAsync(Process program, IReadOnlyList<string> variables)
+    public static async Task TerminateTreeAsync(Process program, IReadOnlyList<string> variables)
     {
         if (program.HasExited)
         {

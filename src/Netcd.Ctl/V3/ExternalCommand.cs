@@ -32,7 +32,7 @@ internal static class ExternalCommand
             using var process = Process.Start(start)!; // Null only with UseShellExecute.
             process.StandardInput.Close();
             await process.WaitForExitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await ProcessTerminator.TerminateAsync(process, [.. variables.Select(static pair => $"{pair.Key}={pair.Value}")]);
+            await ProcessTerminator.TerminateTreeAsync(process, [.. variables.Select(static pair => $"{pair.Key}={pair.Value}")]);
             return (process.ExitCode, process.ExitCode == 0 ? null : $"exit status {process.ExitCode}");
         }
         catch (Win32Exception failure)

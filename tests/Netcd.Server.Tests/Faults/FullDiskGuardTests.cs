@@ -1,3 +1,4 @@
+using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Driver;
 using Netcd.Server.Proposals;
@@ -46,6 +47,21 @@ public sealed class FullDiskGuardTests
 
         Assert.DoesNotContain(starts, static start => start.IsCancellationRequested);
         Assert.Same(leader, cluster.FindLeader());
+    }
+
+    /// <summary>An etcd or netcd 0.6.0 does not say whether it commits.</summary>
+    [Fact]
+    public async Task Under_a_leader_that_says_nothing_no_client_is_disconnected()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
+        var leader = await cluster.LeaderAsync();
+        var full = cluster.Members.First(member => member != leader);
+        cluster.Network.Transform = static message => message.Type == MessageType.Heartbeat ? message with { Reject = false } : message;
+
+        await FillAsync(cluster, full);
+        await cluster.TickAsync(10 * cluster.OptionsOf("a").ElectionTicks);
+
+        Assert.False(full.FullDisk.IsActive);
     }
 
     [Theory]

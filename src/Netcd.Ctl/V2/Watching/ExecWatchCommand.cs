@@ -49,7 +49,7 @@ internal static class ExecWatchCommand
 
                 if (last is not null && isRestarted)
                 {
-                    await ProcessTerminator.TerminateAsync(last, variables: []);
+                    await ProcessTerminator.TerminateAsync(last);
                 }
 
                 last?.Dispose();
@@ -63,7 +63,7 @@ internal static class ExecWatchCommand
         finally
         {
             // Nothing else would stop the process that --restart keeps running.
-            await (last is not null && isRestarted ? ProcessTerminator.TerminateAsync(last, variables: []) : Task.CompletedTask);
+            await (last is not null && isRestarted ? ProcessTerminator.TerminateAsync(last) : Task.CompletedTask);
             last?.Dispose();
         }
 

@@ -30,8 +30,8 @@ public sealed record Message
     public SnapshotMetadata? Snapshot { get; init; }
 
     /// <summary>
-    /// Refuses a vote or an append. In a heartbeat response, the sender cannot write. In a heartbeat to such a member, the leader cannot
-    /// commit without it. etcd and netcd up to 0.6.0 neither set nor read it in those two.
+    /// Refuses a vote or an append. In a heartbeat response, the sender cannot write. In a heartbeat to such a member, the leader
+    /// commits without it. etcd and netcd up to 0.6.0 neither set nor read it in those two.
     /// </summary>
     public bool Reject { get; init; }
 

@@ -73,7 +73,7 @@ internal sealed class Replicator(RaftNodeState member)
     }
 
     /// <summary>Sends a heartbeat, with the commit index capped at the follower's match index.</summary>
-    public void SendHeartbeat(FollowerProgress follower, ReadOnlyMemory<byte> context, ulong askedIndex, bool needsFollower) =>
+    public void SendHeartbeat(FollowerProgress follower, ReadOnlyMemory<byte> context, ulong askedIndex, bool commitsWithoutIt) =>
         member.Outbox.Send(new Message
         {
             Type = MessageType.Heartbeat,
@@ -84,7 +84,7 @@ internal sealed class Replicator(RaftNodeState member)
             Previous = new EntryId(Term: 0, askedIndex),
             Commit = Math.Min(follower.Match, _log.Committed),
             Context = context,
-            Reject = needsFollower,
+            Reject = commitsWithoutIt,
         });
 
     private int BytesMaxFor(FollowerProgress follower) =>

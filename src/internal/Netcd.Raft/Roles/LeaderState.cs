@@ -203,8 +203,8 @@ internal sealed class LeaderState
             var context = _reads.BeginRound();
             foreach (var follower in _followers.All)
             {
-                var needsFollower = follower.CannotWrite && (_member.CannotWrite || !HasWritingQuorum(countsLeader: true));
-                _replicator.SendHeartbeat(follower, context, _reads.Early.AskedIndex, needsFollower);
+                var commitsWithoutIt = follower.CannotWrite && !_member.CannotWrite && HasWritingQuorum(countsLeader: true);
+                _replicator.SendHeartbeat(follower, context, _reads.Early.AskedIndex, commitsWithoutIt);
             }
         }
 

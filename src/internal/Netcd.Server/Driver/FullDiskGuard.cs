@@ -17,6 +17,7 @@ namespace Netcd.Server.Driver;
 /// <para>
 /// So a follower reports its disk in each heartbeat response, and the leader's next heartbeat says whether the cluster commits without it.
 /// That must hold for an election timeout, since disks of one size fill at almost the same time. A leader first hands over.
+/// An etcd or an older netcd says nothing as the leader, so the guard does not act under one.
 /// </para>
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "Its token source has no timer, and callers may hold its token after a stop.")]
@@ -28,7 +29,7 @@ public sealed class FullDiskGuard
     private readonly ILogger _logger;
     private volatile CancellationTokenSource _nextStart = new();
     private volatile bool _isActive;
-    private long _ticksFull; // Restarts whenever the leader needs this member.
+    private long _ticksFull; // Restarts whenever the leader may need this member.
     private long _ticksSinceHeartbeat;
     private ulong _heardTerm;
     private ulong _lastIndexWhenFull;
@@ -57,7 +58,7 @@ public sealed class FullDiskGuard
         }
 
         _ticksSinceHeartbeat = 0;
-        if (message.Reject || message.Term != _heardTerm) // A new leader does not know yet which followers can write.
+        if (!message.Reject || message.Term != _heardTerm) // A new leader does not know yet which followers can write.
         {
             _heardTerm = message.Term;
             _ticksFull = 0;

@@ -1,8 +1,7 @@
 // The v3 keys: the tree or a search on one side, and the chosen key or prefix on the other.
 import { user } from '../../api/client.js';
-import { readScope } from '../../api/v3/auth.js';
 import { isAllKeys, parseKey } from '../../api/v3/bytes.js';
-import { mayBeOld } from '../../api/v3/range.js';
+import { mayBeOld, readRange } from '../../api/v3/range.js';
 import { currentTarget, navigate } from '../address.js';
 import { button, fill, h, number, problem, t, textInput } from '../ui.js';
 import { askForRevision, askToCreate } from './key-dialogs.js';
@@ -122,8 +121,9 @@ export function v3KeysView(page) {
 
   /** Ends the notice once a leader confirms a read. The watch brings what the member has missed. */
   function oncluster() {
-    if (mayBeOld()) {
-      readScope().then(page.drawSoon, () => {}); // The banner reports a member that fails.
+    const [first] = list.tree?.scope ?? [];
+    if (mayBeOld() && first) {
+      readRange({ key: btoa(first.from), count_only: true }).then(page.drawSoon, () => {}); // The banner reports a member that fails.
     }
   }
 

@@ -65,7 +65,7 @@ class Mistakes:
                    and not self._kubectl("get statefulsets,deployments,pods --output name"))
         output = self._take_steps(self._undo("", status=4), status=4)
         require(" Retain " in self._shell(f"kubectl get pv {self._space}"), "the steps have not retained the volume")
-        require("! web: it could carry out" in output, f"a workload was restarted during the deletion:\n{output}")
+        require("! web: it could finish" in output, f"a workload was restarted during the deletion:\n{output}")
         self._take_steps(output)
         self._undo("--revision " + re.findall(r"--revision (\d+)", output)[0])
         self._require_state(before)

@@ -40,7 +40,7 @@ public sealed class UndoHarmTests : IDisposable
         // The source does not have this one.
         await _cluster.PutAsync("example.com/things/prod/db", Manifest.Of("db", isTerminating: true));
         Assert.Contains(
-            "! operator: it could carry out the pending deletion of things.example.com/db",
+            "! operator: it could finish the pending deletion of things.example.com/db",
             await _cluster.UndoAsync(exitCode: 4, "--revision", revision), StringComparison.Ordinal);
         await _cluster.RunAsync(exitCode: 4, "undo", "/registry/deployments/prod/operator", "--exact", "--revision", revision);
         await _cluster.DeleteAsync("example.com/things/prod/db");

@@ -21,7 +21,7 @@ internal static class PendingDeletions
         }
     }
 
-    /// <summary>Returns the resources whose deletion an operator carries out, and takes data: claims, and all custom resources.</summary>
+    /// <summary>Returns the resources whose finished deletion takes data with it: claims, and all custom resources.</summary>
     public static async Task<List<string>> ListResourcesAsync(Registry registry) =>
         await registry.ListKeysAsync($"{ObjectKey.Definitions}/").Select(static key => ObjectKey.ResourceOf(key.Name))
             .Append(ObjectKey.Claims).ToListAsync();
@@ -51,7 +51,7 @@ internal static class PendingDeletions
         foreach (var workload in objects.Where(
             static one => one is { State: UndoState.Create, Key.IsWorkload: true } && !ResourceRules.HasFinished(one.Wanted)))
         {
-            workload.Conflict($"it could carry out the pending deletion of {first.KindAndName}", context.AllowsConflicts);
+            workload.Conflict($"it could finish the pending deletion of {first.KindAndName}", context.AllowsConflicts);
         }
     }
 }

@@ -80,8 +80,14 @@ public sealed class DoctorTimeoutTests
         await (await inspected).DisposeAsync();
     }
 
-    private static NetcdClientOptions OptionsFor(Uri url) =>
-        new() { Endpoints = [url], ConnectTimeout = LongTimeout, RequestTimeout = LongTimeout };
+    /// <summary>The listeners expect no connection of a health check.</summary>
+    private static NetcdClientOptions OptionsFor(Uri url) => new()
+    {
+        Endpoints = [url],
+        ConnectTimeout = LongTimeout,
+        RequestTimeout = LongTimeout,
+        HealthCheckInterval = Timeout.InfiniteTimeSpan,
+    };
 
     private static async Task<SslStream> AcceptAsync(TcpListener listener, X509Certificate2 certificate)
     {

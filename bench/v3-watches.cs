@@ -36,6 +36,7 @@ foreach (var client in clients)
     using var child = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, [Child, client, args[0], .. sizes])
     {
         RedirectStandardOutput = true,
+        Environment = { ["DOTNET_TieredCompilation"] = "0" }, // Or compiling again in the background would be most of the idle CPU time.
     })!;
     var output = await child.StandardOutput.ReadToEndAsync();
     results.Add([.. output.Split(' ').Select(text => double.Parse(text, CultureInfo.InvariantCulture))]);
@@ -70,7 +71,7 @@ static async Task<double[]> MeasureAsync(string client, string program, int coun
         await StartAsync(0, First);
         var before = ReadMemory();
         await StartAsync(First, count);
-        await Task.Delay(TimeSpan.FromSeconds(15)); // The compiler's background work ends.
+        await Task.Delay(TimeSpan.FromSeconds(12)); // All periodic work has run, and is compiled.
         var (ownCpu, memberCpu, clock) = (Environment.CpuUsage.TotalTime, server.TotalProcessorTime, Stopwatch.StartNew());
         await Task.Delay(TimeSpan.FromSeconds(seconds));
         server.Refresh();

@@ -32,8 +32,7 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
     public async Task A_write_whose_response_is_lost_is_not_repeated_but_a_read_is()
     {
         var losses = new SemaphoreSlim(initialCount: 1);
-        var client = Open(
-            OptionsOf(Server.Url, Server.Url) with { Wrap = next => new InterceptingHandler(next, "", () => losses.Wait(0)) });
+        var client = OpenBehind(next => new InterceptingHandler(next, "", () => losses.Wait(0)), Server.Url, Server.Url);
 
         var failure = await Assert.ThrowsAsync<NetcdV3Exception>(() => PutAsync(client, "a"));
         losses.Release(releaseCount: 3);
@@ -55,7 +54,7 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
     {
         var errors = new Queue<HttpResponseMessage>(
             [new() { Headers = { { "grpc-status", $"{(int)status}" }, { "grpc-message", Uri.EscapeDataString(message) } } }]);
-        var client = Open(OptionsOf(Server.Url, Server.Url) with { Wrap = next => new ErrorInjector(errors, next) });
+        var client = OpenBehind(next => new ErrorInjector(errors, next), Server.Url, Server.Url);
 
         var failure = await Record.ExceptionAsync(() => client.PutAsync(Prefix, "1"));
 
@@ -84,7 +83,7 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
             response.TrailingHeaders.Add("grpc-status", trailer);
         }
 
-        var client = Open(OptionsOf(Server.Url) with { Wrap = next => new ErrorInjector(new([response]), next) });
+        var client = OpenBehind(next => new ErrorInjector(new([response]), next), Server.Url);
 
         Assert.Equal(expected, (await Assert.ThrowsAsync<NetcdV3Exception>(() => PutAsync(client, "a"))).Status);
     }
@@ -276,6 +275,10 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
             Assert.Contains("NameMismatch", (await refusal.Task.WaitAsync(TimeSpan.Zero)).Message, StringComparison.Ordinal);
         }
     }
+
+    /// <summary>A health check would use up the faults that the handler has for the test's requests.</summary>
+    private NetcdV3Client OpenBehind(Func<HttpMessageHandler, HttpMessageHandler> wrap, params string[] urls) =>
+        Open(OptionsOf(urls) with { Wrap = wrap, HealthCheckInterval = Timeout.InfiniteTimeSpan });
 
     private ByteString KeyOf(string name) => ByteString.CopyFromUtf8(Prefix + name);
 

@@ -52,10 +52,10 @@ return 0;
 
 static int ParseCount(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
-// Memory is the growth since the first hundred watches, which load the code. CPU is that of the whole process.
+// Watches start a hundred at a time. Memory is the growth since the first hundred, which load the code. CPU is that of the whole process.
 static async Task<double[]> MeasureAsync(string client, string program, int count, int seconds)
 {
-    const int First = 100;
+    const int Batch = 100;
     var directory = Directory.CreateTempSubdirectory("v3-watches");
     using var server = Process.Start(program, [
         "--data-dir", directory.FullName, "--listen-client-urls", Url, "--advertise-client-urls", Url,
@@ -68,9 +68,13 @@ static async Task<double[]> MeasureAsync(string client, string program, int coun
         await ours.PutAsync("/ready", "");
         using var theirs = new EtcdClient(Url, configureChannelOptions: channel => channel.Credentials = ChannelCredentials.Insecure);
         var (created, changed) = (0, 0);
-        await StartAsync(0, First);
+        await StartAsync(0, Batch);
         var before = ReadMemory();
-        await StartAsync(First, count);
+        for (var started = 0; started < count; started += Batch)
+        {
+            await StartAsync(Batch + started, Math.Min(Batch, count - started));
+        }
+
         await Task.Delay(TimeSpan.FromSeconds(12)); // All periodic work has run, and is compiled.
         var (ownCpu, memberCpu, clock) = (Environment.CpuUsage.TotalTime, server.TotalProcessorTime, Stopwatch.StartNew());
         await Task.Delay(TimeSpan.FromSeconds(seconds));
@@ -83,7 +87,7 @@ static async Task<double[]> MeasureAsync(string client, string program, int coun
         ];
 
         // The watches are real: the last one gets its event.
-        await ours.PutAsync($"/watched/{First + count - 1}", "");
+        await ours.PutAsync($"/watched/{Batch + count - 1}", "");
         await UntilAsync(() => Volatile.Read(ref changed) == 1);
         return result;
 

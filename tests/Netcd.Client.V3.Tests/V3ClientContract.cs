@@ -63,6 +63,21 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
     }
 
     [Theory]
+    [InlineData(1, null)]
+    [InlineData(2, StatusCode.ResourceExhausted)]
+    public async Task A_login_leaves_a_member_with_a_full_disk_unless_all_are_full(int fullMembers, StatusCode? expected)
+    {
+        var message = Uri.EscapeDataString("etcdserver: no space left on the device of the data directory; free some");
+        var errors = new Queue<HttpResponseMessage>(Enumerable.Range(0, fullMembers).Select(_ =>
+            new HttpResponseMessage { Headers = { { "grpc-status", "8" }, { "grpc-message", message } } }));
+        var client = Open(OpenBehind(next => new ErrorInjector(errors, next), Server.Url, Server.Url).Options with { UserName = "app" });
+
+        var failure = await Record.ExceptionAsync(() => client.GetAsync(Prefix));
+
+        Assert.Equal(expected, ((NetcdV3Exception?)failure)?.Status);
+    }
+
+    [Theory]
     [InlineData(404, "text/plain", "", null, StatusCode.Unimplemented)]
     [InlineData(502, "text/html", "", null, StatusCode.Unavailable)]
     [InlineData(200, "text/html", "0000000000", "0", StatusCode.Unknown)]

@@ -19,6 +19,9 @@ internal sealed class FailoverInvoker : IDisposable
     /// <summary>etcd sends this with the status Unknown when its leader is being deposed, or has not taken over the leases yet.</summary>
     private const string NotPrimaryLessor = "not a primary lessor";
 
+    /// <summary>How a netcd with a full disk refuses what needs a log entry, such as a login.</summary>
+    private const string DiskFull = "etcdserver: no space left on the device";
+
     private readonly CancellationTokenSource _disposed = new();
     private readonly UserToken _login;
 
@@ -158,7 +161,7 @@ internal sealed class FailoverInvoker : IDisposable
     private async Task<T> RetryAsync<T>(
         Func<RpcAttempt, CancellationToken, Task<T>> send, RpcPolicy policy, AttemptHistory history, CancellationToken cancellationToken)
     {
-        var (logins, failures, learners) = (0, 0, 0);
+        var (logins, failures, unfitMembers) = (0, 0, 0);
         var token = policy.IsLogin ? "" : _login.Token ?? await RenewTokenAsync(refused: null, policy, history, cancellationToken)
             .ConfigureAwait(false);
         while (true)
@@ -194,7 +197,11 @@ internal sealed class FailoverInvoker : IDisposable
 
             var (wasSent, detail) = (call.Abandon(), failure.Status.Detail);
             var isLearner = detail == V3Errors.Learner;
-            var isTransient = IsTransient(failure) || isLearner
+
+            // Each other member gets one try. If none can serve the request, the caller learns why at once.
+            var isUnfit = isLearner
+                || (policy is { IsIdempotent: true, RetriesMemberFaults: false } && detail.StartsWith(DiskFull, StringComparison.Ordinal));
+            var isTransient = IsTransient(failure) || isUnfit
                 || (policy.RetriesMemberFaults && (IsMemberFault(failure) || AwaitsNewPassword(detail)));
             var isUnknown = attempt.HasResponse || MayFollowWrite(failure.Status);
             var isRefused = isLearner || (policy.RequiresLeader && detail == V3Errors.NoLeader);
@@ -234,7 +241,7 @@ internal sealed class FailoverInvoker : IDisposable
                 Report(channel, history.LastFailure);
             }
 
-            if (!isTransient || history.MayHaveBeenApplied || (isLearner && ++learners >= Endpoints.Count)
+            if (!isTransient || history.MayHaveBeenApplied || (isUnfit && ++unfitMembers >= Endpoints.Count)
                 || (policy.FailsWithoutLeader && detail == V3Errors.NoLeader))
             {
                 throw history.LastFailure;

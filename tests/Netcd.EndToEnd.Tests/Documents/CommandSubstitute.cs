@@ -28,7 +28,7 @@ internal sealed partial record CommandSubstitute(string Command, string Replacem
         new("dotnet run -c Release bench/packages.cs", "check_program bench/packages.cs",
             "It is compiled first, and then measures for half a minute."),
         new("dotnet run -c Release bench/v3-clients.cs", "check_program bench/v3-clients.cs", "It measures for over a minute."),
-        new("dotnet run -c Release bench/v3-watches.cs", "check_program bench/v3-watches.cs", "It measures for four minutes."),
+        new("dotnet run -c Release bench/v3-watches.cs", "check_program bench/v3-watches.cs", "It measures for minutes."),
         new("dotnet run -c Release --project bench/Netcd.LoadTest -- --only startup", "measure_once --only startup",
             "One short round will do."),
         new("dotnet run -c Release --project bench/Netcd.LoadTest", "check_workloads", "Its measurements take minutes."),

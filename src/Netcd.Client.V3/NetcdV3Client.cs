@@ -161,7 +161,11 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
         V3KeyRange range, V3WatchOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new();
-        ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision);
+        if (options.StartRevision < 0)
+        {
+            return RefuseAsync(options);
+        }
+
         var request = new WatchCreateRequest
         {
             Key = range.Key,
@@ -175,6 +179,14 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
             static (position, response) => new V3WatchBatch(
                 position.NextRevision - 1, response.Events.Count == 0 ? [] : (V3Change[])[.. response.Events.Select(V3Change.Of)]),
             cancellationToken);
+    }
+
+    /// <summary>Throws at the enumeration, where callers handle all other failures of a watch.</summary>
+    private static async IAsyncEnumerable<V3WatchBatch> RefuseAsync(V3WatchOptions options)
+    {
+        await Task.CompletedTask.ConfigureAwait(false);
+        ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision);
+        yield break;
     }
 
     /// <summary>Defines a watch with the protocol's messages. It starts when it is enumerated.</summary>

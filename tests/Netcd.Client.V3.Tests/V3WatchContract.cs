@@ -135,6 +135,14 @@ public abstract class V3WatchContract(SharedV3Server server) : V3ClientOnServer(
     }
 
     [Fact]
+    public async Task A_negative_start_revision_fails_the_enumeration_and_not_the_call()
+    {
+        var watch = Client.WatchAsync(Prefix, new() { StartRevision = -1 }, Deadline);
+
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => watch.CountAsync().AsTask());
+    }
+
+    [Fact]
     public async Task A_live_copy_shows_whole_transactions_and_outlasts_a_compaction()
     {
         using var relay = new TcpRelay(Server.Port);

@@ -65,9 +65,6 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         Check("disasters", Need.CORE, run_tests(named("Netcd.Simulation.Disasters."), "tests/Netcd.Simulation"),
               list_sources("tests/Netcd.Simulation")),
 
-        Check("packages", Need.DISK, run_tests("Tier=Release" + without(
-            "SoakTests", "Cluster.Releases.", "EndToEnd.Tests.Alerts.", "EndToEnd.Tests.Backup.", "Netcd.Simulation.Disasters.",
-            "DisasterSampleTests"), "netcd.slnx"), (EVERY_FILE,)),
         Check("last-release", Need.DISK, (f"eng/last-release.sh --without-capacity {sample(['--changed'])}",),
               ("eng/last-release.sh", *SERVER_TESTS)),
         Check("wine", Need.DISK, ("eng/wine.sh",), ("eng/wine",)),
@@ -82,7 +79,6 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
             list_sources(*samples.list_random_projects())),
         Check("alerts", Need.TIME, run_tests(named("EndToEnd.Tests.Alerts.")), (*end_to_end, "docs/runbooks.md")),
         Check("backup", Need.TIME, run_tests(named("EndToEnd.Tests.Backup.") + without(large_backup)), end_to_end),
-        Check("etcd-e2e", Need.TIME, ("eng/etcd-e2e.sh",), ("eng/etcd-e2e.sh", "docs/compatibility.md")),
         Check("operator-search", Need.TIME, ('eng/operator-search.sh "$NETCD_PROGRAM"',), ("eng/operator-search",)),
         Check("chaos", Need.TIME, tuple(f"NETCD_NO_BUILD=1 eng/chaos.sh {flags} --seconds 300" for flags in (
             "--seed 141", "--seed 3 --etcds 2")), (*end_to_end, "eng/chaos.sh")),
@@ -99,8 +95,14 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         on_kubernetes("tenants", Need.TIME, "tenants"),
         Check("old-linux", Need.TIME, ("eng/old-linux.sh",), ("eng/old-linux.sh",)),
 
+        # Its builds and simulations make other tests miss their deadlines, and miss their own beside other checks.
+        Check("packages", Need.MACHINE, run_tests("Tier=Release" + without(
+            "SoakTests", "Cluster.Releases.", "EndToEnd.Tests.Alerts.", "EndToEnd.Tests.Backup.", "Netcd.Simulation.Disasters.",
+            "DisasterSampleTests"), "netcd.slnx"), (EVERY_FILE,)),
         on_kubernetes("compose", Need.MACHINE, "compose"),
         Check("capacity", Need.MACHINE, ("eng/capacity.sh",), ("eng/capacity",)),
+        # One of etcd's tests starts etcdctl 400 times within its own limit of 60 s.
+        Check("etcd-e2e", Need.MACHINE, ("eng/etcd-e2e.sh",), ("eng/etcd-e2e.sh", "docs/compatibility.md")),
         Check("load-search", Need.MACHINE, (f'eng/load-search.sh "$NETCD_PROGRAM" {sample(samples.list_load_seeds())}',),
               ("eng/load-search",)),
         on_kubernetes("node", Need.MACHINE, f"node {sample(samples.list_node_scenarios())}", "docs/helm.md", "docs/undo.md"),

@@ -9,16 +9,23 @@ namespace Netcd.EndToEnd.Tests.Chaos.Restores;
 /// <summary>Verifies and restores the continuous backup of a cluster without clients, and compares the two.</summary>
 internal static class RestoredBackup
 {
-    /// <summary>Waits until the backup has the revision of the clients' last write. Returns the number of gaps in it.</summary>
-    public static async Task<int> CompareAsync(ProcessCluster cluster, ChaosOptions options, ulong revision, TimeSpan timeout)
+    /// <summary>Waits until the backup has a revision. Returns the line of <c>archive list</c> that reaches it.</summary>
+    public static Task<string> WaitForAsync(ProcessCluster cluster, ulong revision, TimeSpan timeout)
     {
-        var (netcds, flags, variables) = (cluster.Netcds(), cluster.Backup!.Flags, new Dictionary<string, string>());
-        var last = await Poll.UntilAsync(
+        string[] list = ["-o", "json", "archive", "list", .. cluster.Backup!.Flags];
+        return Poll.UntilAsync(
             $"the backup has revision {revision}",
-            async () => (await ChildProcess.RunAsync(TestServers.Netcdctl, ["-o", "json", "archive", "list", .. flags], variables))
+            async () => (await ChildProcess.RunAsync(TestServers.Netcdctl, list, new Dictionary<string, string>()))
                 .Output.Split('\n')[..^1].FirstOrDefault(span => V3Json.Number(V3Json.Parse(span)["to"]?["revision"]) >= revision),
             cluster.LogTails,
             timeout);
+    }
+
+    /// <summary>Waits until the backup has the revision of the clients' last write. Returns the number of gaps in it.</summary>
+    public static async Task<int> CompareAsync(ProcessCluster cluster, ChaosOptions options, ulong revision, TimeSpan timeout)
+    {
+        var (netcds, flags) = (cluster.Netcds(), cluster.Backup!.Flags);
+        var last = await WaitForAsync(cluster, revision, timeout);
 
         // If the only netcd was replaced, nobody could tell it the timeline, and it has begun another (decision 60).
         flags = netcds.Count == 1 ? [.. flags, "--history", $"{V3Json.Parse(last)["history"]}"] : flags;

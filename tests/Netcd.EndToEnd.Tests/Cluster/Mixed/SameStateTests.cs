@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Netcd.EndToEnd.Tests.Chaos.Restores;
 using Netcd.EndToEnd.Tests.Clients;
 using Netcd.TestKit;
 using Netcd.TestKit.Clusters;
@@ -111,7 +112,7 @@ public sealed class SameStateTests(ITestOutputHelper output)
         var expected = await ReadDataAsync(leader.Running, root);
         var folder = Path.Combine(cluster.Folder, "restored");
         string[] restore = ["restore", .. cluster.Backup!.Flags, "--revision", $"{revision}", "--output-dir", folder];
-        await leader.StopAsync(); // A stop uploads the last writes.
+        await RestoredBackup.WaitForAsync(cluster, revision, Poll.Deadline);
         ChildProcess.Succeed(netcdctl, restore);
 
         var options = new ServerOptions { DataDir = Path.Combine(folder, "default"), Extra = SecuredCluster.Flags };

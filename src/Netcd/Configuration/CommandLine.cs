@@ -74,12 +74,15 @@ internal abstract record CommandLine
             settings = settings.AsProxy();
         }
 
-        if (listRouteAddresses is not null && DefaultRouteUrl.Find(given.Flags, settings, exists, listRouteAddresses) is { } route)
+        var routeUrls = listRouteAddresses is null ? [] : DefaultRouteUrl.List(given.Flags, settings, listRouteAddresses);
+        var defaultPeerUrls = DefaultRouteUrl.ListDefaults(routeUrls, given.Flags, settings);
+        if (DefaultRouteUrl.Find(routeUrls, given.Flags, settings, exists) is { } route)
         {
             given = given with { Flags = given.Flags.OverriddenBy(route), Notes = [.. given.Notes, route.Note] };
             settings = NetcdSettings.From(given.Flags);
         }
 
+        settings = settings with { Member = settings.Member with { DefaultPeerUrls = defaultPeerUrls } };
         if (!exists)
         {
             var missed = MissedMemberCheck.Problems(new FlagValues(parsed, environment), settings, memberExists);

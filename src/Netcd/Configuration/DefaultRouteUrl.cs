@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Netcd.Flags;
@@ -17,23 +18,25 @@ internal sealed class DefaultRouteUrl : FlagSource
 
     public StartupNote Note => new(LogLevel.Information, $"detected default host for advertise: {NameOf(Advertised)}={Values[Advertised]}");
 
-    /// <summary>Returns null if the flag keeps its value.</summary>
+    /// <summary>Returns the URLs that may replace the flag's value, the preferred one first.</summary>
     /// <param name="given">The flags from all other sources.</param>
     /// <param name="settings">The settings built from them.</param>
-    /// <param name="memberExists">Whether this is a restart.</param>
     /// <param name="listAddresses">Lists this machine's addresses on its default routes, the preferred one first.</param>
-    public static DefaultRouteUrl? Find(
-        FlagValues given, NetcdSettings settings, bool memberExists, Func<IReadOnlyList<IPAddress>> listAddresses)
-    {
-        if (settings is not { ListenPeerUrls: [{ Host: "0.0.0.0", Port: > 0, IsUnixSocket: false } listener, ..], RunsAsProxy: false }
-            || !given.IsValid(Advertised) || given.TextOf(Advertised) != Advertised.DefaultText)
-        {
-            return null;
-        }
+    public static string[] List(FlagValues given, NetcdSettings settings, Func<IReadOnlyList<IPAddress>> listAddresses) =>
+        settings is { ListenPeerUrls: [{ Host: "0.0.0.0", Port: > 0, IsUnixSocket: false } listener, ..], RunsAsProxy: false }
+        && given.IsValid(Advertised) && given.TextOf(Advertised) == Advertised.DefaultText
+            ? [.. listAddresses().Select(address => $"{listener with { Host = address.ToString() }}")]
+            : [];
 
-        string[] urls = [.. listAddresses().Select(address => $"{listener with { Host = address.ToString() }}")];
-        return urls.Length > 0 && Choose(urls, given, settings, memberExists) is { } chosen ? new(given, chosen) : null;
-    }
+    /// <summary>Returns the URLs with which a member with these flags may have been bootstrapped. 0.6.0 took localhost.</summary>
+    public static ImmutableArray<string> ListDefaults(string[] urls, FlagValues given, NetcdSettings settings) =>
+        urls.Length == 0 || given.IsSet(Advertised) ? []
+        : ListensAtLocalhostUrl(settings) ? [.. urls, Advertised.DefaultText]
+        : [.. urls];
+
+    /// <summary>Chooses among the URLs of <see cref="List"/>. Returns null if the flag keeps its value.</summary>
+    public static DefaultRouteUrl? Find(string[] urls, FlagValues given, NetcdSettings settings, bool memberExists) =>
+        urls.Length > 0 && Choose(urls, given, settings, memberExists) is { } chosen ? new(given, chosen) : null;
 
     public override string NameOf(Flag flag) => _given.NameOf(flag);
 
@@ -41,6 +44,9 @@ internal sealed class DefaultRouteUrl : FlagSource
 
     private static bool IsLoopback(HostUrl url) =>
         url.Host == "localhost" || (IPAddress.TryParse(url.Host, out var address) && IPAddress.IsLoopback(address));
+
+    private static bool ListensAtLocalhostUrl(NetcdSettings settings) =>
+        settings.ListenPeerUrls.Any(static listener => $"{listener with { Host = "localhost" }}" == Advertised.DefaultText);
 
     private static string? Choose(string[] urls, FlagValues given, NetcdSettings settings, bool memberExists)
     {
@@ -51,8 +57,8 @@ internal sealed class DefaultRouteUrl : FlagSource
             return urls.FirstOrDefault(url => PeerUrlSets.AreSame(listed, [url]));
         }
 
-        // A rejoin finds the member by its URL, with or without data. Only a cluster on this machine can have it at localhost.
-        var mayBeAtLocalhost = settings.Rejoin is [var peer] ? IsLoopback(peer) : memberExists;
+        // A rejoin adds an unlisted member at this URL, with or without data. Only a cluster on this machine can reach localhost.
+        var mayBeAtLocalhost = settings.Rejoin is [var peer] ? IsLoopback(peer) && ListensAtLocalhostUrl(settings) : memberExists;
         if (mayBeAtLocalhost || given.IsSet(Advertised))
         {
             return null;

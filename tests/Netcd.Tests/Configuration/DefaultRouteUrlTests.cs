@@ -6,6 +6,7 @@ namespace Netcd.Tests.Configuration;
 public sealed class DefaultRouteUrlTests
 {
     private const string Everywhere = "--name a --listen-peer-urls http://0.0.0.0:7001 ";
+    private const string AtDefaultPort = "--name a --listen-peer-urls http://0.0.0.0:2380 ";
     private const string Localhost = "http://localhost:2380";
     private const string Route = "http://10.0.0.1:7001";
 
@@ -41,12 +42,23 @@ public sealed class DefaultRouteUrlTests
         Assert.Equal([url], Read(Everywhere + more, exists: true, "10.0.0.1").InitialAdvertisePeerUrls);
 
     [Theory]
-    [InlineData("http://10.0.0.2:2379", Route)]
-    [InlineData("http://127.0.0.1:2381", Localhost)]
-    [InlineData("http://localhost:2381", Localhost)]
-    [InlineData("http://[::1]:2381", Localhost)]
-    public void A_member_rejoins_at_the_same_URL_with_and_without_data(string cluster, string url) => Assert.All(
-        [true, false], exists => Assert.Equal([url], Read($"{Everywhere}--rejoin {cluster}", exists, "10.0.0.1").InitialAdvertisePeerUrls));
+    [InlineData(AtDefaultPort + "--rejoin http://10.0.0.2:2379", "http://10.0.0.1:2380")]
+    [InlineData(AtDefaultPort + "--rejoin http://127.0.0.1:2381", Localhost)]
+    [InlineData(AtDefaultPort + "--rejoin http://localhost:2381", Localhost)]
+    [InlineData(AtDefaultPort + "--rejoin http://[::1]:2381", Localhost)]
+    [InlineData(Everywhere + "--rejoin http://127.0.0.1:2381", Route)] // Port 2380 is not its own.
+    public void An_unlisted_member_rejoins_at_the_same_URL_with_and_without_data(string arguments, string url) =>
+        Assert.All([true, false], exists => Assert.Equal([url], Read(arguments, exists, "10.0.0.1").InitialAdvertisePeerUrls));
+
+    [Theory]
+    [InlineData(AtDefaultPort + "--rejoin http://127.0.0.1:2381", $"http://10.0.0.1:2380,{Localhost}")]
+    [InlineData(AtDefaultPort + "--rejoin http://10.0.0.2:2379", $"http://10.0.0.1:2380,{Localhost}")]
+    [InlineData(Everywhere + "--rejoin http://10.0.0.2:2379", Route)]
+    [InlineData(AtDefaultPort + $"--rejoin http://10.0.0.2:2379 --initial-advertise-peer-urls {Localhost}", "")]
+    [InlineData(AtDefaultPort + "--rejoin http://10.0.0.2:2379 --initial-advertise-peer-urls http://a:1", "")]
+    [InlineData("--listen-peer-urls http://127.0.0.1:2380 --rejoin http://10.0.0.2:2379", "")]
+    public void A_rejoin_looks_under_each_default_at_which_the_member_listens(string arguments, string urls) =>
+        Assert.Equal(urls, string.Join(',', Read(arguments, exists: false, "10.0.0.1").Member.DefaultPeerUrls));
 
     [Fact]
     public void A_machine_without_a_default_route_advertises_localhost() =>

@@ -16,6 +16,7 @@ namespace Netcd.Tests.Rejoining;
 public sealed class MemberRejoinerTests : IDisposable
 {
     private const string OwnUrl = "http://own:2380";
+    private const string Localhost = "http://localhost:2380";
 
     private static readonly ClusterId Cluster = new(0xc);
     private static readonly RemoteMember Other = Row(new MemberId(1), "n1", ["http://n1:2380"]);
@@ -26,6 +27,7 @@ public sealed class MemberRejoinerTests : IDisposable
     private readonly FakeCluster _cluster = new();
     private readonly LineLogger _log = new();
     private string? _walPath;
+    private string[] _defaultUrls = [];
 
     public MemberRejoinerTests() => _cluster.Members.Add(Other);
 
@@ -89,6 +91,24 @@ public sealed class MemberRejoinerTests : IDisposable
         await PrepareAsync();
 
         Assert.Equal(["remove 2", $"add {OwnUrl}"], _cluster.Changes);
+    }
+
+    [Theory]
+    [InlineData("own", Localhost, $"remove 2, add {Localhost}", Localhost)]
+    [InlineData("former-name", Localhost, $"remove 2, add {Localhost}", Localhost)]
+    [InlineData("", Localhost, "", Localhost)] // An interrupted start has added it.
+    [InlineData("another", "http://another:2380", $"add {OwnUrl}", OwnUrl)]
+    public async Task A_member_without_a_peer_URL_rejoins_at_the_default_that_the_cluster_lists(
+        string listedName, string listedUrl, string changes, string url)
+    {
+        _defaultUrls = [OwnUrl, Localhost];
+        _cluster.Members.Add(Row(Old, listedName, [listedUrl]));
+
+        var options = await PrepareAsync();
+
+        Assert.Equal(changes, string.Join(", ", _cluster.Changes));
+        Assert.Equal(url, Assert.Single(options.AdvertisePeerUrls.GetValueOrDefault()));
+        Assert.Equal(url, Assert.Single(options.InitialCluster.Single(static member => member.Name == "own").PeerUrls));
     }
 
     [Theory]
@@ -355,8 +375,14 @@ public sealed class MemberRejoinerTests : IDisposable
     private async Task<MemberOptions> PrepareAsync() =>
         MemberRejoiner.JoinOptionsOf(CreateOptions(), await CreateRejoiner().PrepareAsync(CancellationToken.None));
 
-    private MemberOptions CreateOptions() =>
-        new() { Name = "own", DataDirectory = DataDir, WalDirectory = _walPath, AdvertisePeerUrls = [OwnUrl] };
+    private MemberOptions CreateOptions() => new()
+    {
+        Name = "own",
+        DataDirectory = DataDir,
+        WalDirectory = _walPath,
+        AdvertisePeerUrls = [OwnUrl],
+        DefaultPeerUrls = [.. _defaultUrls],
+    };
 
     private MemberRejoiner CreateRejoiner() => new(_cluster, CreateOptions(), new PhysicalFileSystem(), new AutoAdvancingClock(), _log);
 

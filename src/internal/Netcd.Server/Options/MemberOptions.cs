@@ -45,6 +45,9 @@ public sealed record MemberOptions
     /// </summary>
     public ImmutableArray<string>? AdvertisePeerUrls { get; init; }
 
+    /// <summary>If <see cref="AdvertisePeerUrls"/> is only a default: all that lead here. A rejoin takes the one that is listed.</summary>
+    public ImmutableArray<string> DefaultPeerUrls { get; init; } = [];
+
     /// <summary>
     /// The URLs on which this member listens for peers (<c>--listen-peer-urls</c>). Used to recognize whether a peer URL refers to this
     /// member.

@@ -29,7 +29,6 @@ public sealed class MemberRejoiner(
     private static readonly TimeSpan ShortRetryTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ShortRequestTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ImmutableArray<string> _peerUrls = options.AdvertisePeerUrls ?? [];
     private readonly OfflineDataDirectory _directory = new(files, options.Paths);
 
     /// <summary>Pods take turns to join. A pod starts only once its volumes are mounted, so a missing log is certainly lost.</summary>
@@ -48,15 +47,20 @@ public sealed class MemberRejoiner(
     }
 
     /// <summary>Returns the options with which a member joins a cluster that lists it.</summary>
-    public static MemberOptions JoinOptionsOf(MemberOptions options, RemoteCluster listed) => options with
+    public static MemberOptions JoinOptionsOf(MemberOptions options, RemoteCluster listed)
     {
-        JoinsExisting = true,
-        InitialCluster =
-        [
-            .. listed.Members.Select(member => new InitialMember(
-                member.PeerUrls.Intersect(options.AdvertisePeerUrls ?? []).Any() ? options.Name : member.Id.ToString(), member.PeerUrls)),
-        ],
-    };
+        var peerUrls = ChoosePeerUrls(options, listed);
+        return options with
+        {
+            JoinsExisting = true,
+            AdvertisePeerUrls = peerUrls,
+            InitialCluster =
+            [
+                .. listed.Members.Select(member => new InitialMember(
+                    member.PeerUrls.Intersect(peerUrls ?? []).Any() ? options.Name : member.Id.ToString(), member.PeerUrls)),
+            ],
+        };
+    }
 
     /// <summary>Like <see cref="PrepareAsync"/>, but returns null if the member has data and cannot rejoin.</summary>
     /// <remarks>The cluster may need this very member to respond. If it was removed, its peers will say so.</remarks>
@@ -103,6 +107,11 @@ public sealed class MemberRejoiner(
     /// <exception cref="MemberStartException">Rejoining is not possible. No data was moved in that case.</exception>
     public async Task<RemoteCluster> PrepareAsync(CancellationToken cancellationToken) =>
         await RejoinAsync(await WaitForListAsync(cancellationToken), cancellationToken);
+
+    private static ImmutableArray<string>? ChoosePeerUrls(MemberOptions options, RemoteCluster listed) =>
+        options.DefaultPeerUrls.FirstOrDefault(url => listed.Members.Any(member => member.PeerUrls.Contains(url))) is { } own
+            ? [own]
+            : options.AdvertisePeerUrls;
 
     private static PeerVerdict VerdictOf(WalMetadata? identity, RemoteCluster listed) =>
         identity is null ? PeerVerdict.None
@@ -161,6 +170,7 @@ public sealed class MemberRejoiner(
     /// <summary>Ensures that the cluster lists a new, unstarted member at this member's peer URLs.</summary>
     private async Task RegisterAsync(WalMetadata? identity, RemoteCluster listed, CancellationToken cancellationToken)
     {
+        var peerUrls = ChoosePeerUrls(options, listed) ?? [];
         var own = listed.Members.FirstOrDefault(IsAtOwnUrl);
         if (own is { Name: "" })
         {
@@ -175,7 +185,7 @@ public sealed class MemberRejoiner(
                 + "and start again");
         }
 
-        var urlList = string.Join(',', _peerUrls);
+        var urlList = string.Join(',', peerUrls);
         if (own is not null && identity is not null)
         {
             throw new MemberStartException(
@@ -190,10 +200,10 @@ public sealed class MemberRejoiner(
         }
 
         var asStandby = own is { IsLearner: true } && !AutoPromotionMark.IsOn(own.Id);
-        await RetryAsync(() => cluster.AddAsync(_peerUrls, asStandby, cancellationToken), cancellationToken);
+        await RetryAsync(() => cluster.AddAsync(peerUrls, asStandby, cancellationToken), cancellationToken);
         MemberLog.Registered(logger, urlList);
 
-        bool IsAtOwnUrl(RemoteMember member) => member.PeerUrls.Intersect(_peerUrls).Any();
+        bool IsAtOwnUrl(RemoteMember member) => member.PeerUrls.Intersect(peerUrls).Any();
 
         // A list from before the election may be stale, or may not show the role.
         async Task<string?> TryRemoveAsync()

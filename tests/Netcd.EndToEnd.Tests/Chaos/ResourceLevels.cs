@@ -13,8 +13,11 @@ internal sealed class ResourceLevels(ProcessCluster cluster, Action<string> repo
     private const int MarginThreads = 4;
     private const int MarginSockets = 2;
 
-    // An etcd never closes the idle connections of its four pipeline workers, and each side keeps one for lease renewals.
-    private const int MarginSocketsPerEtcd = 6;
+    // A follower keeps a connection to the leader for ten minutes for each renewal that it has forwarded at once. Seven clients renew.
+    private const int MarginSocketsPerPeer = 7;
+
+    // An etcd never closes the idle connections of its four pipeline workers.
+    private const int MarginSocketsPerEtcd = 4;
 
     private readonly ProcessResourceUsage[] _start = Read(cluster);
 
@@ -59,7 +62,7 @@ internal sealed class ResourceLevels(ProcessCluster cluster, Action<string> repo
 
     private bool IsBack(ProcessResourceUsage now) => now.OwnKiB <= _start.Max(usage => usage.OwnKiB) + MarginKiB
         && now.Threads <= _start.Max(usage => usage.Threads) + MarginThreads
-        && now.Sockets <= _start.Max(usage => usage.Sockets) + MarginSockets
+        && now.Sockets <= _start.Max(usage => usage.Sockets) + MarginSockets + (MarginSocketsPerPeer * (cluster.Members.Count - 1))
             + (MarginSocketsPerEtcd * cluster.Members.Count(member => member.Program.IsEtcd));
 
     private string Describe() => string.Join('\n', _start.Zip(Read(cluster), static (then, now) =>

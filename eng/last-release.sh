@@ -7,7 +7,7 @@
 # Needs what eng/test.sh has built and installed, and helm or micromamba. Leaves the results in artifacts/last-release.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
-release=e47e662e
+release=fb7f0528
 clients=(Ctl Client Client.V3)
 servers=(EndToEnd Conformance.V2 Conformance.V3 Console)
 
@@ -23,8 +23,6 @@ done
 
 # The old tests that no longer hold although nothing broke, such as those of a corrected wrong result. Each has its reason.
 corrected=(
-    A_killed_leader_and_a_lost_quorum_are_reported # It reads netcd's version in the console.
-    disaster-recovery.md # The page shows recover proposing one side of a fork, which could lose the writes of the other.
 )
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}

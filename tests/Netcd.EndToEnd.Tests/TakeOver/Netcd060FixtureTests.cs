@@ -31,17 +31,4 @@ public sealed class Netcd060FixtureTests() : ReleaseFixtureTests("netcd-e47e662e
         Assert.Contains($"{Facts["history_ids"]?["restored"]}", run.Output, StringComparison.Ordinal);
         Assert.Contains($"{Facts["history_ids"]?["anew"]}", run.Output, StringComparison.Ordinal);
     }
-
-    private ServerOptions RestoredMember(string name, int peerPort)
-    {
-        FreePorts.Reserve(peerPort);
-        return new ServerOptions
-        {
-            Name = name,
-            DataDir = PathOf($"-restored/{name}"),
-            PeerPort = peerPort,
-            HeartbeatMs = ServerOptions.DefaultMs,
-            ElectionMs = ServerOptions.DefaultMs,
-        };
-    }
 }

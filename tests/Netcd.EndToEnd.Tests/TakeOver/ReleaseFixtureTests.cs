@@ -110,5 +110,18 @@ public abstract class ReleaseFixtureTests(string name) : IDisposable
     private protected Task<V3GatewayClient> LogInAsync(ServerOptions options) =>
         new V3GatewayClient(options).LogInAsync("root", $"{Facts["passwords"]?["root"]}");
 
+    protected ServerOptions RestoredMember(string name, int peerPort)
+    {
+        FreePorts.Reserve(peerPort);
+        return new ServerOptions
+        {
+            Name = name,
+            DataDir = PathOf($"-restored/{name}"),
+            PeerPort = peerPort,
+            HeartbeatMs = ServerOptions.DefaultMs,
+            ElectionMs = ServerOptions.DefaultMs,
+        };
+    }
+
     protected string PathOf(string suffix) => Path.Combine(_fixture.Root, _name + suffix);
 }

@@ -88,6 +88,26 @@ public sealed class PermissionOrderTests
             .WithRole("r", new V3Role("r", [.. permissions])).Digest;
     }
 
+    [Theory]
+    [InlineData(default(ApplyRules))]
+    [InlineData(ApplyRules.SortsLikeGo)]
+    public void Grants_and_revocations_leave_the_digest_and_the_size_that_the_whole_role_has(ApplyRules rules)
+    {
+        var random = new SeededRandom(seed: 1);
+        var state = V3AuthState.Empty.WithRole("r", new V3Role("r", Permissions: []));
+        for (var step = 0; step < 2000; step++)
+        {
+            var kind = random.Below(4) == 0 ? EntryKind.RoleRevokePermission : EntryKind.RoleGrantPermission;
+            var keys = Range($"{(char)('a' + random.Below(8))}", $"z{random.Below(4)}");
+            var change = new V3AuthChange(kind) { Role = "r", Permission = new((V3PermissionType)random.Below(3), keys) };
+
+            state = V3AuthTransition.Of(state, change, static _ => "", rules).State;
+
+            var loaded = V3AuthState.Empty.WithRole("r", state.Roles["r"]);
+            Assert.Equal((loaded.Digest, loaded.SizeBytes), (state.Digest, state.SizeBytes));
+        }
+    }
+
     private static KeyRange Range(string key, string end) => new(Encoding.ASCII.GetBytes(key), Encoding.ASCII.GetBytes(end));
 
     /// <summary>Returns each role after each of 60 grants. The end of a range has the number of its grant.</summary>

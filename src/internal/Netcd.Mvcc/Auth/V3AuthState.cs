@@ -90,6 +90,24 @@ public sealed class V3AuthState
         Digest ^ AuthDigest.Of(role) ^ AuthDigest.Of(Roles.GetValueOrDefault(name)))
     { WasEnabled = WasEnabled, LoadedRevision = LoadedRevision };
 
+    /// <summary>Replaces a role by one that differs only in the permissions that start at a key. Only those are hashed.</summary>
+    internal V3AuthState WithPermissionsAt(ReadOnlyMemory<byte> key, V3Role role)
+    {
+        var before = Narrow(Roles[role.Name]);
+        var after = Narrow(role);
+        return new(
+            IsEnabled,
+            Revision,
+            Users,
+            Roles.SetItem(role.Name, role),
+            SizeBytes + SizeOf(after) - SizeOf(before),
+            Digest ^ AuthDigest.Of(after) ^ AuthDigest.Of(before))
+        { WasEnabled = WasEnabled, LoadedRevision = LoadedRevision };
+
+        V3Role Narrow(V3Role whole) =>
+            whole with { Permissions = [.. whole.Permissions.Where(granted => granted.Keys.Key.Span.SequenceEqual(key.Span))] };
+    }
+
     /// <summary>Returns what all roles of a user allow, merged once per auth revision. Null if there is no such user.</summary>
     internal UserPermissions? PermissionsOf(string name) =>
         _permissions.TryGetValue(name, out var cached) ? cached

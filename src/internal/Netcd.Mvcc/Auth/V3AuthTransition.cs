@@ -112,13 +112,14 @@ public readonly record struct V3AuthTransition(V3AuthState State, V3Error? Error
         all = first < end && all[first].IsOn(keys) ? all.SetItem(first, granted)
             : rules.HasFlag(ApplyRules.SortsLikeGo) && GoPermissionSort.MayReorder(all.Length + 1) ? GoPermissionSort.Add(all, granted)
             : all.Insert(end, granted);
-        return Commit(State.WithRole(name, role with { Permissions = all }));
+        return Commit(State.WithPermissionsAt(keys.Key, role with { Permissions = all }));
     }
 
     private V3AuthTransition RevokePermission(string name, V3Permission revoked) =>
         !State.Roles.TryGetValue(name, out var role) ? Reject(V3Error.RoleNotFound)
         : !role.Permissions.Any(granted => granted.IsOn(revoked.Keys)) ? Reject(V3Error.PermissionNotGranted)
-        : Commit(State.WithRole(name, role with { Permissions = role.Permissions.RemoveAll(granted => granted.IsOn(revoked.Keys)) }));
+        : Commit(State.WithPermissionsAt(
+            revoked.Keys.Key, role with { Permissions = role.Permissions.RemoveAll(granted => granted.IsOn(revoked.Keys)) }));
 
     private V3AuthTransition Reject(V3Error error) => this with { Error = error };
 

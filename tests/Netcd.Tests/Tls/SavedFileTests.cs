@@ -50,6 +50,17 @@ public sealed class SavedFileTests : IDisposable
         Assert.Equal(X509Certificate2.CreateFromPem(good).Thumbprint, Assert.Single(trusted).Thumbprint);
     }
 
+    [Theory]
+    [InlineData("ECDSA PRIVATE KEY")]
+    [InlineData("ANY PRIVATE KEY")]
+    public void A_key_is_read_under_any_label_that_Go_takes(string label)
+    {
+        var text = File.ReadAllText(_tls.Good.KeyFile);
+        File.WriteAllText(_tls.Good.KeyFile, text.Replace(text[PemEncoding.Find(text).Label], label, StringComparison.Ordinal));
+
+        Assert.Empty(Problems("--trusted-ca-file", _tls.Authority.File));
+    }
+
     [Fact]
     public void DER_files_are_also_read()
     {

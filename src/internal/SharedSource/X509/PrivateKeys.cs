@@ -6,8 +6,11 @@ namespace Netcd.SharedSource.X509;
 /// <summary>Imports the RSA and ECDSA keys of a file, and finds their certificates.</summary>
 internal static class PrivateKeys
 {
+    public const string OpenSshLabel = "OPENSSH PRIVATE KEY";
+
+    /// <summary>Returns the blocks whose label ends in <c>PRIVATE KEY</c>, as Go does. OpenSSH's have a format of their own.</summary>
     public static PemBlock[] ListIn(IEnumerable<PemBlock> blocks) =>
-        [.. blocks.Where(static block => block.Label is "PRIVATE KEY" or "RSA PRIVATE KEY" or "EC PRIVATE KEY" or DerLabel.EncryptedKey)];
+        [.. blocks.Where(static block => block.Label.EndsWith("PRIVATE KEY", StringComparison.Ordinal) && block.Label != OpenSshLabel)];
 
     /// <summary>Returns the certificate that has a key, followed by all others; or null. A valid certificate is preferred.</summary>
     /// <param name="certificates">A leaf and its intermediates, in any order.</param>

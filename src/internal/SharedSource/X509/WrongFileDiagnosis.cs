@@ -27,7 +27,7 @@ internal static class WrongFileDiagnosis
                 "PKCS7" or "CMS" => (
                     "it is a PKCS#7 file",
                     $"convert it: openssl pkcs7 -in {file} -inform {form} -print_certs -out <new file>"),
-                "OPENSSH PRIVATE KEY" => (
+                PrivateKeys.OpenSshLabel => (
                     "its key is in the form of OpenSSH", $"convert a copy of it: ssh-keygen -p -m PEM -f <copy of {file}>"),
                 "CERTIFICATE REQUEST" or "NEW CERTIFICATE REQUEST" => (
                     $"it holds a certificate signing request and no {wanted}", "give the certificate that the CA issued for it"),

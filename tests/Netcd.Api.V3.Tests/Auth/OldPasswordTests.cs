@@ -1,9 +1,13 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Grpc.Core;
 using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Messages;
 using Netcd.Raft.Messages;
+using Netcd.Server.Admission;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Simulation.Clients.V3;
 using Netcd.Wire;
@@ -83,6 +87,36 @@ public sealed class OldPasswordTests : IAsyncLifetime
         Assert.Equal("etcdserver: revision of auth store is old", await CallAsync(api, Change, login.Token));
     }
 
+    [Theory]
+    [InlineData(true, "etcdserver: revision of auth store is old")]
+    [InlineData(false, "OK")] // As etcd and netcd 0.7.0 issue it.
+    public async Task After_a_new_password_and_a_restart_a_JWT_with_the_digest_is_refused(bool hasDigest, string status)
+    {
+        var secret = RandomNumberGenerator.GetBytes(32);
+        var options = InProcessV3Api.Options with { JwtKey = new JwtKey("HS256", secret) };
+        var login = await new InProcessV3Api(_leader, user: null, options).CallAsync<AuthenticateResponse>(Login, CancellationToken.None);
+        var token = hasDigest ? login.Token : WithoutDigest(login.Token, secret);
+        Assert.Equal("OK", await CallAsync(_root, Change, token: ""));
+        var name = _leader.Statistics.Self.Name;
+        await _cluster.StopAsync(name);
+        var api = new InProcessV3Api(await _cluster.RestartAsync(name), user: null, options);
+        await _cluster.PublishedAsync();
+
+        Assert.Equal(status, await CallAsync(api, new MemberListRequest(), token));
+        Assert.Equal(status, await CallAsync(api, new LeaseGrantRequest { ID = 2, TTL = 60 }, token));
+    }
+
+    /// <summary>The salt of a password that etcd 3.4 has proposed follows from the user and the auth revision, which a JWT shows.</summary>
+    [Fact]
+    public void The_digest_in_a_JWT_depends_on_the_salt_and_not_on_the_password()
+    {
+        var hash = PasswordHash.CreateDummy();
+        var ofOtherPassword = hash[..^31] + PasswordHash.CreateDummy()[^31..];
+
+        Assert.Equal(PasswordHash.DigestSalt(hash), PasswordHash.DigestSalt(ofOtherPassword));
+        Assert.NotEqual(PasswordHash.DigestSalt(hash), PasswordHash.DigestSalt(PasswordHash.CreateDummy()));
+    }
+
     /// <summary>An etcd that applies the entry of that login accepts its token, so the client must not learn it.</summary>
     [Fact]
     public async Task A_login_that_a_new_password_overtakes_fails()
@@ -92,6 +126,15 @@ public sealed class OldPasswordTests : IAsyncLifetime
         await HealAsync(_leader);
 
         Assert.Equal(("OK", LoginFailed), (await changing, await loggingIn));
+    }
+
+    private static string WithoutDigest(string token, byte[] secret)
+    {
+        var parts = token.Split('.');
+        var claims = JsonNode.Parse(Base64Url.DecodeFromChars(parts[1]))!.AsObject();
+        Assert.True(claims.Remove("netcdPasswordDigest"));
+        var signed = $"{parts[0]}.{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(claims.ToJsonString()))}";
+        return $"{signed}.{Base64Url.EncodeToString(HMACSHA256.HashData(secret, Encoding.ASCII.GetBytes(signed)))}";
     }
 
     private static async Task<string> CallAsync(InProcessV3Api api, IMessage request, string token) =>

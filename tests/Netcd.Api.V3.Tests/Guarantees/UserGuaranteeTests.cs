@@ -82,9 +82,7 @@ public sealed class UserGuaranteeTests : GuaranteeTestBase
         foreach (var method in Methods.Where(static one => one.Service.Name is not ("Watch" or "Health") && one.Name != "Authenticate"))
         {
             var request = Draw.Next(method.InputType);
-            var needsOnlyLogin = method.Service.Name == "Lease"
-                || method.Name is "MemberList" or "Status" or "Alarm" or "AuthStatus" or "UserGet" or "RoleGet";
-            var member = isJwt && needsOnlyLogin ? Leader : Random.Pick([Leader, restarted]); // The exception after a restart.
+            var member = Random.Pick([Leader, restarted]);
             var reply = await SendAsync(member, request, method.Name, token: token);
             Holds(guarantee: 29, reply.Responses.Count == 0, $"{method.Name} {request} gets {reply}");
         }

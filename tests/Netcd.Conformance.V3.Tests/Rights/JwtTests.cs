@@ -44,6 +44,7 @@ public sealed class JwtTests : IDisposable
         var claims = tokens.Select(static token => JsonNode.Parse(Base64Url.DecodeFromChars(token.Split('.')[1]))!.AsObject()).ToArray();
         Assert.InRange((long)claims[0]["exp"]!, before - 60, (long)claims[1]["exp"]! + 60);
         Assert.All(claims, static one => one.Remove("exp"));
+        Assert.Equal(1, claims.Count(static one => one.Remove("netcdPasswordDigest")));
         Assert.Equal(claims[1].ToJsonString(), claims[0].ToJsonString());
 
         var root = await servers[1].LogInAsync(Root);

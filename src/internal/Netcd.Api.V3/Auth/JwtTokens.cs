@@ -3,21 +3,26 @@ using System.Buffers.Text;
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
+using Netcd.Server.Admission;
 
 namespace Netcd.Api.V3.Auth;
 
 /// <summary>Issues and verifies JSON Web Tokens with etcd's claims: <c>exp</c>, <c>revision</c> and <c>username</c>. Thread-safe.</summary>
-/// <remarks>They name v3 users only. A verified token is cached, so only its first request pays for the signature.</remarks>
+/// <remarks>
+/// They name v3 users only. One more claim, which etcd ignores, binds a token to its user's password. A verified token is cached, so only
+/// its first request pays for the signature.
+/// </remarks>
 internal sealed class JwtTokens(JwtKey key, TimeProvider time)
 {
     private const int CachedTokensMax = 10_000;
+    private const string PasswordClaim = "netcdPasswordDigest";
 
     private readonly string _header = Base64Url.EncodeToString(Encoding.ASCII.GetBytes($$"""{"alg":"{{key.Algorithm}}","typ":"JWT"}"""));
     private readonly ConcurrentDictionary<string, Claims> _cache = new(StringComparer.Ordinal);
 
     public bool CanIssue => key.CanSign;
 
-    public string Issue(string user, ulong authRevision, TimeSpan ttl)
+    public string Issue(UserAccount user, ulong authRevision, TimeSpan ttl)
     {
         var claims = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(claims))
@@ -25,7 +30,8 @@ internal sealed class JwtTokens(JwtKey key, TimeProvider time)
             json.WriteStartObject();
             json.WriteNumber("exp", (time.GetUtcNow() + ttl).ToUnixTimeSeconds());
             json.WriteNumber("revision", authRevision);
-            json.WriteString("username", user);
+            json.WriteString("username", user.Name);
+            json.WriteString(PasswordClaim, PasswordHash.DigestSalt(user.PasswordHash));
             json.WriteEndObject();
         }
 
@@ -77,7 +83,10 @@ internal sealed class JwtTokens(JwtKey key, TimeProvider time)
             return header.RootElement.GetProperty("alg").ValueEquals(key.Algorithm)
                 && claims.GetProperty("username").GetString() is { } user
                     ? new Claims(
-                        new Principal(user, ulong.CreateSaturating(claims.GetProperty("revision").GetDouble())),
+                        new Principal(user, ulong.CreateSaturating(claims.GetProperty("revision").GetDouble()))
+                        {
+                            PasswordDigest = claims.TryGetProperty(PasswordClaim, out var digest) ? digest.GetString() : null,
+                        },
                         Math.Max(ReadTime(claims, "nbf", absent: double.MinValue), ReadTime(claims, "iat", absent: double.MinValue)),
                         ReadTime(claims, "exp", absent: double.MaxValue))
                     : null;

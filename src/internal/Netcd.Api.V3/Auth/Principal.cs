@@ -10,6 +10,9 @@ internal sealed record Principal(string User, ulong? AuthRevision = null)
     /// <summary>The user's password hash when the credentials were verified. Null if there was no such user.</summary>
     public string? PasswordHash { get; init; }
 
+    /// <summary>What a JWT says of its user's password at the login. Null in a token of etcd, or of netcd up to 0.7.0.</summary>
+    public string? PasswordDigest { get; init; }
+
     /// <summary>Whether a certificate proves it. Only then the name need not be a user's.</summary>
     public bool IsByCertificate { get; init; }
 
@@ -32,13 +35,18 @@ internal sealed record Principal(string User, ulong? AuthRevision = null)
     public bool IsOutdatedAt(V3AuthState auth) => PasswordHash != PasswordHashAt(auth);
 
     /// <summary>Whether it has a JWT that is older than its user's password. Such a token proves nothing, not even for root.</summary>
-    public bool PredatesPassword(V3AuthState auth) => AuthRevision is { } issuedAt && auth.HasNewPassword(User, issuedAt);
+    /// <remarks>The digest decides only in doubt, since members that came from etcd 3.4 have different hashes of one password.</remarks>
+    public bool PredatesPassword(V3AuthState auth) =>
+        AuthRevision is { } issuedAt && (auth.HasNewPassword(User, issuedAt) || (MayPredatePassword(auth) && HasOtherPassword(auth)));
 
     /// <summary>Whether that cannot be ruled out. A restarted member does not know when each password was set.</summary>
     public bool MayPredatePassword(V3AuthState auth) => AuthRevision is { } issuedAt && auth.MayHaveNewPassword(User, issuedAt);
 
     /// <summary>Omits the password hash.</summary>
     public override string ToString() => User;
+
+    private bool HasOtherPassword(V3AuthState auth) =>
+        PasswordDigest is not null && PasswordDigest != Server.Admission.PasswordHash.DigestSalt(PasswordHashAt(auth) ?? "");
 
     private string? PasswordHashAt(V3AuthState auth) => auth.Users.GetValueOrDefault(User)?.PasswordHash;
 }

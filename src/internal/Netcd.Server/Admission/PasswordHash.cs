@@ -20,6 +20,7 @@ public static class PasswordHash
     private const int SaltChars = 22;
     private const int HashBytes = 23; // bcrypt yields 24 bytes, and all implementations drop the last one.
     private const int HashChars = 31;
+    private const int DigestBytes = 8;
 
     private static ReadOnlySpan<byte> Alphabet => "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"u8;
 
@@ -37,6 +38,11 @@ public static class PasswordHash
     /// <summary>Returns a random well-formed hash with no known password. Does not run bcrypt.</summary>
     public static string CreateDummy() =>
         $"$2a${DefaultCost:d2}${Encode(RandomNumberGenerator.GetBytes(SaltBytes))}{Encode(RandomNumberGenerator.GetBytes(HashBytes))}";
+
+    /// <summary>Returns a digest of the hash's cost and salt. It changes with each new password, and reveals nothing about it.</summary>
+    /// <remarks>A digest of the whole hash would confirm a guess, since anybody can derive a deterministic salt.</remarks>
+    public static string DigestSalt(string hash) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.Latin1.GetBytes(hash[..Math.Max(0, hash.Length - HashChars)])), 0, DigestBytes);
 
     /// <summary>Whether <paramref name="hash"/> matches the password. False if it is not a bcrypt hash.</summary>
     public static bool Verify(ReadOnlySpan<byte> password, string hash)

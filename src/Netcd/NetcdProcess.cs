@@ -293,7 +293,10 @@ internal sealed class NetcdProcess : IDisposable
         }
 
         using var cluster = new RejoinClient(running, tls, login, options.ElectionTimeout);
-        var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, _serverLogger);
+        var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, _serverLogger)
+        {
+            IsRunningAsync = cluster.IsRunningAsync,
+        };
         return MustRejoin ? await rejoiner.PrepareAsync(CancellationToken.None) : await rejoiner.TryPrepareAsync(CancellationToken.None);
     }
 

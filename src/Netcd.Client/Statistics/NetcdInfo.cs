@@ -30,6 +30,12 @@ public sealed class NetcdInfo
     /// <summary>How many of the leader's entries the member lacks; null if no netcd leader has reported it.</summary>
     public ulong? Lag { get; internal init; }
 
+    /// <summary>
+    /// The IDs of the members that the leader reaches, including its own. If the leader is an etcd member or does not respond, this is
+    /// the view of the member that was asked.
+    /// </summary>
+    public IReadOnlyList<string> ReachableMembers { get; internal init; } = [];
+
     /// <summary>The member's values of the settings that all members should agree on, by flag; empty up to netcd 0.3.0.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; internal init; } = new Dictionary<string, string>();
 }

@@ -50,6 +50,7 @@ public sealed class StatisticsClient
                     V2Refusal = root.TryGetProperty("v2Refusal", out var refusal) ? refusal.GetString() : null,
                     BackupHistory = root.TryGetProperty("backup", out var backup) && $"{backup}".Split('-') is [var id, _, ..] ? id : null,
                     Lag = FindLag(root, self),
+                    ReachableMembers = [.. ListReachable(root)],
                     Settings = self.TryGetProperty("settings", out var settings)
                         ? settings.EnumerateObject().ToDictionary(setting => setting.Name, setting => $"{setting.Value}")
                         : [],
@@ -177,6 +178,11 @@ public sealed class StatisticsClient
          where JsonRequests.Text(member, "id") == JsonRequests.Text(self, "id")
          select member.TryGetProperty("lag", out var lag) && lag.ValueKind == JsonValueKind.Number ? lag.GetUInt64() : (ulong?)null)
         .FirstOrDefault();
+
+    private static IEnumerable<string> ListReachable(JsonElement status) =>
+        from member in status.GetProperty("members").EnumerateArray()
+        where member.TryGetProperty("reachableSince", out var since) && since.ValueKind == JsonValueKind.String
+        select JsonRequests.Text(member, "id");
 
     private static bool HasHttpStatus(EndpointFailure failure) => failure.Exception is HttpRequestException { StatusCode: not null };
 

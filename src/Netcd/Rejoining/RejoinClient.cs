@@ -48,6 +48,8 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
         ? Task.FromResult<string?>($"{_url} has no leader") // The list came from v2, which does not show whether this is a standby.
         : CallAsync(api => api.RemoveAsync(member, cancellationToken), cancellationToken);
 
+    public Task<bool> IsRunningAsync(MemberId member, CancellationToken cancellationToken) => _v2.IsRunningAsync(member, cancellationToken);
+
     public void Dispose() => _v2.Dispose();
 
     private async Task<T> CallAsync<T>(Func<IMembersApi, Task<T>> call, CancellationToken cancellationToken)

@@ -63,6 +63,27 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         }
     }
 
+    /// <summary>Returns whether the responding member has this ID, or is connected to it. False if it serves no metrics.</summary>
+    /// <remarks>etcd 3.4 and later report both in their metrics, as netcd does, also without v2 and without a login.</remarks>
+    public async Task<bool> IsRunningAsync(MemberId member, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var metrics = await _http.GetStringAsync(new Uri("/metrics", UriKind.Relative), cancellationToken);
+            return metrics.Split('\n').Select(static line => line.Split('"')).Any(parts => parts switch
+            {
+                ["etcd_server_id{server_id=", var self, "} 1"] => self == $"{member}",
+                ["etcd_network_active_peers{Local=", _, ",Remote=", var peer, "} 1"] => peer == $"{member}",
+                _ => false,
+            });
+        }
+        catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
     /// <summary>Returns whether the member serves the v2 API.</summary>
     /// <exception cref="MemberStartException">There is no response.</exception>
     public async Task<bool> IsServedAsync(CancellationToken cancellationToken)

@@ -544,8 +544,8 @@ public sealed class Member : IAsyncDisposable
         _ticks = Threads.StartTicks(_loop, _parts.Options.HeartbeatInterval, _parts.Time);
         _parts.Options.Threads.Start(_loop);
         var publisher = new AttributePublisher(
-            _parts.Membership, _parts.VersionChoice, proposer, _installer, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock,
-            _parts.Logger)
+            _parts.Membership, _parts.VersionChoice, proposer, _installer, _parts.Leaders, _parts.Peers, _parts.Lifetime, _parts.Options,
+            _parts.Clock, _parts.Logger)
         {
             OnCaughtUp = () => _parts.Inbox.Post(_parts.Node.OnCaughtUp),
             History = History,

@@ -33,4 +33,7 @@ public interface IPeerTransport : IAsyncDisposable
 
     /// <summary>Returns the time since which the peer has been continuously reachable, or null if it is unreachable.</summary>
     ConnectionStart? ActiveSince(MemberId member);
+
+    /// <summary>Returns whether the peer has a stream open that it has dialed, which proves that it reaches this member's URL.</summary>
+    bool IsDialedBy(MemberId member) => ActiveSince(member) is not null;
 }

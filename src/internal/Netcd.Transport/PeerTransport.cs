@@ -87,6 +87,8 @@ public sealed class PeerTransport : IPeerTransport
 
     public ConnectionStart? ActiveSince(MemberId member) => _peers.Find(member)?.ActiveSince;
 
+    public bool IsDialedBy(MemberId member) => _peers.Find(member)?.Slot(StreamKind.Message).IsAttached == true;
+
     public async ValueTask DisposeAsync()
     {
         await _peers.StopAsync();

@@ -18,7 +18,7 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
     private readonly Dictionary<string, string> _variables = [];
     private readonly Dictionary<(string Name, string Flag), string> _flags = [];
     private readonly Dictionary<string, (int Client, int Peer)> _ports =
-        ((string[])["n1", "n2", "n3"]).ToDictionary(static name => name, static _ => (FreePorts.Take(), FreePorts.Take()));
+        ((string[])["n1", "n2", "n3", "n4"]).ToDictionary(static name => name, static _ => (FreePorts.Take(), FreePorts.Take()));
 
     private string[] _founders = [];
     private int _paths;

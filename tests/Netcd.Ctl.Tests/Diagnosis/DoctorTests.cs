@@ -52,6 +52,41 @@ public sealed class DoctorTests
         Assert.DoesNotContain("fault", result.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("\"2027-01-01T00:00:00.000Z\"", "", ExitHealthy, "ok", "2 of 2 members are healthy")]
+    [InlineData("null", "", ExitUnhealthy, "fault", "Member two (b2) is down: the cluster does not reach it, and member a1 responds at")]
+    [InlineData(null, "1", ExitHealthy, "ok", "Member two (b2) is not checked: member a1 responds at")]
+    [InlineData(null, "", ExitHealthy, "warning", "1 of 2 members are healthy, and 1 not checked; writes need 2")]
+    [InlineData(null, "0", ExitUnhealthy, "fault", "1 of 2 members are healthy; writes need 2")]
+    public async Task The_cluster_says_whether_a_member_runs_at_whose_URL_another_responds(
+        string? reachableSince, string activePeer, int exitCode, string level, string text)
+    {
+        using var member = new MockMember();
+        member.Members = [MockMember.Member("a1", "one", member.Url), MockMember.Member("b2", "two", member.Url)];
+        member.Metrics = activePeer.Length > 0 ? $"etcd_network_active_peers{{Local=\"a1\",Remote=\"b2\"}} {activePeer}\n" : "";
+        if (reachableSince is not null)
+        {
+            member.Status = $$"""
+                {"self":{"id":"a1","servesV3":false},
+                "members":[{"id":"a1","reachableSince":"2027-01-01T00:00:00.000Z"},{"id":"b2","reachableSince":{{reachableSince}}}]}
+                """;
+        }
+
+        Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), exitCode, level, text);
+    }
+
+    [Fact]
+    public async Task A_member_behind_a_load_balancer_is_checked_at_an_endpoint_of_its_own()
+    {
+        using var first = new MockMember();
+        using var second = new MockMember("b2");
+        second.Members = first.Members = [MockMember.Member("a1", "one", first.Url), MockMember.Member("b2", "two", first.Url)];
+
+        var result = await Netcdctl.RunAtAsync($"{first.Url},{second.Url}", "doctor");
+
+        Expect(result, ExitHealthy, "ok", $"Member two responds at {second.Url}");
+    }
+
     [Fact]
     public async Task A_refused_connection_is_a_fault() => Expect(
         await Netcdctl.RunAtAsync(DeadEndpoint, "doctor"),

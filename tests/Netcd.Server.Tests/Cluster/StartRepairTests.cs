@@ -359,6 +359,24 @@ public sealed class StartRepairTests
         await AssertRefusedAsync(cluster, "a", "so it was removed");
     }
 
+    [Fact]
+    public async Task A_member_that_has_lost_its_ID_finds_it_under_the_URL_that_a_rejoin_would_take()
+    {
+        await using var cluster = await BootstrapAsync("a", "b", "c");
+        var id = cluster["a"].Id;
+        await LoseLogAsync(cluster, "a");
+        SingleMember.Write(cluster.DiskOf("a"), SegmentOf(cluster.DiskOf("a")), offset: 0, new byte[64]);
+
+        var member = await cluster.TickUntilDoneAsync(cluster.StartAsync("a", static options => options with
+        {
+            InitialCluster = [.. ((string[])["a", "b", "c"]).Select(RunningCluster.InitialMemberOf)],
+            AdvertisePeerUrls = ["http://localhost:2380"],
+            DefaultPeerUrls = [RunningCluster.UrlOf("a"), "http://localhost:2380"],
+        }));
+
+        Assert.Equal(id, member.Id);
+    }
+
     private static MemberOptions Repairing(MemberOptions options) => options with { ServesV3 = true, Repairs = true };
 
     private static string ValueOf(string key) => $"{key} value".PadRight(100);

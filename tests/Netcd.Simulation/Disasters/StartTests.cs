@@ -155,6 +155,30 @@ public sealed class StartTests
     }
 
     [Fact]
+    public void A_member_that_restarts_with_another_default_peer_URL_is_no_copy()
+    {
+        var cluster = Boot(Current, Gone, Gone, Gone);
+        var host = cluster.Hosts[0];
+        Force(cluster, 0, insists: false);
+        cluster.AwaitBackup();
+        var bootstrapped = host.Member!.Cluster.Members.Values.Single().PeerUrls;
+        host.CutPower(CrashKind.KillProcess);
+        host.Options = host.Options with
+        {
+            ListenPeerUrls = ["http://0.0.0.0:2380"],
+            AdvertisePeerUrls = ["http://localhost:2380"],
+            DefaultPeerUrls = [.. bootstrapped, "http://localhost:2380"],
+        };
+
+        Start(cluster, 0);
+        cluster.Write("later");
+        cluster.AwaitBackup();
+
+        using var store = DisasterCluster.Open(cluster.Bucket!);
+        Assert.Equal(2, store.ListBases().DistinctBy(static name => name.Chain.TimelineId).Count());
+    }
+
+    [Fact]
     public void A_backup_counts_up_to_its_first_missing_segment()
     {
         var cluster = Boot(Current, Current, Current, Gone);

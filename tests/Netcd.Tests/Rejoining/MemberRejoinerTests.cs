@@ -16,6 +16,7 @@ namespace Netcd.Tests.Rejoining;
 public sealed class MemberRejoinerTests : IDisposable
 {
     private const string OwnUrl = "http://own:2380";
+    private const string Loopback = "http://127.0.0.1:2380";
     private const string Localhost = "http://localhost:2380";
 
     private static readonly ClusterId Cluster = new(0xc);
@@ -109,6 +110,54 @@ public sealed class MemberRejoinerTests : IDisposable
         Assert.Equal(changes, string.Join(", ", _cluster.Changes));
         Assert.Equal(url, Assert.Single(options.AdvertisePeerUrls.GetValueOrDefault()));
         Assert.Equal(url, Assert.Single(options.InitialCluster.Single(static member => member.Name == "own").PeerUrls));
+    }
+
+    [Theory]
+    [InlineData("former-name", Localhost, Localhost, $"remove 2, add {Localhost}")] // Its entry resolves to its advertised URL.
+    [InlineData("", Localhost, Localhost, "")] // The operator has added it.
+    [InlineData("another", "http://127.0.0.2:2380", Localhost, $"add {Localhost}")]
+    [InlineData("own", Localhost, Loopback, $"add {Loopback}")] // Its flags do not have that host name.
+    [InlineData("own", "http://127.0.0.2:2380", "http://127.0.0.2:2380", $"add {Loopback}")] // The flags of another machine.
+    public async Task A_host_name_stands_for_the_advertised_address_only_if_it_resolves_to_that(
+        string listedName, string listedUrl, string entry, string changes)
+    {
+        _cluster.Members.Add(Row(Old, listedName, [listedUrl]));
+        var options = CreateOptions() with { AdvertisePeerUrls = [Loopback], InitialCluster = [new("own", [entry])] };
+
+        var listed = await CreateRejoiner(options).PrepareAsync(CancellationToken.None);
+
+        Assert.Equal(changes, string.Join(", ", _cluster.Changes));
+        var own = MemberRejoiner.JoinOptionsOf(options, listed).InitialCluster.Single(static member => member.Name == "own");
+        Assert.Equal<string>(_cluster.Members[^1].PeerUrls, own.PeerUrls);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)] // Members that run may share a name, such as "default".
+    public async Task A_stopped_member_of_which_only_the_name_matches_is_logged_and_stays(int runningChecks, bool isLogged)
+    {
+        _cluster.Members.Add(Row(Old, "own", ["http://127.0.0.2:2380"]));
+        _cluster.RunningChecksLeft = runningChecks;
+
+        await CreateRejoiner(CreateOptions() with { AdvertisePeerUrls = [Loopback] }).PrepareAsync(CancellationToken.None);
+
+        Assert.Equal([$"add {Loopback}"], _cluster.Changes);
+        Assert.Equal(isLogged, _log.Lines.Any(static line => line.EndsWith("member remove 2", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_running_member_is_not_removed_but_one_whose_failure_is_noticed_late_is()
+    {
+        _cluster.Members.Add(Row(Old, "own", [OwnUrl]));
+        _cluster.RunningChecksLeft = int.MaxValue;
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+
+        Assert.Contains($"member 2 (own) has the peer URL {OwnUrl}, and is running", refused.Message);
+        Assert.Empty(_cluster.Changes);
+        _cluster.RunningChecksLeft = 6;
+        await PrepareAsync();
+        Assert.Equal(["remove 2", $"add {OwnUrl}"], _cluster.Changes);
     }
 
     [Theory]
@@ -384,7 +433,13 @@ public sealed class MemberRejoinerTests : IDisposable
         DefaultPeerUrls = [.. _defaultUrls],
     };
 
-    private MemberRejoiner CreateRejoiner() => new(_cluster, CreateOptions(), new PhysicalFileSystem(), new AutoAdvancingClock(), _log);
+    private MemberRejoiner CreateRejoiner() => CreateRejoiner(CreateOptions());
+
+    private MemberRejoiner CreateRejoiner(MemberOptions options) =>
+        new(_cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), _log)
+        {
+            IsRunningAsync = (_, _) => Task.FromResult(_cluster.RunningChecksLeft-- > 0),
+        };
 
     private sealed class FakeCluster : IRejoinClient
     {
@@ -395,6 +450,9 @@ public sealed class MemberRejoinerTests : IDisposable
         public bool IsDenied { get; set; }
 
         public int LeaderlessListsLeft { get; set; }
+
+        /// <summary>How often a member will still be reported as running.</summary>
+        public int RunningChecksLeft { get; set; }
 
         public int RejectionsLeft { get; set; }
 

@@ -86,16 +86,16 @@ internal static class DoctorCommand
         NetcdClientOptions options, List<SeedEndpoint> seeds, List<Finding> findings)
     {
         var members = seeds[0].Members;
-        var examined = await Task.WhenAll(members.Select(member => CheckMemberAsync(options, member, seeds)));
-        findings.AddRange(examined.SelectMany(member => member.Findings));
+        var examined = await new MemberSearch(options, seeds).RunAsync();
+        var checks = await Task.WhenAll(members.Zip(examined, (member, found) => CheckMemberAsync(options, member, found, seeds[0])));
+        findings.AddRange(checks.SelectMany(check => check));
         MemberProbeResult[] reached = [.. examined.Select(member => member.Response).OfType<MemberProbeResult>()];
         findings.AddRange(HistoryDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
         findings.AddRange(DuplicateDiagnosis.CheckReports(members, [.. examined.Select(member => member.Response?.Metrics)]));
         findings.AddRange(DifferenceDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
 
-        bool[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seeds[0])).Select(
-            pair => pair.Second.Response is { IsHealthy: true })];
-        findings.Add(CheckQuorum(voters.Length, voters.Count(isHealthy => isHealthy), isAnyDown: reached.Length < members.Count));
+        bool?[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seeds[0])).Select(pair => pair.Second.IsHealthy)];
+        findings.Add(CheckQuorum(voters, isAnyDown: examined.Any(member => member is { Response: null, IsHealthy: false })));
 
         string[] versions = [.. reached.Where(member => member.IsProgramKnown).Select(member => member.VersionText).Distinct()];
         if (versions.Length > 1)
@@ -121,12 +121,11 @@ internal static class DoctorCommand
         return [.. members.Zip(examined, (member, result) => new ExaminedMember(member, IsVoter(member, seeds[0]), result.Response))];
     }
 
-    private static async Task<(MemberProbeResult? Response, List<Finding> Findings)> CheckMemberAsync(
-        NetcdClientOptions options, ClusterMember member, List<SeedEndpoint> seeds)
+    private static async Task<List<Finding>> CheckMemberAsync(
+        NetcdClientOptions options, ClusterMember member, MemberSearch.Result found, SeedEndpoint seed)
     {
-        List<Finding> findings = [.. MemberDiagnosis.CheckEntry(member, IsVoter(member, seeds[0]), seeds[0].Members)];
-        var response = await ProbeMemberAsync(options, member, seeds, findings);
-        if (response is not null)
+        List<Finding> findings = [.. MemberDiagnosis.CheckEntry(member, IsVoter(member, seed), seed.Members), .. found.Findings];
+        if (found.Response is { } response)
         {
             findings.AddRange(MemberDiagnosis.CheckProbe(member, response));
             findings.AddRange(GuardDiagnosis.Check(MemberDiagnosis.NameOf(member), response.Metrics));
@@ -134,60 +133,25 @@ internal static class DoctorCommand
             findings.AddRange(await CertificateDiagnosis.CheckMemberAsync(options, MemberDiagnosis.NameOf(member), response));
         }
 
-        return (response, findings);
+        return findings;
     }
 
     private static bool IsVoter(ClusterMember member, SeedEndpoint seed) => !seed.Learners.Contains(member.Id);
 
-    /// <summary>Probes a member at its advertised client URLs. Falls back to the user's endpoint that led to it.</summary>
-    private static async Task<MemberProbeResult?> ProbeMemberAsync(
-        NetcdClientOptions options, ClusterMember member, List<SeedEndpoint> seeds, List<Finding> findings)
+    /// <param name="voters">Whether each voter is healthy; null if it was not checked.</param>
+    /// <param name="isAnyDown">Whether a member does not respond.</param>
+    private static Finding CheckQuorum(bool?[] voters, bool isAnyDown)
     {
-        var unreachable = new List<Finding>();
-        foreach (var url in member.Endpoints)
-        {
-            try
-            {
-                var response = await MemberProbe.ProbeAsync(options, member, url);
-                findings.AddRange(unreachable.Select(finding => finding with { Level = FindingLevel.Warning }));
-                return response;
-            }
-            catch (NetcdException problem)
-            {
-                var finding = await EndpointDiagnosis.ExplainAsync(options, url, problem);
-                unreachable.Add(finding with { Text = $"Member {MemberDiagnosis.NameOf(member)}: {finding.Text}" });
-            }
-        }
-
-        if (unreachable.Count == 0 || seeds.FirstOrDefault(entrance => entrance.Self.Id == member.Id) is not { } entrance)
-        {
-            findings.AddRange(unreachable);
-            return null;
-        }
-
-        findings.Add(new(
-            FindingLevel.Fault,
-            $"Member {MemberDiagnosis.NameOf(member)} responds at {entrance.Url.OriginalString}, but not where it sends "
-                + $"clients: {string.Join(", ", member.ClientUrls)}",
-            "Start it with --advertise-client-urls and a URL by which clients reach it."));
-        return await TryProbeAsync(options, member, entrance.Url);
-    }
-
-    private static async Task<MemberProbeResult?> TryProbeAsync(NetcdClientOptions options, ClusterMember member, Uri url)
-    {
-        try
-        {
-            return await MemberProbe.ProbeAsync(options, member, url);
-        }
-        catch (NetcdException)
-        {
-            return null; // The member has gone down in the meantime.
-        }
-    }
-
-    private static Finding CheckQuorum(int members, int healthy, bool isAnyDown)
-    {
+        var members = voters.Length;
+        var healthy = voters.Count(isHealthy => isHealthy == true);
         var majority = Majority.Of(members);
+        var unknown = voters.Count(isHealthy => isHealthy is null);
+        if (unknown > 0 && healthy + unknown >= majority)
+        {
+            return new(
+                FindingLevel.Warning, $"{healthy} of {members} members are healthy, and {unknown} not checked; writes need {majority}");
+        }
+
         return healthy < majority
             ? new(
                 FindingLevel.Fault,

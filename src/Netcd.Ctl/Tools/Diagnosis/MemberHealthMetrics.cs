@@ -6,6 +6,12 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 /// <summary>The values that <c>doctor</c> and <c>top</c> read from a member's metrics. Each is null if it is not exported.</summary>
 internal sealed record MemberHealthMetrics
 {
+    /// <summary>The ID of the member that has sent them.</summary>
+    public string? MemberId { get; private init; }
+
+    /// <summary>The IDs of the peers to which it is connected; null if it reports on none.</summary>
+    public IReadOnlyList<string>? ActivePeers { get; private init; }
+
     /// <summary>The average duration of a WAL fsync.</summary>
     public double? SyncSeconds { get; private init; }
 
@@ -133,6 +139,7 @@ internal sealed record MemberHealthMetrics
     /// <summary>Returns the few values that gRPC reports.</summary>
     public static MemberHealthMetrics Of(StatusResponse? status) => status is null ? new() : new()
     {
+        MemberId = status.Header.MemberId.ToString("x", CultureInfo.InvariantCulture),
         HasLeader = status.Leader != 0,
         IsLeader = status.Leader == status.Header.MemberId,
         IsLearner = status.IsLearner,
@@ -151,6 +158,8 @@ internal sealed record MemberHealthMetrics
         bool? Flag(string name) => Number(name) is { } number ? number != 0 : null;
         double? Counter(string name) => Number($"etcd_mvcc_{name}") ?? Number($"etcd_debugging_mvcc_{name}");
 
+        var peers = lines.Select(static line => line.Split('"'))
+            .Where(static parts => parts is ["etcd_network_active_peers{Local=", _, ",Remote=", _, _]).ToList();
         var hasDiskFailed = Flag("netcd_server_disk_failed") == true;
         var isDiskFull = hasDiskFailed ? false : Flag("netcd_server_refuses_writes");
 
@@ -162,6 +171,9 @@ internal sealed record MemberHealthMetrics
                 "etcd_disk_wal_fsync_duration_seconds_sum") / Number("etcd_disk_wal_fsync_duration_seconds_count") is { } seconds
                 && double.IsFinite(seconds) ? seconds : null,
             IsEmpty = metrics.Length == 0,
+            MemberId = lines.Select(static line => line.Split('"'))
+                .FirstOrDefault(static parts => parts is ["etcd_server_id{server_id=", _, "} 1"])?[1],
+            ActivePeers = peers.Count == 0 ? null : [.. peers.Where(static parts => parts[4] == "} 1").Select(static parts => parts[3])],
             HasLeader = Flag("etcd_server_has_leader"),
             IsLearner = Flag("etcd_server_is_learner"),
             IsDiskFull = isDiskFull,

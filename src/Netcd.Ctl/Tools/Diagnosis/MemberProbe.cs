@@ -1,6 +1,7 @@
 using Netcd.Client;
 using Netcd.Client.Members;
 using Netcd.Client.Statistics;
+using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
@@ -30,7 +31,11 @@ internal static class MemberProbe
             // The v3 checks report the alarms.
             var version = new VersionAnswer(port.Status?.Version ?? "unknown", Cluster: "");
             var metrics = MemberHealthMetrics.Of(port.Status);
-            return new(url, version, port.IsHealthy, HasSpaceAlarm: false, ClockSkew: null, metrics) { IsGrpcOnly = true };
+            return new(url, version, port.IsHealthy, HasSpaceAlarm: false, ClockSkew: null, metrics)
+            {
+                MemberId = metrics.MemberId,
+                IsGrpcOnly = true,
+            };
         }
     }
 
@@ -54,10 +59,23 @@ internal static class MemberProbe
         var hasV2Auth = await OptionalAsync(v2Auth);
         return new MemberProbeResult(url, version, isHealthy, hasSpaceAlarm, clock?.Skew, metrics)
         {
+            MemberId = metrics.MemberId ?? (await OptionalAsync(client.Statistics.GetSelfAsync()))?.Id ?? await ReadV3IdAsync(options, url),
             Netcd = netcd,
             IsProgramKnown = program.IsCompletedSuccessfully,
             HasV2Auth = v2Auth.IsCompletedSuccessfully ? hasV2Auth : null,
         };
+    }
+
+    private static async Task<string?> ReadV3IdAsync(NetcdClientOptions options, Uri url)
+    {
+        try
+        {
+            return (await V3MemberList.ReadAsync(options with { Endpoints = [url] }))?.Self.Id;
+        }
+        catch (CommandException)
+        {
+            return null; // It demands a login, which the checks of v3 report.
+        }
     }
 
     private static async Task<T?> OptionalAsync<T>(Task<T> request)

@@ -12,6 +12,9 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 internal sealed record MemberProbeResult(
     Uri Url, VersionAnswer Version, bool IsHealthy, bool HasSpaceAlarm, TimeSpan? ClockSkew, MemberHealthMetrics Metrics)
 {
+    /// <summary>The ID of the member that has responded; null if it did not say.</summary>
+    public string? MemberId { get; init; }
+
     /// <summary>Which netcd it is; null for an etcd, or if that is not known.</summary>
     public NetcdInfo? Netcd { get; init; }
 

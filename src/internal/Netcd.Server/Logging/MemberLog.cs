@@ -254,6 +254,11 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3047, Level = LogLevel.Error, Message = "publish error: {Cause}")]
     public static partial void PublishFailed(ILogger logger, string cause);
 
+    [LoggerMessage(EventId = 7191, Level = LogLevel.Warning,
+        Message = "the leader {Leader} has not connected to this member's peer URL {PeerUrls}, and so cannot send it the data. Check "
+            + "that this URL matches --listen-peer-urls, and that the firewall and the peer certificates let the leader connect")]
+    public static partial void LeaderHasNotConnected(ILogger logger, MemberId leader, string peerUrls);
+
     [LoggerMessage(EventId = 3048, Level = LogLevel.Information,
         Message = "forcing restart of member {Member} in cluster {Cluster} at commit index {Commit}")]
     public static partial void ForcingRestart(ILogger logger, MemberId member, ClusterId cluster, ulong commit);
@@ -333,6 +338,12 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 5032, Level = LogLevel.Warning,
         Message = "--rejoin: member {Member} has lost its data directory {DataDir}; removing it, to add it again")]
     public static partial void ReplacesLost(ILogger logger, MemberId member, string dataDir);
+
+    [LoggerMessage(EventId = 7190, Level = LogLevel.Warning,
+        Message = "--rejoin: member {Member} has this member's name and is down, but has the peer URL {PeerUrls}, so it stays in the "
+            + "cluster. If that is this member's former ID, it still counts toward the quorum. Remove it with: "
+            + "ETCDCTL_API=3 netcdctl member remove {Member}")]
+    public static partial void NamesakeStays(ILogger logger, MemberId member, string peerUrls);
 
     [LoggerMessage(EventId = 5033, Level = LogLevel.Information,
         Message = "--rejoin: the cluster expects a new member at {PeerUrls}")]

@@ -45,7 +45,7 @@ public sealed record MemberOptions
     /// </summary>
     public ImmutableArray<string>? AdvertisePeerUrls { get; init; }
 
-    /// <summary>If <see cref="AdvertisePeerUrls"/> is only a default: all that lead here. A rejoin takes the one that is listed.</summary>
+    /// <summary>If <see cref="AdvertisePeerUrls"/> is only a default: all with which these flags may have bootstrapped.</summary>
     public ImmutableArray<string> DefaultPeerUrls { get; init; } = [];
 
     /// <summary>

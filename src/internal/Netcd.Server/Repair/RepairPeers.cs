@@ -119,8 +119,7 @@ internal sealed record RepairPeers(
         var probe = new ClusterProbe(inquiry, options.ElectionTimeout, cancellationToken);
         identity ??= (
             from cluster in (await probe.AskAsync(urls)).Clusters
-            let own = cluster.Members.FirstOrDefault(
-                member => member.Name == options.Name && member.PeerUrls.Intersect(options.AdvertisePeerUrls ?? []).Any())
+            let own = OwnPeerUrls.FindMember(options, cluster.Members) is { } found && found.Name == options.Name ? found : null
             orderby own is null
             select new WalMetadata(own?.Id ?? MemberId.None, cluster.Id)).FirstOrDefault();
         if (identity is not { } self || await probe.AskClusterAsync(self, urls) is not { } lists || !lists.Listed.Any())

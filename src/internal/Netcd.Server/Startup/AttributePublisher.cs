@@ -20,6 +20,7 @@ internal sealed class AttributePublisher(
     ClusterProposer proposals,
     SnapshotInstaller snapshots,
     LeaderObserver leaders,
+    IPeerTransport peers,
     MemberLifetime life,
     MemberOptions options,
     TimeProvider time,
@@ -80,6 +81,17 @@ internal sealed class AttributePublisher(
         await ProposeAsync(new ClusterCommand.SetVersion(own.ToString()));
     }
 
+    /// <summary>A member hears its leader over the streams that it dials itself, but a snapshot arrives at its peer URL.</summary>
+    private void ReportUnreachableUrl()
+    {
+        var leader = leaders.Progress.Leader;
+        if (leader != MemberId.None && leader != membership.Id && !peers.IsDialedBy(leader))
+        {
+            var urls = membership.Self?.PeerUrls ?? options.InitialCluster.FirstOrDefault(entry => entry.Name == options.Name)?.PeerUrls;
+            MemberLog.LeaderHasNotConnected(logger, leader, string.Join(',', urls ?? options.AdvertisePeerUrls ?? []));
+        }
+    }
+
     /// <summary>Retries the proposal until it is applied. Each attempt uses the client request timeout.</summary>
     private async Task ProposeAsync(ClusterCommand command)
     {
@@ -111,6 +123,7 @@ internal sealed class AttributePublisher(
             }
 
             MemberLog.PublishFailed(logger, failed.Cause);
+            ReportUnreachableUrl();
             if (IsRestartedWithoutLeader && !StartedWithoutQuorum.IsCompleted && History.RefusesLeader)
             {
                 // Its plain reads would show other keys than the cluster has.

@@ -52,7 +52,8 @@ internal sealed class InitialMemberProbe(
 
         if (await FindAllAsync(MayStillHaveDataAsync) is [_, ..] earlier)
         {
-            return (PeerVerdict.KnownEarlier, earlier);
+            var removing = peers.FindAll(HasRemovedSelf);
+            return removing.Count > 0 ? (PeerVerdict.Removed, removing) : (PeerVerdict.KnownEarlier, earlier);
         }
 
         var listing = OtherClusters.Where(cluster => cluster.Members.Any(IsAtOwnUrl));
@@ -63,6 +64,9 @@ internal sealed class InitialMemberProbe(
     }
 
     private bool IsAtOwnUrl(RemoteMember row) => row.PeerUrls.Intersect(self.PeerUrls).Any();
+
+    private bool HasRemovedSelf(MemberRecord peer) => lists.Of(identity.Cluster)
+        .Where(cluster => !cluster.Members.IsEmpty && cluster.Members.All(row => row.Id != self.Id)).HasAny(peer.PeerUrls);
 
     /// <summary>Whether a peer runs a cluster that was restored from that of the flags; null if its status is missing.</summary>
     private async Task<bool?> WasRestoredAsync(MemberRecord peer) => !OtherClusters.HasAny(peer.PeerUrls) ? false

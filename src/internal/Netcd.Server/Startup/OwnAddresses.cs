@@ -8,9 +8,12 @@ internal sealed class OwnAddresses(MemberOptions options, IClusterInquiry inquir
 {
     public Task<bool> ListensAtAsync(string url) => OverlapAsync([url], options.ListenPeerUrls);
 
-    public async Task<bool> IncludeAnyAsync(IEnumerable<string> urls) =>
-        urls.Intersect(options.AdvertisePeerUrls ?? []).Any() // DNS may be down.
-        || await OverlapAsync(urls, [.. options.AdvertisePeerUrls ?? [], .. options.ListenPeerUrls]);
+    public async Task<bool> IncludeAnyAsync(IEnumerable<string> urls)
+    {
+        string[] advertised = [.. options.AdvertisePeerUrls ?? [], .. options.DefaultPeerUrls];
+        return urls.Intersect(advertised).Any() // DNS may be down.
+            || await OverlapAsync(urls, [.. advertised, .. options.ListenPeerUrls]);
+    }
 
     public bool MatchWildcard(IEnumerable<string> urls) => options.ListenPeerUrls.Select(ParseOrNull).Any(
         listened => listened is { Host: "0.0.0.0" or "[::]" } && urls.Any(url => ParseOrNull(url)?.Port == listened.Port));

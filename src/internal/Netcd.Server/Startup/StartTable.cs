@@ -54,6 +54,10 @@ public static class StartTable
             $"member {facts.Identity?.Member} has already been bootstrapped: the member at {facts.Evidence[0]} knows it, but "
             + $"{facts.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, start it once with "
             + "--rejoin, which removes the member and adds it again. Without a quorum, \"netcdctl recover\" gives the steps."),
+        { Peers: PeerVerdict.Removed } => (StartStep.Refuse,
+            $"member {facts.Identity?.Member} has already been bootstrapped: {facts.DataDirectory} is empty, and the member at "
+            + $"{facts.Evidence[0]} has removed it. To join again, run \"member add\" and start it with --initial-cluster-state existing, "
+            + "or start it once with --rejoin."),
         { Peers: PeerVerdict.Restored } => (StartStep.ReleaseAndWait,
             $"cluster ID mismatch: this empty member waits, since {facts.Evidence[0]} runs another cluster than the flags describe, which "
             + "was restored from that one. To join it, restart with --rejoin and its client URL. A cluster without its data needs a new "

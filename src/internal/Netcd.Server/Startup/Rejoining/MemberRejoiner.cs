@@ -1,7 +1,7 @@
-using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
@@ -29,10 +29,16 @@ public sealed class MemberRejoiner(
     private static readonly TimeSpan ShortRetryTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ShortRequestTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long the cluster may need to notice that a machine is gone: twice the timeout of a silent peer connection.</summary>
+    private static readonly TimeSpan FailureDetectionTimeout = TimeSpan.FromSeconds(10);
+
     private readonly OfflineDataDirectory _directory = new(files, options.Paths);
 
     /// <summary>Pods take turns to join. A pod starts only once its volumes are mounted, so a missing log is certainly lost.</summary>
     public bool IsPod { get; init; }
+
+    /// <summary>Returns whether the cluster is connected to a process with this ID. A pod does not ask, since its name is unique.</summary>
+    public Func<MemberId, CancellationToken, Task<bool>> IsRunningAsync { get; init; } = static (_, _) => Task.FromResult(false);
 
     /// <summary>Returns whether a member goes on without --rejoin after a problem with that flag. One with data does.</summary>
     public static bool StartsDespite(string problem, MemberOptions options, IFileSystem files, ILogger logger)
@@ -49,7 +55,7 @@ public sealed class MemberRejoiner(
     /// <summary>Returns the options with which a member joins a cluster that lists it.</summary>
     public static MemberOptions JoinOptionsOf(MemberOptions options, RemoteCluster listed)
     {
-        var peerUrls = ChoosePeerUrls(options, listed);
+        var peerUrls = OwnPeerUrls.Choose(options, listed.Members);
         return options with
         {
             JoinsExisting = true,
@@ -57,7 +63,7 @@ public sealed class MemberRejoiner(
             InitialCluster =
             [
                 .. listed.Members.Select(member => new InitialMember(
-                    member.PeerUrls.Intersect(peerUrls ?? []).Any() ? options.Name : member.Id.ToString(), member.PeerUrls)),
+                    member.PeerUrls.Intersect(peerUrls).Any() ? options.Name : member.Id.ToString(), member.PeerUrls)),
             ],
         };
     }
@@ -107,11 +113,6 @@ public sealed class MemberRejoiner(
     /// <exception cref="MemberStartException">Rejoining is not possible. No data was moved in that case.</exception>
     public async Task<RemoteCluster> PrepareAsync(CancellationToken cancellationToken) =>
         await RejoinAsync(await WaitForListAsync(cancellationToken), cancellationToken);
-
-    private static ImmutableArray<string>? ChoosePeerUrls(MemberOptions options, RemoteCluster listed) =>
-        options.DefaultPeerUrls.FirstOrDefault(url => listed.Members.Any(member => member.PeerUrls.Contains(url))) is { } own
-            ? [own]
-            : options.AdvertisePeerUrls;
 
     private static PeerVerdict VerdictOf(WalMetadata? identity, RemoteCluster listed) =>
         identity is null ? PeerVerdict.None
@@ -170,8 +171,9 @@ public sealed class MemberRejoiner(
     /// <summary>Ensures that the cluster lists a new, unstarted member at this member's peer URLs.</summary>
     private async Task RegisterAsync(WalMetadata? identity, RemoteCluster listed, CancellationToken cancellationToken)
     {
-        var peerUrls = ChoosePeerUrls(options, listed) ?? [];
+        var peerUrls = OwnPeerUrls.Choose(options, listed.Members);
         var own = listed.Members.FirstOrDefault(IsAtOwnUrl);
+        await ReportNamesakesAsync(listed.Members.Where(member => member != own), cancellationToken);
         if (own is { Name: "" })
         {
             return; // Already added, manually or by an interrupted start.
@@ -195,6 +197,7 @@ public sealed class MemberRejoiner(
 
         if (own is not null)
         {
+            await RequireStoppedAsync(own, cancellationToken);
             MemberLog.ReplacesLost(logger, own.Id, options.DataDirectory);
             await RetryAsync(TryRemoveAsync, cancellationToken);
         }
@@ -210,6 +213,36 @@ public sealed class MemberRejoiner(
         {
             own = (await WaitForListAsync(cancellationToken)).Members.FirstOrDefault(IsAtOwnUrl) ?? own;
             return await cluster.RemoveAsync(own.Id, cancellationToken);
+        }
+    }
+
+    /// <summary>Logs the stopped members that have this name at other URLs. Only the operator knows whether they are lost.</summary>
+    private async Task ReportNamesakesAsync(IEnumerable<RemoteMember> others, CancellationToken cancellationToken)
+    {
+        foreach (var namesake in others.Where(member => member.Name == options.Name))
+        {
+            if (!await IsRunningAsync(namesake.Id, cancellationToken))
+            {
+                MemberLog.NamesakeStays(logger, namesake.Id, string.Join(',', namesake.PeerUrls));
+            }
+        }
+    }
+
+    /// <summary>Refuses to replace a member that is running: this process then has a copy of that member's flags.</summary>
+    private async Task RequireStoppedAsync(RemoteMember own, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        while (await IsRunningAsync(own.Id, cancellationToken))
+        {
+            if (time.GetElapsedTime(start) > PeerTimeouts.Extend(FailureDetectionTimeout, options.ElectionTimeout))
+            {
+                throw new MemberStartException(
+                    $"--rejoin: member {own.Id} ({own.Name}) has the peer URL {string.Join(',', own.PeerUrls)}, and is running; nothing "
+                    + "was changed. Give a new member its own --name and --initial-advertise-peer-urls. To replace that member, "
+                    + "stop it first");
+            }
+
+            await Task.Delay(RetryInterval, time, cancellationToken);
         }
     }
 

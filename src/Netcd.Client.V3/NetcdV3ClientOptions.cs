@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Client.V3.Connections;
+using Netcd.SharedSource.Clients;
 
 namespace Netcd.Client.V3;
 
@@ -72,10 +73,11 @@ public sealed record NetcdV3ClientOptions
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long a watch may be silent before the client checks, with a linearizable read, that its member still serves. Default 1.5 s.
-    /// Infinite turns all health checks off, also those for calls that wait.
+    /// How long a watch may be silent before the client checks, with a linearizable read, that its member still serves. Default 10 s.
+    /// With 1.5 s, a client that only watches leaves a frozen member within 3 s. A client that waits for a lock checks at least that
+    /// often, unless this is above its default. Infinite turns all health checks off, also those for calls that wait.
     /// </summary>
-    public TimeSpan HealthCheckInterval { get; init; } = TimeSpan.FromSeconds(1.5);
+    public TimeSpan HealthCheckInterval { get; init; } = ProbeTiming.DefaultInterval;
 
     /// <summary>The silence after which a connection in use is pinged. Default 10 s; members refuse less than 5 s by default.</summary>
     public TimeSpan KeepAliveTime { get; init; } = TimeSpan.FromSeconds(10);

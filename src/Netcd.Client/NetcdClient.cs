@@ -3,6 +3,7 @@ using Netcd.Client.Connections;
 using Netcd.Client.Keys;
 using Netcd.Client.Members;
 using Netcd.Client.Statistics;
+using Netcd.SharedSource.Clients;
 
 namespace Netcd.Client;
 
@@ -77,6 +78,8 @@ public sealed class NetcdClient : IDisposable
     internal TimeProvider Time { get; }
 
     internal TimeSpan LongestBackOff { get; }
+
+    internal ProbeTiming Timing => _cluster.Members.Timing;
 
     /// <summary>Makes the next request start with another endpoint.</summary>
     internal void SkipEndpoint(Uri endpoint) => _cluster.Members.Skip(endpoint);

@@ -68,10 +68,11 @@ public sealed record NetcdClientOptions
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How often the client checks that its member has a leader, while it watches or reads without a quorum. Default 1.5 s. Infinite
-    /// turns all health checks off, also those for requests that wait.
+    /// How often the client checks that its member has a leader, while its watches are silent. Default 10 s. A client that reads
+    /// without a quorum or waits for a lock checks at least every 1.5 s, unless this is above its default. Infinite turns all health
+    /// checks off, also those for requests that wait.
     /// </summary>
-    public TimeSpan HealthCheckInterval { get; init; } = TimeSpan.FromSeconds(1.5);
+    public TimeSpan HealthCheckInterval { get; init; } = ProbeTiming.DefaultInterval;
 
     /// <summary>The maximum backoff between a watch's attempts to reach a member. Default 5 s.</summary>
     public TimeSpan LongestBackOff { get; init; } = TimeSpan.FromSeconds(5);

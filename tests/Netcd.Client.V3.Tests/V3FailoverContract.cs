@@ -34,7 +34,7 @@ public abstract class V3FailoverContract(SharedV3Server server) : V3ClientOnServ
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task Watches_and_locks_move_with_the_client_and_a_write_is_not_repeated(int addresses)
+    public async Task Watches_and_locks_move_with_the_client_and_a_write_waits_for_its_caller(int addresses)
     {
         using var relay = new FreezingRelay(Server.Port);
         var client = addresses == 1 ? OpenWithoutTimeouts(relay.Url) : OpenWithoutTimeouts(relay.Url, Server.Url);
@@ -46,14 +46,32 @@ public abstract class V3FailoverContract(SharedV3Server server) : V3ClientOnServ
             "both contend", async () => (await Client.ListAsync(V3KeyRange.Prefix(Prefix))).Entries.Count == 2 ? "" : null, () => "");
 
         (addresses == 1 ? relay.FreezeOpenConnections : (Action)relay.Freeze)();
-        var write = client.PutAsync(Prefix + "lost", "1", cancellationToken: Deadline);
+        using var patience = new CancellationTokenSource();
+        var write = client.PutAsync(Prefix + "lost", "1", cancellationToken: patience.Token);
         await Client.PutAsync(Prefix + "key", "1");
         await held.DisposeAsync();
 
         Assert.Equal("1", Assert.Single((await NextAsync(watch)).Changes).Entry.Value);
         await using var next = await waiting;
-        Assert.True((await Assert.ThrowsAsync<NetcdV3Exception>(() => write)) is { MayHaveBeenApplied: true, IsTransient: true });
         Assert.Null(await client.GetAsync(Prefix + "lost", Deadline));
+        await patience.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => write);
+    }
+
+    [Fact]
+    public async Task A_contender_whose_member_freezes_while_it_joins_the_queue_moves_on()
+    {
+        using var relay = new FreezingRelay(Server.Port);
+        var client = Open(OptionsOf(relay.Url, Server.Url) with
+        {
+            RequestTimeout = Timeout.InfiniteTimeSpan,
+            KeepAliveTime = Timeout.InfiniteTimeSpan,
+            Wrap = next => new BeforeRequestHandler(next, "Txn", relay.Freeze),
+        });
+
+        await using var held = await client.LockAsync(Prefix, Long, Deadline);
+
+        Assert.Equal(held.Key, Assert.Single((await Client.ListAsync(V3KeyRange.Prefix(Prefix))).Entries).Key);
     }
 
     [Fact]
@@ -108,6 +126,17 @@ public abstract class V3FailoverContract(SharedV3Server server) : V3ClientOnServ
         Clock.Jump(TimeSpan.FromSeconds(100));
 
         Assert.Equal(300, (await second).TTL);
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task A_lease_is_renewed_behind_a_proxy_that_cancels_a_renewal_whose_request_stream_has_ended()
+    {
+        using var proxy = new GrpcProxy(Server.Url);
+        var client = Open(OptionsOf(proxy.Url));
+        var lease = await Client.Leases.GrantAsync(new() { TTL = 300 });
+
+        Assert.Equal(300, (await client.Leases.KeepAliveOnceAsync(lease.ID, Deadline)).TTL);
     }
 
     [Fact]
@@ -172,4 +201,17 @@ public abstract class V3FailoverContract(SharedV3Server server) : V3ClientOnServ
 
     private NetcdV3Client OpenWithoutTimeouts(params string[] urls) =>
         Open(OptionsOf(urls) with { RequestTimeout = Timeout.InfiniteTimeSpan, KeepAliveTime = Timeout.InfiniteTimeSpan });
+
+    private sealed class BeforeRequestHandler(HttpMessageHandler next, string method, Action action) : DelegatingHandler(next)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.RequestUri!.AbsolutePath.EndsWith(method, StringComparison.Ordinal))
+            {
+                action();
+            }
+
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
 }

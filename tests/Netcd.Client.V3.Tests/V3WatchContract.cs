@@ -26,13 +26,8 @@ public abstract class V3WatchContract(SharedV3Server server) : V3ClientOnServer(
     [Trait("Tier", "System")]
     public async Task Behind_a_proxy_each_watch_gets_its_own_events()
     {
-        using var directory = new TemporaryDirectory();
-        var address = $"127.0.0.1:{FreePorts.Take()}";
-        using var proxy = ChildProcess.Start(
-            ServerProgram.Etcd.Path,
-            ["grpc-proxy", "start", $"--endpoints={Server.Url}", $"--listen-addr={address}", $"--data-dir={directory.Path}"],
-            new Dictionary<string, string>());
-        var client = OpenCounting($"http://{address}");
+        using var proxy = new GrpcProxy(Server.Url);
+        var client = OpenCounting(proxy.Url);
         await client.GetAsync(Prefix);
 
         await CheckOwnEventsAsync(client, count: 10);

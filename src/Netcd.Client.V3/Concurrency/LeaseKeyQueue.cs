@@ -26,7 +26,13 @@ internal sealed class LeaseKeyQueue(FailoverInvoker invoker, V3Bytes name)
             .ToRequest();
         join.Success.Add(new RequestOp { RequestRange = ByAge(SortOrder.Ascend) });
         join.Failure.Add(join.Success[^1]);
-        var results = (await RetryAsync(() => _keys.TxnAsync(join, cancellationToken), cancellationToken).ConfigureAwait(false)).Responses;
+
+        // It moves to another member like a read: a copy that is applied late finds the key, or fails because the lease is gone.
+        var policy = RpcPolicy.Read with { RequiresLeader = true };
+        var joined = await RetryAsync(
+            () => invoker.UnaryAsync<TxnResponse>("etcdserverpb.KV", "Txn", join, policy, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        var results = joined.Responses;
         var own = results[^2].ResponseRange.Kvs[0];
         return (own, own.Key == results[^1].ResponseRange.Kvs[0].Key);
     }
@@ -37,9 +43,17 @@ internal sealed class LeaseKeyQueue(FailoverInvoker invoker, V3Bytes name)
     {
         var predecessor = ByAge(SortOrder.Descend);
         predecessor.MaxCreateRevision = own.CreateRevision - 1;
-        while (await ReadAsync(predecessor, cancellationToken).ConfigureAwait(false) is { Kvs: [var ahead] } found)
+        invoker.Timing.AddLockWaiters(1);
+        try
         {
-            await WaitForDeleteAsync(ahead, found.Header.Revision, cancellationToken).ConfigureAwait(false);
+            while (await ReadAsync(predecessor, cancellationToken).ConfigureAwait(false) is { Kvs: [var ahead] } found)
+            {
+                await WaitForDeleteAsync(ahead, found.Header.Revision, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            invoker.Timing.AddLockWaiters(-1);
         }
 
         return await ReadAgainAsync(own, cancellationToken).ConfigureAwait(false);

@@ -9,18 +9,12 @@ using Netcd.SharedSource.Clients;
 namespace Netcd.Client.V3.Connections;
 
 /// <summary>Sends requests to one endpoint until it fails, then to the next. Logs in, and again when the token is refused.</summary>
-/// <remarks>A write is repeated only if it was not sent, or if the member refused it before it could be applied.</remarks>
+/// <remarks><see cref="RetryRules"/> decides whether a request that has failed is repeated.</remarks>
 internal sealed class FailoverInvoker : IDisposable
 {
     private const int LoginsPerRequestMax = 5;
     private const int BackoffMsMin = 25;
     private const int BackoffMsMax = 1000;
-
-    /// <summary>etcd sends this with the status Unknown when its leader is being deposed, or has not taken over the leases yet.</summary>
-    private const string NotPrimaryLessor = "not a primary lessor";
-
-    /// <summary>How a netcd with a full disk refuses what needs a log entry, such as a login.</summary>
-    private const string DiskFull = "etcdserver: no space left on the device";
 
     private readonly CancellationTokenSource _disposed = new();
     private readonly UserToken _login;
@@ -59,16 +53,6 @@ internal sealed class FailoverInvoker : IDisposable
 
     /// <summary>Canceled when the client is disposed.</summary>
     public CancellationToken Disposed => _disposed.Token;
-
-    /// <summary>Returns whether the failure came from the connection or from a member that cannot serve now.</summary>
-    public static bool IsTransient(RpcException failure) =>
-        failure.StatusCode is StatusCode.Unavailable or StatusCode.Cancelled or StatusCode.DeadlineExceeded
-        || failure.Status.DebugException is HttpRequestException or IOException or OperationCanceledException or ObjectDisposedException
-        || failure.Status.Detail.Contains(NotPrimaryLessor, StringComparison.Ordinal);
-
-    /// <summary>Returns whether the member failed or is overloaded, as opposed to refusing the request or its user.</summary>
-    public static bool IsMemberFault(RpcException failure) =>
-        failure.StatusCode is StatusCode.Unknown or StatusCode.Internal or StatusCode.ResourceExhausted;
 
     public Task<T> UnaryAsync<T>(string service, string name, IMessage request, RpcPolicy policy, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new()
@@ -185,7 +169,7 @@ internal sealed class FailoverInvoker : IDisposable
             }
             catch (RpcException caught)
             {
-                call.IsAnswered = !IsTransient(caught);
+                call.IsAnswered = !RetryRules.IsTransient(caught.Status);
                 failure = call is { IsAborted: true, IsAnswered: false }
                     ? new RpcException(new Status(StatusCode.Unavailable, MonitoredCall.Reason))
                     : caught;
@@ -195,17 +179,10 @@ internal sealed class FailoverInvoker : IDisposable
                 call.Dispose();
             }
 
-            var (wasSent, detail) = (call.Abandon(), failure.Status.Detail);
-            var isLearner = detail == V3Errors.Learner;
-
-            // Each other member gets one try. If none can serve the request, the caller learns why at once.
-            var isUnfit = isLearner
-                || (policy is { IsIdempotent: true, RetriesMemberFaults: false } && detail.StartsWith(DiskFull, StringComparison.Ordinal));
-            var isTransient = IsTransient(failure) || isUnfit
-                || (policy.RetriesMemberFaults && (IsMemberFault(failure) || AwaitsNewPassword(detail)));
-            var isUnknown = attempt.HasResponse || MayFollowWrite(failure.Status);
-            var isRefused = isLearner || (policy.RequiresLeader && detail == V3Errors.NoLeader);
-            history.MayHaveBeenApplied = wasSent && !policy.IsIdempotent && !isRefused && (isTransient || isUnknown);
+            var detail = failure.Status.Detail;
+            var delivery = !call.Abandon() ? Delivery.Unsent : attempt.HasResponse ? Delivery.Executed : Delivery.Sent;
+            var verdict = RetryRules.Classify(failure.Status, policy, delivery, hasPasswordProvider: Options.PasswordProvider is not null);
+            history.MayHaveBeenApplied = verdict.MayHaveBeenApplied;
             cancellationToken.ThrowIfCancellationRequested();
             if (!policy.IsLogin && Options.UserName is not null && UserToken.IsTokenRefused(detail, token)
                 && logins++ < LoginsPerRequestMax)
@@ -222,7 +199,7 @@ internal sealed class FailoverInvoker : IDisposable
 
             var cause = failure.Status.DebugException;
             history.LastFailure = new NetcdV3Exception(
-                isTransient && cause is not null ? StatusCode.Unavailable : failure.StatusCode,
+                verdict.IsTransient && cause is not null ? StatusCode.Unavailable : failure.StatusCode,
                 cause?.GetBaseException().Message ?? detail,
                 cause)
             {
@@ -230,7 +207,7 @@ internal sealed class FailoverInvoker : IDisposable
                 MayHaveBeenApplied = history.MayHaveBeenApplied,
                 Reason = failure.Trailers.GetValue(UnaryGrpcCall.ReasonTrailer),
             };
-            if (isTransient)
+            if (verdict.IsTransient)
             {
                 // The monitor has chosen the next endpoint, or has found that this one serves under a new leader.
                 if (!call.IsAborted)
@@ -241,8 +218,7 @@ internal sealed class FailoverInvoker : IDisposable
                 Report(channel, history.LastFailure);
             }
 
-            if (!isTransient || history.MayHaveBeenApplied || (isUnfit && ++unfitMembers >= Endpoints.Count)
-                || (policy.FailsWithoutLeader && detail == V3Errors.NoLeader))
+            if (verdict.Retry == RetryLimit.Never || (verdict.Retry == RetryLimit.OncePerMember && ++unfitMembers >= Endpoints.Count))
             {
                 throw history.LastFailure;
             }
@@ -264,24 +240,6 @@ internal sealed class FailoverInvoker : IDisposable
         };
         return _login.RenewAsync(refused, send => RetryAsync(send, login, history, cancellationToken), cancellationToken);
     }
-
-    /// <summary>Whether a member may send this error after it has applied the write.</summary>
-    private static bool MayFollowWrite(Status status) => status.StatusCode switch
-    {
-        StatusCode.Unknown or StatusCode.Internal => true,
-
-        // An etcd applies the put that exceeds its quota. The other two are responses that are too large.
-        StatusCode.ResourceExhausted => status.Detail == "etcdserver: mvcc: database space exceeded"
-            || status.Detail.Contains("trying to send message larger than max", StringComparison.Ordinal)
-            || status.Detail.Contains("its writes were applied", StringComparison.Ordinal),
-
-        // A value for the response could not be read.
-        StatusCode.DataLoss => status.Detail != "etcdserver: corrupt cluster",
-        _ => false,
-    };
-
-    /// <summary>The cluster and the provider do not get a new password at the same moment.</summary>
-    private bool AwaitsNewPassword(string detail) => detail == UserToken.LoginFailed && Options.PasswordProvider is not null;
 
     private void Report(EndpointChannel channel, NetcdV3Exception failure)
     {

@@ -57,7 +57,7 @@ internal sealed class QuorumProbe(UserToken login)
             login.OnProbeRefused(detail, token);
             return detail.StartsWith("etcdserver: ", StringComparison.Ordinal)
                 && detail != V3Errors.Learner
-                && !FailoverInvoker.IsTransient(failure)
+                && !RetryRules.IsTransient(failure.Status)
                 && failure.StatusCode is not (StatusCode.Unknown or StatusCode.Internal or StatusCode.DataLoss);
         }
     }

@@ -10,6 +10,10 @@ using Netcd.Client.V3.Messages;
 namespace Netcd.Client.V3.Connections;
 
 /// <summary>Makes a unary gRPC call directly over HTTP/2, which costs less than through Grpc.Net.Client.</summary>
+/// <remarks>
+/// A lease renewal is a stream with one request and one response, and is sent here too. Its request stream stays open until the response
+/// has arrived, because etcd's grpc-proxy cancels the renewal when that stream ends.
+/// </remarks>
 internal static class UnaryGrpcCall
 {
     /// <summary>The trailer in which netcd explains a refusal whose message must be etcd's.</summary>
@@ -29,13 +33,16 @@ internal static class UnaryGrpcCall
             throw TooLarge("trying to send", bytes, bytesMax);
         }
 
+        var responded = message is LeaseKeepAliveRequest
+            ? new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+            : null;
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, method)
             {
                 Version = HttpVersion.Version20,
                 VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-                Content = new RequestFrame(attempt, message),
+                Content = new RequestFrame(attempt, message, keepsOpenUntil: responded?.Task),
             };
             request.Content.Headers.TryAddWithoutValidation("Content-Type", ContentType);
             request.Headers.TryAddWithoutValidation("TE", "trailers");
@@ -48,6 +55,19 @@ internal static class UnaryGrpcCall
                 RequireGrpc(response);
                 var body = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
                 result = await ReadAsync<T>(body, attempt, channel.BytesMax.Response, cancellationToken).ConfigureAwait(false);
+                if (result is not null && responded is not null)
+                {
+                    // The lease is renewed, however the stream ends: the proxy reports a cancellation. Waiting avoids a reset.
+                    responded.SetResult();
+                    await body.CopyToAsync(Stream.Null, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    return result;
+                }
+
+                if (result is not null && await body.ReadAsync(new byte[1], cancellationToken).ConfigureAwait(false) > 0)
+                {
+                    throw new InvalidDataException("The response has more than one message.");
+                }
+
                 status = StatusIn(response.TrailingHeaders);
             }
 
@@ -64,6 +84,10 @@ internal static class UnaryGrpcCall
         {
             throw new RpcException(new Status(StatusCode.Internal, failure.Message, failure));
         }
+        finally
+        {
+            responded?.TrySetResult();
+        }
     }
 
     /// <summary>Returns the header of a response for which the member has needed its quorum; null for any other.</summary>
@@ -79,7 +103,7 @@ internal static class UnaryGrpcCall
         _ => null,
     };
 
-    /// <summary>Reads the only message, and on to the trailers. Returns null if there is no message.</summary>
+    /// <summary>Reads the first message. Returns null if the response ends without one.</summary>
     private static async ValueTask<T?> ReadAsync<T>(Stream body, RpcAttempt attempt, int? bytesMax, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new()
     {
@@ -115,9 +139,7 @@ internal static class UnaryGrpcCall
             ArrayPool<byte>.Shared.Return(buffer);
         }
 
-        return await body.ReadAsync(header, cancellationToken).ConfigureAwait(false) == 0
-            ? message
-            : throw new InvalidDataException("The response has more than one message.");
+        return message;
     }
 
     /// <summary>The words are those of gRPC for Go.</summary>
@@ -155,7 +177,7 @@ internal static class UnaryGrpcCall
     }
 
     /// <summary>The request body. HTTP asks for it only once it has a connection, which marks the attempt as sent.</summary>
-    private sealed class RequestFrame(RpcAttempt attempt, IMessage message) : HttpContent
+    private sealed class RequestFrame(RpcAttempt attempt, IMessage message, Task? keepsOpenUntil) : HttpContent
     {
         protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
             SerializeToStreamAsync(stream, context, CancellationToken.None);
@@ -171,6 +193,11 @@ internal static class UnaryGrpcCall
             BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), length);
             message.WriteTo(frame.AsSpan(FrameHeaderBytes));
             await stream.WriteAsync(frame, cancellationToken).ConfigureAwait(false);
+            if (keepsOpenUntil is not null)
+            {
+                await stream.FlushAsync(cancellationToken).ConfigureAwait(false);
+                await keepsOpenUntil.WaitAsync(cancellationToken).ConfigureAwait(false);
+            }
         }
 
         protected override bool TryComputeLength(out long length)

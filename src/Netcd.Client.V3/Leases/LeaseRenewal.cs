@@ -11,4 +11,7 @@ internal sealed record LeaseRenewal(DualTimestamp SentAt, LeaseKeepAliveResponse
     public TimeSpan Ttl => TimeSpan.FromSeconds(Math.Min(Response.TTL, TtlSecondsMax));
 
     public TimeSpan Interval => Ttl / 3;
+
+    /// <summary>How much of the TTL is left. Once it is zero or less, the lease may have expired.</summary>
+    public TimeSpan Remaining(TimeProvider time) => Ttl - SentAt.Elapsed(time);
 }

@@ -102,7 +102,7 @@ internal sealed class LeaseSession : ILeaseSession
         Activity.Current = null; // Renewals are no part of the caller's trace.
         var time = _invoker.Options.Time;
         await RenewAsync().ConfigureAwait(false);
-        if (_last.Ttl - _last.SentAt.Elapsed(time) is { Ticks: > 0 } remaining)
+        if (_last.Remaining(time) is { Ticks: > 0 } remaining)
         {
             await _released.Task.WaitAsync(remaining, time, _invoker.Disposed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -104,7 +104,7 @@ public sealed class V3LeasesClient : IV3LeasesClient
             {
                 var pause = last.Interval - last.SentAt.Elapsed(time);
                 await Task.Delay(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, cancellationToken).ConfigureAwait(false);
-                var remaining = last.Ttl - last.SentAt.Elapsed(time);
+                var remaining = last.Remaining(time);
                 if (remaining <= TimeSpan.Zero)
                 {
                     yield break;
@@ -138,7 +138,7 @@ public sealed class V3LeasesClient : IV3LeasesClient
         }
     }
 
-    /// <summary>On the wire, a stream with one request and one response is a unary call. The TTL counts from the last attempt.</summary>
+    /// <summary>Renews a lease once, on a stream of its own. The TTL counts from the last attempt.</summary>
     private Task<LeaseRenewal> RenewAsync(long id, RpcPolicy policy, CancellationToken cancellationToken) => _invoker.InvokeAsync(
         "LeaseKeepAlive",
         async (attempt, token) =>

@@ -159,7 +159,7 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
             return;
         }
 
-        var canResume = FailoverInvoker.IsTransient(failure) || FailoverInvoker.IsMemberFault(failure)
+        var canResume = RetryRules.IsTransient(failure.Status) || RetryRules.IsMemberFault(failure.Status)
             || (_invoker.Options.UserName is not null && TokenErrors.Contains(failure.Status.Detail));
         if (!canResume || (FailsWithoutLeader && failure.Status.Detail == V3Errors.NoLeader))
         {

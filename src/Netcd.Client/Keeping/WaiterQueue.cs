@@ -129,6 +129,7 @@ internal sealed class WaiterQueue(NetcdClient client, string directory, TimeSpan
     {
         using var timeout = new CancellationTokenSource(timeToLive, client.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, own.Lost, timeout.Token);
+        client.Timing.AddLockWaiters(1);
         try
         {
             var changes = client.Keys.WatchAsync(predecessor.Key, new WatchOptions { AfterIndex = index }, linked.Token);
@@ -142,6 +143,10 @@ internal sealed class WaiterQueue(NetcdClient client, string directory, TimeSpan
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
+        }
+        finally
+        {
+            client.Timing.AddLockWaiters(-1);
         }
     }
 }

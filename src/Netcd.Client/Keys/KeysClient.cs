@@ -131,6 +131,7 @@ public sealed class KeysClient
                     .Add("prevValue", options.PreviousValue)
                     .Add("prevIndex", options.PreviousIndex)
                     .ToForm(),
+                IsRenewal = options.IsRenewal,
             },
             cancellationToken);
 

@@ -14,4 +14,7 @@ public sealed record WriteOptions
 
     /// <summary>Writes the key only if this is its <see cref="KeyNode.ModifiedIndex"/>; 0 for no condition.</summary>
     public ulong PreviousIndex { get; init; }
+
+    /// <summary>Whether the write renews a key that the client keeps alive, and so is harmless if it is applied late.</summary>
+    internal bool IsRenewal { get; init; }
 }

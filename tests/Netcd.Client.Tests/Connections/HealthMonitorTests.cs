@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Netcd.Client.Watching;
 using Netcd.SharedSource.Clients;
 using Netcd.TestKit.Time;
@@ -14,13 +15,13 @@ public sealed class HealthMonitorTests
 
     public HealthMonitorTests()
     {
-        _timing = new ProbeTiming(_clock, TimeSpan.FromSeconds(1.5), connectTimeout: TimeSpan.FromSeconds(2));
+        _timing = new ProbeTiming(_clock, ProbeTiming.DefaultInterval, connectTimeout: TimeSpan.FromSeconds(2));
         (_own, _other) = (new Member(_timing), new Member(_timing));
         (_own.Alternative, _other.Alternative) = (_other, _own);
     }
 
     [Fact]
-    public void A_frozen_member_is_left_and_only_a_sent_write_waits_longer()
+    public void A_frozen_member_is_left_and_a_sent_write_waits_for_its_caller()
     {
         _own.Delay = Timeout.InfiniteTimeSpan;
         using var read = _own.Call(isIdempotent: true);
@@ -36,8 +37,8 @@ public sealed class HealthMonitorTests
         Pass(seconds: 0.2);
         Assert.Equal((true, true, true, false), (_own.IsLeft, read.IsAborted, unsent.IsAborted, sent.IsAborted));
         Assert.Throws<OperationCanceledException>(unsent.MarkSent);
-        Pass(seconds: 1.2);
-        Assert.Equal((true, true, false), (sent.Token.IsCancellationRequested, sent.Abandon(), large.IsAborted));
+        Pass(seconds: 600);
+        Assert.Equal((false, true, false), (sent.Token.IsCancellationRequested, sent.Abandon(), large.IsAborted));
     }
 
     [Theory]
@@ -70,14 +71,43 @@ public sealed class HealthMonitorTests
     }
 
     [Fact]
-    public void A_silent_watch_leaves_within_three_seconds()
+    public void A_check_has_a_parent_that_is_not_sampled()
     {
         _own.Monitor.AddWatches(1);
-        Pass(seconds: 15.1);
-        Assert.Equal((10, false), (_own.Probes, _own.IsLeft));
 
-        _own.Delay = Timeout.InfiniteTimeSpan;
-        Pass(seconds: 2.4);
+        Pass(seconds: 10.1);
+
+        Assert.True(_own.ParentOfProbe is { Recorded: false, Parent: null });
+    }
+
+    [Theory]
+    [InlineData(10, 0, 10)]
+    [InlineData(1.5, 0, 1.5)]
+    [InlineData(10, 1, 1.5)] // A client that waits for a lock is not idle.
+    [InlineData(1, 1, 1)]
+    [InlineData(60, 1, 60)] // The application has asked for fewer checks.
+    public void A_silent_watch_is_checked_once_per_interval(double settingSeconds, int lockWaiters, double intervalSeconds)
+    {
+        var timing = new ProbeTiming(_clock, TimeSpan.FromSeconds(settingSeconds), connectTimeout: TimeSpan.FromSeconds(2));
+        var own = new Member(timing) { Alternative = _other };
+        timing.AddLockWaiters(lockWaiters);
+        own.Monitor.AddWatches(1);
+        Pass((10 * intervalSeconds) + 0.1);
+        Assert.Equal((10, false), (own.Probes, own.IsLeft));
+
+        own.Delay = Timeout.InfiniteTimeSpan;
+        Pass(intervalSeconds + 0.9);
+
+        Assert.True(own.IsLeft);
+    }
+
+    [Fact]
+    public void Reads_without_a_quorum_leave_a_member_that_is_cut_off_within_two_seconds()
+    {
+        _own.Serves = false;
+
+        _own.Monitor.RecordLocalRead();
+        Pass(seconds: 2);
 
         Assert.True(_own.IsLeft);
     }
@@ -144,6 +174,23 @@ public sealed class HealthMonitorTests
         Assert.Equal((true, false, false), (earlier.IsAborted, later.IsAborted, _own.IsLeft));
     }
 
+    [Fact]
+    public void A_term_that_changed_while_the_client_was_idle_ends_no_call_but_the_next_election_does()
+    {
+        _own.Monitor.RecordService(term: 2);
+        Pass(seconds: 2);
+        _own.Monitor.RecordService(term: 0); // An event, which says nothing about the term.
+        using var write = _own.Call(isIdempotent: false);
+        _own.Monitor.RecordService(term: 3);
+        Pass(seconds: 5);
+        Assert.False(write.IsAborted);
+
+        _own.Monitor.RecordService(term: 4);
+        Pass(seconds: 1.3);
+
+        Assert.True(write.IsAborted);
+    }
+
     /// <summary>Without the test's synchronization context, what a timer completes goes on at once.</summary>
     private void Pass(double seconds)
     {
@@ -171,6 +218,8 @@ public sealed class HealthMonitorTests
 
         public int Probes { get; private set; }
 
+        public Activity? ParentOfProbe { get; private set; }
+
         public int Closes { get; private set; }
 
         public bool IsLeft { get; private set; }
@@ -180,6 +229,7 @@ public sealed class HealthMonitorTests
         public async Task<bool> ProbeAsync(bool isCallWaiting, CancellationToken cancellationToken)
         {
             Probes++;
+            ParentOfProbe = Activity.Current;
             if (Delay != TimeSpan.Zero)
             {
                 await ClockDelay.WaitAsync(Delay, _clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

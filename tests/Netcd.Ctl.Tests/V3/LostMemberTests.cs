@@ -46,12 +46,14 @@ public sealed class LostMemberTests(V3CtlServer destination) : IClassFixture<V3C
             // The client gives up after the longer TTL.
         }
 
+        await Poll.UntilAsync("it warns", () => keeper.Errors.Contains("within its TTL, so it may have expired", StringComparison.Ordinal));
         var before = Renewals();
         await member.RestartAsync();
         await Poll.UntilAsync("it renews again", () => Renewals() > before || keeper.HasExited);
         Assert.False(keeper.HasExited, keeper.Output);
         await client.Leases.RevokeAsync(new() { ID = id });
         Assert.Equal(0, await keeper.WaitForExitAsync());
+        Assert.Equal(1, keeper.Errors.Split("within its TTL").Length - 1); // A revocation is no reason to warn.
 
         int Renewals() => keeper.Output.Split("keepalived").Length - 1;
     }

@@ -115,7 +115,12 @@ internal static class LeaseCommands
         var client = await session.ConnectAsync();
         try
         {
-            await LeaseKeeper.RunAsync(client.Options, id, renewal => session.Output.Print(ResultOf(renewal)));
+            await LeaseKeeper.RunAsync(
+                client.Options,
+                id,
+                onRenewed: renewal => session.Output.Print(ResultOf(renewal)),
+                onOverdue: () => V3Session.Warn(
+                    call, "no member has renewed the lease within its TTL, so it may have expired", "lease", Hex(id)));
         }
         catch (NetcdV3Exception failure)
         {

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Netcd.Client.V3;
+using Netcd.Client.V3.Leases;
 using Netcd.Client.V3.Messages;
 
 namespace Netcd.Ctl.V3.Leases;
@@ -14,7 +15,11 @@ internal static class LeaseKeeper
     private static readonly TimeSpan RestartTimeMax = TimeSpan.FromSeconds(30);
 
     /// <summary>Completes when the lease has ended, or may have.</summary>
-    public static async Task RunAsync(NetcdV3ClientOptions options, long id, Action<LeaseKeepAliveResponse> onRenewed)
+    /// <param name="options">The options of the client.</param>
+    /// <param name="id">The lease.</param>
+    /// <param name="onRenewed">Called with each renewal.</param>
+    /// <param name="onOverdue">Called once the TTL has passed without a renewal.</param>
+    public static async Task RunAsync(NetcdV3ClientOptions options, long id, Action<LeaseKeepAliveResponse> onRenewed, Action onOverdue)
     {
         var isDown = false;
         using var client = new NetcdV3Client(options with
@@ -32,13 +37,20 @@ internal static class LeaseKeeper
         {
             while (true)
             {
-                await foreach (var renewal in client.Leases.KeepAliveAsync(id, giveUp.Token))
+                LeaseRenewal? last = null;
+                await foreach (var renewal in client.Leases.RenewUntilLostAsync(id, grant: null, giveUp.Token))
                 {
+                    last = renewal;
                     isDown = false;
                     awaitsRestart = false;
                     giveUp.CancelAfter(Timeout.InfiniteTimeSpan);
                     members ??= client.Members.ListAsync(new MemberListRequest(), giveUp.Token); // No renewal waits for it.
-                    onRenewed(renewal);
+                    onRenewed(renewal.Response);
+                }
+
+                if (last?.Remaining(options.Time) <= TimeSpan.Zero)
+                {
+                    onOverdue();
                 }
 
                 if (awaitsRestart || !isDown || members is not { IsCompletedSuccessfully: true } || (await members).Members.Count > 1)

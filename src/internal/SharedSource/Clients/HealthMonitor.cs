@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Netcd.SharedSource.Clients;
@@ -12,6 +13,9 @@ internal sealed class HealthMonitor(IProbedConnection connection, ProbeTiming ti
 {
     private const long Never = long.MaxValue;
 
+    /// <summary>After this long without a call, the client cannot tell when the term of its next response began.</summary>
+    private static readonly TimeSpan TermAgeMax = TimeSpan.FromSeconds(1);
+
     private readonly object _gate = new();
     private readonly CancellationTokenSource _left = new();
     private CancellationTokenSource _overdue = new(Timeout.InfiniteTimeSpan, timing.Clock);
@@ -21,7 +25,8 @@ internal sealed class HealthMonitor(IProbedConnection connection, ProbeTiming ti
     private long _servedAt = timing.Clock.GetTimestamp();
     private long _notBefore;
     private long _proofs;
-    private ulong _term;
+    private ulong _term; // Zero if it is unknown.
+    private long _termSeenAt;
     private int _calls;
     private int _watches;
     private int _round; // The checks in a row that found no member that serves.
@@ -37,7 +42,7 @@ internal sealed class HealthMonitor(IProbedConnection connection, ProbeTiming ti
     public long Proofs => Volatile.Read(ref _proofs);
 
     /// <summary>Counts a call that waits for its response.</summary>
-    /// <returns>A token that is canceled a while after the client has left the connection, or after a leader change.</returns>
+    /// <returns>A token that is canceled a while after a leader change.</returns>
     public CancellationToken BeginCall()
     {
         lock (_gate)
@@ -46,6 +51,11 @@ internal sealed class HealthMonitor(IProbedConnection connection, ProbeTiming ti
             if (_waitingSince == Never)
             {
                 _waitingSince = timing.Clock.GetTimestamp();
+                if (_waitingSince > After(_termSeenAt, TermAgeMax))
+                {
+                    _term = 0; // An election while the client was idle has lost none of its calls.
+                }
+
                 Schedule();
             }
 
@@ -103,7 +113,11 @@ internal sealed class HealthMonitor(IProbedConnection connection, ProbeTiming ti
                 _overdue = new CancellationTokenSource(Timeout.InfiniteTimeSpan, timing.Clock);
             }
 
-            _term = Math.Max(_term, term);
+            if (term != 0)
+            {
+                _term = Math.Max(_term, term);
+                _termSeenAt = _servedAt;
+            }
         }
     }
 
@@ -121,8 +135,10 @@ internal sealed class HealthMonitor(IProbedConnection connection, ProbeTiming ti
     private long FindDueTime()
     {
         var forCall = _waitingSince == Never ? Never : After(_waitingSince, timing.Timeout);
-        var forWatch = _watches > 0 || _hasUnprovenRead ? After(_servedAt, timing.Interval) : Never;
-        return Math.Max(Math.Min(forCall, forWatch), _notBefore);
+        var forSilence = _hasUnprovenRead ? After(_servedAt, timing.BusyInterval)
+            : _watches > 0 ? After(_servedAt, timing.WatchInterval)
+            : Never;
+        return Math.Max(Math.Min(forCall, forSilence), _notBefore);
     }
 
     /// <summary>Only moves the timer forward. One that fires early sets itself again, which is cheaper than a change per call.</summary>
@@ -173,6 +189,8 @@ internal sealed class HealthMonitor(IProbedConnection connection, ProbeTiming ti
 
     private async Task CheckAsync(bool isCallWaiting)
     {
+        // HttpClient starts a trace for each request without a parent. Below a parent that is not sampled, samplers record nothing.
+        using var unsampled = new Activity("Netcd.HealthCheck").Start();
         var proofs = Proofs;
         try
         {
@@ -246,7 +264,6 @@ internal sealed class HealthMonitor(IProbedConnection connection, ProbeTiming ti
         lock (_gate)
         {
             _isStopped = true;
-            _overdue.CancelAfter(timing.Grace);
         }
 
         if (_hasTimedOut)

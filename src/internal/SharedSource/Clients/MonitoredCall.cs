@@ -2,8 +2,8 @@ namespace Netcd.SharedSource.Clients;
 
 /// <summary>One attempt of a request. It records whether the request was sent, and ends once waiting for its response is useless.</summary>
 /// <remarks>
-/// When the client leaves the connection, a request that can be repeated ends at once. A write that was sent gets some more time, since
-/// its outcome is then unknown.
+/// When the client leaves the connection, a request that can be repeated ends at once. A write that was sent keeps waiting for its
+/// caller's timeout: the member may wake up and apply it, and would then overwrite whatever the caller has written since.
 /// </remarks>
 internal sealed class MonitoredCall : IDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class MonitoredCall : IDisposable
     private int _state;
     private volatile bool _isLarge;
 
-    /// <param name="monitor">That of the connection; null for a call that is slow by nature, which only its caller ends.</param>
+    /// <param name="monitor">The connection's monitor; null for a call that is slow by nature, which only its caller ends.</param>
     /// <param name="isIdempotent">Whether the request may be repeated after it was sent.</param>
     /// <param name="cancellationToken">The caller's token.</param>
     public MonitoredCall(HealthMonitor? monitor, bool isIdempotent, CancellationToken cancellationToken)

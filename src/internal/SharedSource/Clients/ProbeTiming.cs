@@ -6,12 +6,15 @@ namespace Netcd.SharedSource.Clients;
 /// or a busy cluster soon ends the probing, instead of sending the client from member to member.
 /// </remarks>
 /// <param name="clock">The client's clock.</param>
-/// <param name="interval">How long a connection in use may go without proof that its member serves; infinite for no checks.</param>
+/// <param name="interval">How long watches may be silent before their member is checked; infinite for no checks.</param>
 /// <param name="connectTimeout">The client's timeout for a new connection.</param>
 internal sealed class ProbeTiming(TimeProvider clock, TimeSpan interval, TimeSpan connectTimeout)
 {
     private const int DoublingsMax = 4;
 
+    public static readonly TimeSpan DefaultInterval = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan BusyIntervalMax = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan ConnectTimeoutMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ResetAfter = TimeSpan.FromSeconds(30);
@@ -19,10 +22,18 @@ internal sealed class ProbeTiming(TimeProvider clock, TimeSpan interval, TimeSpa
     private readonly object _gate = new();
     private volatile int _doublings;
     private long _doubledAt;
+    private int _lockWaiters;
 
     public TimeProvider Clock => clock;
 
-    public TimeSpan Interval => interval;
+    /// <summary>How long watches may be silent before their member is checked.</summary>
+    public TimeSpan WatchInterval => Volatile.Read(ref _lockWaiters) > 0 ? BusyInterval : interval;
+
+    /// <summary>
+    /// The interval for a client that is not idle: it reads without a quorum, or waits for a lock. An application that has raised the
+    /// interval above its default wants fewer checks, and gets them here too.
+    /// </summary>
+    public TimeSpan BusyInterval => interval > BusyIntervalMax && interval <= DefaultInterval ? BusyIntervalMax : interval;
 
     public bool IsEnabled => interval != System.Threading.Timeout.InfiniteTimeSpan;
 
@@ -33,7 +44,7 @@ internal sealed class ProbeTiming(TimeProvider clock, TimeSpan interval, TimeSpa
     public TimeSpan FirstTimeout =>
         Timeout + (connectTimeout > TimeSpan.Zero && connectTimeout < ConnectTimeoutMax ? connectTimeout : ConnectTimeoutMax);
 
-    /// <summary>How much longer a call may wait once its response is probably lost.</summary>
+    /// <summary>How much longer a call may wait after a leader change, which has probably lost it.</summary>
     public TimeSpan Grace => Timeout * 3;
 
     private int Doublings => _doublings > 0 && clock.GetElapsedTime(Volatile.Read(ref _doubledAt)) < ResetAfter ? _doublings : 0;
@@ -46,6 +57,9 @@ internal sealed class ProbeTiming(TimeProvider clock, TimeSpan interval, TimeSpa
             throw new ArgumentException("HealthCheckInterval must be from 100 ms to a day, or infinite for no checks.", parameter);
         }
     }
+
+    /// <summary>Counts a caller that starts to wait for a lock, or with -1 one that stops. Call it before the watch begins.</summary>
+    public void AddLockWaiters(int count) => Interlocked.Add(ref _lockWaiters, count);
 
     public void DoubleTimeout()
     {

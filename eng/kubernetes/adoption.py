@@ -44,7 +44,7 @@ def adopt_volumes(space: Namespace) -> None:
     store.start()
     before = store.check(3)
     space.shell('kubectl create secret generic store-root --from-literal=password="$ROOT_PASSWORD"')
-    space.follow("From Bitnami's chart", SLOW_ELECTIONS)
+    space.follow("From Bitnami's chart", SLOW_ELECTIONS, page="bitnami.md")
     store.password = PASSWORD
     space.wait_for_pods("pods of netcd", 3, lambda pod: pod.image != ETCD_IMAGE)
     require(store.check(3) == before, "the members have changed")

@@ -26,9 +26,9 @@ class Namespace:
     def shell(self, script: str) -> str:
         return self._machine.shell(self._prelude + script)
 
-    def follow(self, heading: str, flags: str = "", edit: Callable[[str], str] = str) -> None:
+    def follow(self, heading: str, flags: str = "", edit: Callable[[str], str] = str, page: str = "helm.md") -> None:
         """Runs the commands below a heading of the manual, with more flags for helm."""
-        self.shell(edit(commands_below(heading, "helm.md").replace("packaging/chart", f"packaging/chart {flags}")))
+        self.shell(edit(commands_below(heading, page).replace("packaging/chart", f"packaging/chart {flags}")))
 
     def create_claim(self, name: str) -> str:
         """Returns the folder of its volume on the node."""

@@ -106,5 +106,6 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         Check("etcd-e2e", Need.MACHINE, ("eng/etcd-e2e.sh",), ("eng/etcd-e2e.sh", "docs/compatibility.md")),
         Check("load-search", Need.MACHINE, (f'eng/load-search.sh "$NETCD_PROGRAM" {sample(samples.list_load_seeds())}',),
               ("eng/load-search",)),
-        on_kubernetes("node", Need.MACHINE, f"node {sample(samples.list_node_scenarios())}", "docs/helm.md", "docs/undo.md"),
+        on_kubernetes("node", Need.MACHINE, f"node {sample(samples.list_node_scenarios())}",
+                      "docs/helm.md", "docs/bitnami.md", "docs/undo.md"),
     ]

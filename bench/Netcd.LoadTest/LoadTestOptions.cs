@@ -18,7 +18,7 @@ internal sealed record LoadTestOptions
           --list             show their names, and measure nothing
           --rounds N         rounds of each workload (default 3)
           --seconds N        length of one measurement (default 5)
-          --keys N           keys of "ttl" and "load" (default 100000)
+          --keys N           keys of "ttl", "load" and "v3trial" (default 100000)
           --netcd COMMAND    netcd to measure, or @COMMIT of a release (default: published from this repository)
           --etcd COMMAND     what to compare with, likewise (default: Debian's 3.4 for v2 and 3.5 for v3, installed if need be)
           --netcdctl PATH    makes certificates and restores backups (default: published from this repository)

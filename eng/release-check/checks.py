@@ -87,8 +87,8 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         Check("upgrade", Need.TIME, tuple(f"NETCD_NO_BUILD=1 eng/upgrade-check.sh {arguments}" for arguments in (
             *(older_build + release for release in RELEASES), samples.read_last_release())), (*end_to_end, "eng/upgrade-check.sh")),
         on_kubernetes("kubernetes", Need.TIME, ""),
-        Check("undo", Need.TIME, tuple(f"eng/kubernetes.sh {scenario}" for scenario in ("backup", "mistakes etcd", "mistakes netcd")),
-              (*KUBERNETES, "docs/undo.md")),
+        Check("undo", Need.TIME, tuple(f"eng/kubernetes.sh {scenario}" for scenario in (
+            "backup", "mistakes etcd", "mistakes netcd", "trial")), (*KUBERNETES, "docs/undo.md", "docs/trial.md")),
         Check("soak", Need.TIME, run_tests(named("SoakTests", "Faults.KillTests")), end_to_end),
         Check("recover", Need.TIME, run_tests(named("DisasterSampleTests"), "tests/Netcd.Ctl.Tests"),
               list_sources("tests/Netcd.Ctl.Tests")),

@@ -243,7 +243,8 @@ groups:
       description: 'Bring them back with netcdctl recover, or give them up with netcdctl archive dismiss.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdhistoryleftbehind'
   - alert: NetcdBackupGap
-    expr: increase(netcd_backup_gaps_total[1h]) > 0
+    # A member that was down, such as the learner of a trial, can count the gap before its first scrape.
+    expr: increase(netcd_backup_gaps_total[1h]) > 0 or (netcd_backup_gaps_total > 0 and time() - process_start_time_seconds < 3600)
     labels: {severity: warning}
     annotations:
       summary: 'The backup that {{ $labels.instance }} writes has a new gap.'

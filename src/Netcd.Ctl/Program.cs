@@ -8,6 +8,7 @@ using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Migration;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Subtrees;
+using Netcd.Ctl.Tools.Trial;
 using Netcd.Ctl.Tools.Usage;
 using Netcd.Ctl.V2.Keys;
 using Netcd.Ctl.V2.Members;
@@ -31,7 +32,7 @@ internal static class Program
         V2MemberCommands.Group, V2UserCommands.Group, V2RoleCommands.Group, V2AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
         DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, ArchiveCommands.Undo, V2HealthCommand.EndpointGroup,
-        ScrubCommand.Command, CertCommands.Group,
+        ScrubCommand.Command, CertCommands.Group, TrialCommands.Group,
     ];
 
     private static async Task<int> Main(string[] args)

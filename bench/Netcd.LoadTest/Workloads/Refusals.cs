@@ -7,7 +7,7 @@ namespace Netcd.LoadTest.Workloads;
 internal static class Refusals
 {
     private const string V3 = "v3*,cloud*,flood*,disk*,repair,restore*,crowd,costs,kubeday";
-    private const string OfThree = "c*,failover,restart,v3catchup,disk*,repair,kubeday";
+    private const string OfThree = "c*,failover,restart,v3catchup,v3trial,disk*,repair,kubeday";
 
     /// <summary>Returns why a workload cannot run with these options, or null.</summary>
     public static string? Find(string workload, LoadTestOptions options)
@@ -20,6 +20,7 @@ internal static class Refusals
             ?? Refuse(Is("startup,v3scale,v3takeover") && options.MemberCount > 1, "--members", "it times the starts of one member")
             ?? Refuse(!isV3, "--users", "those are users of v3; auth64 has users of v2")
             ?? Refuse(Is("v3auth64,v3login"), "--users", "it sets up its own")
+            ?? Refuse(Is("v3trial"), "--followers", "the voters are etcd members")
             ?? Refuse(Is("v3takeover"), "--users,--backup", "it starts on the directory of another cluster")
             ?? Refuse(Is("v3scale") && options.Steps.Contains("restore"), "--backup", "the step restore leaves the backup's history")
             ?? Refuse(Is("flood*"), "--mtls,--users", "h2load has no client certificate")

@@ -38,6 +38,7 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
             new("alarm", "list and disarm alarms, such as NOSPACE"),
             new("defrag", "shrink an etcd's file; netcd's shrinks by itself"),
             new("downgrade", "lower the cluster version: downgrade validate, then downgrade enable"),
+            new("trial"),
         ]),
         ("Find out what is wrong",
         [
@@ -96,6 +97,9 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "cert add-client alice",
         "cert add-member n2 --initial-cluster n1=https://10.0.0.1:2380,n2=https://10.0.0.2:2380",
         "cert renew",
+        "trial begin --endpoints http://10.0.0.1:2379 --backup-url s3://bucket/prod --dry-run",
+        "trial report --endpoints http://10.0.0.1:2379",
+        "trial end --endpoints http://10.0.0.1:2379",
         "doctor --endpoints http://10.0.0.1:2379",
         "endpoint health",
         "top --sort requests",

@@ -21,14 +21,18 @@ internal static class CertificateFlags
     /// <exception cref="CommandException">A file is unreadable or invalid.</exception>
     public static NetcdClientOptions AddTo(NetcdClientOptions options, Invocation call)
     {
-        var caFile = FileOf(call, "ca-file", "cacert");
+        var (caFile, certificate, key) = FilesOf(call);
         if (caFile.Length > 0)
         {
             SystemProcess.Current.SkipSystemTrustStore();
         }
 
-        return Load(options, caFile, FileOf(call, "cert-file", "cert"), FileOf(call, "key-file", "key"));
+        return Load(options, caFile, certificate, key);
     }
+
+    /// <summary>Returns the paths; each is empty if it is not given.</summary>
+    public static (string Ca, string Certificate, string Key) FilesOf(Invocation call) =>
+        (FileOf(call, "ca-file", "cacert"), FileOf(call, "cert-file", "cert"), FileOf(call, "key-file", "key"));
 
     public static bool HasCertificate(Invocation call) => FileOf(call, "cert-file", "cert").Length > 0;
 

@@ -6,6 +6,7 @@ using Netcd.Host.Tls;
 using Netcd.Logging;
 using Netcd.Platform;
 using Netcd.Raft;
+using Netcd.Server.Compatibility.Checking;
 using Netcd.Server.Memory;
 using Netcd.Tls;
 

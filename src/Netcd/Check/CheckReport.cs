@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Logging;
+using Netcd.Server.Compatibility.Checking;
 
 namespace Netcd.Check;
 
@@ -23,7 +24,7 @@ internal sealed class CheckReport
         foreach (var finding in findings)
         {
             _worst = finding.Level > _worst ? finding.Level : _worst;
-            _text.Append("  ").Append(LabelOf(finding.Level).PadRight(9)).Append(LogLine.EscapeText(finding.Text)).Append('\n');
+            _text.Append("  ").Append(finding.Label.PadRight(9)).Append(LogLine.EscapeText(finding.Text)).Append('\n');
         }
     }
 
@@ -33,13 +34,5 @@ internal sealed class CheckReport
         CheckLevel.Unknown => "The check is incomplete: see the lines with UNKNOWN.\n",
         CheckLevel.Warning => "This member can be swapped. Read the warnings first.\n",
         _ => "This member can be swapped.\n",
-    };
-
-    private static string LabelOf(CheckLevel level) => level switch
-    {
-        CheckLevel.Stop => "STOP",
-        CheckLevel.Unknown => "UNKNOWN",
-        CheckLevel.Warning => "warning",
-        _ => "ok",
     };
 }

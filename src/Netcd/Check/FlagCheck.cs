@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 using Netcd.Flags;
 using Netcd.Logging;
+using Netcd.Server.Compatibility.Checking;
 
 namespace Netcd.Check;
 

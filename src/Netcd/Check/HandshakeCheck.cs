@@ -6,6 +6,7 @@ using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Http.Tls;
 using Netcd.Platform.Tls;
+using Netcd.Server.Compatibility.Checking;
 using Netcd.Tls;
 
 namespace Netcd.Check;

@@ -1,5 +1,6 @@
 using Netcd.Flags;
 using Netcd.Hosting;
+using Netcd.Server.Compatibility.Checking;
 
 namespace Netcd.Check;
 

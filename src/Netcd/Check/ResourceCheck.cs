@@ -1,3 +1,4 @@
+using Netcd.Server.Compatibility.Checking;
 using Netcd.Server.Memory;
 
 namespace Netcd.Check;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Netcd.Configuration;
 using Netcd.Mvcc.Commands;
+using Netcd.Server.Compatibility.Checking;
 
 namespace Netcd.Check;
 

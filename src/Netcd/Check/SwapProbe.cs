@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Server.Compatibility.Checking;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 

@@ -102,6 +102,9 @@ public sealed class DataDirectory : IDisposable
     /// <summary>The histories of a continuous backup that are this cluster's.</summary>
     public BackupTimelineMarkers BackupTimelines => new(_fileSystem, _layout.Member);
 
+    /// <summary>When the comparisons with other members changed their result.</summary>
+    public ComparisonMarkers Comparisons => new(_fileSystem, _layout.Member);
+
     /// <summary>The path of the file with the v3 keys, for messages.</summary>
     public string BackendPath => _backend.FilePath;
 

@@ -11,6 +11,7 @@ using Netcd.Server.Admission;
 using Netcd.Server.Backup;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Applying;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Logging;
@@ -69,7 +70,9 @@ public sealed class V3Components
                 shared.Membership, shared.State.V3Store, Hashes, peers, shared.Proposals, options.RequestTimeout, shared.Logger),
             new HashComparison(
                 shared.Membership, shared.Mixed.Prober, shared.Peers, Store, Hashes.ComputeAsync, peers,
-                () => shared.Scrubber.Status.LastEnd, TryCatchUpAsync, shared.Logger),
+                () => shared.Scrubber.Status.LastEnd, TryCatchUpAsync,
+                new ComparisonRecord(shared.Membership, _directory.Comparisons, new MarkerWriter(write => _inbox.Post(write)), _time),
+                shared.Logger),
             new StateComparison(Sampler, shared.Mixed.Prober, shared.PeerStatuses, Store, TryCatchUpAsync, shared.Logger),
             IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
         Archived = options.Archive is { } archive

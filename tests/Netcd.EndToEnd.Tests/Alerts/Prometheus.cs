@@ -21,6 +21,7 @@ internal sealed class Prometheus : IDisposable
         _cluster = cluster;
         var rules = Regex.Replace(Rules, @"for: (\d+)([mhd])", static time => $"for: {Minutes(time)}s");
         rules = Regex.Replace(rules, @"\[(\d+)([mhd])\]", static time => $"[{Math.Max(30, Minutes(time))}s]");
+        rules = rules.Replace("process_start_time_seconds < 3600", "process_start_time_seconds < 60", StringComparison.Ordinal);
         File.WriteAllText($"{cluster.Folder}/rules.yml", Regex.Replace(rules, @"(predict_linear\(.*, \d+) \* 3600\)", "$1 * 60)"));
         var targets = cluster.Members.Select(
             static member => $"{{targets: ['127.0.0.1:{member.Options.ClientPort}'], labels: {{instance: {member.Name}}}}}");

@@ -44,7 +44,8 @@ tests:
   - {series: 'netcd_backup_is_unreachable', values: '0x30'}
   - {series: 'netcd_backup_is_apart', values: '0x30'}
   - {series: 'netcd_backup_histories_left_behind', values: '0x30'}
-  - {series: 'netcd_backup_gaps_total', values: '1x30'}
+  - {series: 'netcd_backup_gaps_total{instance="old"}', values: '1x30'}
+  - {series: 'process_start_time_seconds{instance="old"}', values: '-7200x30'}
   - {series: 'netcd_network_duplicate_peer{From="a"}', values: '0x30'}
   - {series: 'netcd_disk_scrub_end_timestamp_seconds', values: '0x30'}
   - {series: 'netcd_disk_scrub_interval_seconds', values: '0x30'}
@@ -161,3 +162,11 @@ tests:
         runbook_url: &runbook /user/runbooks.md#netcdmemberdown
     - exp_labels: {job: store, instance: n2, severity: warning}
       exp_annotations: {summary: n2 is down., description: *advice, runbook_url: *runbook}
+- name: a member has found a gap in the backup before its first scrape
+  interval: 1m
+  input_series:
+  - {series: 'netcd_backup_gaps_total{instance="learner"}', values: '_x10 1x90'}
+  - {series: 'process_start_time_seconds{instance="learner"}', values: '_x10 590x90'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="NetcdBackupGap"})', eval_time: 15m, exp_samples: [{labels: '{}', value: 1}]}
+  - {expr: 'ALERTS{alertname="NetcdBackupGap"}', eval_time: 80m, exp_samples: []}

@@ -1,4 +1,5 @@
 using Netcd.Check;
+using Netcd.Server.Compatibility.Checking;
 using Netcd.TestKit.Certificates;
 using Netcd.Tests.Tls;
 

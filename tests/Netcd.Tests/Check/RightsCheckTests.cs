@@ -1,5 +1,6 @@
 using Netcd.Api.V3;
 using Netcd.Check;
+using Netcd.Server.Compatibility.Checking;
 
 namespace Netcd.Tests.Check;
 

@@ -1,6 +1,7 @@
 using Netcd.Check;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Server.Compatibility.Checking;
 using Netcd.Server.Memory;
 
 namespace Netcd.Tests.Check;

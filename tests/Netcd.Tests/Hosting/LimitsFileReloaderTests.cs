@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Text;
 using Netcd.Check;
 using Netcd.Hosting;
+using Netcd.Server.Compatibility.Checking;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Time;
 

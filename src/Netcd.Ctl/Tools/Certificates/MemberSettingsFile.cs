@@ -44,6 +44,9 @@ internal static class MemberSettingsFile
         ];
     }
 
+    /// <summary>Quotes a value for YAML.</summary>
+    public static string Quote(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+
     /// <summary>Returns the keys of a file. Those in a section have its name before a dot.</summary>
     private static IEnumerable<string> KeysOf(string settings)
     {
@@ -79,6 +82,4 @@ internal static class MemberSettingsFile
         urls.GroupBy(url => url.Port)
             .SelectMany(port => port.Any(url => url.ListensEverywhere) ? port.Where(url => url.ListensEverywhere) : port)
             .Select(url => url.ListenUrl).Distinct());
-
-    private static string Quote(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 }

@@ -78,6 +78,17 @@ internal sealed record MemberHealthMetrics
     /// <summary>The size of the used pages of its <c>db</c>.</summary>
     public double? BackendBytes { get; private init; }
 
+    /// <summary>The size of the file <c>db</c>.</summary>
+    public double? DatabaseBytes { get; private init; }
+
+    public double? ResidentBytes { get; private init; }
+
+    /// <summary>The gaps that it has found in the continuous backup since its start.</summary>
+    public double? BackupGaps { get; private init; }
+
+    /// <summary>The samples about its comparisons with peers; netcd only.</summary>
+    public IReadOnlyList<string> HashLines { get; private init; } = [];
+
     /// <summary>The memory in which its files can be cached; netcd on Linux only.</summary>
     public double? PageCacheBytes { get; private init; }
 
@@ -194,6 +205,10 @@ internal sealed record MemberHealthMetrics
             IndexMemoryShare = Number("netcd_mvcc_index_memory_in_bytes") / Number("netcd_mvcc_index_memory_limit_in_bytes"),
             QuotaBytes = Number("etcd_server_quota_backend_bytes"),
             BackendBytes = Number("etcd_mvcc_db_total_size_in_use_in_bytes"),
+            DatabaseBytes = Number("etcd_mvcc_db_total_size_in_bytes"),
+            ResidentBytes = Number("process_resident_memory_bytes"),
+            BackupGaps = Number("netcd_backup_gaps_total"),
+            HashLines = [.. lines.Where(static line => line.StartsWith("netcd_hash_", StringComparison.Ordinal))],
             PageCacheBytes = Number("netcd_page_cache_limit_in_bytes"),
             V3Keys = Number("etcd_debugging_mvcc_keys_total"),
             Revision = Number("etcd_debugging_mvcc_current_revision"),

@@ -22,6 +22,7 @@ import { V3Session } from './v3/session.js';
 import { v3Views } from './v3/views.js';
 
 const views = { v2: { keys: keysView, live: liveView, members: membersView, users: usersView }, v3: v3Views };
+const viewsAtLearner = ['keys', 'members']; // The others need a watch, or a call that only a voter serves.
 const clusterRefreshMs = 3000;
 
 /** What all views share. */
@@ -135,6 +136,10 @@ function show() {
   const [name, ...rest] = v3Name === undefined ? placeNow() : [v3Name];
   const wantedApi = v3Name === undefined ? 'v2' : 'v3';
   const wanted = Object.hasOwn(views[wantedApi], name) ? name : 'keys';
+  if (page.cluster?.isLearner && (wantedApi !== 'v3' || !viewsAtLearner.includes(wanted))) {
+    location.replace(addressOf('v3', wanted === 'members' ? wanted : 'keys'));
+    return;
+  }
   if (view?.name !== wanted || api !== wantedApi) {
     api = wantedApi;
     view?.close?.();
@@ -225,6 +230,7 @@ async function refreshCluster() {
   await looking?.catch(() => {}); // It may have begun before the change that somebody wants to see.
   lookedAt = performance.now();
   looking = readCluster();
+  const wasLearner = Boolean(page.cluster?.isLearner);
   try {
     page.cluster = await looking;
     page.clusterProblem = null;
@@ -233,6 +239,11 @@ async function refreshCluster() {
   }
   looking = null;
   isSlow = false;
+  if (wasLearner !== Boolean(page.cluster?.isLearner)) {
+    document.documentElement.classList.toggle('learner', !wasLearner);
+    page.drawHeader();
+    show();
+  }
   drawWarning();
   whenReleased(header, drawState);
   view?.oncluster?.();
@@ -247,7 +258,7 @@ function drawWarning() {
         : cluster.leader === '' ? t(cluster.reachable < cluster.quorum ? 'bannerNoQuorum' : 'bannerNoLeader', { n: cluster.quorum, reachable: cluster.reachable })
           : isSlow || cluster.isSlow ? t('bannerSlow')
             : api === 'v2' && page.feedState instanceof Error && page.feedState.isLogin ? t(user() ? 'bannerSome' : 'bannerLogin', { user: user() })
-              : cluster.isDamaged ? t('bannerDamaged') : cluster.wasRepaired ? t('bannerRepaired') : '';
+              : cluster.isDamaged ? t('bannerDamaged') : cluster.wasRepaired ? t('bannerRepaired') : cluster.isLearner ? t('bannerLearner') : '';
   if (warning.textContent === text) {
     return; // Said once, not at every look.
   }
@@ -276,8 +287,8 @@ function drawHeader() {
   fill(header,
     h('a', { class: 'skip', href: '#main', onclick: (event) => { event.preventDefault(); main.focus(); } }, t('skip')),
     h('strong', { class: 'brand' }, 'netcd'),
-    h('div', { class: 'apis', role: 'group', 'aria-label': 'API' }, Object.keys(views).map(apiLink)),
-    h('nav', { 'aria-label': t('views') }, Object.keys(views[api] ?? {}).map(tab)),
+    h('div', { class: 'apis needs-voter', role: 'group', 'aria-label': 'API' }, Object.keys(views).map(apiLink)),
+    h('nav', { 'aria-label': t('views') }, Object.keys(views[api] ?? {}).filter((name) => !page.cluster?.isLearner || viewsAtLearner.includes(name)).map(tab)),
     h('a', { class: 'state', href: addressOf(api, 'members') }, t('loading')),
     (user() || page.isAuthOn || page.isV3AuthOn) && h('button', { type: 'button', class: 'quiet', onclick: user() ? leave : askForLogin }, user() ? [t('logOut'), ' ', named(user())] : t('logIn')),
     h('button', { type: 'button', class: 'quiet', onclick: settings }, t('settings')));

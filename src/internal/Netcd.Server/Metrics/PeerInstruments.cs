@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Globalization;
 using Netcd.Raft;
 using Netcd.Server.Counters;
 using Netcd.Transport.Statistics;
@@ -68,6 +69,17 @@ public sealed class PeerInstruments
             "netcd_hash_compared_revision",
             () => member.V3.Corruption.Hashes.Revisions.Select(result => new Measurement<long>(result.Revision, To(result.Member))),
             unit: null, "The revision of the last comparison of hashes with a peer.");
+        meter.CreateObservableGauge(
+            "netcd_hash_compared_timestamp_seconds",
+            () => member.V3.Corruption.Hashes.Record.Latest.Select(
+                static last => new Measurement<long>(last.Time.ToUnixTimeSeconds(), To(last.Peer))),
+            unit: null, "The time of the last comparison of hashes with a peer.");
+        meter.CreateObservableGauge(
+            "netcd_hash_result_timestamp_seconds",
+            () => member.V3.Corruption.Hashes.Record.Changes.Select(static change => new Measurement<long>(
+                change.Time.ToUnixTimeSeconds(), To(change.Peer), new("result", change.Differs ? "different" : "same"),
+                new("revision", change.Revision.ToString(CultureInfo.InvariantCulture)))),
+            unit: null, "On a learner, the time of each comparison of hashes with a peer that had another result than the one before.");
 
         IEnumerable<(MemberId Peer, string Local, string Remote)> ListOtherHistories() =>
         [

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Netcd.LoadTest.Grpc;
 using Netcd.LoadTest.Servers;
+using Netcd.LoadTest.Workloads.V3.Store;
 
 namespace Netcd.LoadTest.Workloads.V3.Scale;
 
@@ -15,27 +16,27 @@ internal static class JoiningStep
     public static void Run(LargeStore store)
     {
         var term = store.Client.ReadStatus().Term;
-        var (second, secondId) = Add(store, isLearner: true);
+        var (second, secondId) = Add(store.Server.Cluster, store.Client, store.Server.Member.Program, isLearner: true);
         WaitUntilJoined(store, "learner joins", second);
-        Change(store, "MemberPromote", ProtoField.Number(field: 1, secondId));
-        var (third, thirdId) = Add(store, isLearner: false);
+        Change(store.Client, "MemberPromote", ProtoField.Number(field: 1, secondId));
+        var (third, thirdId) = Add(store.Server.Cluster, store.Client, store.Server.Member.Program, isLearner: false);
         WaitUntilJoined(store, "third member joins", third);
         store.Add("both join, elections", store.Client.ReadStatus().Term - term);
 
         foreach (var (server, id) in new[] { (third, thirdId), (second, secondId) })
         {
-            Change(store, "MemberRemove", ProtoField.Number(field: 1, id));
+            Change(store.Client, "MemberRemove", ProtoField.Number(field: 1, id));
             server.Member.Dispose();
             server.Member.Wipe();
         }
     }
 
-    private static (BenchServer Server, long Id) Add(LargeStore store, bool isLearner)
+    /// <summary>Adds a member through a client of the cluster, and starts it.</summary>
+    public static (BenchServer Server, long Id) Add(ServerCluster cluster, StoreClient client, ServerProgram program, bool isLearner)
     {
-        var cluster = store.Server.Cluster;
-        var member = cluster.Processes.CreateMember(store.Server.Member.Program);
+        var member = cluster.Processes.CreateMember(program);
         byte[] request = [.. ProtoField.Text(field: 1, member.Options.PeerUrl), .. ProtoField.Number(field: 2, isLearner ? 1 : 0)];
-        var response = Change(store, "MemberAdd", request);
+        var response = Change(client, "MemberAdd", request);
         cluster.Processes.Join(member);
         return (new BenchServer(cluster, member), ProtoField.Find(ProtoField.Find(response, field: 2).Bytes, field: 1).Number);
     }
@@ -50,13 +51,13 @@ internal static class JoiningStep
         store.Add($"{name}, most own memory of the leader MB", leaderMB);
     }
 
-    private static byte[] Change(LargeStore store, string method, byte[] request)
+    private static byte[] Change(StoreClient client, string method, byte[] request)
     {
         for (var clock = Stopwatch.StartNew(); ; Thread.Sleep(RetryInterval))
         {
             try
             {
-                return store.Client.Send($"Cluster/{method}", request);
+                return client.Send($"Cluster/{method}", request);
             }
             catch (InvalidOperationException) when (clock.Elapsed < RefusalTimeMax)
             {

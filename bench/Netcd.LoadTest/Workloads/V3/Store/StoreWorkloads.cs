@@ -12,5 +12,6 @@ internal static class StoreWorkloads
         new RevokeWorkload(),
         new TrickleWorkload(options.ValueBytes),
         new ScaleWorkload(options),
+        new TrialWorkload(options),
     ];
 }

@@ -37,7 +37,8 @@ async function ownAccount() {
   try {
     const { body } = await request('GET', 'netcd/members');
     const { leader, voters, quorum, reachableVoters: reachable, mayLose, members } = body;
-    return { leader, voters, quorum, reachable, mayLose, members, isDamaged: body.self?.damaged, wasRepaired: body.self?.repaired };
+    const isLearner = members.some(({ id, role }) => id === body.self?.id && role === 'learner');
+    return { leader, voters, quorum, reachable, mayLose, members, isLearner, isDamaged: body.self?.damaged, wasRepaired: body.self?.repaired };
   } catch (failure) {
     if (failure.status === 404) {
       return null;

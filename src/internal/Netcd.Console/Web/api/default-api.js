@@ -3,8 +3,12 @@ import { request } from './client.js';
 import { prefixRange } from './v3/bytes.js';
 import { isV3Error } from './v3/gateway.js';
 import { countKeys } from './v3/kv.js';
+import { isAtLearner } from './v3/range.js';
 
-/** Returns v3 if it has keys. Otherwise v2 if that has keys, needs a login, or is the only API. @returns {Promise<'v2' | 'v3'>} */
+/**
+ * Returns v3 if it has keys, and at a learner. Otherwise v2 if that has keys, needs a login, or is the only API.
+ * @returns {Promise<'v2' | 'v3'>}
+ */
 export async function findDefaultApi() {
   try {
     if ((await countKeys([prefixRange('')], '')).count > 0) {
@@ -14,6 +18,9 @@ export async function findDefaultApi() {
     if (!isV3Error(error, 'guest', 'denied')) {
       return 'v2';
     }
+  }
+  if (isAtLearner()) {
+    return 'v3';
   }
   try {
     return (await request('GET', 'v2/keys/', {})).body.node.nodes ? 'v2' : 'v3';

@@ -47,6 +47,7 @@ export default {
 
   // What is wrong with the cluster
   bannerUnreachable: 'This member is unreachable. What you see may be stale, and writes fail until it is back.',
+  bannerLearner: 'This member is a learner. It shows its own copy of the keys, which you cannot change here. Reload the page to see later writes.',
   bannerDamaged: 'This member has damaged files. Its log says whether it is repairing them.',
   bannerRepaired: 'This member has repaired damaged files within the last day. Check its disk.',
   bannerSlow: 'This member responds slowly. Wait for each write to finish before the next one.',

@@ -9,6 +9,7 @@ export default {
   v3Error_future: 'This revision does not exist yet. Choose an earlier one.',
   v3Error_noSpace: 'The quota is used up (NOSPACE alarm). See Storage.',
   v3Error_noLease: 'This lease does not exist, or has expired.',
+  v3Error_learner: 'This member is a learner, which cannot do that. Ask a voter.',
   v3Error_timeout: 'The request timed out, or there is no leader. A write may still be applied: check before you retry.',
   v3Error_notServed: 'This member does not serve v3 as JSON. See --enable-v3 and --enable-grpc-gateway.',
   v3Error_other: 'The server rejected the request: {text}',

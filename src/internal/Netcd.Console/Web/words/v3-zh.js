@@ -9,6 +9,7 @@ export default {
   v3Error_future: '此修订版本尚不存在。请选择较早的版本。',
   v3Error_noSpace: '配额已用尽（NOSPACE 告警）。请查看“存储”。',
   v3Error_noLease: '此租约不存在或已过期。',
+  v3Error_learner: '此成员是学习者，无法执行该操作。请改用有投票权的成员。',
   v3Error_timeout: '请求超时或没有领导者。写入仍可能生效：请先检查再重试。',
   v3Error_notServed: '此成员未以 JSON 提供 v3。请查看 --enable-v3 和 --enable-grpc-gateway。',
   v3Error_other: '服务器拒绝了请求：{text}',

@@ -44,6 +44,7 @@ export default {
   daysHours: '{days} 天 {hours} 小时',
 
   bannerUnreachable: '此成员没有响应。您看到的内容可能已过时；在它恢复之前无法进行任何修改。',
+  bannerLearner: '此成员是学习者。这里显示它自己的键副本，无法修改。刷新页面可查看之后的写入。',
   bannerDamaged: '此成员有文件损坏。是否正在修复，请查看其日志。',
   bannerRepaired: '此成员在过去一天内修复过损坏的文件。请检查其磁盘。',
   bannerSlow: '此成员响应缓慢。请等待每次修改完成后再进行下一次。',

@@ -23,6 +23,7 @@ internal sealed class HashComparison(
     PeerHashes peers,
     Func<DateTimeOffset?> readScrubEnd,
     Func<CancellationToken, Task<bool>> tryCatchUp,
+    ComparisonRecord record,
     ILogger logger)
 {
     /// <summary>A compaction between the two hashes makes an attempt fail.</summary>
@@ -39,6 +40,8 @@ internal sealed class HashComparison(
     public IEnumerable<(MemberId Member, long Revision)> Revisions => _results
         .Where(result => membership.Current.Members.ContainsKey(result.Key))
         .Select(static result => (result.Key, result.Value.Revision));
+
+    public ComparisonRecord Record => record;
 
     /// <inheritdoc cref="StateComparison.Differs"/>
     public bool? Differs(MemberId peer) => _results.TryGetValue(peer, out var last) ? last.Differs : null;
@@ -105,6 +108,7 @@ internal sealed class HashComparison(
         }
 
         _attemptsLeft.Remove(other.Id);
+        record.Add(other.Id, revision, differs: difference is not null);
         _results[other.Id] = (revision, difference is not null);
     }
 }

@@ -13,6 +13,7 @@ const errorKinds = Object.entries({
   future: /required revision is a future revision/,
   noSpace: /database space exceeded/,
   noLease: /requested lease not found/,
+  learner: /not supported for learner/,
   timeout: /request timed out|no leader/,
   notServed: /^(404 page )?not found$/i,
 });

@@ -1,23 +1,28 @@
-// Reads keys through the leader, or from this member alone if there is none.
+// Reads keys through the leader, or from this member alone if there is none, or if it is a learner.
 import { call, isV3Error } from './gateway.js';
 
 let wasLocal = false;
+let wasAtLearner = false;
 
 /** Whether no leader confirmed the last read, so that the cluster may have newer keys. */
 export const mayBeOld = () => wasLocal;
+
+/** Whether the last read found this member to be a learner. */
+export const isAtLearner = () => wasAtLearner;
 
 /** @param {object} request @param {AbortSignal} [signal] @returns {Promise<any>} */
 export async function readRange(request, signal) {
   try {
     const response = await call('kv/range', request, { signal, requiresLeader: true }); // Fails at once without one.
-    wasLocal = false;
+    [wasLocal, wasAtLearner] = [false, false];
     return response;
   } catch (error) {
-    if (!isV3Error(error, 'timeout')) {
+    if (!isV3Error(error, 'timeout', 'learner')) {
       throw error;
     }
+    wasAtLearner = isV3Error(error, 'learner');
   }
   const response = await call('kv/range', { ...request, serializable: true }, { signal });
-  wasLocal = true;
+  wasLocal = !wasAtLearner; // A learner has a banner of its own.
   return response;
 }

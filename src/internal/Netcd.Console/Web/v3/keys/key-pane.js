@@ -2,6 +2,7 @@
 import { formatKey, prefixRange } from '../../api/v3/bytes.js';
 import { get } from '../../api/v3/kv.js';
 import { formatId } from '../../api/v3/leases.js';
+import { isAtLearner } from '../../api/v3/range.js';
 import { hasSigns } from '../../parts/element.js';
 import { isPressed } from '../../parts/press.js';
 import { addressOf } from '../address.js';
@@ -104,14 +105,15 @@ export class KeyPane {
         [t('version'), number(kv.version)],
         [t('modRevision'), number(kv.modRevision)],
         [t('createRevision'), number(kv.createRevision)],
-        kv.lease && [t('lease'), h('a', { href: addressOf('leases', { lease: formatId(kv.lease) }) }, formatId(kv.lease))],
+        kv.lease && [t('lease'), isAtLearner() ? formatId(kv.lease)
+          : h('a', { href: addressOf('leases', { lease: formatId(kv.lease) }) }, formatId(kv.lease))],
       ]),
       this.revision !== 0 && h('div', { class: 'actions' }, restoreButton(kv)),
       this.revision === 0 && h('div', { class: 'actions' },
         button(t('edit'), () => this.#edit(kv), 'primary writes'),
         button(t('copy'), () => askToCopy(source), 'writes'),
         button(t('rename'), () => askToRename(source), 'writes'),
-        button(t('export'), () => askToExport(source)),
+        button(t('export'), () => askToExport(source), 'needs-voter'),
         button(t('delete'), () => askToDelete(kv), 'danger writes')),
       isEncrypted(kv.value) && hint(t('encryptedObject')),
       hasSigns(asText(kv.value)?.replaceAll('\r\n', '\n') ?? '') && hint(t('hasSigns')),

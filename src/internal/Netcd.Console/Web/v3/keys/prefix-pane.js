@@ -56,11 +56,12 @@ export class PrefixPane {
       refill(element, head,
         scope.length > 0 && facts([[t('keys'), number(counted.count)], [t('revision'), number(counted.revision)]]),
         revision !== 0 && counted.count > 0 && h('div', { class: 'actions' },
-          button(t('export'), () => askToExport(source)), button(t('putBack'), () => askToUndo(scope, prefix, revision), 'writes')),
+          button(t('export'), () => askToExport(source), 'needs-voter'),
+          button(t('putBack'), () => askToUndo(scope, prefix, revision), 'writes')),
         revision === 0 && h('div', { class: 'actions' },
           button(t('createTitle'), () => askToCreate(prefix), 'primary writes'),
           button(t('import'), () => askToImport(prefix), 'writes'),
-          counted.count > 0 && button(t('export'), () => askToExport(source)),
+          counted.count > 0 && button(t('export'), () => askToExport(source), 'needs-voter'),
           prefix !== '' && counted.count > 0 && button(t('copy'), () => askToCopy(source), 'writes'),
           prefix !== '' && counted.count > 0 && button(t('rename'), () => askToRename(source), 'writes'),
           prefix !== '' && counted.count > 0 && button(t('delete'), () => askToDeletePrefix(prefix), 'danger writes'),
@@ -79,7 +80,7 @@ export class PrefixPane {
     return [
       hint(t('v3Empty')),
       h('pre', { class: 'command', tabindex: 0 }, 'ETCDCTL_API=3 netcdctl put /greeting hello'),
-      h('p', null, h('a', { href: '#/keys/' }, t('lookAtV2'))),
+      h('p', { class: 'needs-voter' }, h('a', { href: '#/keys/' }, t('lookAtV2'))),
     ];
   }
 }

@@ -1,7 +1,7 @@
-namespace Netcd.Check;
+namespace Netcd.Server.Compatibility.Checking;
 
 /// <summary>How a finding affects the swap, from harmless to worst.</summary>
-internal enum CheckLevel
+public enum CheckLevel
 {
     Ok,
     Warning,
@@ -13,9 +13,17 @@ internal enum CheckLevel
     Stop,
 }
 
-/// <summary>One line of the report of <c>netcd check</c>.</summary>
-internal sealed record CheckFinding(CheckLevel Level, string Text)
+/// <summary>One line of the report of <c>netcd check</c> or <c>netcdctl trial report</c>.</summary>
+public sealed record CheckFinding(CheckLevel Level, string Text)
 {
+    public string Label => Level switch
+    {
+        CheckLevel.Stop => "STOP",
+        CheckLevel.Unknown => "UNKNOWN",
+        CheckLevel.Warning => "warning",
+        _ => "ok",
+    };
+
     public static CheckFinding Ok(string text) => new(CheckLevel.Ok, text);
 
     public static CheckFinding Warning(string text) => new(CheckLevel.Warning, text);

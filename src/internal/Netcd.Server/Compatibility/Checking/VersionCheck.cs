@@ -1,14 +1,13 @@
-using Netcd.Configuration;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Compatibility.Versions;
 
-namespace Netcd.Check;
+namespace Netcd.Server.Compatibility.Checking;
 
 /// <summary>Applies the version rules to the members, and describes the rollback.</summary>
 /// <param name="members">All members, this one included.</param>
 /// <param name="stored">The version of the data directory; null if it has none.</param>
-internal sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? stored)
+public sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? stored)
 {
     private const string Back = "stop netcd and start";
 
@@ -19,16 +18,16 @@ internal sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version?
     /// <summary>What the running members say wins: a restored directory still has the version of its origin.</summary>
     private readonly Version? _cluster = members.Max(static member => member.ClusterVersion) ?? stored;
 
-    /// <inheritdoc cref="BackendProbe.DowngradeTarget"/>
+    /// <summary>The version to which a downgrade is in progress, or null.</summary>
     public Version? DowngradeTarget { get; init; }
 
     /// <summary>Whether the flags leave the v2 API on.</summary>
     public bool ServesV2 { get; init; } = true;
 
-    /// <inheritdoc cref="DirectoryProbe.UsesV2"/>
+    /// <summary>Whether the cluster has v2 data.</summary>
     public bool UsesV2 { get; init; }
 
-    /// <inheritdoc cref="Server.Options.MemberOptions.StandsFor"/>
+    /// <inheritdoc cref="Options.MemberOptions.StandsFor"/>
     public ReportedVersion? StandsFor { get; init; }
 
     private bool IsTooNew => _cluster > Newest || stored > Newest;
@@ -102,7 +101,7 @@ internal sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version?
             yield return CheckFinding.Warning(UsesV2
                 ? $"the v2 data closes that way at once. To open it again, {V2Rollback.HowToOpen}"
                 : "v2 writes are refused until every member is a netcd. The first v2 write closes that way, until all v2 data is deleted "
-                    + $"(give {EtcdFlags.EnableV2}=false to rule it out)");
+                    + "(give --enable-v2=false to rule it out)");
         }
     }
 

@@ -1,9 +1,9 @@
-namespace Netcd.Check;
+namespace Netcd.Server.Compatibility.Checking;
 
 /// <summary>A member of the cluster, and what it reports on its peer port.</summary>
 /// <param name="Id">Its ID, in hexadecimal; empty if unknown.</param>
 /// <param name="PeerUrls">Its peer URLs.</param>
-internal sealed record ProbedMember(string Id, IReadOnlyList<string> PeerUrls)
+public sealed record ProbedMember(string Id, IReadOnlyList<string> PeerUrls)
 {
     /// <summary>Empty if unknown.</summary>
     public string Name { get; init; } = "";

@@ -1,0 +1,129 @@
+using System.Text;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Server.Repair;
+
+namespace Netcd.Ctl.Tools.Trial;
+
+/// <summary><c>trial begin</c>: writes the learner's configuration file and adds the learner, unless that was done before.</summary>
+internal static class BeginCommand
+{
+    private const string Costs =
+        """
+        While the learner is a member:
+          - By default etcd allows one learner, so "kubeadm join --control-plane" fails, and so does a new Talos control plane node.
+          - "etcdctl endpoint health --cluster" fails, as with any learner, and Talos refuses to upgrade a control plane node.
+          - Patroni may switch to the learner, which refuses its requests. Set use_proxies: true in Patroni's etcd3 section first.
+          - While the learner is down, "kubeadm upgrade" can fail, and an upgrade of etcd does not raise the cluster version.
+          - etcd's periodic corruption checks, if they are on, include the learner. A difference then raises the CORRUPT alarm.
+          - The learner asks each etcd member for a hash, for which that member reads its whole database.
+
+        """;
+
+    /// <summary>etcd adds no member until all voters have been connected for 5 s.</summary>
+    private static readonly TimeSpan UnhealthyWaitMax = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
+
+    public static async Task<int> RunAsync(Invocation call, TrialCluster cluster)
+    {
+        var (output, isDryRun) = (call.Console.Output, call.Flags.Switch("dry-run"));
+        var settings = await LearnerSettings.OfAsync(call, cluster);
+        var path = LearnerSettings.PathOf(call, "config-file");
+        var learner = cluster.Learners.FirstOrDefault(member => member.Entry.PeerURLs.Contains(settings.Peer.Url));
+        await BeginChecks.CheckClusterAsync(cluster);
+        if (learner is null)
+        {
+            BeginChecks.CheckUnused(cluster, settings);
+        }
+        else if (learner.Entry.Name.Length > 0 && learner.Name != settings.Name)
+        {
+            throw TrialCommands.Refusal($"the learner at {settings.Peer.Url} is called {learner.Name}, but --name is {settings.Name}");
+        }
+
+        await BeginChecks.CheckCertificatesAsync(cluster, settings);
+        BeginChecks.CheckBackup(call, settings);
+        var (text, existing) = (settings.Format(cluster), Read(path));
+        if (learner is null && existing is not null && existing != text)
+        {
+            throw TrialCommands.Error($"{path} exists, and has other settings. Give another --config-file");
+        }
+
+        Print($"Cluster {cluster.Id:x} is healthy: {string.Join(", ", cluster.Voters.Select(Describe))}.");
+        output.Write(learner is null ? Costs.ReplaceLineEndings("\n") : "");
+        if (existing is not null)
+        {
+            Print(existing == text ? $"{path} is up to date." : $"{path} has other settings than these flags, and is left as it is.");
+        }
+        else if (isDryRun)
+        {
+            Print($"Would write {path}:");
+            Array.ForEach(text.TrimEnd().Split('\n'), line => Print($"  {line}"));
+        }
+        else
+        {
+            Write(path, text);
+            Print($"Wrote {path}.");
+        }
+
+        await output.FlushAsync();
+        Print(learner is not null ? $"The learner {learner.Id} at {settings.Peer.Url} is already a member."
+            : isDryRun ? $"Would add a learner at {settings.Peer.Url}. Nothing was changed."
+            : $"Added the learner {await AddAsync(call, cluster, settings.Peer.Url):x} at {settings.Peer.Url}.");
+        if (!isDryRun && learner?.Probe is null)
+        {
+            Print($"Start it with: netcd --config-file {DamageAdvice.Quote(path)}");
+        }
+
+        return ExitCode.Success;
+
+        void Print(string line) => output.WriteLine(SingleLine.Escape(line));
+    }
+
+    private static string Describe(TrialMember voter) => $"{voter.Name} (etcd {voter.Probe?.Version.Server})";
+
+    private static async Task<ulong> AddAsync(Invocation call, TrialCluster cluster, string peerUrl)
+    {
+        var startedAt = call.Clock.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return (await cluster.Client.Members.AddAsync(new MemberAddRequest { PeerURLs = { peerUrl }, IsLearner = true })).Member.ID;
+            }
+            catch (NetcdV3Exception refused) when (refused.Message.Contains("unhealthy cluster", StringComparison.Ordinal)
+                && call.Clock.GetElapsedTime(startedAt) < UnhealthyWaitMax)
+            {
+                await Task.Delay(RetryInterval, call.Clock);
+            }
+        }
+    }
+
+    private static string? Read(string path)
+    {
+        try
+        {
+            return Path.Exists(path) ? File.ReadAllText(path) : null;
+        }
+        catch (Exception problem) when (OutputFile.IsFailure(problem))
+        {
+            throw TrialCommands.Error($"--config-file cannot be read: {problem.Message.TrimEnd('.')}");
+        }
+    }
+
+    private static void Write(string path, string text)
+    {
+        try
+        {
+            using var file = OutputFile.Create(path);
+            file.Stream.Write(Encoding.UTF8.GetBytes(text));
+            file.Stream.Flush();
+            file.Commit();
+        }
+        catch (Exception problem) when (OutputFile.IsFailure(problem))
+        {
+            throw TrialCommands.Error($"--config-file cannot be written, so no learner was added: {problem.Message.TrimEnd('.')}");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using Netcd.EndToEnd.Tests.Cluster;
+using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.EndToEnd.Tests.Trial;
+
+/// <summary>The commands of <c>netcdctl trial</c>, with real etcd members.</summary>
+[Collection(ClusterCollection.Name)]
+public sealed class TrialTests
+{
+    [Fact]
+    public async Task A_trial_with_certificates_and_users_begins_once_survives_a_kill_and_leaves_the_cluster_as_it_was()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 1) with
+        {
+            CertificatesBy = TestServers.Netcdctl,
+            HasUsers = true,
+            ExtraFlags = ["--bcrypt-cost=4", "--quota-backend-bytes=5000000000"],
+        });
+        using var site = new TrialSite(cluster);
+        var members = await site.SucceedAsync("member", "list");
+
+        AssertRefused(await site.BeginAsync(), "Give --server-cert-file and --server-key-file");
+        AssertRefused(await site.BeginAsync(site.CertificateFlags[..^1]), "Check --peer-ca-file");
+        var dryRun = TrialSite.Succeeded(await site.BeginAsync([.. site.CertificateFlags, "--dry-run"]));
+        Assert.Matches("(?s)kubeadm join.*Patroni.*enable-v2: false.*quota-backend-bytes: 5000000000.*Would add a learner", dryRun);
+        Assert.False(File.Exists(site.ConfigFile));
+        Assert.Equal(members, await site.SucceedAsync("member", "list"));
+
+        Assert.Contains("Added the learner", TrialSite.Succeeded(await site.BeginAsync(site.CertificateFlags)), StringComparison.Ordinal);
+        site.StartLearner();
+        await site.WaitForLogAsync("published ");
+        Assert.Matches("is up to date.\n.* is already a member.\n$", TrialSite.Succeeded(await site.BeginAsync(site.CertificateFlags)));
+
+        await site.KillLearnerAsync();
+        await site.SucceedAsync("put", "app/key", "written while it was down");
+        AssertRefused(await site.RunAsync("trial", "report"), "the learner netcd-trial does not respond");
+        site.StartLearner();
+        var (report, status) = await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
+        Assert.Equal((0, "2"), (status, $"{report["members"]![0]!["lastCompared"]!["revision"]}"));
+
+        await site.SucceedAsync("put", "app/last", "written just before the end");
+        Assert.Contains("contains all writes", await site.SucceedAsync("trial", "end"), StringComparison.Ordinal);
+        await site.Learner.WaitForExitAsync();
+        Assert.Equal(members, await site.SucceedAsync("member", "list"));
+        Assert.Contains("no trial to end", await site.SucceedAsync("trial", "end"), StringComparison.Ordinal);
+        Assert.Matches(@"\(revision 3,", await site.SucceedAsync("archive", "verify", $"--backup-url={site.Backup}"));
+        AssertRefused(await site.BeginAsync(site.CertificateFlags), "contains a member");
+    }
+
+    /// <summary>The etcd that is asked rejects a transaction with a future range, while the other members apply its put.</summary>
+    [Fact]
+    public async Task The_report_names_a_planted_difference_and_remembers_it_after_a_restart()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(TestServers.Etcd, members: 1));
+        using var site = new TrialSite(cluster);
+        var etcd = cluster.Members[0];
+        TrialSite.Succeeded(await site.BeginAsync());
+        await etcd.PutV3Async("same", "value");
+        Assert.Null(await etcd.TryCallAsync(
+            "kv/txn", """{"success":[{"request_range":{"key":"aw==","revision":99}},{"request_put":{"key":"cGxhbnRlZA=="}}]}"""));
+        await etcd.PutV3Async("later", "secret");
+        site.StartLearner();
+        await site.WaitForLogAsync("DATA INCONSISTENCY");
+
+        var (report, status) = await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "stop");
+        var text = await site.RunAsync("trial", "report");
+
+        Assert.Equal((5, 5), (status, text.Status));
+        Assert.Null(report["members"]![0]!["equalSince"]);
+        Assert.Equal(
+            """[{"key":"later","difference":"is missing in netcd"},{"key":"planted","difference":"is missing in etcd"}]""",
+            report["members"]![0]!["differentKeys"]!.ToJsonString());
+        Assert.Matches("(?s)STOP +n1: the key planted is missing in etcd\n.*Do not swap", text.Output);
+        Assert.DoesNotContain("secret", text.Output, StringComparison.Ordinal);
+
+        await site.KillLearnerAsync();
+        site.StartLearner();
+        var (restarted, _) = await site.WaitForReportAsync(static _ => true);
+        Assert.Equal("stop", $"{restarted["verdict"]}");
+        Assert.Equal(report["members"]![0]!["differences"]!.ToJsonString(), restarted["members"]![0]!["differences"]!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task What_cannot_work_is_refused_before_any_change_and_the_end_removes_only_the_learner_of_the_trial()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Etcd, members: 1));
+        using var site = new TrialSite(cluster);
+        var etcd = cluster.Members[0];
+        var members = await site.SucceedAsync("member", "list");
+
+        AssertRefused(await site.BeginAsync("--backup-url="), "--backup-url is missing");
+        AssertRefused(await site.BeginAsync("--backup-key-file=/missing"), "/missing");
+        AssertRefused(await site.BeginAsync("--peer-url=10.0.0.4"), "is not one URL");
+        AssertRefused(await site.BeginAsync($"--client-url={etcd.Options.ClientUrl}"), "cannot listen");
+        AssertRefused(await site.BeginAsync($"--config-file={cluster.Folder}/missing/trial.yml"), "no learner was added");
+        AssertRefused(await site.RunAsync("trial", "end", "--name=n1"), "is a voter");
+        Assert.Equal(members, await site.SucceedAsync("member", "list"));
+
+        TrialSite.Succeeded(await site.BeginAsync());
+        Assert.Contains("enable-v2: true", await File.ReadAllTextAsync(site.ConfigFile), StringComparison.Ordinal);
+        AssertRefused(await site.BeginAsync($"--peer-url=http://127.0.0.1:{FreePorts.Take()}"), "is already a learner");
+        AssertRefused(await site.RunAsync("trial", "end"), $"give --peer-url {site.PeerUrl}");
+        await site.SucceedAsync("trial", "end", $"--peer-url={site.PeerUrl}");
+
+        await etcd.PutV3Async("k3s/apiaddresses", "[]");
+        AssertRefused(await site.BeginAsync(), "It promotes every learner");
+        Assert.Equal(members, await site.SucceedAsync("member", "list"));
+    }
+
+    private static void AssertRefused(ChildProcess.ExitResult run, string reason) =>
+        Assert.True(run.Status != 0 && run.Errors.Contains(reason, StringComparison.Ordinal), $"No \"{reason}\" in {run}");
+}

@@ -363,6 +363,22 @@ public sealed class DoctorTests
         Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitUnhealthy, level, text); // The mock has no healthy voter.
     }
 
+    [Theory]
+    [InlineData(4997, "ok", "Member two is a learner, and lacks 3 of the leader's entries")]
+    [InlineData(17, "warning", "Member two still catches up")]
+    public async Task Under_an_etcd_leader_a_learner_is_judged_by_its_applied_index(int applied, string level, string text)
+    {
+        using var one = new MockMember("a1") { Metrics = "etcd_server_is_leader 1\netcd_server_proposals_committed_total 5000" };
+        using var two = new MockMember("b2")
+        {
+            IsHealthy = false,
+            Metrics = $"etcd_server_has_leader 1\netcd_server_is_learner 1\netcd_server_proposals_applied_total {applied}",
+        };
+        one.Members = [MockMember.Member("a1", "one", one.Url), MockMember.Member("b2", "two", two.Url)];
+
+        Expect(await Netcdctl.RunAtAsync(one.Url, "doctor"), ExitHealthy, level, text); // It does not count as a voter.
+    }
+
     [Fact]
     public async Task A_scrub_that_never_ends_is_a_fault()
     {

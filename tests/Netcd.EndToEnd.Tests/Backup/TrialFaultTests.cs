@@ -167,7 +167,8 @@ public sealed class TrialFaultTests(ITestOutputHelper output) : IDisposable
         Assert.Equal("", await _site.SucceedAsync("alarm", "list"));
     }
 
-    private bool HasLogged(string text, int logStart = 0) => _site.Learner.Errors[logStart..].Contains(text, StringComparison.OrdinalIgnoreCase);
+    private bool HasLogged(string text, int logStart = 0) =>
+        _site.Learner.Errors[logStart..].Contains(text, StringComparison.OrdinalIgnoreCase);
 
     private Task<string> WriteUntilAsync(string what, Func<bool> condition, int keysPerWrite = 1) => Poll.UntilAsync(
         what,

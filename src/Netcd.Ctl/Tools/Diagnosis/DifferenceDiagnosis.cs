@@ -17,4 +17,13 @@ internal static class DifferenceDiagnosis
                 + string.Join(", ", peers.Select(MemberDiagnosis.NameOf)),
             "Its log says what differs, after DATA INCONSISTENCY.",
             Alert.NetcdKeysDiffer);
+
+    /// <summary>A learner refuses to send a hash to a client, so this reports the comparisons that it has made itself.</summary>
+    public static IEnumerable<Finding> CheckLearner(string name, MemberHealthMetrics metrics, IReadOnlyList<ClusterMember> members)
+    {
+        var equal = members.Where(peer => metrics.EqualPeers.Contains(peer.Id)).Select(MemberDiagnosis.NameOf).ToList();
+        return metrics.IsLearner == true && equal.Count > 0
+            ? [new(FindingLevel.Good, $"Learner {name} had the same hash or sample as {string.Join(", ", equal)} when it last compared")]
+            : [];
+    }
 }

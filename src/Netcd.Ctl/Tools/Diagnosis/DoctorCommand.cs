@@ -87,17 +87,28 @@ internal static class DoctorCommand
     {
         var members = seeds[0].Members;
         var examined = await new MemberSearch(options, seeds).RunAsync();
-        var checks = await Task.WhenAll(members.Zip(examined, (member, found) => CheckMemberAsync(options, member, found, seeds[0])));
-        findings.AddRange(checks.SelectMany(check => check));
         MemberProbeResult[] reached = [.. examined.Select(member => member.Response).OfType<MemberProbeResult>()];
+
+        // The v2 member list of an etcd does not mark learners.
+        var learners = reached.Where(member => member.Metrics.IsLearner == true).Select(member => member.MemberId).OfType<string>();
+        var seed = seeds[0] with { Learners = [.. seeds[0].Learners.Union(learners)] };
+        var commitIndex = reached.FirstOrDefault(member => member.Metrics.IsLeader == true)?.Metrics.CommitIndex;
+        var checks = await Task.WhenAll(
+            members.Zip(examined, (member, found) => CheckMemberAsync(options, member, found, seed, commitIndex)));
+        findings.AddRange(checks.SelectMany(check => check));
         findings.AddRange(HistoryDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
         findings.AddRange(DuplicateDiagnosis.CheckReports(members, [.. examined.Select(member => member.Response?.Metrics)]));
         findings.AddRange(DifferenceDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
 
-        bool?[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seeds[0])).Select(pair => pair.Second.IsHealthy)];
+        bool?[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seed)).Select(pair => pair.Second.IsHealthy)];
         findings.Add(CheckQuorum(voters, isAnyDown: examined.Any(member => member is { Response: null, IsHealthy: false })));
 
-        string[] versions = [.. reached.Where(member => member.IsProgramKnown).Select(member => member.VersionText).Distinct()];
+        var isTrial = MixedClusterDiagnosis.IsTrial(reached);
+        string[] versions =
+        [
+            .. reached.Where(member => member.IsProgramKnown && !(isTrial && member.Netcd is not null))
+                .Select(member => member.VersionText).Distinct(),
+        ];
         if (versions.Length > 1)
         {
             findings.Add(new(
@@ -111,6 +122,7 @@ internal static class DoctorCommand
             .. members.Zip(examined).Where(pair => pair.Second.Response is not null)
                 .Select(pair => (MemberDiagnosis.NameOf(pair.First), pair.Second.Response!)), // Just filtered.
         ];
+        findings.AddRange(named.SelectMany(member => DifferenceDiagnosis.CheckLearner(member.Name, member.Probe.Metrics, members)));
         findings.AddRange(MixedClusterDiagnosis.Check(reached));
         findings.AddRange(SettingsDiagnosis.Check(named));
         findings.AddRange(BackupDiagnosis.Check([.. examined.Select(member => member.Response?.Metrics).OfType<MemberHealthMetrics>()]));
@@ -118,16 +130,16 @@ internal static class DoctorCommand
         findings.AddRange(await V3Diagnosis.CheckAsync(options, [.. named.Where(member => member.Probe.ServesV3)]));
         findings.AddRange(PrefixDiagnosis.CheckQuotas(reached.Select(member => member.Metrics)));
         findings.AddRange(await PrefixDiagnosis.NameLargestAsync(options, reached));
-        return [.. members.Zip(examined, (member, result) => new ExaminedMember(member, IsVoter(member, seeds[0]), result.Response))];
+        return [.. members.Zip(examined, (member, result) => new ExaminedMember(member, IsVoter(member, seed), result.Response))];
     }
 
     private static async Task<List<Finding>> CheckMemberAsync(
-        NetcdClientOptions options, ClusterMember member, MemberSearch.Result found, SeedEndpoint seed)
+        NetcdClientOptions options, ClusterMember member, MemberSearch.Result found, SeedEndpoint seed, double? commitIndex)
     {
         List<Finding> findings = [.. MemberDiagnosis.CheckEntry(member, IsVoter(member, seed), seed.Members), .. found.Findings];
         if (found.Response is { } response)
         {
-            findings.AddRange(MemberDiagnosis.CheckProbe(member, response));
+            findings.AddRange(MemberDiagnosis.CheckProbe(member, response, commitIndex));
             findings.AddRange(GuardDiagnosis.Check(MemberDiagnosis.NameOf(member), response.Metrics));
             findings.AddRange(BackupDiagnosis.CheckMember(MemberDiagnosis.NameOf(member), response.Metrics));
             findings.AddRange(await CertificateDiagnosis.CheckMemberAsync(options, MemberDiagnosis.NameOf(member), response));

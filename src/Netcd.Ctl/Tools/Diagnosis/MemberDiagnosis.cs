@@ -47,11 +47,15 @@ internal static class MemberDiagnosis
     }
 
     /// <summary>Checks the result of probing the member.</summary>
-    public static IEnumerable<Finding> CheckProbe(ClusterMember member, MemberProbeResult probe)
+    /// <param name="member">The member.</param>
+    /// <param name="probe">Its responses.</param>
+    /// <param name="commitIndex">That of the leader, if it is known. An etcd leader does not report how far a learner lags.</param>
+    public static IEnumerable<Finding> CheckProbe(ClusterMember member, MemberProbeResult probe, double? commitIndex)
     {
+        var lag = probe.Netcd?.Lag ?? (commitIndex - probe.Metrics.AppliedIndex is { } entries ? (ulong)Math.Max(0, entries) : null);
         yield return probe.IsHealthy
             ? new(FindingLevel.Good, $"Member {NameOf(member)} responds at {probe.Url.OriginalString}, version {probe.VersionText}")
-            : ExplainUnhealthy(NameOf(member), probe.Metrics, probe.Netcd?.Lag);
+            : ExplainUnhealthy(NameOf(member), probe.Metrics, lag);
         if (probe.IsGrpcOnly)
         {
             yield return new(

@@ -109,6 +109,10 @@ internal sealed record MemberHealthMetrics
 
     public double? V3Watchers { get; private init; }
 
+    public double? CommitIndex { get; private init; }
+
+    public double? AppliedIndex { get; private init; }
+
     public bool? IsLeader { get; private init; }
 
     /// <summary>The age of the oldest write that the continuous backup lacks. Only the member that writes it has this.</summary>
@@ -140,6 +144,9 @@ internal sealed record MemberHealthMetrics
 
     /// <summary>The IDs of the peers whose data differed at the last comparison; netcd only.</summary>
     public IReadOnlyList<string> DifferentPeers { get; private init; } = [];
+
+    /// <summary>The IDs of the peers whose data was equal at the last comparison; netcd only.</summary>
+    public IReadOnlyList<string> EqualPeers { get; private init; } = [];
 
     /// <summary>The guards that have acted within the last minute; netcd only.</summary>
     public IReadOnlyList<(string Name, bool Refuses)> ActiveGuards { get; private init; } = [];
@@ -217,6 +224,8 @@ internal sealed record MemberHealthMetrics
             V3Writes = Counter("put_total") + Counter("delete_total"),
             V3Reads = Counter("range_total"),
             V3Watchers = Number("etcd_debugging_mvcc_watcher_total"),
+            CommitIndex = Number("etcd_server_proposals_committed_total"),
+            AppliedIndex = Number("etcd_server_proposals_applied_total"),
             IsLeader = Flag("etcd_server_is_leader"),
             HasClearBackup = Flag("netcd_backup_clear_text_bases"),
             BackupLagSeconds = Number("netcd_backup_lag_seconds"),
@@ -236,6 +245,8 @@ internal sealed record MemberHealthMetrics
                 .Select(static parts => (parts[1], parts[3], parts[5]))],
             DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],
+            EqualPeers = [.. lines.Select(static line => line.Split('"'))
+                .Where(static parts => parts is ["netcd_hash_mismatch{To=", _, "} 0"]).Select(static parts => parts[1])],
             DifferentPeers = [.. lines.Select(static line => line.Split('"'))
                 .Where(static parts => parts is ["netcd_hash_mismatch{To=", _, "} 1"]).Select(static parts => parts[1])],
         };

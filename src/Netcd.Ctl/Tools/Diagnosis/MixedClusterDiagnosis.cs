@@ -6,6 +6,11 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 /// <summary>Names the requests with which an etcd could make the members of a mixed cluster diverge.</summary>
 internal static class MixedClusterDiagnosis
 {
+    /// <summary>Whether netcd runs only as a learner among etcd members, which is no upgrade and gives clients no choice.</summary>
+    public static bool IsTrial(IReadOnlyList<MemberProbeResult> members) =>
+        members.Any(member => member is { IsProgramKnown: true, Netcd: null })
+        && members.Where(member => member.Netcd is not null).All(member => member.Metrics.IsLearner == true);
+
     public static IEnumerable<Finding> Check(IReadOnlyList<MemberProbeResult> members)
     {
         if (members.FirstOrDefault(member => member is { Netcd: not null, ServesV3: true })?.Netcd is not { } netcd)
@@ -24,6 +29,7 @@ internal static class MixedClusterDiagnosis
         return DivergenceRisk.Of(etcds, hasAuth: netcd is { IsV3AuthEnabled: true }, txnOpsMax).Select(risk => new Finding(
             FindingLevel.Warning,
             $"Members can diverge if an etcd gets {risk.Request}",
-            $"Until the last etcd is replaced, {risk.Remedy}, or let clients use only the netcds."));
+            IsTrial(members) ? $"To avoid that, {risk.Remedy}."
+                : $"Until the last etcd is replaced, {risk.Remedy}, or let clients use only the netcds."));
     }
 }

@@ -177,10 +177,11 @@ internal static class V3Diagnosis
         var hashes = newest.All(hash => hash?.Header.Revision == revision) ? newest : await HashAllAsync(revision);
         var groups = voters.Zip(hashes).Where(pair => pair.Second is not null).GroupBy(pair => pair.Second!.CompactRevision)
             .MaxBy(comparable => comparable.Count())?.GroupBy(pair => pair.Second!.Hash, pair => pair.First.Name).ToArray() ?? [];
+        var compared = voters.Length < members.Count ? "voters" : "members";
         return groups switch
         {
             [var all] when all.Count() == voters.Length =>
-                [new(FindingLevel.Good, $"All members have the same v3 hash at revision {revision}")],
+                [new(FindingLevel.Good, $"All {compared} have the same v3 hash at revision {revision}")],
             [] or [_] => [new(FindingLevel.Warning, "Not all v3 hashes are compared: a member is down or compacting", "Run doctor again.")],
             _ =>
             [

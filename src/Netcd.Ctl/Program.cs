@@ -88,7 +88,8 @@ internal static class Program
         var v2 = V2Commands(name);
         var map = name == "netcdctl" ? new CommandMap(v2) : null;
         var v3 = V3Commands.Etcdctl(name, () => AllCommands(name));
-        var (command, isV3, notice) = new ApiSelector(v2, v3).Select(arguments, variables);
+        var selector = new ApiSelector(v2, v3);
+        var (command, isV3, notice) = selector.Select(arguments, variables);
         if (isV3)
         {
             try
@@ -121,12 +122,13 @@ internal static class Program
             Aliases = isOwn ? FlagAliases.OfOwnCommands : ParsedFlags.NoAliases,
             Map = map,
             Notice = notice,
+            MayFallBackToV3 = selector.MayFallBackToV3(arguments, variables),
         };
         try
         {
             return await tool.RunAsync(arguments, console, variables);
         }
-        catch (V2NotServedException)
+        catch (V3MeantException)
         {
             return await new V3CommandLineTool(v3).RunAsync(arguments, console, variables);
         }

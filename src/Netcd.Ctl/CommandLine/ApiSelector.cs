@@ -60,6 +60,20 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
         }
     }
 
+    /// <summary>Returns whether the line is a read that has v2 only by default, and that v3 could run as it is.</summary>
+    public bool MayFallBackToV3(IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> variables)
+    {
+        var (words, flags) = Split(arguments);
+        if (v3Root.Name != "netcdctl" || variables.GetValueOrDefault("ETCDCTL_API", "").Length > 0
+            || words is not (["get", _] or ["member", "list"]))
+        {
+            return false;
+        }
+
+        var v2 = v2Commands.First(command => command.Name == words[0]);
+        return !flags.Exists(flag => IsV2Only(flag, v2, v3Root.Flags));
+    }
+
     private static bool IsIn(IReadOnlyList<CommandFlag> v3Flags, GivenFlag flag) =>
         new ParsedFlags(v3Flags).Find(flag.IsShort ? flag.Name[..1] : flag.Name) is not null;
 

@@ -29,6 +29,9 @@ internal sealed class CommandLineTool(
     /// <summary>What to say about the choice of the v2 API.</summary>
     public V2Notice? Notice { get; init; }
 
+    /// <inheritdoc cref="ApiSelector.MayFallBackToV3"/>
+    public bool MayFallBackToV3 { get; init; }
+
     private bool IsEtcdctl => name == "etcdctl";
 
     /// <summary>Runs a command line and returns the exit code.</summary>
@@ -56,7 +59,12 @@ internal sealed class CommandLineTool(
             return PrintHelp(console, $"{name} version: {version}\nAPI version: 2\n");
         }
 
-        var call = new Invocation(new ParsedFlags([]), global, console, variables) { IsEtcdctl = IsEtcdctl, Notice = Notice };
+        var call = new Invocation(new ParsedFlags([]), global, console, variables)
+        {
+            IsEtcdctl = IsEtcdctl,
+            Notice = Notice,
+            MayFallBackToV3 = MayFallBackToV3,
+        };
         return await DispatchAsync(commands, name, ProgramPage, global.Arguments, call);
     }
 
@@ -92,7 +100,7 @@ internal sealed class CommandLineTool(
 
     private async Task<int> RunGroupAsync(Command group, string path, string[] words, Invocation call)
     {
-        var page = HelpPages.OfGroup(path, group, [Help]);
+        var page = HelpPages.OfGroup(path, group, [Help]) + CommandMap.PointToV3(path);
         var values = new ParsedFlags([Help]);
         if (ParseFlags(words, values) is { } problem)
         {
@@ -124,7 +132,7 @@ internal sealed class CommandLineTool(
 
         if (values.Switch("help"))
         {
-            return PrintHelp(call.Console, HelpPages.OfCommand(path, AsListed(command)));
+            return PrintHelp(call.Console, HelpPages.OfCommand(path, AsListed(command)) + CommandMap.PointToV3(path));
         }
 
         if (values.Arguments.Count > command.ArgumentsMax)
@@ -211,7 +219,8 @@ internal sealed class CommandLineTool(
             return ExitCode.NoSuchTopic;
         }
 
-        return PrintHelp(console, HelpPages.OfCommand($"{path} {command.Name}", AsListed(command)));
+        var calledAs = $"{path} {command.Name}";
+        return PrintHelp(console, HelpPages.OfCommand(calledAs, AsListed(command)) + CommandMap.PointToV3(calledAs));
     }
 
     private static int PrintHelp(Terminal console, string page)

@@ -18,7 +18,7 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
             new("del", "delete a key or a range"),
             new("txn", "compare, then write, in one step"),
             new("watch", "print changes as they happen *"),
-            new("lease", "grant, renew and revoke leases, which delete their keys when they end"),
+            new("lease", "grant, renew and revoke leases, which delete their keys when they expire"),
             new("lock", "hold a lock"),
             new("elect", "campaign in an election, or observe it"),
             new("edit"),
@@ -34,9 +34,9 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         [
             new("member", "list, add, promote, update and remove members *"),
             new("move-leader", "make another member the leader"),
-            new("compaction", "discard the history before a revision"),
+            new("compaction", "discard the old revisions before a revision"),
             new("alarm", "list and disarm alarms, such as NOSPACE"),
-            new("defrag", "shrink an etcd's file; netcd's shrinks by itself"),
+            new("defrag", "shrink the database file of an etcd member; netcd does that by itself"),
             new("downgrade", "lower the cluster version: downgrade validate, then downgrade enable"),
             new("trial"),
         ]),
@@ -130,6 +130,13 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
     /// <summary>Returns the examples of a command, or of a group's commands. The path starts with the program's name.</summary>
     public static IEnumerable<string> ExamplesOf(string path) =>
         Examples.Select(example => $"netcdctl {example}").Where(example => $"{example} ".StartsWith($"{path} ", StringComparison.Ordinal));
+
+    /// <summary>Returns the last line of v2's help for a command of both APIs. Empty for others, and under the name etcdctl.</summary>
+    public static string PointToV3(string path) =>
+        path.Split(' ') is ["netcdctl", var name, ..]
+        && Groups.SelectMany(group => group.Rows).Any(row => row.Name == name && row.Summary?.Contains('*') == true)
+            ? $"This is the command of the v2 API. For that of v3, run: ETCDCTL_API=3 netcdctl help {name}\n"
+            : "";
 
     /// <summary>Formats the page up to the global flags, which differ between the tables.</summary>
     public string Format()

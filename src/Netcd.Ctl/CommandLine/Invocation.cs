@@ -27,6 +27,9 @@ internal sealed record Invocation(
     /// <summary>Whether only a certificate variable has chosen v3. Scripts for v2 set those too.</summary>
     public bool IsV3Guessed { get; init; }
 
+    /// <inheritdoc cref="ApiSelector.MayFallBackToV3"/>
+    public bool MayFallBackToV3 { get; init; }
+
     /// <summary>Whether the user asked for the v2 API by name, and so needs no note about v3.</summary>
     public bool IsV2Requested => Variable("ETCDCTL_API") == "2";
 

@@ -37,8 +37,8 @@ internal sealed class V2Notice
     }
 }
 
-/// <summary>Thrown before a command changes anything, if v2 was only the default and the member serves only v3.</summary>
-internal sealed class V2NotServedException() : Exception("The member serves only the v3 API.");
+/// <summary>Thrown before a command changes anything, if v2 was only the default and v3 is meant.</summary>
+internal sealed class V3MeantException() : Exception("The v3 API is meant.");
 
 /// <summary>Thrown before a command changes anything, if v3 was only a guess and v2 is meant.</summary>
 internal sealed class V2MeantException(string reason) : Exception(reason)

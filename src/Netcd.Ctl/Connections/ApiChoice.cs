@@ -22,10 +22,22 @@ internal static class ApiChoice
     /// <exception cref="CommandException">The API is unknown.</exception>
     public static bool IsV3(Invocation call) => call.Flags.Text("api") switch
     {
-        "" or "2" => false,
-        "3" => true,
+        "" or "2" or "v2" or "V2" => false,
+        "3" or "v3" or "V3" => true,
         var other => throw new CommandException(ExitCode.BadArguments, $"Error:  --api is 2 or 3, not {SingleLine.Escape(other)}"),
     };
+
+    /// <summary>Like <see cref="IsV3"/>, but notes a write to v2 that the user may not expect. It can block a rollback to etcd.</summary>
+    public static bool WritesV3(Invocation call)
+    {
+        if (call.Flags.Text("api").Length == 0 && call.Variable("ETCDCTL_API") == "3")
+        {
+            Note(call, "This command writes v2 keys despite ETCDCTL_API=3. Add --api 3 for v3, or --api 2 to hide this.");
+            call.Console.Errors.Flush();
+        }
+
+        return IsV3(call);
+    }
 
     /// <summary>Converts a failed v3 request to the error of a command.</summary>
     public static CommandException ErrorOf(NetcdV3Exception problem, string context = "") => new(

@@ -63,7 +63,7 @@ internal sealed class V2Session : IDisposable
     }
 
     /// <summary>Checks that v2 is served, if v3 would run the command otherwise.</summary>
-    /// <exception cref="V2NotServedException">The member serves only v3.</exception>
+    /// <exception cref="V3MeantException">The member serves only v3.</exception>
     public static async Task RequireV2OrYieldAsync(Invocation call, NetcdClientOptions options)
     {
         if (call.Notice is not { YieldsToV3: true })
@@ -181,7 +181,7 @@ internal sealed class V2Session : IDisposable
     }
 
     /// <summary>etcdctl 3.6 has only v3, so its users set no variable. An unintended v2 write would block a rollback to etcd.</summary>
-    /// <exception cref="V2NotServedException">v3 would run the command otherwise, and the cluster is of version 3.6 or later.</exception>
+    /// <exception cref="V3MeantException">v3 would run the command otherwise, and the cluster is of version 3.6 or later.</exception>
     private static async Task YieldIfClusterLacksV2Async(Invocation call, NetcdClientOptions options, CancellationToken cancellationToken)
     {
         if (call.Notice is not { YieldsToV3: true })
@@ -195,7 +195,7 @@ internal sealed class V2Session : IDisposable
             if (Version.TryParse((await client.Statistics.GetVersionAsync(cancellationToken)).Cluster, out var cluster)
                 && EtcdFeatures.Of(cluster).LacksV2)
             {
-                throw new V2NotServedException();
+                throw new V3MeantException();
             }
         }
         catch (NetcdException)
@@ -237,9 +237,10 @@ internal sealed class V2Session : IDisposable
         {
             if (yields)
             {
-                throw new V2NotServedException();
+                throw new V3MeantException();
             }
 
+            await V3Fallback.YieldWithoutV2Async(call, options);
             call.Console.Errors.WriteLine(
                 "Note: This command uses the v2 API, but the endpoint serves only v3. Set ETCDCTL_API=3 and use a v3 command. If the "
                     + "member has --listen-client-http-urls, v2 may be served there.");

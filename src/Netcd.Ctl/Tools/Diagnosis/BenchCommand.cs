@@ -40,7 +40,7 @@ internal static class BenchCommand
         var value = new string('x', (int)Math.Clamp(call.Flags.Number("size"), 0, 1_000_000));
         var folder = $"{Parent}/{Guid.NewGuid():n}"; // Unique, so that concurrent runs do not remove each other's keys.
         var stop = interrupted.Token;
-        await (ApiChoice.IsV3(call) ? RunV3Async(call, folder, value, stop) : RunV2Async(call, folder, value, stop));
+        await (ApiChoice.WritesV3(call) ? RunV3Async(call, folder, value, stop) : RunV2Async(call, folder, value, stop));
         return ExitCode.Success;
     }
 

@@ -14,7 +14,7 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
     public static async Task<int> RunAsync(Invocation call)
     {
         using var interrupted = new CtrlCHandler();
-        IMirror mirror = ApiChoice.IsV3(call) ? new V3Mirror(call) : await V2Mirror.OpenAsync(call);
+        IMirror mirror = ApiChoice.WritesV3(call) ? new V3Mirror(call) : await V2Mirror.OpenAsync(call);
         await using (mirror)
         {
             var copy = new CopyCommand(call, mirror);

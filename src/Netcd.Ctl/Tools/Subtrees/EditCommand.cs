@@ -16,7 +16,7 @@ internal static class EditCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        if (ApiChoice.IsV3(call))
+        if (ApiChoice.WritesV3(call))
         {
             return await V3EditCommand.RunAsync(call);
         }

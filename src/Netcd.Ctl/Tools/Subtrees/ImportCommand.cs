@@ -15,7 +15,7 @@ internal static class ImportCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        if (ApiChoice.IsV3(call))
+        if (ApiChoice.WritesV3(call))
         {
             return await ImportV3Async(call);
         }

@@ -52,16 +52,20 @@ internal static class V2KeyInvocation
             var response = await send(cluster.Client.Keys, cluster.TimeoutToken);
             if (hintsAtV3)
             {
-                await V3KeyHint.NoteAsync(call, cluster, isPrefix: false);
+                await V3KeyHint.NoteAsync(call, cluster, isPrefix: false, isWatch: false);
             }
 
             return response;
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {
-            var hint = hintsAtV3 && problem is NetcdException { ErrorCode: NetcdErrorCode.KeyNotFound }
-                ? await V3KeyHint.FindAsync(call, cluster)
-                : "";
+            var hint = "";
+            if (hintsAtV3 && problem is NetcdException { ErrorCode: NetcdErrorCode.KeyNotFound })
+            {
+                await V3Fallback.YieldAfterMissAsync(call, cluster);
+                hint = await V3KeyHint.FindAsync(call, cluster);
+            }
+
             throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem) + hint);
         }
     }

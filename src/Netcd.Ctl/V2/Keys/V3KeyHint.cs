@@ -21,15 +21,23 @@ internal static class V3KeyHint
         };
 
     /// <summary>Notes that v3 has the key which a command reads in v2. After a migration, v2's is the stale one.</summary>
-    public static async Task NoteAsync(Invocation call, V2Session cluster, bool isPrefix)
+    /// <remarks>On a terminal, a watch also says that it watches an empty v2, where it might wait forever.</remarks>
+    public static async Task NoteAsync(Invocation call, V2Session cluster, bool isPrefix, bool isWatch)
     {
         // A notice has already said which API this is.
-        if (!call.IsV2Requested && !call.IsEtcdctl && call.Notice is null
-            && await HasKeyAsync(call, cluster, isPrefix) == true)
+        if (call.IsV2Requested || call.IsEtcdctl || call.Notice is not null)
+        {
+            return;
+        }
+
+        var doubt = await HasKeyAsync(call, cluster, isPrefix) == true
+            ? $"and v3 has {(isPrefix ? "keys at" : "the key")} {GoStrings.Quote(call.Arguments[0])}"
+            : isWatch && await V3Fallback.IsUnusedOnTerminalAsync(call, cluster) ? "which has no keys, and does not see a put"
+            : null;
+        if (doubt is not null)
         {
             call.Console.Errors.WriteLine(
-                $"Note: This command uses the v2 API, and v3 has {(isPrefix ? "keys at" : "the key")} "
-                    + $"{GoStrings.Quote(call.Arguments[0])}. Set ETCDCTL_API=3 for v3, or ETCDCTL_API=2 to hide this.");
+                $"Note: This command uses the v2 API, {doubt}. Set ETCDCTL_API=3 for v3, or ETCDCTL_API=2 to hide this.");
             await call.Console.Errors.FlushAsync();
         }
     }

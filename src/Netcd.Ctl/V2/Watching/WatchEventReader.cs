@@ -24,7 +24,7 @@ internal static class WatchEventReader
         var currentIndex = await ReadCurrentIndexAsync(call, cluster, key);
         if (hintsAtV3)
         {
-            await V3KeyHint.NoteAsync(call, cluster, call.Flags.Switch("recursive"));
+            await V3KeyHint.NoteAsync(call, cluster, call.Flags.Switch("recursive"), isWatch: true);
         }
 
         var options = new WatchOptions

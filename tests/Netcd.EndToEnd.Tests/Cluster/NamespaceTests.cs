@@ -17,11 +17,8 @@ public sealed class NamespaceTests(ITestOutputHelper output)
     public async Task The_majority_stays_available_when_the_leader_loses_its_link()
     {
         // NetworkPartitionTests covers the same on any machine, with proxies between the members.
-        if (await NetworkNamespaces.UnsupportedReasonAsync() is { } reason)
-        {
-            output.WriteLine($"Nothing was tested, for this machine allows no network namespaces: {reason}");
-            return;
-        }
+        var reason = await NetworkNamespaces.UnsupportedReasonAsync();
+        Assert.True(reason is null, $"This test needs network namespaces: {reason}");
 
         if (!OwnNetwork.IsEntered)
         {

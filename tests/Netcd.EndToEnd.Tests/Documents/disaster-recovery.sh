@@ -10,6 +10,7 @@ a_data_directory_was_wiped() {
 }
 
 members_have_different_histories() {
+    echo $! >n2.pid # The page has started it.
     stop 1 2 3
     new_cluster
     await_backup 'revision 2'
@@ -23,11 +24,19 @@ members_have_different_histories() {
     start_in_vain 1
 }
 
+choose_a_side() {
+    stop 2 3
+}
+
 # n1 has changed nothing since the fork, so this is the first cluster with two members lost.
 the_cluster_has_stopped() {
     rm -r n2.netcd n3.netcd bucket
     mv bucket-before-fork bucket
     netcdctl backup --data-dir n1.netcd --backup-dir nightly
+}
+
+start_the_recovered_members() {
+    start_all
 }
 
 the_root_password_is_lost() {
@@ -37,4 +46,15 @@ the_root_password_is_lost() {
     curl http://127.0.0.1:12379/v2/auth/enable -XPUT
     netcdctl --user root:forgotten auth enable
     export NEW_PASSWORD=remembered
+}
+
+restart_one_member_with_a_new_certificate() {
+    stop 1
+}
+
+return_to_the_usual_flags() {
+    echo $! >n1.pid # The page has started it.
+    stop 1
+    start 1
+    healthy 1
 }

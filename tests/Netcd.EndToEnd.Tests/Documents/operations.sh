@@ -9,5 +9,11 @@ when_a_member_is_down() {
 }
 
 a_member_was_added_with_a_wrong_url() {
+    start 3
+    healthy 3
     netcdctl member add n4 --peer-urls http://127.0.0.1:32481
+}
+
+an_ip_address_has_changed() {
+    stop 3
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The cluster on which the pages about failures run, and their words start, stop and healthy.
+# The cluster on which the pages about failures run.
 CLUSTER=n1=http://127.0.0.1:12380,n2=http://127.0.0.1:22380,n3=http://127.0.0.1:32380
 USUAL_FLAGS=()
 export ETCDCTL_COMMAND_TIMEOUT=30s ETCDCTL_DIAL_TIMEOUT=30s

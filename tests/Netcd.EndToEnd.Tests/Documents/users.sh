@@ -3,8 +3,8 @@
 export ETCDCTL_COMMAND_TIMEOUT=30s ETCDCTL_DIAL_TIMEOUT=30s
 
 turn_authentication_on() {
-    netcd --data-dir users.netcd &
-    curl --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:2379/health
+    netcd --data-dir users.netcd 2>users.log &
+    curl --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:2379/health 2>/dev/null
 }
 
 a_backup_job() {

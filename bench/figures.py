@@ -374,11 +374,6 @@ def round_to_two_digits(text: str) -> str:
     return f"{Decimal(format(parse_number(text), '.1e')):,f}"
 
 
-def format_range(counts: list[float]) -> str:
-    lowest, highest = (f"{float(format(count, '.1e')):,.0f}" for count in (min(counts), max(counts)))
-    return lowest if lowest == highest else f"{lowest}–{highest}"
-
-
 def format_pair_header(metrics: Iterable[str]) -> list[list[str]]:
     titles = [title for metric in metrics for title in (f"{metric}: netcd", "etcd")]
     return [["", *titles], ["---", *["---:" for _ in titles]]]
@@ -407,9 +402,6 @@ def replace_readme_rows(page: str, bench: Bench) -> str:
         title, comment, source, metric = row.groups()
         if source not in bench.results:
             return row[0]
-        if source == SESSIONS:  # A server that breaks down loses all, so a ratio would say nothing.
-            netcd, etcd = (format_range([side[metric] for side in sides]) for sides in zip(*bench.go_rounds[source]))
-            return format_row([title, netcd, etcd, comment])
         netcd, etcd, ratio = bench.compare(source, metric).format_comparison(round_to_two_digits)
         return format_row([title, netcd, etcd, f"{ratio} {comment}"])
 

@@ -27,7 +27,7 @@ public sealed partial class TranslationTests
 
     private static string[] Parts(string page, Regex part) =>
         [.. part.Matches(page).Select(match => match.Groups[1].Value).Where(
-            found => !found.StartsWith("README", StringComparison.Ordinal))];
+            found => !found.StartsWith("README", StringComparison.Ordinal) && !found.StartsWith('#'))];
 
     [GeneratedRegex("^```sh\n(.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex ShellBlock();

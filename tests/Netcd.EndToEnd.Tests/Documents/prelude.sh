@@ -42,7 +42,23 @@ await_lines() {
 }
 
 # The README serves in one shell and goes on in another.
-eng/run.sh() { setpriv --pdeathsig KILL -- "$RUN_SCRIPT" --data-dir "$PWD/default.etcd" "$@" & }
+eng/run.sh() {
+    setpriv --pdeathsig KILL -- "$RUN_SCRIPT" --data-dir "$PWD/default.etcd" "$@" >run.log 2>&1 &
+    until curl http://127.0.0.1:2379/health >/dev/null 2>&1; do
+        kill -0 $! || fail "eng/run.sh has ended: $(cat run.log)"
+        sleep 0.1
+    done
+}
+
+# Only the test that builds netcd also builds netcdctl.
+eng/netcdctl.sh() {
+    if [ "$RUN_SCRIPT" = "$NETCD" ]; then
+        netcdctl "$@"
+    else
+        "$REPOSITORY/eng/netcdctl.sh" "$@" 2>netcdctl.log || fail "$(cat netcdctl.log)"
+    fi
+}
+
 # What follows stands in for commands that take too long: CommandSubstitute.cs has them, and the reasons.
 
 # The script, and the arguments that it is given.

@@ -16,7 +16,7 @@ internal static class BeginCommand
           - By default etcd allows one learner, so "kubeadm join --control-plane" fails, and so does a new Talos control plane node.
           - "etcdctl endpoint health --cluster" fails, as with any learner, and Talos refuses to upgrade a control plane node.
           - Patroni may switch to the learner, which refuses its requests. Set use_proxies: true in Patroni's etcd3 section first.
-          - While the learner is down, "kubeadm upgrade" can fail, and an upgrade of etcd does not raise the cluster version.
+          - While the learner is down, an upgrade of etcd does not raise the cluster version, and an old "kubeadm upgrade" fails.
           - etcd's periodic corruption checks, if they are on, include the learner. A difference then raises the CORRUPT alarm.
           - The learner asks each etcd member for a hash, for which that member reads its whole database.
 

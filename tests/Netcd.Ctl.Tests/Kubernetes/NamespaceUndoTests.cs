@@ -1,8 +1,8 @@
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tests.Archive;
-using Netcd.Ctl.Tools.Kubernetes;
-using Netcd.Ctl.Tools.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Undo.Kubernetes;
+using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
 namespace Netcd.Ctl.Tests.Kubernetes;
 

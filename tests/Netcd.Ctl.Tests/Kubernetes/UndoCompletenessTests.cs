@@ -1,4 +1,4 @@
-using Netcd.Ctl.Tools.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
 namespace Netcd.Ctl.Tests.Kubernetes;
 

@@ -1,8 +1,9 @@
 using System.Text.Json;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Archive.Sources;
 using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.Tools.Undo;
+using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 

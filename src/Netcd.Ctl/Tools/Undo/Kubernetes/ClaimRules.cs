@@ -1,0 +1,146 @@
+using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+
+namespace Netcd.Ctl.Tools.Undo.Kubernetes;
+
+/// <summary>Checks that each claim gets its volume back, and says where the data is if it does not.</summary>
+internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived)
+{
+    private static readonly Field ClaimRef = new(4, "claimRef");
+
+    private readonly Dictionary<ObjectKey, StoredObject> _archivedVolumes =
+        archived.Related.Where(static one => one.Key.Resource == ObjectKey.Volumes).ToDictionary(static one => one.Key);
+
+    private readonly List<ObjectKey> _lostVolumes = [];
+
+    /// <summary>Returns null for an object that is no bound claim.</summary>
+    public static ObjectKey? VolumeOf(StoredObject claim) =>
+        claim.Key.Resource == ObjectKey.Claims && claim.Spec?[new(3, "volumeName")]?.Text is { Length: > 0 } name
+            ? new ObjectKey(ObjectKey.Volumes, "", name)
+            : null;
+
+    public static bool IsRetained(StoredObject? volume) => PolicyOf(volume) == "Retain";
+
+    public static ObjectKey? HolderOf(StoredObject? volume) => volume?.Spec?[ClaimRef] is { } holder
+        ? new ObjectKey(ObjectKey.Claims, holder[new(2, "namespace")]?.Text ?? "", holder[new(3, "name")]?.Text ?? "")
+        : null;
+
+    public async Task ApplyAsync(IReadOnlyList<PlannedObject> objects)
+    {
+        var replaced = new List<PlannedObject>();
+        foreach (var claim in objects.Where(static one => one is { IsSelected: true, State: UndoState.Create or UndoState.Exists }))
+        {
+            if (VolumeOf(claim.Wanted) is not { } key)
+            {
+                continue;
+            }
+
+            var volume = await context.Registry.GetAsync(key);
+            if (claim.Present is not { } present || claim.IsSameObject)
+            {
+                CheckVolume(claim, key, volume);
+            }
+            else if (VolumeOf(present) != key && HasDataOf(claim, key, volume))
+            {
+                claim.Set(UndoState.Failed, $"a new claim has this name, but the data is on the volume {key.Name}");
+                replaced.Add(claim);
+            }
+        }
+
+        if (_lostVolumes is not [])
+        {
+            context.Steps.AreRequired = true;
+            context.Steps.Add(
+                "These volumes were retained, so their data is whole, and only their objects are deleted. Put those back:",
+                _lostVolumes.Select(key => context.Steps.UndoKey(key, archived.RevisionOf(_archivedVolumes[key]))));
+        }
+
+        if (replaced is not [])
+        {
+            AdviseSwap(replaced, objects);
+        }
+    }
+
+    private static string? PolicyOf(StoredObject? volume) => volume?.Spec?[new(5, "persistentVolumeReclaimPolicy")]?.Text;
+
+    private static string HolderUidOf(StoredObject volume) => volume.Spec?[ClaimRef]?[new(4, "uid")]?.Text ?? "";
+
+    /// <summary>A claim without its volume still comes back, or its stateful set would start on an empty one.</summary>
+    private void CheckVolume(PlannedObject claim, ObjectKey key, StoredObject? volume)
+    {
+        var holder = HolderOf(volume);
+        if (volume is null or { IsTerminating: true })
+        {
+            claim.Warn(AddIfRetained(key)
+                ? $"its pods wait for its retained volume {key.Name}, whose object was deleted"
+                : $"its volume {key.Name} was deleted, so its pods will wait; docs/undo.md has the choices");
+        }
+        else if (claim.State != UndoState.Create)
+        {
+            // An earlier run has said the rest.
+        }
+        else if (!volume.IsReadable)
+        {
+            claim.Warn($"its volume {key.Name} is encrypted at rest, and was not checked");
+        }
+        else if (HolderUidOf(volume) == "" && holder == claim.Key)
+        {
+            claim.Warn($"it stays Lost until the claimRef of its volume {key.Name} has the uid {claim.Wanted.Uid}");
+        }
+        else if (holder is { } other && HolderUidOf(volume) != claim.Wanted.Uid)
+        {
+            claim.Conflict($"its volume {key.Name} is now claimed by {other.Namespace}/{other.Name}", context.AllowsConflicts);
+        }
+        else if (PolicyOf(volume) is ("Delete" or "Recycle") and var policy)
+        {
+            claim.Warn($"its volume {key.Name} has the reclaim policy {policy}, so its contents may be gone");
+        }
+    }
+
+    /// <summary>Whether the former volume of a claim that was created anew still waits for it.</summary>
+    private bool HasDataOf(PlannedObject claim, ObjectKey key, StoredObject? volume)
+    {
+        var holderUid = volume is { IsTerminating: false } ? HolderUidOf(volume) : null;
+        if (holderUid is null ? AddIfRetained(key) : holderUid == "" || holderUid == claim.Wanted.Uid)
+        {
+            return true;
+        }
+
+        claim.Warn($"its former volume {key.Name} {(holderUid is null ? "was deleted" : "has another claim")}");
+        return false;
+    }
+
+    private bool AddIfRetained(ObjectKey key)
+    {
+        var isRetained = IsRetained(_archivedVolumes.GetValueOrDefault(key));
+        _lostVolumes.AddRange(isRetained ? [key] : []);
+        return isRetained;
+    }
+
+    /// <summary>A stateful set would make its claim again at once. Without it as their owner, its other pods and claims stay.</summary>
+    private void AdviseSwap(List<PlannedObject> claims, IEnumerable<PlannedObject> objects)
+    {
+        var setsByStem = objects.Where(static one => one.Key.Resource == ObjectKey.StatefulSets)
+            .SelectMany(static set => set.Wanted.Spec?.Items(new(4, "volumeClaimTemplates")) ?? [], static (set, template) =>
+                (Stem: $"{template[new(1, "metadata")]?[new(1, "name")]?.Text}-{set.Key.Name}", set.Key))
+            .ToLookup(static one => one.Stem, static one => one.Key);
+        var users = (
+            from claim in claims
+            let dash = Math.Max(0, claim.Key.Name.LastIndexOf('-'))
+            from set in setsByStem[claim.Key.Name[..dash]]
+            select (Set: set, Pod: $"pods/{set.Name}{claim.Key.Name[dash..]}")).ToList();
+        string[] delete = ["delete", "--namespace", archived.Key.Name, "--ignore-not-found"];
+        context.Steps.Add(
+            "To run on the old volumes, stop whatever else creates or uses the new claims, such as a GitOps tool or a deployment. "
+                + "Then delete the new claims; their volumes are kept:",
+            [
+                .. claims.SelectMany(static claim => new[] { claim.Present, claim.Wanted }).OfType<StoredObject>().Select(VolumeOf)
+                    .OfType<ObjectKey>().Select(static volume => UndoSteps.Retain(volume.Name)),
+                .. users.Select(user => UndoSteps.Kubectl([.. delete, "--cascade=orphan", user.Set.KindAndName])),
+                UndoSteps.Kubectl(
+                    [.. delete, .. users.Select(static user => user.Pod).Distinct(), .. claims.Select(static one => one.Key.KindAndName)]),
+                context.Steps.UndoNamespace(
+                    archived.Key.Name, archived.Point.Revision,
+                    claims.Select(static one => one.Key).Union(users.Select(static user => user.Set))),
+            ]);
+    }
+}

@@ -1,0 +1,101 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Undo.Sources;
+
+namespace Netcd.Ctl.Tools.Undo.Kubernetes;
+
+/// <summary>Finds the point in time just before the last deletion of a namespace, or of some of its objects.</summary>
+/// <remarks>A snapshot may have been saved before the deletion. Its end is then that point.</remarks>
+internal sealed class DeletionSearch(UndoSource source, Registry registry, ObjectKey space)
+{
+    private readonly Dictionary<ObjectKey, Deletion> _found = [];
+
+    /// <summary>All from some minutes before the result on.</summary>
+    public NamespaceHistory History { get; } = new(registry, space);
+
+    /// <summary>Whether the result is the end of a source that lacks the deletion.</summary>
+    public bool IsAtEnd { get; private set; }
+
+    /// <exception cref="CommandException">The source has no such point.</exception>
+    public async Task<UndoPoint> RunAsync(IReadOnlyList<ObjectKey> targets)
+    {
+        var createdAt = await registry.GetAsync(targets).Where(static one => !one.IsTerminating)
+            .ToDictionaryAsync(static one => one.Key, static one => one.Pair.CreateRevision);
+        if (source.IsCurrent && createdAt.FirstOrDefault(one => one.Value <= source.Oldest.Revision) is { Value: > 0 } neverDeleted)
+        {
+            throw NotFound(neverDeleted.Key, exists: true);
+        }
+
+        await foreach (var start in source.ReadPeriodsAsync(History.Keys, History.Add))
+        {
+            await ExamineAsync([.. targets.Except(_found.Keys)], createdAt);
+            if (_found.Count == targets.Count && !(start.Time > _found.Values.Min(StartTimeOf) - NamespaceHistory.Mistake))
+            {
+                return ChoosePoint();
+            }
+        }
+
+        return targets.Except(_found.Keys).ToList() is [var lacking, ..]
+            ? throw NotFound(lacking, createdAt.ContainsKey(lacking))
+            : ChoosePoint();
+
+        DateTimeOffset? StartTimeOf(Deletion deletion) => StartOf(deletion).Time;
+    }
+
+    private static string Describe(ObjectKey key) => key.Namespace == "" ? $"namespace {key.Name}" : SingleLine.Escape(key.KindAndName);
+
+    /// <summary>Looks at the period that was just read, and at its end.</summary>
+    private async Task ExamineAsync(List<ObjectKey> targets, Dictionary<ObjectKey, long> createdAt)
+    {
+        var active = targets is [] ? [] : (await registry.Keys.ReadAsync(source, registry.Keys.Select(targets)))
+            .Where(static one => !one.IsTerminating).ToDictionary(static one => one.Key);
+        foreach (var key in targets)
+        {
+            var last = active.GetValueOrDefault(key);
+            var isDeletedLater = last is not null && last.Pair.CreateRevision != createdAt.GetValueOrDefault(key);
+            if (isDeletedLater && source.IsCurrent)
+            {
+                throw ArchiveFlags.Error(
+                    $"{source.Name} has {Describe(key)} until {source.Point}, but not its deletion. If that was just now, repeat the "
+                        + $"command. To take it as it was then, give --revision {source.Point.Revision}");
+            }
+
+            if (!isDeletedLater && History.DeletionsOf(key).FirstOrDefault() is { } deletion)
+            {
+                _found[key] = deletion;
+            }
+            else if (last is not null && !source.IsCurrent)
+            {
+                _found[key] = Deletion.Of(last, source.Point);
+                IsAtEnd = true;
+            }
+        }
+    }
+
+    /// <summary>What an object owns may have gone before it, if the whole namespace was deleted.</summary>
+    private UndoPoint StartOf(Deletion deletion) => (History.NamespaceDeletionAt(deletion.Before) ?? deletion).Before;
+
+    private UndoPoint ChoosePoint()
+    {
+        var point = _found.Values.Select(StartOf).OrderBy(static start => start.Revision).First();
+        return _found.Values.FirstOrDefault(one => StartOf(one).Revision > point.Revision && one.ModRevision > point.Revision) is { } later
+            ? throw ArchiveFlags.Error(
+                $"{Describe(later.Key)} was changed after the first of these objects was deleted, so no point in time has the last "
+                    + $"version of all. Give it a command of its own, or give --revision {point.Revision}")
+            : point;
+    }
+
+    private CommandException NotFound(ObjectKey key, bool exists) => ArchiveFlags.Error((exists, key.Namespace) switch
+    {
+        (true, "") => $"namespace {space.Name} exists, and {source.Name} has no deletion of it. To put back objects that were deleted "
+            + "from it, name them with --only, or give a point in time before that with --at or --revision; "
+            + $"\"netcdctl archive changes --namespace {space.Name}\" lists both",
+        (true, _) => $"{Describe(key)} exists, and {source.Name} has no deletion of it. To revert a change, undo its key with --exact",
+        (false, "") => $"{source.Name} has no deletion of {registry.Prefix}{space} since {source.Oldest}. Check the name and the API "
+            + "server's --etcd-prefix",
+        _ => $"{source.Name} has no deletion of {Describe(key)} since {source.Oldest}. Check the kind and the name against "
+            + $"\"netcdctl archive changes --namespace {space.Name}\"",
+    } + source.OtherSources);
+}

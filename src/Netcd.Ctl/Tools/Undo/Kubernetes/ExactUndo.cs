@@ -1,0 +1,118 @@
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+
+namespace Netcd.Ctl.Tools.Undo.Kubernetes;
+
+/// <summary>The checks of <c>undo --exact</c> on a Kubernetes object. Unlike the undo of a namespace, it may overwrite it.</summary>
+internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoReport report)
+{
+    private readonly PlannedObject _planned = new(wanted);
+    private readonly ServiceAddresses _addresses = new(context.Registry);
+    private readonly ArchivedNamespace _alone = new(context.Source.Point, [wanted], Related: []);
+
+    /// <summary>Whether the cluster gets a UID back that it had lost.</summary>
+    public bool RestoresUid { get; private set; }
+
+    /// <summary>Whether the object is terminating, and will no longer be.</summary>
+    public bool CancelsDeletion { get; private set; }
+
+    /// <summary>Returns what to write.</summary>
+    /// <exception cref="CommandException">It would do harm.</exception>
+    public async Task<KeyValue> CheckAsync()
+    {
+        var present = await context.Registry.GetAsync(wanted.Key);
+        if (present?.Pair.Value == wanted.Pair.Value)
+        {
+            return wanted.Pair;
+        }
+
+        RestoresUid = present?.Uid != wanted.Uid;
+        CancelsDeletion = !RestoresUid && present is { IsTerminating: true };
+        if (present is null)
+        {
+            await CheckMissingAsync();
+        }
+        else if (present.IsReadable && wanted.IsReadable && present.Uid != wanted.Uid)
+        {
+            RefuseOtherUid();
+        }
+
+        if (wanted.Owners is [var owner, ..] && present?.Owners.SequenceEqual(wanted.Owners) != true
+            && (await MissingOwners.FindAsync(context.Registry, wanted.Key.Namespace, wanted.Owners)).Count == wanted.Owners.Count)
+        {
+            Conflict($"its owner {owner.Kind} {owner.Name} is missing, or has another UID, so the garbage collector would delete it");
+        }
+
+        await EncryptionKeys.CheckAsync(context, [_planned]);
+        await _addresses.CheckAsync([_planned], context.AllowsConflicts);
+        if (_planned.State == UndoState.Failed)
+        {
+            report.Refuse(ExitCode.ServerError, string.Join('\n', [$"{Describe("cannot be put back")}.", .. context.Steps.Lines]));
+        }
+        else if (_planned.Note != "")
+        {
+            report.Note($"Warning: {Describe("is put back")}.");
+        }
+
+        return _planned.Wanted.Pair;
+    }
+
+    public async Task WriteAsync(Func<Task> write)
+    {
+        var checkedNote = _planned.Note;
+        await _addresses.ReserveAsync([_planned]);
+        await write();
+        await _addresses.RecheckAsync([_planned]);
+        if (_planned.Note != checkedNote)
+        {
+            report.Note($"Warning: {Describe("is put back")}.");
+        }
+    }
+
+    private async Task CheckMissingAsync()
+    {
+        await new ResourceRules(context, _alone).ApplyAsync(_planned);
+        if (_planned.State == UndoState.LeftOut)
+        {
+            _planned.Set(UndoState.Create, wanted.IsTerminating ? "it was already being deleted then" : ""); // The user has named it.
+            if (wanted is { Key.Resource: "pods", Controller: not null })
+            {
+                Conflict("its controller makes pods anew, and another pod may have its address");
+            }
+        }
+
+        await new ClaimRules(context, _alone).ApplyAsync([_planned]);
+        if (wanted.Key.IsWorkload)
+        {
+            var pending = await (await PendingDeletions.ListResourcesAsync(context.Registry)).ToAsyncEnumerable()
+                .SelectMany(resource => context.Registry.ListAsync(resource, wanted.Key.Namespace))
+                .Where(static one => one.IsTerminating).Select(static one => one.Key).ToListAsync();
+            PendingDeletions.Apply(context, _alone, [_planned], pending);
+        }
+    }
+
+    private void RefuseOtherUid()
+    {
+        var (key, steps, revision) = (wanted.Key, context.Steps, _alone.Point.Revision);
+        Conflict("it was created anew, with another UID. Its controller would keep what both objects own");
+        if (key.Resource is not (ObjectKey.Namespaces or ObjectKey.Claims or ObjectKey.Volumes or ObjectKey.Definitions))
+        {
+            steps.Add(
+                "Instead, delete the new object, which deletes what it owns, and put back the old one:",
+                UndoSteps.Kubectl(["delete", key.KindAndName, .. key.Namespace == "" ? [] : new[] { "--namespace", key.Namespace }]),
+                key.Namespace == "" ? steps.UndoKey(key, revision) : steps.UndoNamespace(key.Namespace, revision, key));
+        }
+    }
+
+    private void Conflict(string reason)
+    {
+        if (_planned.State == UndoState.Create)
+        {
+            _planned.Conflict(reason, context.AllowsConflicts);
+        }
+    }
+
+    private string Describe(string outcome) => SingleLine.Escape($"{wanted.Key.KindAndName} {outcome}: {_planned.Note}");
+}

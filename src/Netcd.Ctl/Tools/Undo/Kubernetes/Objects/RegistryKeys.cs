@@ -1,0 +1,35 @@
+using Google.Protobuf;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Tools.Undo.Sources;
+
+namespace Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+
+/// <summary>The keys of one API server, in the cluster and in any source.</summary>
+/// <param name="prefix">The API server's prefix, with a slash at its end.</param>
+internal sealed class RegistryKeys(string prefix)
+{
+    public string Prefix => prefix;
+
+    /// <summary>Takes a prefix as a user has typed it.</summary>
+    public static RegistryKeys Of(byte[] typed) =>
+        new($"/{ArgumentBytes.Decode(typed).Trim('/')}/".Replace("//", "/", StringComparison.Ordinal));
+
+    public ByteString Encode(ObjectKey key) => ByteString.CopyFrom(ArgumentBytes.Encode($"{prefix}{key}"));
+
+    public ObjectKey? Decode(ReadOnlySpan<byte> key) => ObjectKey.Parse(ArgumentBytes.Decode(key)[prefix.Length..]);
+
+    /// <summary>For a pair of a <see cref="Select(Func{ObjectKey, bool})">selection</see>.</summary>
+    public StoredObject Decode(KeyValue pair) =>
+        new(Decode(pair.Key.Span) ?? throw new ArgumentException("It is no object's key.", nameof(pair)), pair);
+
+    public KeySelection Select(Func<ObjectKey, bool> isWanted) =>
+        new(V3KeyRange.Prefix(ArgumentBytes.Encode(prefix)), key => Decode(key) is { } decoded && isWanted(decoded));
+
+    public KeySelection Select(IReadOnlyList<ObjectKey> keys) =>
+        keys is [var one] ? KeySelection.Of(new V3KeyRange(Encode(one), ByteString.Empty)) : Select(keys.ToHashSet().Contains);
+
+    public async Task<IEnumerable<StoredObject>> ReadAsync(UndoSource source, KeySelection keys) =>
+        (await source.ReadAsync(keys)).Select(Decode);
+}

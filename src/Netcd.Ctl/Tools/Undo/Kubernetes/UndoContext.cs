@@ -1,0 +1,15 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Tools.Undo.Sources;
+
+namespace Netcd.Ctl.Tools.Undo.Kubernetes;
+
+/// <summary>What the checks of one undo share.</summary>
+/// <param name="Registry">The cluster.</param>
+/// <param name="Source">Where the objects come from.</param>
+/// <param name="Steps">Gets what the operator should do.</param>
+/// <param name="AllowsConflicts">Whether a check only warns.</param>
+internal sealed record UndoContext(Registry Registry, UndoSource Source, UndoSteps Steps, bool AllowsConflicts)
+{
+    public static UndoContext Of(Invocation call, Registry registry, UndoSource source) =>
+        new(registry, source, new UndoSteps(call, registry.Prefix), call.Flags.Switch("allow-conflicts"));
+}

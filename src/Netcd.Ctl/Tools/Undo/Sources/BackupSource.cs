@@ -1,0 +1,157 @@
+using Netcd.Client.V3;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Tools.Archive;
+using Netcd.Mvcc;
+using Netcd.Server.Backup.Archive;
+using KeyRange = Netcd.Mvcc.Requests.KeyRange;
+
+namespace Netcd.Ctl.Tools.Undo.Sources;
+
+/// <summary>A continuous backup. Each point in time takes a replay from the base before it, and each base begins a period.</summary>
+internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client) : UndoSource
+{
+    private const int PageKeys = 1000;
+
+    private IReadOnlyList<ArchiveSpan> _spans = [];
+    private ArchiveSpan? _span;
+    private ArchiveReplay? _replay;
+
+    public override string Name => "the backup";
+
+    private ArchiveSpan Span => _span ?? throw new InvalidOperationException("The backup is at no point in time.");
+
+    private ArchiveReplay Replay => _replay ?? throw new InvalidOperationException("The backup is at no point in time.");
+
+    public override async Task OpenAsync(UndoReport report)
+    {
+        using var guest = V3Clients.OpenV2AsGuest(client);
+        await UndoChecks.ChooseTimelineAsync(session, guest, report);
+        _spans = session.ReadHistory();
+        Oldest = UndoPoint.Of(_spans[0].First);
+    }
+
+    public override async Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report)
+    {
+        if (!await UndoOrigin.IsOwnV3Async(session, Span, Replay.V3Store, cluster, prefix))
+        {
+            UndoChecks.RefuseOtherCluster(report, Span);
+        }
+    }
+
+    public override Task MoveToAsync(PointInTime pointInTime, long clusterRevision)
+    {
+        Open(UndoChecks.FindSpan(session, pointInTime, end => clusterRevision > end.Revision), pointInTime);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>A replay that has passed the point still has it, unless the cluster has compacted it.</summary>
+    public override Task MoveToAsync(UndoPoint point)
+    {
+        if (_replay?.V3Store is not { } store || point.Revision < store.CompactedRevision || point.Revision > store.CurrentRevision)
+        {
+            var pointInTime = new PointInTime { Revision = point.Revision };
+            Open(pointInTime.FindIn(_spans), pointInTime);
+        }
+
+        return base.MoveToAsync(point);
+    }
+
+    public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) => Task.FromResult(Read(Replay.V3Store, keys, Point.Revision));
+
+    public override long? TtlOf(long lease) => Replay.V3Store.Leases.TryFind(lease, out var old) ? old.TtlSeconds : 1;
+
+    public override Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit)
+    {
+        var later = _spans.Where(span => span.First.Revision > Span.Last.Revision).ToList();
+        var goesOn = VisitAll(Point.Revision);
+        foreach (var span in later.TakeWhile(_ => goesOn))
+        {
+            Open(span, new PointInTime { Revision = 0 });
+            goesOn = VisitAll(Point.Revision);
+        }
+
+        session.EndProgress();
+        return Task.CompletedTask;
+
+        bool VisitAll(long after) => ReplayedChange.Read(Replay, keys, after, new PointInTime()).All(change => visit(change.ReadValues()));
+    }
+
+    public override IAsyncEnumerable<UndoPoint> ReadPeriodsAsync(KeySelection keys, Action<PastChange> visit) =>
+        ReadPeriods(keys, visit).ToAsyncEnumerable();
+
+    public override void Dispose()
+    {
+        _replay?.Dispose();
+        base.Dispose();
+    }
+
+    private static IEnumerable<KeyValue> Read(MvccReader store, KeySelection keys, long revision)
+    {
+        for (var from = keys.Range.Key.Memory; ;)
+        {
+            var page = (V3Result.Found)store.Range(
+                new(new KeyRange(from, keys.Range.End.Memory)) { Limit = PageKeys, Revision = revision });
+            foreach (var record in page.Keys.Where(record => keys.Contains(record.Key)))
+            {
+                yield return KeyValue.Parser.ParseFrom(record.ReadStored());
+            }
+
+            if (!page.HasMore)
+            {
+                yield break;
+            }
+
+            from = (byte[])[.. page.Keys[^1].Key, 0];
+        }
+    }
+
+    private IEnumerable<UndoPoint> ReadPeriods(KeySelection keys, Action<PastChange> visit)
+    {
+        foreach (var span in _spans.Reverse())
+        {
+            var until = new PointInTime();
+            for (var position = span.Bases.Count - 1; position >= 0; position--)
+            {
+                if (!TryOpenBase(span, position))
+                {
+                    continue;
+                }
+
+                var start = Point;
+                foreach (var change in ReplayedChange.Read(Replay, keys, start.Revision, until))
+                {
+                    visit(change.ReadValues());
+                }
+
+                session.EndProgress();
+                Point = UndoPoint.Of(Replay.Point);
+                until = new PointInTime { Revision = start.Revision };
+                yield return start;
+            }
+        }
+    }
+
+    /// <summary>Returns false for a damaged base, whose writes also follow the base before it.</summary>
+    private bool TryOpenBase(ArchiveSpan span, int position)
+    {
+        try
+        {
+            Open(span with { Bases = [.. span.Bases.Skip(position)] }, new PointInTime { Revision = 0 });
+            return true;
+        }
+        catch (ArchiveException) when (position > 0)
+        {
+            return false;
+        }
+    }
+
+    private void Open(ArchiveSpan span, PointInTime pointInTime)
+    {
+        _replay?.Dispose();
+        _replay = null; // Two would take twice the disk.
+        _replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
+        _span = span;
+        Point = UndoPoint.Of(_replay.Point);
+    }
+}

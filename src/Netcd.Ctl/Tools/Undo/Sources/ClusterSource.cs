@@ -1,0 +1,138 @@
+using Google.Protobuf;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Client.V3.Watching;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Tools.Archive;
+
+namespace Netcd.Ctl.Tools.Undo.Sources;
+
+/// <summary>The old revisions of the running cluster. A compaction may take them at any time, so each read is kept in memory.</summary>
+/// <param name="client">The cluster.</param>
+/// <param name="readable">A key that the user may read.</param>
+internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) : UndoSource
+{
+    public override string Name => "the cluster";
+
+    public override string OtherSources => Oldest.Revision == 1 ? ""
+        : ". Older revisions are compacted. Give --snapshot with a file that was saved earlier, or --backup-url of a continuous backup";
+
+    public override async Task OpenAsync(UndoReport report)
+    {
+        LastRevision = (await client.Keys.RangeAsync(new() { Key = readable, CountOnly = true })).Header.Revision;
+        var oldest = LastRevision;
+        for (var compacted = 0L; compacted + 1 < oldest;)
+        {
+            var middle = compacted + ((oldest - compacted) / 2);
+            (compacted, oldest) = await HasAsync(middle) ? (compacted, middle) : (middle, oldest);
+        }
+
+        Oldest = UndoPoint.Of(oldest);
+        report.Note($"Note: this reads the cluster's old revisions, {oldest} to {LastRevision}, which a compaction may take at any time; "
+            + "under Kubernetes after five to ten minutes. Save them first with \"netcdctl snapshot save undo.db\". "
+            + "Then --snapshot undo.db works after a compaction too.");
+    }
+
+    public override Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report) => Task.CompletedTask;
+
+    public override async Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys)
+    {
+        try
+        {
+            var pairs = new List<KeyValue>();
+            foreach (var range in keys.Filter is null ? [keys.Range] : await FindRangesAsync(keys))
+            {
+                await foreach (var page in ReadPagesAsync(range, keysOnly: false))
+                {
+                    pairs.AddRange(page.Kvs);
+                }
+            }
+
+            return pairs;
+        }
+        catch (NetcdV3Exception refused) when (refused.Message == V3Errors.Compacted)
+        {
+            throw CompactedMeanwhile();
+        }
+    }
+
+    public override long? TtlOf(long lease) => null;
+
+    /// <summary>It watches all keys, since only then the last revision is sure to have an event. etcd may report progress early.</summary>
+    public override async Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit)
+    {
+        if (Point.Revision >= LastRevision)
+        {
+            return;
+        }
+
+        var all = V3KeyRange.All;
+        try
+        {
+            await foreach (var response in client.Watch(
+                new WatchCreateRequest { Key = all.Key, RangeEnd = all.End, StartRevision = Point.Revision + 1, PrevKv = true }))
+            {
+                var goesOn = response.Events.Where(one => one.Kv.ModRevision <= LastRevision && keys.Contains(one.Kv.Key.Span))
+                    .All(one => visit(ChangeOf(one)));
+                if (!goesOn || (response.Events is [.., var last] && last.Kv.ModRevision >= LastRevision))
+                {
+                    return;
+                }
+            }
+        }
+        catch (WatchCanceledException canceled)
+        {
+            throw canceled.CompactRevision > 0 ? CompactedMeanwhile() : new CommandException(
+                ExitCode.ServerError,
+                $"Error:  the cluster's changes cannot be read: {canceled.Message}. It takes a user who may read all keys, or --snapshot.");
+        }
+    }
+
+    private static CommandException CompactedMeanwhile() => ArchiveFlags.Error(
+        "the cluster has compacted old revisions while they were read. Nothing was changed. Repeat the command to see what is left");
+
+    /// <summary>The server omits a previous value that it has compacted during the watch.</summary>
+    private static PastChange ChangeOf(Event change) => change.PrevKv is null && change.Kv.Version != 1
+        ? throw CompactedMeanwhile()
+        : new(UndoPoint.Of(change.Kv.ModRevision - 1), change.Kv, change.PrevKv);
+
+    private async Task<bool> HasAsync(long revision)
+    {
+        try
+        {
+            await client.Keys.RangeAsync(new() { Key = readable, Revision = revision, CountOnly = true });
+            return true;
+        }
+        catch (NetcdV3Exception refused) when (refused.Message == V3Errors.Compacted)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Returns a range for each run of selected keys.</summary>
+    private async Task<List<V3KeyRange>> FindRangesAsync(KeySelection keys)
+    {
+        var ranges = new List<V3KeyRange>();
+        var isInRun = false;
+        await foreach (var key in ReadPagesAsync(keys.Range, keysOnly: true).SelectMany(static page => page.Kvs.Select(pair => pair.Key)))
+        {
+            var isSelected = keys.Contains(key.Span);
+            if (isSelected && isInRun)
+            {
+                ranges[^1] = ranges[^1] with { End = ByteString.CopyFrom([.. key.Span, 0]) };
+            }
+            else if (isSelected)
+            {
+                ranges.Add(new V3KeyRange(key, ByteString.Empty));
+            }
+
+            isInRun = isSelected;
+        }
+
+        return ranges;
+    }
+
+    private IAsyncEnumerable<RangeResponse> ReadPagesAsync(V3KeyRange range, bool keysOnly) =>
+        client.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End, Revision = Point.Revision, KeysOnly = keysOnly });
+}

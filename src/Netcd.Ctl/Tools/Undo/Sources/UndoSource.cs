@@ -1,0 +1,124 @@
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Tools.Archive;
+using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Undo.Sources;
+
+/// <summary>Where old v3 keys come from: a continuous backup, a snapshot file, or the cluster. It is at one point in time.</summary>
+internal abstract class UndoSource : IDisposable
+{
+    /// <summary>Such as "the backup".</summary>
+    public abstract string Name { get; }
+
+    /// <summary>Whether it reaches the present, or nearly so. If not, nothing is known of the time after its end.</summary>
+    public virtual bool IsCurrent => true;
+
+    /// <summary>Where else to look for what is older than <see cref="Oldest"/>: a sentence after a full stop, or nothing.</summary>
+    public virtual string OtherSources => "";
+
+    public UndoPoint Oldest { get; protected set; } = UndoPoint.Of(revision: 1);
+
+    /// <summary>What <see cref="ReadAsync"/> reads.</summary>
+    public UndoPoint Point { get; protected set; } = UndoPoint.Of(revision: 1);
+
+    protected long LastRevision { get; set; }
+
+    /// <summary>Runs a command on the source that the flags name, and reports what cannot be read as its error.</summary>
+    public static async Task<int> RunAsync(Invocation call, NetcdV3Client cluster, byte[] prefix, Func<UndoSource, Task<int>> run)
+    {
+        if (NamesBackup(call))
+        {
+            return await ArchiveSession.RunAsync(call, session => UseAsync(new BackupSource(session, cluster)));
+        }
+
+        try
+        {
+            return await UseAsync(!call.Flags.IsGiven("snapshot") ? new ClusterSource(cluster, V3KeyRange.Prefix(prefix).Key)
+                : call.Flags.Text("snapshot") is { Length: > 0 } path ? new SnapshotSource(path)
+                : throw ArchiveFlags.Error("--snapshot needs a file from \"netcdctl snapshot save\""));
+        }
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
+        {
+            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}");
+        }
+
+        async Task<int> UseAsync(UndoSource source)
+        {
+            using (source)
+            {
+                return await run(source);
+            }
+        }
+    }
+
+    /// <summary>An empty URL, as from an unset variable, must not choose another source.</summary>
+    public static bool NamesBackup(Invocation call) => ArchiveFlags.Source.FirstOrDefault(flag => call.Flags.IsGiven(flag.Name)) switch
+    {
+        null => false,
+        var flag when call.Flags.IsGiven("snapshot") => throw ArchiveFlags.Error($"--snapshot cannot be combined with --{flag.Name}"),
+        _ => true,
+    };
+
+    /// <summary>Finds out which revisions it has. Call it first.</summary>
+    public abstract Task OpenAsync(UndoReport report);
+
+    /// <summary>Refuses a cluster that the source does not come from. Call it at a point in time.</summary>
+    public abstract Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report);
+
+    /// <summary>Goes to what the user has asked for; to the end if that is nothing.</summary>
+    /// <param name="pointInTime">What the flags say.</param>
+    /// <param name="clusterRevision">The cluster's revision when the command began. A backup may lag behind it.</param>
+    /// <exception cref="CommandException">The source lacks it.</exception>
+    public virtual Task MoveToAsync(PointInTime pointInTime, long clusterRevision)
+    {
+        if (pointInTime.Time is not null || pointInTime.V2Index is not null)
+        {
+            throw ArchiveFlags.Error(
+                $"{Name} has neither times nor v2 indexes, which only a continuous backup has. Give --revision; "
+                    + "\"netcdctl archive changes\" helps to find it");
+        }
+
+        var revision = pointInTime.Revision ?? LastRevision;
+        return revision >= Oldest.Revision && revision <= LastRevision
+            ? MoveToAsync(UndoPoint.Of(revision))
+            : throw ArchiveFlags.Error($"{Name} does not have revision {revision}, only {Oldest.Revision} to {LastRevision}"
+                + (revision < Oldest.Revision ? OtherSources : ""));
+    }
+
+    /// <summary>Goes to a point that it has reported.</summary>
+    public virtual Task MoveToAsync(UndoPoint point)
+    {
+        Point = point;
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Returns keys in order. No compaction can take them any more, and they can be enumerated until the next move.</summary>
+    public abstract Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys);
+
+    /// <summary>Returns the seconds for which a lease was granted; null if that is unknown.</summary>
+    public abstract long? TtlOf(long lease);
+
+    /// <summary>Visits the changes after its point, until <paramref name="visit"/> returns false. Move before the next read.</summary>
+    public abstract Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit);
+
+    /// <summary>Visits all changes in periods, the newest period first. It yields the start of each, and is then at its end.</summary>
+    public virtual async IAsyncEnumerable<UndoPoint> ReadPeriodsAsync(KeySelection keys, Action<PastChange> visit)
+    {
+        await MoveToAsync(Oldest);
+        await ReadLaterAsync(keys, change =>
+        {
+            visit(change);
+            return true;
+        });
+        await MoveToAsync(UndoPoint.Of(LastRevision));
+        yield return Oldest;
+    }
+
+    public virtual void Dispose()
+    {
+    }
+}

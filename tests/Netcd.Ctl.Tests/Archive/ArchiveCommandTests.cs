@@ -221,7 +221,7 @@ public sealed class ArchiveCommandTests : IDisposable
             NetcdProgram, new ServerOptions { DataDir = _directory.Child("data"), Extra = ["--max-request-bytes=4096"] });
         await WaitForAsync("1 base");
         var (v2, day) = (member.V2.Keys, new WriteOptions { TimeToLive = TimeSpan.FromDays(1) });
-        var (lives, ends, brief) = (await GrantAsync(86_400), await GrantAsync(86_400), await GrantAsync(3600));
+        var (lives, ends) = (await GrantAsync(86_400), await GrantAsync(86_400));
         await v2.SetDirectoryAsync("/k/day", day);
         await v2.SetAsync("/k/dir/key", "1");
         await v2.SetAsync("/k/same", "1", day);
@@ -239,8 +239,8 @@ public sealed class ArchiveCommandTests : IDisposable
         await Task.WhenAll(
             v2.SetDirectoryAsync("/k/day", hour), v2.SetDirectoryAsync("/k/dir", hour), v2.SetAsync("/k/ttl", "1", hour),
             v2.DeleteAsync("/k/large"), member.V3.Leases.RevokeAsync(new LeaseRevokeRequest { ID = ends }), member.DeleteAsync("k/large"));
-        await member.PutAsync("k/ends", "1", brief);
-        await member.PutAsync("k/lives", "1", await GrantAsync(86_400));
+        await member.PutAsync("k/ends", "1");
+        await member.PutAsync("k/lives", "1");
         await WaitForAsync("(revision 8,");
 
         string[] undo = ["--endpoints", member.Url, "undo", "k", "--revision", "4", "--api"];

@@ -1,3 +1,4 @@
+using System.IO.Pipes;
 using System.Security.Cryptography;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Tests.Kubernetes;
@@ -124,6 +125,85 @@ public sealed class UndoSourceTests : IDisposable
         Assert.Contains(
             "typo is neither in the cluster at revision 2, nor",
             await _cluster.RunAsync(exitCode: 0, "undo", "typo", "--exact", "--revision", "2"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_key_that_another_live_lease_holds_is_left_alone_unless_it_is_named()
+    {
+        await _cluster.StartAsync(SourceKind.Cluster);
+        var (former, leader, steady) = (await GrantAsync(), await GrantAsync(), await GrantAsync());
+        await Member.PutAsync("app/config", "1");
+        await Member.PutAsync("app/leader", "n1", former);
+        await Member.PutAsync("app/status", "old", steady);
+        await _cluster.SaveSnapshotAsync();
+        await Member.V3.Leases.RevokeAsync(new LeaseRevokeRequest { ID = former });
+        await Member.PutAsync("app/leader", "n2", leader);
+        await Member.PutAsync("app/member", "n2", leader);
+        await Member.PutAsync("app/status", "new", steady);
+        await Member.DeleteAsync("app/config");
+
+        var output = await UndoAsync(exitCode: 0, Snapshot);
+
+        Assert.Equal("config=1 leader=n2* member=n2* status=old*", await Member.ListAsync("app/"));
+        Assert.Matches("= app/leader: another live lease holds it.*\n= app/member: ", output);
+        Assert.Contains("give its name with --exact", output, StringComparison.Ordinal);
+        await _cluster.RunAsync(exitCode: 0, ["undo", "app/leader", "--exact", .. Snapshot]);
+        Assert.Equal("=n1*", await Member.ListAsync("app/leader"));
+
+        async Task<long> GrantAsync() => (await Member.V3.Leases.GrantAsync(new LeaseGrantRequest { TTL = 600 })).ID;
+    }
+
+    [Fact]
+    public async Task A_copy_of_the_database_is_read_with_the_flag_that_the_refusal_names()
+    {
+        await _cluster.StartAsync(SourceKind.Cluster);
+        await Member.PutAsync("app/a", "saved");
+        await _cluster.SaveSnapshotAsync();
+        await Member.DeleteAsync("app/a");
+        var bytes = await File.ReadAllBytesAsync(_cluster.SnapshotFile);
+        await File.WriteAllBytesAsync(_cluster.SnapshotFile, bytes[..^SHA256.HashSizeInBytes]);
+
+        Assert.Contains("add --skip-hash-check", await UndoAsync(exitCode: 1, Snapshot), StringComparison.Ordinal);
+        Assert.Contains("needs --snapshot", await UndoAsync(exitCode: 1, "--revision", "3", "--skip-hash-check"), StringComparison.Ordinal);
+        string[] copy = [.. Snapshot, "--skip-hash-check"];
+        Assert.Contains(
+            "PUT app/a", await _cluster.RunAsync(exitCode: 0, ["archive", "changes", "app/", .. copy]), StringComparison.Ordinal);
+        await UndoAsync(exitCode: 0, copy);
+
+        Assert.Equal("a=saved", await Member.ListAsync("app/"));
+    }
+
+    [Fact]
+    public async Task A_pipe_is_refused_as_a_snapshot()
+    {
+        await _cluster.StartAsync(SourceKind.Cluster);
+        using var pipe = new AnonymousPipeServerStream(PipeDirection.Out);
+        using var readEnd = pipe.ClientSafePipeHandle;
+
+        var refusal = await UndoAsync(exitCode: 1, "--snapshot", $"/dev/fd/{readEnd.DangerousGetHandle()}");
+
+        Assert.Contains("is a pipe", refusal, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_a_long_history_of_etcd_is_read_from_a_temporary_snapshot(bool isEtcd)
+    {
+        await (isEtcd ? _cluster.StartEtcdAsync(SourceKind.Cluster) : _cluster.StartAsync(SourceKind.Cluster));
+        await _cluster.PutAsync("configmaps/prod/settings", Manifest.Of("settings"));
+        await _cluster.DeleteNamespaceAsync();
+        string[] changes = ["archive", "changes", "/registry/"];
+        var ofShortHistory = (await Member.RunAsync(changes)).Output;
+        Assert.DoesNotContain("temporary snapshot", await _cluster.RunAsync(exitCode: 0, changes), StringComparison.Ordinal);
+        await Parallel.ForAsync(
+            0, 10_000, new ParallelOptions { MaxDegreeOfParallelism = 200 }, async (_, _) => await Member.PutAsync("other", "1"));
+
+        var listed = await Member.RunAsync(changes);
+        await _cluster.UndoAsync(exitCode: 0);
+
+        Assert.Equal((ofShortHistory, isEtcd), (listed.Output, listed.Errors.Contains("temporary snapshot", StringComparison.Ordinal)));
+        Assert.Equal("configmaps/settings", await _cluster.ListProdAsync());
     }
 
     [Theory]

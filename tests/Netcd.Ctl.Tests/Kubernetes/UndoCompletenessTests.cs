@@ -130,6 +130,36 @@ public sealed class UndoCompletenessTests : IDisposable
     }
 
     [Fact]
+    public async Task An_object_may_be_named_as_kubectl_names_it()
+    {
+        await _cluster.StartAsync(SourceKind.Cluster);
+        var names = new Manifest((2, "singular", "policy"), (3, "shortNames[]", "pol"), (4, "kind", "Policy"));
+        await _cluster.PutAsync($"{TestRegistry.Definitions}/policies.example.com", Manifest.Of("com", spec: new((3, "names", names))));
+        names = new Manifest((4, "kind", "Policy"));
+        await _cluster.PutAsync($"{TestRegistry.Definitions}/policies.example.org", Manifest.Of("org", spec: new((3, "names", names))));
+        (string Typed, string Key)[] objects =
+        [
+            ("deployment/a", "deployments/prod/a"), ("deploy/b", "deployments/prod/b"), ("Deployment.apps/c", "deployments/prod/c"),
+            ("svc/d", "services/specs/prod/d"), ("ingress.networking.k8s.io/e", "ingress/prod/e"), ("pol/f", "example.com/policies/prod/f"),
+            ("policy.example.org/g", "example.org/policies/prod/g"),
+        ];
+        foreach (var (typed, key) in objects)
+        {
+            await _cluster.PutAsync(key, Manifest.Of(typed));
+        }
+
+        var before = await _cluster.ListProdAsync();
+        await _cluster.DeleteNamespaceAsync();
+
+        Assert.Contains(
+            "Give policies.example.com or policies.example.org", await _cluster.UndoAsync(exitCode: 1, "--only", "policy/f"),
+            StringComparison.Ordinal);
+        await _cluster.UndoAsync(exitCode: 0, ["--only", "ns/prod", .. objects.SelectMany(static one => new[] { "--only", one.Typed })]);
+
+        Assert.Equal(before, await _cluster.ListProdAsync());
+    }
+
+    [Fact]
     public async Task Only_the_named_objects_come_back_with_what_they_own()
     {
         await _cluster.StartAsync(SourceKind.Cluster);
@@ -146,7 +176,7 @@ public sealed class UndoCompletenessTests : IDisposable
         await _cluster.DeleteNamespaceAsync();
 
         Assert.Contains("add --only namespaces/prod", await UndoAsync(exitCode: 4, "deployments/web"), StringComparison.Ordinal);
-        Assert.Contains("no deletion of deployment/web", await UndoAsync(exitCode: 1, "deployment/web"), StringComparison.Ordinal);
+        Assert.Contains("no deletion of deploi/web", await UndoAsync(exitCode: 1, "deploi/web"), StringComparison.Ordinal);
         Assert.Contains(
             "--only persistentvolumeclaims/data-db-0", await UndoAsync(exitCode: 4, "namespaces/prod", "statefulsets/db"),
             StringComparison.Ordinal);

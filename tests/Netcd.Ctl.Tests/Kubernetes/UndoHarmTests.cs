@@ -190,6 +190,50 @@ public sealed class UndoHarmTests : IDisposable
         Assert.Equal("", await _cluster.ListProdAsync());
     }
 
+    [Theory]
+    [InlineData(SourceKind.Cluster)]
+    [InlineData(SourceKind.Snapshot)]
+    [InlineData(SourceKind.Backup)]
+    public async Task An_exact_undo_refuses_a_terminating_version_and_prints_the_revision_before_it(SourceKind source)
+    {
+        const string Key = "persistentvolumes/disk";
+        await _cluster.StartAsync(source);
+        await _cluster.PutAsync("namespaces/kube-system", Manifest.Of("system"));
+        var active = await _cluster.PutAsync(Key, Manifest.Of("disk"));
+        var before = (await _cluster.ListAsync())[Key].Value;
+        await _cluster.PutAsync(Key, Manifest.Of("disk", isTerminating: true));
+        var last = await _cluster.PutAsync(Key, Manifest.Of("disk", status: new((1, "phase", "Released")), isTerminating: true));
+        string[] undo = ["undo", TestRegistry.Prefix + Key, "--exact", "--revision", $"{last}"];
+        await _cluster.RunAsync(exitCode: 4, undo); // It is unchanged since then, and about to go.
+        await _cluster.DeleteAsync(Key);
+
+        var refusal = await _cluster.RunAsync(exitCode: 4, undo);
+
+        Assert.DoesNotContain(Key, (await _cluster.ListAsync()).Keys);
+        Assert.Contains($"--exact --revision {active}", refusal, StringComparison.Ordinal);
+        Assert.Contains(
+            "already being deleted", await _cluster.RunAsync(exitCode: 0, [.. undo, "--allow-conflicts"]), StringComparison.Ordinal);
+        Assert.Contains(Key, (await _cluster.ListAsync()).Keys);
+        await TestRegistry.FollowAsync(refusal);
+        Assert.Equal(before, (await _cluster.ListAsync())[Key].Value);
+    }
+
+    [Theory]
+    [InlineData("/registry/")]
+    [InlineData("/reg")]
+    [InlineData("/registry/configmaps/")]
+    public async Task Kubernetes_is_recognised_after_all_of_its_keys_were_deleted(string prefix)
+    {
+        await StartAsync();
+        var revision = await _cluster.PutAsync("configmaps/prod/settings", Manifest.Of("settings"));
+        await _cluster.DeleteAsync([.. (await _cluster.ListAsync()).Keys]);
+
+        var output = await _cluster.RunAsync(exitCode: 0, "undo", prefix, "--revision", $"{revision}");
+
+        Assert.Contains("has Kubernetes objects", output, StringComparison.Ordinal);
+        Assert.Contains(UndoSteps.Restart, output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_printed_command_omits_the_login_of_a_URL()
     {

@@ -17,7 +17,10 @@ internal static class ArchiveCommands
     private static readonly CommandFlag Snapshot =
         new(FlagKind.Text, "snapshot", "read this `file` from snapshot save; without it and --backup-url, the cluster's old revisions");
 
-    public static Command Group { get; } = new("archive", "read the continuous backup of --backup-url")
+    private static readonly CommandFlag SkipHashCheck =
+        new(FlagKind.Switch, "skip-hash-check", "do not verify the checksum of --snapshot, which a copy of member/snap/db lacks");
+
+    public static Command Group { get; } = new("archive", "inspect a continuous backup, or list past changes of keys")
     {
         IsEtcdctlCommand = false,
         Subcommands =
@@ -36,7 +39,7 @@ internal static class ArchiveCommands
                 Flags = ArchiveFlags.Source,
                 Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, Verify)),
             },
-            new("changes", "list the changes of the keys with a prefix, with their times and users")
+            new("changes", "list the changes of the keys with a prefix; a continuous backup adds their times and users")
             {
                 Arguments = "<prefix>",
                 IsEtcdctlCommand = false,
@@ -44,6 +47,7 @@ internal static class ArchiveCommands
                 [
                     .. ArchiveFlags.Source,
                     Snapshot,
+                    SkipHashCheck,
                     Api,
                     new(FlagKind.Text, "namespace", "list the objects of this Kubernetes namespace, by kind and name"),
                     new(FlagKind.Text, "since", "the start: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
@@ -65,15 +69,16 @@ internal static class ArchiveCommands
     {
         Arguments = "<prefix>",
         Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone. "
+            + "So is a key that another live lease holds, except with --exact. "
             + "With --namespace, the prefix is that of the Kubernetes API server, and nothing is deleted or overwritten.",
         IsEtcdctlCommand = false,
         Flags =
         [
-            .. ArchiveFlags.Source, Snapshot, .. ArchiveFlags.PointInTime, Api,
+            .. ArchiveFlags.Source, Snapshot, SkipHashCheck, .. ArchiveFlags.PointInTime, Api,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
             new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
             new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
-            new(FlagKind.List, "only", "with --namespace, put back only this object, such as `deployments/web`, and what it owns"),
+            new(FlagKind.List, "only", "with --namespace, put back only this object, such as `deployment/web`, and what it owns"),
             new(FlagKind.Switch, "allow-conflicts", "also put back a Kubernetes object that a check holds back, as for a taken port"),
             new(FlagKind.Switch, "yes", "do not ask before Kubernetes objects are rewound without --namespace"),
             new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup or the snapshot does not come from"),
@@ -94,6 +99,11 @@ internal static class ArchiveCommands
         if (!UndoSource.NamesBackup(call) && IsV2(call))
         {
             throw ArchiveFlags.Error("--backup-url is missing: only a continuous backup has old v2 keys");
+        }
+
+        if (call.Flags.Switch("skip-hash-check") && !call.Flags.IsGiven("snapshot"))
+        {
+            throw ArchiveFlags.Error("--skip-hash-check needs --snapshot");
         }
     }
 

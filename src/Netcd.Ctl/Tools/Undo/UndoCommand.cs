@@ -79,9 +79,10 @@ internal static class UndoCommand
         }
 
         var registry = new Registry(client, RegistryKeys.Of(prefix));
+        var only = await NamespaceFlags.ResolveOnlyAsync(call, registry, key);
         return await UndoSource.RunAsync(
             call, client, ArgumentBytes.Encode(registry.Prefix),
-            source => new NamespaceUndo(call, UndoContext.Of(call, registry, source), key).RunAsync(pointInTime, options));
+            source => new NamespaceUndo(call, UndoContext.Of(call, registry, source), key, only).RunAsync(pointInTime, options));
     }
 
     private static async Task<int> RunV2Async(Invocation call, ArchiveSession session, PointInTime pointInTime, byte[] prefix)

@@ -13,6 +13,7 @@ internal sealed class UndoReport(Invocation call)
     private long _conflicts;
     private long _tooLarge;
     private long _leasesEnded;
+    private long _leasesHeld;
     private Action<string, byte[]?, byte[]?>? _rehearsal;
 
     /// <summary>The keys that were changed, or would be.</summary>
@@ -84,6 +85,16 @@ internal sealed class UndoReport(Invocation call)
         }
     }
 
+    /// <summary>Reports a key that was left to the running program whose lease it has. That is no error.</summary>
+    public void AddLeaseHeld(string key)
+    {
+        if (_rehearsal is null)
+        {
+            _leasesHeld++;
+            Print('=', "leaseHeld", key, ": another live lease holds it, so it is left alone");
+        }
+    }
+
     public void NoteNeverExisted(string source, string key, UndoPoint point) => Note(
         $"Note: {SingleLine.Escape(key)} is neither in {source} at {point}, nor in the cluster now. Check the name, --api and the point "
             + "in time.");
@@ -97,6 +108,13 @@ internal sealed class UndoReport(Invocation call)
         {
             call.Console.Output.WriteLine(
                 IsDryRun ? $"{keys} would be put back to {point}. Nothing was changed." : $"{keys} put back to {point}.");
+        }
+
+        if (_leasesHeld > 0)
+        {
+            call.Console.Output.Flush();
+            Note($"Note: a running program may rely on the {Pluralizer.Keys(_leasesHeld)} that another lease holds. To undo such a key "
+                + "all the same, give its name with --exact.");
         }
 
         var errors = new List<string>();

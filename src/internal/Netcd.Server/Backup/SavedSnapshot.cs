@@ -34,20 +34,29 @@ public sealed class SavedSnapshot : IDisposable
     public Version? StorageVersion => Disk.Backend.Schema.StorageVersion.Read(DataCopy.Files, _file.Path);
 
     /// <summary>Opens a file.</summary>
-    /// <exception cref="IOException">The file cannot be opened, is compressed, or is a <c>db</c> amid a repair.</exception>
+    /// <exception cref="IOException">The file cannot be opened, is a pipe, is compressed, or is a <c>db</c> amid a repair.</exception>
     public static SavedSnapshot Open(string path, IFileSystem files)
     {
         DirectoryReader.RequireNoRepairOf(files, path);
         var file = Directory.Exists(path)
             ? throw new DataDirectoryException(path, "is a directory", "Name a file from \"etcdctl snapshot save\".")
             : files.Open(path, FileOpenMode.Observe);
-        if (CompressedFileException.FindFormat(file) is { } format)
+        try
+        {
+            return CompressedFileException.FindFormat(file) is { } format
+                ? throw new CompressedFileException(path, format)
+                : new SavedSnapshot(file);
+        }
+        catch (NotSupportedException) // It cannot be read at an offset.
         {
             file.Dispose();
-            throw new CompressedFileException(path, format);
+            throw new IOException($"{path} is a pipe. A snapshot is not read from start to end, so it must be a regular file.");
         }
-
-        return new SavedSnapshot(file);
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Returns an empty log that starts where etcdutl's does: after one entry per member.</summary>

@@ -21,6 +21,10 @@ internal sealed class UndoLeases(NetcdV3Client client, UndoSource source, LeaseR
     public async Task<bool> IsAsWantedAsync(long present, long wanted) => present == wanted
         || (present != 0 && wanted != 0 && await ReadGrantedTtlAsync(wanted) == 0 && await ReadGrantedTtlAsync(present) == TtlOf(wanted));
 
+    /// <summary>Whether a key now belongs to a live lease other than the one it had, as a leader key does after a failover.</summary>
+    public async Task<bool> IsHeldByOtherAsync(long present, long wanted) =>
+        present != 0 && present != wanted && await ReadGrantedTtlAsync(present) > 0;
+
     /// <summary>Returns the lease itself if it lives. Otherwise a new one with its TTL, so that the key still expires.</summary>
     public async Task<long> FindAsync(long lease)
     {

@@ -63,6 +63,12 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
                 continue;
             }
 
+            if (!isExact && present is not null && await leases.IsHeldByOtherAsync(present.Lease, wanted?.Lease ?? 0))
+            {
+                report.AddLeaseHeld(ArgumentBytes.Decode(present.Key.Span));
+                continue;
+            }
+
             if (isWarningDue && !isArgument)
             {
                 isWarningDue = false;

@@ -37,7 +37,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
             _report.NoteNeverExisted(source.Name, Name, source.Point);
         }
 
-        var registry = await Registry.FindAsync(client, Name);
+        var registry = await Registry.FindAsync(client, source, Name);
         if (_isExact && registry?.Keys.Decode(prefix) is { } newer && undo.StartKeys.Count > 0 && !wanted.Any())
         {
             RefuseDeletion(newer);
@@ -52,7 +52,8 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         await UndoChecks.RequireRoomAsync(
             call, user, Encoding.UTF8.GetString(prefix), _report, room => _report.RehearseAsync(room.Add, UndoAsync));
         var marker = Encoding.ASCII.GetBytes($"/{Registry.Marker}");
-        var isRewind = !_isExact && (registry is not null || undo.StartKeys.Any(start => start.Span.EndsWith(marker)));
+        var isRewind = !_isExact
+            && (registry is not null || undo.StartKeys.Concat(wanted.Select(static old => old.Key)).Any(one => one.Span.EndsWith(marker)));
         if (isRewind)
         {
             await ConfirmRewindAsync(UndoAsync);

@@ -12,7 +12,7 @@ internal sealed class DeletionSearch(UndoSource source, Registry registry, Objec
 {
     private readonly Dictionary<ObjectKey, Deletion> _found = [];
 
-    /// <summary>All from some minutes before the result on.</summary>
+    /// <summary>The changes that the search has read: the deletion, and the ten minutes before it.</summary>
     public NamespaceHistory History { get; } = new(registry, space);
 
     /// <summary>Whether the result is the end of a source that lacks the deletion.</summary>
@@ -28,10 +28,12 @@ internal sealed class DeletionSearch(UndoSource source, Registry registry, Objec
             throw NotFound(neverDeleted.Key, exists: true);
         }
 
-        await foreach (var start in source.ReadPeriodsAsync(History.Keys, History.Add))
+        // A deletion that is not found yet is older than the end of the next period.
+        var periods = source.ReadPeriodsAsync(History.Keys, History.Add, end => NeededSince() ?? end - NamespaceHistory.Mistake);
+        await foreach (var start in periods)
         {
             await ExamineAsync([.. targets.Except(_found.Keys)], createdAt);
-            if (_found.Count == targets.Count && !(start.Time > _found.Values.Min(StartTimeOf) - NamespaceHistory.Mistake))
+            if (_found.Count == targets.Count && !(start.Time > NeededSince()))
             {
                 return ChoosePoint();
             }
@@ -41,7 +43,8 @@ internal sealed class DeletionSearch(UndoSource source, Registry registry, Objec
             ? throw NotFound(lacking, createdAt.ContainsKey(lacking))
             : ChoosePoint();
 
-        DateTimeOffset? StartTimeOf(Deletion deletion) => StartOf(deletion).Time;
+        DateTimeOffset? NeededSince() =>
+            _found.Count == targets.Count ? _found.Values.Min(deletion => StartOf(deletion).Time) - NamespaceHistory.Mistake : null;
     }
 
     private static string Describe(ObjectKey key) => key.Namespace == "" ? $"namespace {key.Name}" : SingleLine.Escape(key.KindAndName);

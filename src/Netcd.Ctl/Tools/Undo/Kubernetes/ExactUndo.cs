@@ -2,12 +2,15 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Undo.Sources;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
 /// <summary>The checks of <c>undo --exact</c> on a Kubernetes object. Unlike the undo of a namespace, it may overwrite it.</summary>
 internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoReport report)
 {
+    private const string Terminating = "it was already being deleted then, so Kubernetes would finish the deletion";
+
     private readonly PlannedObject _planned = new(wanted);
     private readonly ServiceAddresses _addresses = new(context.Registry);
     private readonly ArchivedNamespace _alone = new(context.Source.Point, [wanted], Related: []);
@@ -23,13 +26,19 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
     public async Task<KeyValue> CheckAsync()
     {
         var present = await context.Registry.GetAsync(wanted.Key);
+        if (wanted.IsTerminating && !context.AllowsConflicts)
+        {
+            await RefuseTerminatingAsync();
+            return wanted.Pair; // Only a dry run gets here.
+        }
+
         if (present?.Pair.Value == wanted.Pair.Value)
         {
             return wanted.Pair;
         }
 
         RestoresUid = present?.Uid != wanted.Uid;
-        CancelsDeletion = !RestoresUid && present is { IsTerminating: true };
+        CancelsDeletion = !RestoresUid && present is { IsTerminating: true } && !wanted.IsTerminating;
         if (present is null)
         {
             await CheckMissingAsync();
@@ -37,6 +46,11 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
         else if (present.IsReadable && wanted.IsReadable && present.Uid != wanted.Uid)
         {
             RefuseOtherUid();
+        }
+
+        if (wanted.IsTerminating && present is not null)
+        {
+            _planned.Warn(Terminating);
         }
 
         if (wanted.Owners is [var owner, ..] && present?.Owners.SequenceEqual(wanted.Owners) != true
@@ -49,7 +63,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
         await _addresses.CheckAsync([_planned], context.AllowsConflicts);
         if (_planned.State == UndoState.Failed)
         {
-            report.Refuse(ExitCode.ServerError, string.Join('\n', [$"{Describe("cannot be put back")}.", .. context.Steps.Lines]));
+            Refuse();
         }
         else if (_planned.Note != "")
         {
@@ -76,7 +90,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
         await new ResourceRules(context, _alone).ApplyAsync(_planned);
         if (_planned.State == UndoState.LeftOut)
         {
-            _planned.Set(UndoState.Create, wanted.IsTerminating ? "it was already being deleted then" : ""); // The user has named it.
+            _planned.Set(UndoState.Create, wanted.IsTerminating ? Terminating : ""); // The user has named it.
             if (wanted is { Key.Resource: "pods", Controller: not null })
             {
                 Conflict("its controller makes pods anew, and another pod may have its address");
@@ -92,6 +106,40 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
             PendingDeletions.Apply(context, _alone, [_planned], pending);
         }
     }
+
+    private async Task RefuseTerminatingAsync()
+    {
+        Conflict(Terminating);
+        if (await FindLastActiveRevisionAsync() is { } revision)
+        {
+            context.Steps.Add("This puts it back as it was before its deletion began:", context.Steps.UndoKey(wanted.Key, revision));
+        }
+        else
+        {
+            context.Steps.Add($"No earlier version in {context.Source.Name} is from before its deletion{context.Source.OtherSources}.");
+        }
+
+        Refuse();
+    }
+
+    /// <summary>Goes back version by version, since each finalizer that is removed is one more put of the terminating object.</summary>
+    private async Task<long?> FindLastActiveRevisionAsync()
+    {
+        var (source, keys) = (context.Source, context.Registry.Keys);
+        var version = wanted;
+        while (version is { IsTerminating: true } && version.Pair.ModRevision > source.Oldest.Revision)
+        {
+            await source.MoveToAsync(UndoPoint.Of(version.Pair.ModRevision - 1));
+            version = (await keys.ReadAsync(source, keys.Select([wanted.Key]))).FirstOrDefault();
+        }
+
+        long? revision = version is { IsTerminating: false } ? source.Point.Revision : null;
+        await source.MoveToAsync(_alone.Point);
+        return revision;
+    }
+
+    private void Refuse() =>
+        report.Refuse(ExitCode.ServerError, string.Join('\n', [$"{Describe("cannot be put back")}.", .. context.Steps.Lines]));
 
     private void RefuseOtherUid()
     {

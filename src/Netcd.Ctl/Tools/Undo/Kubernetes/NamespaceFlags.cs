@@ -19,10 +19,21 @@ internal static class NamespaceFlags
             _ => throw ArchiveFlags.Error("--namespace is given more than once. Run the command for each namespace"),
         };
 
-    public static List<ObjectKey> OnlyOf(Invocation call, ObjectKey space) =>
-    [
-        .. call.Flags.List("only").Distinct().Select(text => text == space.KindAndName ? space
-            : text.Split('/') is [{ Length: > 0 } kind, { Length: > 0 } name] ? new ObjectKey(ObjectKey.ResourceOf(kind), space.Name, name)
-            : throw ArchiveFlags.Error($"--only takes a kind and a name, such as deployments/web, and not \"{SingleLine.Escape(text)}\"")),
-    ];
+    /// <summary>Returns the objects that <c>--only</c> names; none without the flag.</summary>
+    public static async Task<List<ObjectKey>> ResolveOnlyAsync(Invocation call, Registry registry, ObjectKey space)
+    {
+        var objects = new List<ObjectKey>();
+        foreach (var text in call.Flags.List("only"))
+        {
+            if (text.Split('/') is not [{ Length: > 0 } kind, { Length: > 0 } name])
+            {
+                throw ArchiveFlags.Error($"--only takes a kind and a name, such as deployments/web, and not \"{SingleLine.Escape(text)}\"");
+            }
+
+            var resource = await ResourceNames.ResolveAsync(registry, kind);
+            objects.Add(resource == space.Resource && name == space.Name ? space : new ObjectKey(resource, space.Name, name));
+        }
+
+        return [.. objects.Distinct()];
+    }
 }

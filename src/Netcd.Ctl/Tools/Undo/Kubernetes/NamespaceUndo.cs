@@ -7,9 +7,8 @@ using Netcd.Server.Backup.Archive;
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
 /// <summary><c>undo --namespace</c>: puts the missing objects of a Kubernetes namespace back (decision 88).</summary>
-internal sealed class NamespaceUndo(Invocation call, UndoContext context, ObjectKey space)
+internal sealed class NamespaceUndo(Invocation call, UndoContext context, ObjectKey space, List<ObjectKey> only)
 {
-    private readonly List<ObjectKey> _only = NamespaceFlags.OnlyOf(call, space);
     private readonly UndoReport _checks = new(call);
 
     private Registry Registry => context.Registry;
@@ -33,14 +32,14 @@ internal sealed class NamespaceUndo(Invocation call, UndoContext context, Object
         var report = new NamespaceReport(call, context, _checks);
         var isBefore = search is { IsAtEnd: false };
         report.Say(
-            $"Namespace {space.Name} at {archived.Point}{(isBefore ? $", just before {(_only is [] ? "its" : "the")} deletion" : "")}:");
-        if (search is not null && _only is [])
+            $"Namespace {space.Name} at {archived.Point}{(isBefore ? $", just before {(only is [] ? "its" : "the")} deletion" : "")}:");
+        if (search is not null && only is [])
         {
             NoteOtherChoices(search.History, archived, present);
         }
 
         var addresses = new ServiceAddresses(Registry);
-        var objects = await new NamespacePlan(context, archived, search?.History, _only).MakeAsync(addresses);
+        var objects = await new NamespacePlan(context, archived, search?.History, only).MakeAsync(addresses);
         RequireNamespace(objects[0]);
         await RequireRoomAsync(options, objects);
         if (!_checks.IsDryRun)
@@ -83,7 +82,7 @@ internal sealed class NamespaceUndo(Invocation call, UndoContext context, Object
         var search = pointInTime == new PointInTime() ? new DeletionSearch(source, Registry, space) : null;
         await (search is null
             ? source.MoveToAsync(pointInTime, header.Revision)
-            : source.MoveToAsync(await search.RunAsync(_only is [] ? [space] : _only)));
+            : source.MoveToAsync(await search.RunAsync(only is [] ? [space] : only)));
         await UndoChecks.RequireOwnAsync(call, source, Registry.Client, ArgumentBytes.Encode(Registry.Prefix), _checks);
         return (await ArchivedNamespace.ReadAsync(source, Registry, space), search);
     }

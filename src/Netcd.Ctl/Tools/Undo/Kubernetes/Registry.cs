@@ -5,6 +5,7 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Undo.Sources;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -23,25 +24,13 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
     public string Prefix => keys.Prefix;
 
     /// <summary>Returns the API server that a key or prefix lies below; null if there is none that the user may see.</summary>
-    public static async Task<Registry?> FindAsync(NetcdV3Client client, string key)
+    /// <remarks>It looks in the cluster, and then in the source, because the mistake may have deleted the marker too.</remarks>
+    public static async Task<Registry?> FindAsync(NetcdV3Client client, UndoSource source, string key)
     {
-        for (var end = key.LastIndexOf('/'); end >= 0; end = end == 0 ? -1 : key.LastIndexOf('/', end - 1))
-        {
-            try
-            {
-                var marker = ByteString.CopyFrom(ArgumentBytes.Encode(key[..(end + 1)] + Marker));
-                if ((await client.Keys.RangeAsync(new() { Key = marker, CountOnly = true })).Count > 0)
-                {
-                    return new Registry(client, new RegistryKeys(key[..(end + 1)]));
-                }
-            }
-            catch (NetcdV3Exception refused) when (refused.Status == StatusCode.PermissionDenied)
-            {
-                // The user of an API server may read all of its prefix.
-            }
-        }
-
-        return null;
+        var prefix = await FindPrefixAsync(
+                key, async marker => (await client.Keys.RangeAsync(new() { Key = marker, CountOnly = true })).Count > 0)
+            ?? await FindPrefixAsync(key, async marker => (await source.ReadAsync(KeySelection.Of(V3KeyRange.Of(marker)))).Any());
+        return prefix is null ? null : new Registry(client, new RegistryKeys(prefix));
     }
 
     public static CommandException Terminating(ObjectKey space) => new(
@@ -107,4 +96,25 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
         { IsReadable: false } => throw ArchivedNamespace.Unreadable(key),
         var found => found,
     };
+
+    /// <summary>Returns the longest part of a key that ends with a slash and has the marker below it.</summary>
+    private static async Task<string?> FindPrefixAsync(string key, Func<ByteString, Task<bool>> exists)
+    {
+        for (var end = key.LastIndexOf('/'); end >= 0; end = end == 0 ? -1 : key.LastIndexOf('/', end - 1))
+        {
+            try
+            {
+                if (await exists(ByteString.CopyFrom(ArgumentBytes.Encode(key[..(end + 1)] + Marker))))
+                {
+                    return key[..(end + 1)];
+                }
+            }
+            catch (NetcdV3Exception refused) when (refused.Status == StatusCode.PermissionDenied)
+            {
+                // The user of an API server may read all of its prefix.
+            }
+        }
+
+        return null;
+    }
 }

@@ -8,11 +8,12 @@ using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Undo.Sources;
 
-/// <summary>A continuous backup. Each point in time takes a replay from the base before it, and each base begins a period.</summary>
+/// <summary>A continuous backup. Each point in time takes a replay from the base before it, and a period begins at a base.</summary>
 internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client) : UndoSource
 {
     private const int PageKeys = 1000;
 
+    private readonly List<long> _periodStarts = [];
     private IReadOnlyList<ArchiveSpan> _spans = [];
     private ArchiveSpan? _span;
     private ArchiveReplay? _replay;
@@ -48,6 +49,16 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
     /// <summary>A replay that has passed the point still has it, unless the cluster has compacted it.</summary>
     public override Task MoveToAsync(UndoPoint point)
     {
+        if (IsInNextPeriod(point))
+        {
+            while (Replay.MoveNext(new PointInTime { Revision = point.Revision }))
+            {
+                // It applies one write.
+            }
+
+            session.EndProgress();
+        }
+
         if (_replay?.V3Store is not { } store || point.Revision < store.CompactedRevision || point.Revision > store.CurrentRevision)
         {
             var pointInTime = new PointInTime { Revision = point.Revision };
@@ -77,8 +88,9 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
         bool VisitAll(long after) => ReplayedChange.Read(Replay, keys, after, new PointInTime()).All(change => visit(change.ReadValues()));
     }
 
-    public override IAsyncEnumerable<UndoPoint> ReadPeriodsAsync(KeySelection keys, Action<PastChange> visit) =>
-        ReadPeriods(keys, visit).ToAsyncEnumerable();
+    public override IAsyncEnumerable<UndoPoint> ReadPeriodsAsync(
+        KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince) =>
+        ReadPeriods(keys, visit, neededSince).ToAsyncEnumerable();
 
     public override void Dispose()
     {
@@ -106,19 +118,24 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
         }
     }
 
-    private IEnumerable<UndoPoint> ReadPeriods(KeySelection keys, Action<PastChange> visit)
+    private IEnumerable<UndoPoint> ReadPeriods(
+        KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince)
     {
         foreach (var span in _spans.Reverse())
         {
             var until = new PointInTime();
+            var end = span.Last.Time;
             for (var position = span.Bases.Count - 1; position >= 0; position--)
             {
-                if (!TryOpenBase(span, position))
+                // The writes before this base are needed too. Their replay leads to the same state, so it need not be loaded.
+                var isPassed = position > 0 && span.Bases[position].TakenMs > neededSince(end).ToUnixTimeMilliseconds();
+                if (isPassed || !TryOpenBase(span, position))
                 {
                     continue;
                 }
 
                 var start = Point;
+                _periodStarts.Add(start.Revision);
                 foreach (var change in ReplayedChange.Read(Replay, keys, start.Revision, until))
                 {
                     visit(change.ReadValues());
@@ -127,10 +144,15 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
                 session.EndProgress();
                 Point = UndoPoint.Of(Replay.Point);
                 until = new PointInTime { Revision = start.Revision };
+                end = start.Time ?? end;
                 yield return start;
             }
         }
     }
+
+    /// <summary>Whether the replay stands at the start of the period that has a point, so that no base need be loaded again.</summary>
+    private bool IsInNextPeriod(UndoPoint point) => _replay?.V3Store.CurrentRevision is { } current && point.Revision <= Span.Last.Revision
+        && _periodStarts.Contains(current) && !_periodStarts.Exists(start => start > current && start < point.Revision);
 
     /// <summary>Returns false for a damaged base, whose writes also follow the base before it.</summary>
     private bool TryOpenBase(ArchiveSpan span, int position)

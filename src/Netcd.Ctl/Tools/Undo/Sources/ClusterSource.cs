@@ -1,9 +1,12 @@
 using Google.Protobuf;
+using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Watching;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
 
 namespace Netcd.Ctl.Tools.Undo.Sources;
@@ -13,6 +16,16 @@ namespace Netcd.Ctl.Tools.Undo.Sources;
 /// <param name="readable">A key that the user may read.</param>
 internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) : UndoSource
 {
+    /// <summary>
+    /// etcd sends a watch 1,000 old revisions at a time, and reads all later ones for each batch while its writes wait. The cost grows
+    /// with the square of their number, so more than this many are read from a snapshot.
+    /// </summary>
+    private const int WatchedRevisionsMax = 10_000;
+
+    private readonly TemporarySnapshot _snapshot = new();
+    private UndoReport? _report;
+    private bool? _usesSnapshot;
+
     public override string Name => "the cluster";
 
     public override string OtherSources => Oldest.Revision == 1 ? ""
@@ -20,6 +33,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) :
 
     public override async Task OpenAsync(UndoReport report)
     {
+        _report = report;
         LastRevision = (await client.Keys.RangeAsync(new() { Key = readable, CountOnly = true })).Header.Revision;
         var oldest = LastRevision;
         for (var compacted = 0L; compacted + 1 < oldest;)
@@ -59,14 +73,65 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) :
 
     public override long? TtlOf(long lease) => null;
 
-    /// <summary>It watches all keys, since only then the last revision is sure to have an event. etcd may report progress early.</summary>
     public override async Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit)
     {
-        if (Point.Revision >= LastRevision)
+        if (LastRevision - Point.Revision > WatchedRevisionsMax && (_usesSnapshot ??= await ChooseSnapshotAsync()))
         {
-            return;
+            await ReadSnapshotAsync(keys, visit);
+        }
+        else if (Point.Revision < LastRevision)
+        {
+            await WatchAsync(keys, visit);
+        }
+    }
+
+    public override void Dispose()
+    {
+        _snapshot.Dispose();
+        base.Dispose();
+    }
+
+    /// <summary>Returns false for a netcd member, whose watches read each old revision once. Otherwise announces the snapshot.</summary>
+    private async Task<bool> ChooseSnapshotAsync()
+    {
+        try
+        {
+            using var guest = V3Clients.OpenV2AsGuest(client);
+            if (await guest.Statistics.GetNetcdInfoAsync() is not null)
+            {
+                return false;
+            }
+        }
+        catch (NetcdException)
+        {
+            // The port serves only gRPC, so the member may be an etcd.
         }
 
+        _report?.Note($"Note: a watch of {LastRevision - Point.Revision} old revisions would stall the writes of an etcd member, so this "
+            + $"reads them from a temporary snapshot in {SingleLine.Escape(ArchiveSession.ScratchFolder)}.");
+        return true;
+    }
+
+    private async Task ReadSnapshotAsync(KeySelection keys, Func<PastChange, bool> visit)
+    {
+        var snapshot = await _snapshot.OpenAsync(client);
+        if (snapshot.Oldest.Revision > Point.Revision)
+        {
+            throw CompactedMeanwhile();
+        }
+
+        if (snapshot.LastRevision < LastRevision)
+        {
+            throw ArchiveFlags.Error("the snapshot comes from a member that lags behind. Nothing was changed. Repeat the command");
+        }
+
+        await snapshot.MoveToAsync(Point);
+        await snapshot.ReadLaterAsync(keys, change => change.Pair.ModRevision <= LastRevision && visit(change));
+    }
+
+    /// <summary>It watches all keys, since only then the last revision is sure to have an event. etcd may report progress early.</summary>
+    private async Task WatchAsync(KeySelection keys, Func<PastChange, bool> visit)
+    {
         var all = V3KeyRange.All;
         try
         {

@@ -5,6 +5,7 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
@@ -15,7 +16,9 @@ using Netcd.Wire.Buckets;
 namespace Netcd.Ctl.Tools.Undo.Sources;
 
 /// <summary>A file from <c>snapshot save</c>. It is ordered by revision, so each read is one pass, which keeps only its keys.</summary>
-internal sealed class SnapshotSource(string path) : UndoSource
+/// <param name="path">The file.</param>
+/// <param name="skipsHashCheck">Whether to accept it without a valid checksum, as a copy of a member's database has none.</param>
+internal sealed class SnapshotSource(string path, bool skipsHashCheck) : UndoSource
 {
     private readonly SavedSnapshot _file = SavedSnapshot.Open(path, SourceDirectory.Files);
 
@@ -29,13 +32,30 @@ internal sealed class SnapshotSource(string path) : UndoSource
 
     public override Task OpenAsync(UndoReport report)
     {
-        _file.RequireValidHash();
-        Oldest = UndoPoint.Of(Math.Max(1, StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Meta]).CompactedRevision));
-        LastRevision = Oldest.Revision;
-        ReadBucket(MvccBuckets.Keys, (revision, _) => LastRevision = Math.Max(LastRevision, StoredChange.RevisionOf(revision)));
+        Open();
         report.Note($"Note: the snapshot has the revisions {Oldest.Revision} to {LastRevision}, without their times. "
             + "What was written or deleted after it is unknown.");
         return Task.CompletedTask;
+    }
+
+    /// <summary>Verifies the file, and finds out which revisions it has.</summary>
+    public void Open()
+    {
+        if (!skipsHashCheck && !_file.HasHash)
+        {
+            throw ArchiveFlags.Error(
+                $"{SingleLine.Escape(path)} is not a complete file from \"etcdctl snapshot save\": its trailing checksum is missing. "
+                    + "If it is a copy of member/snap/db, add --skip-hash-check");
+        }
+
+        if (!skipsHashCheck)
+        {
+            _file.RequireValidHash();
+        }
+
+        Oldest = UndoPoint.Of(Math.Max(1, StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Meta]).CompactedRevision));
+        LastRevision = Oldest.Revision;
+        ReadBucket(MvccBuckets.Keys, (revision, _) => LastRevision = Math.Max(LastRevision, StoredChange.RevisionOf(revision)));
     }
 
     /// <summary>The file does not name its cluster. But what the cluster had at the file's last revision must be in it.</summary>

@@ -25,7 +25,8 @@ internal abstract class UndoSource : IDisposable
     /// <summary>What <see cref="ReadAsync"/> reads.</summary>
     public UndoPoint Point { get; protected set; } = UndoPoint.Of(revision: 1);
 
-    protected long LastRevision { get; set; }
+    /// <summary>The newest revision of a snapshot file, or of the cluster when the command began.</summary>
+    public long LastRevision { get; protected set; }
 
     /// <summary>Runs a command on the source that the flags name, and reports what cannot be read as its error.</summary>
     public static async Task<int> RunAsync(Invocation call, NetcdV3Client cluster, byte[] prefix, Func<UndoSource, Task<int>> run)
@@ -38,7 +39,7 @@ internal abstract class UndoSource : IDisposable
         try
         {
             return await UseAsync(!call.Flags.IsGiven("snapshot") ? new ClusterSource(cluster, V3KeyRange.Prefix(prefix).Key)
-                : call.Flags.Text("snapshot") is { Length: > 0 } path ? new SnapshotSource(path)
+                : call.Flags.Text("snapshot") is { Length: > 0 } path ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"))
                 : throw ArchiveFlags.Error("--snapshot needs a file from \"netcdctl snapshot save\""));
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
@@ -106,7 +107,11 @@ internal abstract class UndoSource : IDisposable
     public abstract Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit);
 
     /// <summary>Visits all changes in periods, the newest period first. It yields the start of each, and is then at its end.</summary>
-    public virtual async IAsyncEnumerable<UndoPoint> ReadPeriodsAsync(KeySelection keys, Action<PastChange> visit)
+    /// <param name="keys">The keys whose changes are visited.</param>
+    /// <param name="visit">Gets each change.</param>
+    /// <param name="neededSince">Gets the end of the next period, and returns how far back the caller will read at least.</param>
+    public virtual async IAsyncEnumerable<UndoPoint> ReadPeriodsAsync(
+        KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince)
     {
         await MoveToAsync(Oldest);
         await ReadLaterAsync(keys, change =>

@@ -7,8 +7,8 @@ namespace Netcd.FaultTest;
 /// <summary>One fault of one member in a new cluster, with mutual TLS and users. All clients meet it at once.</summary>
 internal static class Trial
 {
-    /// <summary>Longer than the TTL of a lock.</summary>
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(16);
+    /// <summary>Longer than the TTL of a lock, and than the time that a silent watch needs to leave its member.</summary>
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(22);
 
     /// <summary>Between two new clients, so that the table does not measure a queue of handshakes.</summary>
     private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(300);

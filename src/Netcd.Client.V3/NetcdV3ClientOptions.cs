@@ -74,7 +74,7 @@ public sealed record NetcdV3ClientOptions
 
     /// <summary>
     /// How long a watch may be silent before the client checks, with a linearizable read, that its member still serves. Default 10 s.
-    /// With 1.5 s, a client that only watches leaves a frozen member within 3 s. A client that waits for a lock checks at least that
+    /// With 1.5 s, a client that only watches leaves a frozen member within 3 s. A client that watches a lock checks at least that
     /// often, unless this is above its default. Infinite turns all health checks off, also those for calls that wait.
     /// </summary>
     public TimeSpan HealthCheckInterval { get; init; } = ProbeTiming.DefaultInterval;

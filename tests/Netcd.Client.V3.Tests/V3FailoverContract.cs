@@ -59,6 +59,20 @@ public abstract class V3FailoverContract(SharedV3Server server) : V3ClientOnServ
     }
 
     [Fact]
+    public async Task A_contender_whose_member_freezes_while_it_leaves_the_queue_moves_on()
+    {
+        using var relay = new FreezingRelay(Server.Port);
+        var queue = OpenWithoutTimeouts(relay.Url, Server.Url).QueueOf(Prefix);
+        var lease = await Client.Leases.GrantAsync(new() { TTL = 300 });
+        var (own, _) = await queue.JoinAsync(lease.ID, "me", Deadline);
+        relay.Freeze();
+
+        await queue.LeaveAsync(own, Deadline);
+
+        Assert.Empty((await Client.ListAsync(V3KeyRange.Prefix(Prefix))).Entries);
+    }
+
+    [Fact]
     public async Task A_contender_whose_member_freezes_while_it_joins_the_queue_moves_on()
     {
         using var relay = new FreezingRelay(Server.Port);

@@ -14,6 +14,8 @@ namespace Netcd.Client.V3.Concurrency;
 /// <remarks>Each request here is safe to repeat, and is retried through outages until it is canceled.</remarks>
 internal sealed class LeaseKeyQueue(FailoverInvoker invoker, V3Bytes name)
 {
+    private static readonly RpcPolicy MovesLikeRead = RpcPolicy.Read with { RequiresLeader = true };
+
     private readonly V3KeysClient _keys = new(invoker, requiresLeader: true);
     private readonly V3KeyRange _range = V3KeyRange.Prefix(ByteString.CopyFrom([.. name.Span, (byte)'/']));
 
@@ -28,9 +30,8 @@ internal sealed class LeaseKeyQueue(FailoverInvoker invoker, V3Bytes name)
         join.Failure.Add(join.Success[^1]);
 
         // It moves to another member like a read: a copy that is applied late finds the key, or fails because the lease is gone.
-        var policy = RpcPolicy.Read with { RequiresLeader = true };
         var joined = await RetryAsync(
-            () => invoker.UnaryAsync<TxnResponse>("etcdserverpb.KV", "Txn", join, policy, cancellationToken), cancellationToken)
+            () => invoker.UnaryAsync<TxnResponse>("etcdserverpb.KV", "Txn", join, MovesLikeRead, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         var results = joined.Responses;
         var own = results[^2].ResponseRange.Kvs[0];
@@ -43,42 +44,31 @@ internal sealed class LeaseKeyQueue(FailoverInvoker invoker, V3Bytes name)
     {
         var predecessor = ByAge(SortOrder.Descend);
         predecessor.MaxCreateRevision = own.CreateRevision - 1;
-        invoker.Timing.AddLockWaiters(1);
-        try
+        while (await ReadAsync(predecessor, cancellationToken).ConfigureAwait(false) is { Kvs: [var ahead] } found)
         {
-            while (await ReadAsync(predecessor, cancellationToken).ConfigureAwait(false) is { Kvs: [var ahead] } found)
-            {
-                await WaitForDeleteAsync(ahead, found.Header.Revision, cancellationToken).ConfigureAwait(false);
-            }
-        }
-        finally
-        {
-            invoker.Timing.AddLockWaiters(-1);
+            await WaitForDeleteAsync(ahead, found.Header.Revision, cancellationToken).ConfigureAwait(false);
         }
 
         return await ReadAgainAsync(own, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Waits until a key that existed at a revision is deleted.</summary>
+    /// <summary>Deletes the contender's key. A copy that is applied late is harmless, since the key names the lease.</summary>
+    public Task LeaveAsync(KeyValue own, CancellationToken cancellationToken) => RetryAsync(
+        () => invoker.UnaryAsync<DeleteRangeResponse>(
+            "etcdserverpb.KV", "DeleteRange", new DeleteRangeRequest { Key = own.Key }, MovesLikeRead, cancellationToken),
+        cancellationToken);
+
+    /// <summary>Waits until a key that existed at a revision is deleted. Meanwhile the client does not count as idle.</summary>
     public async Task WaitForDeleteAsync(KeyValue contender, long revision, CancellationToken cancellationToken)
     {
-        while (true)
+        invoker.Timing.AddContenders(1);
+        try
         {
-            await foreach (var (_, change) in WatchAsync(V3KeyRange.Of(contender.Key), revision, cancellationToken).ConfigureAwait(false))
-            {
-                if (IsDelete(change))
-                {
-                    return;
-                }
-            }
-
-            var found = await ReadAgainAsync(contender, cancellationToken).ConfigureAwait(false);
-            if (found.Kvs.Count == 0)
-            {
-                return;
-            }
-
-            revision = found.Header.Revision;
+            await WatchUntilDeletedAsync(contender, revision, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            invoker.Timing.AddContenders(-1);
         }
     }
 
@@ -124,6 +114,28 @@ internal sealed class LeaseKeyQueue(FailoverInvoker invoker, V3Bytes name)
     }
 
     private static bool IsDelete(Event change) => change.Type == Event.Types.EventType.Delete;
+
+    private async Task WatchUntilDeletedAsync(KeyValue contender, long revision, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await foreach (var (_, change) in WatchAsync(V3KeyRange.Of(contender.Key), revision, cancellationToken).ConfigureAwait(false))
+            {
+                if (IsDelete(change))
+                {
+                    return;
+                }
+            }
+
+            var found = await ReadAgainAsync(contender, cancellationToken).ConfigureAwait(false);
+            if (found.Kvs.Count == 0)
+            {
+                return;
+            }
+
+            revision = found.Header.Revision;
+        }
+    }
 
     private RangeRequest ByAge(SortOrder order) =>
         new() { Key = _range.Key, RangeEnd = _range.End, SortTarget = SortTarget.Create, SortOrder = order, Limit = 1 };

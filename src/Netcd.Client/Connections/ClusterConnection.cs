@@ -41,7 +41,7 @@ internal sealed class ClusterConnection : IDisposable
             var member = Members.To(endpoint);
             using var timeout = new CancellationTokenSource(_options.RequestTimeout, _options.Time);
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token, _disposed.Token);
-            using var call = new MonitoredCall(member.Monitor, isIdempotent: !request.IsWrite || request.IsRenewal, linked.Token);
+            using var call = new MonitoredCall(member.Monitor, isIdempotent: !request.IsWrite || request.IsHarmlessIfLate, linked.Token);
             var isWithdrawn = false;
             try
             {

@@ -21,8 +21,8 @@ internal sealed record ClusterRequest(HttpMethod Method, string Target)
     /// <summary>Whether it reads keys without a quorum. A member that is cut off answers that, with old values.</summary>
     public bool IsLocalRead { get; init; }
 
-    /// <summary>Whether it renews a key that the client keeps alive. Such a write ends when the client leaves the member.</summary>
-    public bool IsRenewal { get; init; }
+    /// <summary>Whether it writes a key that the client keeps alive. Such a write ends when the client leaves the member.</summary>
+    public bool IsHarmlessIfLate { get; init; }
 
     public bool IsWrite => Method != HttpMethod.Get;
 }

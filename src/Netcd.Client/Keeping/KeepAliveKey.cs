@@ -131,7 +131,7 @@ internal sealed class KeepAliveKey : IAsyncDisposable
         var sentAt = DualTimestamp.Now(_client.Time);
         try
         {
-            var ifOwned = new WriteOptions { PreviousValue = _value.Length > 0 ? _value : null, IsRenewal = true };
+            var ifOwned = new WriteOptions { PreviousValue = _value.Length > 0 ? _value : null, IsHarmlessIfLate = true };
             await SendAsync(
                 cancellationToken => _client.Keys.RefreshAsync(Key, _timeToLive, ifOwned, cancellationToken),
                 stopping).ConfigureAwait(false);
@@ -155,7 +155,7 @@ internal sealed class KeepAliveKey : IAsyncDisposable
         {
             try
             {
-                var ifOwned = new DeleteOptions { PreviousValue = _value.Length > 0 ? _value : null };
+                var ifOwned = new DeleteOptions { PreviousValue = _value.Length > 0 ? _value : null, IsHarmlessIfLate = true };
                 await SendAsync(
                     cancellationToken => _client.Keys.DeleteAsync(Key, ifOwned, cancellationToken),
                     CancellationToken.None).ConfigureAwait(false);

@@ -54,7 +54,7 @@ internal sealed class WaiterQueue(NetcdClient client, string directory, TimeSpan
     private async Task<KeepAliveKey?> EnqueueAsync(string name, bool waits, CancellationToken cancellationToken)
     {
         var sentAt = DualTimestamp.Now(client.Time);
-        var created = await client.Keys.CreateInOrderAsync(directory, name, timeToLive, cancellationToken).ConfigureAwait(false);
+        var created = await client.Keys.EnqueueAsync(directory, name, timeToLive, cancellationToken).ConfigureAwait(false);
         var own = new KeepAliveKey(client, created.Node, name, timeToLive, sentAt);
         try
         {
@@ -129,7 +129,7 @@ internal sealed class WaiterQueue(NetcdClient client, string directory, TimeSpan
     {
         using var timeout = new CancellationTokenSource(timeToLive, client.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, own.Lost, timeout.Token);
-        client.Timing.AddLockWaiters(1);
+        client.Timing.AddContenders(1);
         try
         {
             var changes = client.Keys.WatchAsync(predecessor.Key, new WatchOptions { AfterIndex = index }, linked.Token);
@@ -146,7 +146,7 @@ internal sealed class WaiterQueue(NetcdClient client, string directory, TimeSpan
         }
         finally
         {
-            client.Timing.AddLockWaiters(-1);
+            client.Timing.AddContenders(-1);
         }
     }
 }

@@ -14,4 +14,7 @@ public sealed record DeleteOptions
 
     /// <summary>Deletes the key only if this is its <see cref="KeyNode.ModifiedIndex"/>; 0 for no condition.</summary>
     public ulong PreviousIndex { get; init; }
+
+    /// <summary>Whether it releases a key that the client has kept alive, and so is harmless if it is applied late.</summary>
+    internal bool IsHarmlessIfLate { get; init; }
 }

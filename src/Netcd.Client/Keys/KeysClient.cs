@@ -88,12 +88,7 @@ public sealed class KeysClient
     /// <summary>Creates an in-order key in a directory, with a value of arbitrary bytes.</summary>
     public Task<KeyAnswer> CreateInOrderAsync(
         string directory, ReadOnlyMemory<byte> value, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default) =>
-        SendAsync(
-            new ClusterRequest(HttpMethod.Post, TargetOf(directory))
-            {
-                Content = new FormBuilder().Add("value", value.Span).Add("ttl", timeToLive).ToForm(),
-            },
-            cancellationToken);
+        SendAsync(InOrderRequest(directory, value.Span, timeToLive), cancellationToken);
 
     /// <summary>Deletes a key.</summary>
     public Task<KeyAnswer> DeleteAsync(string key, CancellationToken cancellationToken = default) =>
@@ -107,7 +102,8 @@ public sealed class KeysClient
             .AddIfTrue("recursive", options.Recursive)
             .Add("prevValue", options.PreviousValue)
             .Add("prevIndex", options.PreviousIndex);
-        return SendAsync(new ClusterRequest(HttpMethod.Delete, TargetOf(key) + query.ToQuery()), cancellationToken);
+        var request = new ClusterRequest(HttpMethod.Delete, TargetOf(key) + query.ToQuery());
+        return SendAsync(request with { IsHarmlessIfLate = options.IsHarmlessIfLate }, cancellationToken);
     }
 
     /// <summary>Yields the changes to a key until the enumeration stops. Continues across timeouts, restarts and leader changes.</summary>
@@ -117,6 +113,13 @@ public sealed class KeysClient
     /// </remarks>
     public IAsyncEnumerable<KeyChange> WatchAsync(string key, WatchOptions options, CancellationToken cancellationToken = default) =>
         new LongPollWatch(_cluster, _options, TargetOf(key), options).RunAsync(cancellationToken);
+
+    /// <summary>Creates a waiter's key in a queue. A copy that is applied late expires by its TTL, since nobody renews it.</summary>
+    internal Task<KeyAnswer> EnqueueAsync(string directory, string name, TimeSpan timeToLive, CancellationToken cancellationToken) =>
+        SendAsync(InOrderRequest(directory, Encoding.UTF8.GetBytes(name), timeToLive) with { IsHarmlessIfLate = true }, cancellationToken);
+
+    private ClusterRequest InOrderRequest(string directory, ReadOnlySpan<byte> value, TimeSpan? timeToLive) =>
+        new(HttpMethod.Post, TargetOf(directory)) { Content = new FormBuilder().Add("value", value).Add("ttl", timeToLive).ToForm() };
 
     /// <summary>Returns the request path for a key, with all reserved URL characters escaped except the slash.</summary>
     private string TargetOf(string key) =>
@@ -131,7 +134,7 @@ public sealed class KeysClient
                     .Add("prevValue", options.PreviousValue)
                     .Add("prevIndex", options.PreviousIndex)
                     .ToForm(),
-                IsRenewal = options.IsRenewal,
+                IsHarmlessIfLate = options.IsHarmlessIfLate,
             },
             cancellationToken);
 

@@ -16,5 +16,5 @@ public sealed record WriteOptions
     public ulong PreviousIndex { get; init; }
 
     /// <summary>Whether the write renews a key that the client keeps alive, and so is harmless if it is applied late.</summary>
-    internal bool IsRenewal { get; init; }
+    internal bool IsHarmlessIfLate { get; init; }
 }

@@ -20,12 +20,26 @@ public sealed class FrozenWriteTests
         using var client = new NetcdClient(
             new NetcdClientOptions { Endpoints = [Frozen, Healthy], Wrap = _ => new Members(), Time = clock });
 
-        var write = client.Keys.RefreshAsync("/a", TimeSpan.FromMinutes(1), new WriteOptions { IsRenewal = isRenewal });
+        var write = client.Keys.RefreshAsync("/a", TimeSpan.FromMinutes(1), new WriteOptions { IsHarmlessIfLate = isRenewal });
         clock.Advance(TimeSpan.FromSeconds(9));
         Assert.Equal((Healthy, isRenewal), (client.Endpoints[0], write.IsCompleted));
         clock.Advance(TimeSpan.FromSeconds(2));
 
         Assert.Equal(Frozen, Assert.Single((await Assert.ThrowsAsync<ClusterUnavailableException>(() => write)).Failures).Endpoint);
+    }
+
+    [Fact]
+    public void The_join_of_a_lock_ends_when_the_client_leaves()
+    {
+        SynchronizationContext.SetSynchronizationContext(null);
+        var clock = new TestClock(DateTimeOffset.UnixEpoch);
+        using var client = new NetcdClient(
+            new NetcdClientOptions { Endpoints = [Frozen, Healthy], Wrap = _ => new Members(), Time = clock });
+
+        var join = client.Keys.EnqueueAsync("/lock", "me", TimeSpan.FromMinutes(1), CancellationToken.None);
+        clock.Advance(TimeSpan.FromSeconds(3));
+
+        Assert.True(join.IsCompleted);
     }
 
     private sealed class Members : HttpMessageHandler

@@ -86,11 +86,11 @@ public sealed class HealthMonitorTests
     [InlineData(10, 1, 1.5)] // A client that waits for a lock is not idle.
     [InlineData(1, 1, 1)]
     [InlineData(60, 1, 60)] // The application has asked for fewer checks.
-    public void A_silent_watch_is_checked_once_per_interval(double settingSeconds, int lockWaiters, double intervalSeconds)
+    public void A_silent_watch_is_checked_once_per_interval(double settingSeconds, int contenders, double intervalSeconds)
     {
         var timing = new ProbeTiming(_clock, TimeSpan.FromSeconds(settingSeconds), connectTimeout: TimeSpan.FromSeconds(2));
         var own = new Member(timing) { Alternative = _other };
-        timing.AddLockWaiters(lockWaiters);
+        timing.AddContenders(contenders);
         own.Monitor.AddWatches(1);
         Pass((10 * intervalSeconds) + 0.1);
         Assert.Equal((10, false), (own.Probes, own.IsLeft));

@@ -72,7 +72,7 @@ internal static class ConcurrencyCommands
                 throw V3Exit.Error(exitCode, problem);
             }
 
-            await client.Keys.DeleteAsync(new DeleteRangeRequest { Key = own.Key }, lease.Lost);
+            await queue.LeaveAsync(own, lease.Lost);
             return ExitCode.Success;
         }
         catch (OperationCanceledException)

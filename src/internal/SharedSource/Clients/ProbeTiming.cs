@@ -22,15 +22,15 @@ internal sealed class ProbeTiming(TimeProvider clock, TimeSpan interval, TimeSpa
     private readonly object _gate = new();
     private volatile int _doublings;
     private long _doubledAt;
-    private int _lockWaiters;
+    private int _contenders;
 
     public TimeProvider Clock => clock;
 
     /// <summary>How long watches may be silent before their member is checked.</summary>
-    public TimeSpan WatchInterval => Volatile.Read(ref _lockWaiters) > 0 ? BusyInterval : interval;
+    public TimeSpan WatchInterval => Volatile.Read(ref _contenders) > 0 ? BusyInterval : interval;
 
     /// <summary>
-    /// The interval for a client that is not idle: it reads without a quorum, or waits for a lock. An application that has raised the
+    /// The interval for a client that is not idle: it reads without a quorum, or watches a lock. An application that has raised the
     /// interval above its default wants fewer checks, and gets them here too.
     /// </summary>
     public TimeSpan BusyInterval => interval > BusyIntervalMax && interval <= DefaultInterval ? BusyIntervalMax : interval;
@@ -58,8 +58,8 @@ internal sealed class ProbeTiming(TimeProvider clock, TimeSpan interval, TimeSpa
         }
     }
 
-    /// <summary>Counts a caller that starts to wait for a lock, or with -1 one that stops. Call it before the watch begins.</summary>
-    public void AddLockWaiters(int count) => Interlocked.Add(ref _lockWaiters, count);
+    /// <summary>Counts a waiter or holder that starts to watch a lock, or with -1 one that stops. Call it before the watch.</summary>
+    public void AddContenders(int count) => Interlocked.Add(ref _contenders, count);
 
     public void DoubleTimeout()
     {

@@ -252,7 +252,7 @@ internal sealed class NetcdProcess : IDisposable
         }
         else if (_settings.Rejoin is [var running, ..])
         {
-            var listed = await RejoinAsync(running, rejoining, options, dependencies.Files);
+            var listed = await RejoinAsync(running, rejoining, dialing, options, dependencies.Files);
             _hasSkippedRejoin = listed is null;
             options = listed is null ? options : MemberRejoiner.JoinOptionsOf(options, listed);
         }
@@ -280,7 +280,8 @@ internal sealed class NetcdProcess : IDisposable
     }
 
     /// <summary>Returns null if the member starts from its data without having asked the cluster.</summary>
-    private async Task<RemoteCluster?> RejoinAsync(HostUrl running, RejoinTls tls, MemberOptions options, IFileSystem files)
+    private async Task<RemoteCluster?> RejoinAsync(
+        HostUrl running, RejoinTls tls, PeerTls dialing, MemberOptions options, IFileSystem files)
     {
         LoginFile? login;
         try
@@ -293,9 +294,10 @@ internal sealed class NetcdProcess : IDisposable
         }
 
         using var cluster = new RejoinClient(running, tls, login, options.ElectionTimeout);
+        using var inquiry = new ClusterInquiry(options.ElectionTimeout, TimeProvider.System, _loggers, dialing);
         var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, _serverLogger)
         {
-            IsRunningAsync = cluster.IsRunningAsync,
+            IsRunningAsync = (member, cancellationToken) => cluster.IsRunningAsync(member, inquiry, cancellationToken),
         };
         return MustRejoin ? await rejoiner.PrepareAsync(CancellationToken.None) : await rejoiner.TryPrepareAsync(CancellationToken.None);
     }

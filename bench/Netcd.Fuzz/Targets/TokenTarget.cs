@@ -39,7 +39,8 @@ internal sealed class TokenTarget : IFuzzTarget
     public IEnumerable<byte[]> Seeds =>
     [
         .. _keys.Select(static (key, number) =>
-            Seed(Parser.Jwt, (char)number + new JwtTokens(key, TimeProvider.System).Issue("root", authRevision: 3, TimeSpan.FromDays(9)))),
+            Seed(Parser.Jwt, (char)number + new JwtTokens(key, TimeProvider.System)
+                .Issue("root", passwordHash: "", authRevision: 3, TimeSpan.FromDays(9)))),
         Seed(Parser.SignedJwt, "{\"alg\":\"HS256\"}\n{\"exp\":9e9,\"nbf\":1,\"iat\":1.5,\"revision\":3,\"username\":\"r\\u00e9\"}"),
         Seed(Parser.SimpleToken, $"{Letters}.12"),
         [(byte)Parser.LoginEntry, .. new TokenRecord(TokenRecord.DigestOf(Letters), "root", "AB", 1, 9).EncodeEntry(Letters)],

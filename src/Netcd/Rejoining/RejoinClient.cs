@@ -15,6 +15,8 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     public const int ResponseBytesMax = 1024 * 1024;
     public const string UrlAdvice = "give the client URL of a running member, such as http://10.0.0.1:2379";
 
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
+
     private readonly HostUrl _url;
     private readonly LoginFile? _login;
     private readonly V2RejoinClient _v2;
@@ -48,7 +50,18 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
         ? Task.FromResult<string?>($"{_url} has no leader") // The list came from v2, which does not show whether this is a standby.
         : CallAsync(api => api.RemoveAsync(member, cancellationToken), cancellationToken);
 
-    public Task<bool> IsRunningAsync(MemberId member, CancellationToken cancellationToken) => _v2.IsRunningAsync(member, cancellationToken);
+    /// <summary>Returns whether the cluster is connected to a member. Without that view, it asks at the member's own peer URLs.</summary>
+    /// <remarks>This process responds at none of them, since it does not serve yet.</remarks>
+    public async Task<bool> IsRunningAsync(RemoteMember member, IClusterInquiry inquiry, CancellationToken cancellationToken)
+    {
+        if (await _v2.IsRunningAsync(member.Id, cancellationToken) is { } isConnected)
+        {
+            return isConnected;
+        }
+
+        var lists = await Task.WhenAll(member.PeerUrls.Select(url => inquiry.GetMembersAsync(url, ProbeTimeout, cancellationToken)));
+        return lists.Any(listed => listed?.Members.Any(row => row.Id == member.Id) == true);
+    }
 
     public void Dispose() => _v2.Dispose();
 

@@ -63,13 +63,18 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         }
     }
 
-    /// <summary>Returns whether the responding member has this ID, or is connected to it. False if it serves no metrics.</summary>
+    /// <summary>Returns whether the responding member has this ID, or is connected to it. Null if it serves no metrics.</summary>
     /// <remarks>etcd 3.4 and later report both in their metrics, as netcd does, also without v2 and without a login.</remarks>
-    public async Task<bool> IsRunningAsync(MemberId member, CancellationToken cancellationToken)
+    public async Task<bool?> IsRunningAsync(MemberId member, CancellationToken cancellationToken)
     {
         try
         {
             var metrics = await _http.GetStringAsync(new Uri("/metrics", UriKind.Relative), cancellationToken);
+            if (!metrics.Contains("etcd_server_id{", StringComparison.Ordinal))
+            {
+                return null; // etcd 2.3
+            }
+
             return metrics.Split('\n').Select(static line => line.Split('"')).Any(parts => parts switch
             {
                 ["etcd_server_id{server_id=", var self, "} 1"] => self == $"{member}",
@@ -80,7 +85,7 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return false;
+            return null;
         }
     }
 

@@ -1,3 +1,4 @@
+using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.Advice.AdvisedCluster;
 
 namespace Netcd.Ctl.Tests.Advice;
@@ -45,9 +46,12 @@ public sealed class MemberIdentityAdviceTests : IDisposable
         await _cluster.UntilAsync("n1", "doctor", "3 of 3 members are healthy");
     }
 
-    [Fact]
-    public async Task A_copy_of_the_flags_of_a_running_member_removes_nobody_and_joins_with_its_own()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)] // The client URL of --rejoin then serves no metrics.
+    public async Task A_copy_of_the_flags_of_a_running_member_removes_nobody_and_joins_with_its_own(bool servesHttp)
     {
+        _cluster.Set("n1", servesHttp ? [] : [$"--listen-client-http-urls=http://127.0.0.1:{FreePorts.Take()}"]);
         await _cluster.BootstrapAsync(Three);
         var live = await IdOfAsync("n3");
         _cluster.SetRejoin("n4", _cluster.UrlOf("n1"));

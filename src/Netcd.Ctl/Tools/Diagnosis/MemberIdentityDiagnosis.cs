@@ -38,8 +38,8 @@ internal static class MemberIdentityDiagnosis
 
     /// <summary>Prefers the leader's view, which every netcd member passes on. An etcd member reports only its own connections.</summary>
     private static bool? IsReachable(string id, IEnumerable<MemberProbeResult> responses) => responses
+        .Where(static response => response.IsHealthy) // One that is cut off would call the majority down.
         .OrderByDescending(static response => response.Metrics.IsLeader == true)
-        .ThenByDescending(static response => response.IsHealthy)
         .Select(static response => response.Netcd is { ReachableMembers: [_, ..] reachable } ? reachable : response.Metrics.ActivePeers)
         .FirstOrDefault(static view => view is not null)?.Contains(id);
 }

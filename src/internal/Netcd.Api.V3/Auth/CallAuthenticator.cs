@@ -30,7 +30,7 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
 
         // A JWT does not say which API its user belongs to, and holds only a name in UTF-8. All other users get a simple token.
         var token = isV3User && _jwts is not null && Utf8.IsValid(name)
-            ? _jwts.Issue(user, member.V3.Store.Auth.Revision, member.SaferSettings.ShortenJwtTtl(options.JwtTtl))
+            ? _jwts.Issue(user.Name, user.PasswordHash, member.V3.Store.Auth.Revision, member.SaferSettings.ShortenJwtTtl(options.JwtTtl))
             : await _tokens.IssueAsync(user, isV3User, call.CancellationToken);
 
         // If a new password has overtaken the login, the token would outlive the old one: a JWT everywhere, a simple token at an etcd.

@@ -22,7 +22,7 @@ internal sealed class JwtTokens(JwtKey key, TimeProvider time)
 
     public bool CanIssue => key.CanSign;
 
-    public string Issue(UserAccount user, ulong authRevision, TimeSpan ttl)
+    public string Issue(string user, string passwordHash, ulong authRevision, TimeSpan ttl)
     {
         var claims = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(claims))
@@ -30,8 +30,8 @@ internal sealed class JwtTokens(JwtKey key, TimeProvider time)
             json.WriteStartObject();
             json.WriteNumber("exp", (time.GetUtcNow() + ttl).ToUnixTimeSeconds());
             json.WriteNumber("revision", authRevision);
-            json.WriteString("username", user.Name);
-            json.WriteString(PasswordClaim, PasswordHash.DigestSalt(user.PasswordHash));
+            json.WriteString("username", user);
+            json.WriteString(PasswordClaim, PasswordHash.DigestSalt(passwordHash));
             json.WriteEndObject();
         }
 

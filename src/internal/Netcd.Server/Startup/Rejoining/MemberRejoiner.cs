@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
-using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
@@ -37,8 +36,8 @@ public sealed class MemberRejoiner(
     /// <summary>Pods take turns to join. A pod starts only once its volumes are mounted, so a missing log is certainly lost.</summary>
     public bool IsPod { get; init; }
 
-    /// <summary>Returns whether the cluster is connected to a process with this ID. A pod does not ask, since its name is unique.</summary>
-    public Func<MemberId, CancellationToken, Task<bool>> IsRunningAsync { get; init; } = static (_, _) => Task.FromResult(false);
+    /// <summary>Returns whether a listed member is known to be running. A pod does not ask, since its name is unique.</summary>
+    public Func<RemoteMember, CancellationToken, Task<bool>> IsRunningAsync { get; init; } = static (_, _) => Task.FromResult(false);
 
     /// <summary>Returns whether a member goes on without --rejoin after a problem with that flag. One with data does.</summary>
     public static bool StartsDespite(string problem, MemberOptions options, IFileSystem files, ILogger logger)
@@ -221,7 +220,7 @@ public sealed class MemberRejoiner(
     {
         foreach (var namesake in others.Where(member => member.Name == options.Name))
         {
-            if (!await IsRunningAsync(namesake.Id, cancellationToken))
+            if (!await IsRunningAsync(namesake, cancellationToken))
             {
                 MemberLog.NamesakeStays(logger, namesake.Id, string.Join(',', namesake.PeerUrls));
             }
@@ -232,7 +231,7 @@ public sealed class MemberRejoiner(
     private async Task RequireStoppedAsync(RemoteMember own, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        while (await IsRunningAsync(own.Id, cancellationToken))
+        while (await IsRunningAsync(own, cancellationToken))
         {
             if (time.GetElapsedTime(start) > PeerTimeouts.Extend(FailureDetectionTimeout, options.ElectionTimeout))
             {

@@ -55,7 +55,8 @@ public sealed class TrialTests
     [Fact]
     public async Task The_report_names_a_planted_difference_and_remembers_it_after_a_restart()
     {
-        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(TestServers.Etcd, members: 1));
+        await using var cluster = await ProcessCluster.StartAsync(
+            TrialSite.Etcds(TestServers.Etcd, members: 1) with { ExtraFlags = ["--experimental-corrupt-check-time=1s"] });
         using var site = new TrialSite(cluster);
         var etcd = cluster.Members[0];
         TrialSite.Succeeded(await site.BeginAsync());
@@ -76,6 +77,8 @@ public sealed class TrialTests
             report["members"]![0]!["differentKeys"]!.ToJsonString());
         Assert.Matches("(?s)STOP +n1: the key planted is missing in etcd\n.*Do not swap", text.Output);
         Assert.DoesNotContain("secret", text.Output, StringComparison.Ordinal);
+        await etcd.WaitForLogAsync("a learner takes no part in etcd's corruption checks");
+        Assert.Equal("", await site.SucceedAsync("alarm", "list"));
 
         await site.KillLearnerAsync();
         site.StartLearner();
@@ -94,6 +97,8 @@ public sealed class TrialTests
 
         AssertRefused(await site.BeginAsync("--backup-url="), "--backup-url is missing");
         AssertRefused(await site.BeginAsync("--backup-key-file=/missing"), "/missing");
+        AssertRefused(await site.BeginAsync($"--backup-url={site.DataDir}/backup"), "is inside --data-dir");
+        AssertRefused(await site.BeginAsync($"--data-dir={TestServers.Netcdctl}/data"), "is a file");
         AssertRefused(await site.BeginAsync("--peer-url=10.0.0.4"), "is not one URL");
         AssertRefused(await site.BeginAsync($"--client-url={etcd.Options.ClientUrl}"), "cannot listen");
         AssertRefused(await site.BeginAsync($"--config-file={cluster.Folder}/missing/trial.yml"), "no learner was added");

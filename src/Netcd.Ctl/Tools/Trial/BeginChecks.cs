@@ -75,6 +75,34 @@ internal static class BeginChecks
         settings.Client.CheckFree();
     }
 
+    /// <summary>Checks that the learner can have its directories. It may run as another user, so permissions say nothing here.</summary>
+    public static void CheckPaths(LearnerSettings settings)
+    {
+        RequireDirectory("data-dir", settings.DataDir);
+        if (!Path.IsPathFullyQualified(settings.BackupUrl))
+        {
+            return;
+        }
+
+        RequireDirectory("backup-url", settings.BackupUrl);
+        var relative = Path.GetRelativePath(settings.DataDir, settings.BackupUrl);
+        if (!Path.IsPathRooted(relative) && relative.Split(Path.DirectorySeparatorChar)[0] != "..")
+        {
+            throw TrialCommands.Error("--backup-url is inside --data-dir, and would be lost with it. Give another --backup-url");
+        }
+
+        static void RequireDirectory(string flag, string path)
+        {
+            for (var part = path; part is not null; part = Path.GetDirectoryName(part))
+            {
+                if (File.Exists(part))
+                {
+                    throw TrialCommands.Error($"--{flag} needs a directory, but {part} is a file");
+                }
+            }
+        }
+    }
+
     /// <summary>Connects to each voter's peer URL as the learner will.</summary>
     public static async Task CheckCertificatesAsync(TrialCluster cluster, LearnerSettings settings)
     {

@@ -17,7 +17,7 @@ internal static class BeginCommand
           - "etcdctl endpoint health --cluster" fails, as with any learner, and Talos refuses to upgrade a control plane node.
           - Patroni may switch to the learner, which refuses its requests. Set use_proxies: true in Patroni's etcd3 section first.
           - While the learner is down, an upgrade of etcd does not raise the cluster version, and an old "kubeadm upgrade" fails.
-          - etcd's periodic corruption checks, if they are on, include the learner. A difference then raises the CORRUPT alarm.
+          - etcd's own corruption checks skip the learner, and log a warning about that.
           - The learner asks each etcd member for a hash, for which that member reads its whole database.
 
         """;
@@ -42,6 +42,7 @@ internal static class BeginCommand
             throw TrialCommands.Refusal($"the learner at {settings.Peer.Url} is called {learner.Name}, but --name is {settings.Name}");
         }
 
+        BeginChecks.CheckPaths(settings);
         await BeginChecks.CheckCertificatesAsync(cluster, settings);
         BeginChecks.CheckBackup(call, settings);
         var (text, existing) = (settings.Format(cluster), Read(path));

@@ -39,10 +39,11 @@ internal static class EndCommand
     private static async Task<TrialMember?> FindLearnerAsync(Invocation call, TrialCluster cluster)
     {
         var name = call.Flags.Text("name");
-        if (cluster.Members.FirstOrDefault(member => member.Entry.Name == name) is { } named)
+        cluster.RequireNoVoter(name);
+        if (cluster.Learners.FirstOrDefault(member => member.Entry.Name == name) is { } named)
         {
-            return !named.Entry.IsLearner ? throw TrialCommands.Refusal($"member {name} is a voter, which this command never removes")
-                : named is { Probe.IsProgramKnown: true, IsNetcd: false } ? throw TrialCommands.Refusal($"the learner {name} is no netcd")
+            return named is { Probe.IsProgramKnown: true, IsNetcd: false }
+                ? throw TrialCommands.Refusal($"the learner {name} is no netcd")
                 : named;
         }
 

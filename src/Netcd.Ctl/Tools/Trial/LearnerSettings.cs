@@ -30,9 +30,8 @@ internal sealed record LearnerSettings(string Name, string DataDir, LearnerPort 
         }
 
         var backup = call.Flags.Text("backup-url");
-        return new(name, PathOf(call, "data-dir"), peer, client, backup.Contains(':') || ObjectStores.IsBucket(backup)
-            ? backup
-            : PathOf(call, "backup-url"))
+        var isUrl = backup.Contains("://", StringComparison.Ordinal) || ObjectStores.IsBucket(backup) || ObjectStores.IsMistyped(backup);
+        return new(name, PathOf(call, "data-dir"), peer, client, isUrl ? backup : PathOf(call, "backup-url"))
         {
             BackupKeyFile = call.Flags.IsGiven("backup-key-file") ? PathOf(call, "backup-key-file") : "",
         };

@@ -16,6 +16,7 @@ internal static class ReportCommand
     public static async Task<int> RunAsync(Invocation call, TrialCluster cluster)
     {
         var name = call.Flags.Text("name");
+        cluster.RequireNoVoter(name);
         var learner = cluster.Learners.FirstOrDefault(member => member.Name == name)
             ?? (cluster.Learners is [var only] && !call.Flags.IsGiven("name") ? only : null)
             ?? throw TrialCommands.Refusal($"the cluster has no learner {name}. \"netcdctl trial begin\" adds one");
@@ -81,7 +82,11 @@ internal static class ReportCommand
             var risks = check.ListRisks(hasAuth: learner.Netcd is { IsV3AuthEnabled: true }, txnOpsMax: 0);
             foreach (var finding in check.Members().Where(static finding => finding.Level != CheckLevel.Ok).Concat(risks))
             {
-                yield return finding with { Text = finding.Text.Replace("this member", swapped.Name, StringComparison.Ordinal) };
+                var text = finding.Text
+                    .Replace("this member", swapped.Name, StringComparison.Ordinal)
+                    .Replace("this one", swapped.Name, StringComparison.Ordinal)
+                    .Replace("or let clients use only the netcds", "until the swap is finished", StringComparison.Ordinal);
+                yield return finding with { Text = text };
             }
         }
 

@@ -49,6 +49,17 @@ internal sealed class TrialCluster : IDisposable
     /// <summary>Returns whether every voter responds to the v2 API, if only with a demand for a login.</summary>
     public bool ServesV2() => Voters.All(static voter => voter.Probe?.HasV2Auth is not null);
 
+    /// <exception cref="CommandException">The member with the learner's name has a vote.</exception>
+    public void RequireNoVoter(string name)
+    {
+        if (Voters.FirstOrDefault(voter => voter.Entry.Name == name) is { } voter)
+        {
+            throw TrialCommands.Refusal(
+                $"member {name} is a voter, which this command leaves alone. If the learner was promoted by mistake, the command "
+                + $"\"etcdctl member remove {voter.Id}\" takes it out of the cluster");
+        }
+    }
+
     public void Dispose() => Client.Dispose();
 
     private static async Task<CommandException> ExplainSilenceAsync(NetcdClientOptions options)

@@ -38,6 +38,10 @@ internal sealed class PeerHashEndpoint(Member member, ClusterIdHeader clusterId)
         {
             TextPage.NotFound(exchange);
         }
+        else if (IsFromEtcdToLearner(exchange))
+        {
+            TextPage.Write(exchange, statusCode: 503, "netcd: a learner takes no part in etcd's corruption checks"u8);
+        }
         else if (ParseRevision(body.Bytes) is not { } revision)
         {
             TextPage.Write(exchange, statusCode: 400, "error unmarshalling request"u8);
@@ -68,6 +72,12 @@ internal sealed class PeerHashEndpoint(Member member, ClusterIdHeader clusterId)
     /// <summary>Omits a zero, as Go does.</summary>
     private static string Field(string name, long value) =>
         value == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $",\"{name}\":{value}");
+
+    /// <summary>With another hash, etcd would refuse to start, or raise the alarm CORRUPT. Without a hash, it only warns.</summary>
+    /// <remarks>The learner compares the hashes itself, and reports a difference without stopping the voters.</remarks>
+    private bool IsFromEtcdToLearner(HttpExchange exchange) =>
+        exchange.Header("User-Agent"u8).StartsWith("Go-http-client"u8)
+        && member.Cluster.Members.GetValueOrDefault(member.Id) is not { IsLearner: false };
 
     private async ValueTask RespondAsync(HttpExchange exchange, long revision)
     {

@@ -91,25 +91,34 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) :
         base.Dispose();
     }
 
-    /// <summary>Returns false for a netcd member, whose watches read each old revision once. Otherwise announces the snapshot.</summary>
+    /// <summary>Returns false for netcd members, whose watches read each old revision once. Otherwise announces the snapshot.</summary>
+    /// <remarks>The watch may go to any endpoint, so one etcd member among them is enough.</remarks>
     private async Task<bool> ChooseSnapshotAsync()
     {
-        try
+        var areNetcd = await Task.WhenAll(client.Options.Endpoints.Select(IsNetcdAsync));
+        if (areNetcd.Contains(true) && !areNetcd.Contains(false))
         {
-            using var guest = V3Clients.OpenV2AsGuest(client);
-            if (await guest.Statistics.GetNetcdInfoAsync() is not null)
-            {
-                return false;
-            }
-        }
-        catch (NetcdException)
-        {
-            // The port serves only gRPC, so the member may be an etcd.
+            return false;
         }
 
         _report?.Note($"Note: a watch of {LastRevision - Point.Revision} old revisions would stall the writes of an etcd member, so this "
             + $"reads them from a temporary snapshot in {SingleLine.Escape(ArchiveSession.ScratchFolder)}.");
         return true;
+    }
+
+    /// <summary>Returns null if the endpoint is down, or serves only gRPC.</summary>
+    private async Task<bool?> IsNetcdAsync(Uri endpoint)
+    {
+        try
+        {
+            using var guest = V3Clients.OpenV2AsGuest(client);
+            guest.Endpoints = [endpoint];
+            return await guest.Statistics.GetNetcdInfoAsync() is not null;
+        }
+        catch (NetcdException)
+        {
+            return null;
+        }
     }
 
     private async Task ReadSnapshotAsync(KeySelection keys, Func<PastChange, bool> visit)

@@ -7,23 +7,33 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"time"
 )
 
 func main() {
-	workload := flag.String("workload", "", "handshake or sessions")
+	workload := flag.String("workload", "", "handshake, sessions or peak")
 	keyType := flag.String("key", "P-256", "of all certificates: P-256 or RSA")
-	clientCount := flag.Int("clients", 500, "how many connect")
+	isPlain := flag.Bool("plain", false, "use no TLS")
+	clientCount := flag.Int("clients", 500, "how many connect, in handshake and sessions")
+	loadNames := flag.String("loads", "", "those of peak to run, separated by commas (default all)")
+	duration := flag.Duration("duration", 3*time.Second, "of each load of peak")
 	flag.Parse()
-	measure := map[string]func(*cluster, int){"handshake": measureHandshakes, "sessions": measureSessions}[*workload]
-	if measure == nil || *keyType != "P-256" && *keyType != "RSA" || *clientCount < 1 || flag.NArg() == 0 {
-		fmt.Fprintln(os.Stderr, "usage: go-clients --workload handshake|sessions [--key P-256|RSA] [--clients N] SERVER [ARGUMENT...]")
+	chosen, isKnown := findLoads(*loadNames)
+	measure := map[string]func(*cluster){
+		"handshake": func(servers *cluster) { measureHandshakes(servers, *clientCount) },
+		"sessions":  func(servers *cluster) { measureSessions(servers, *clientCount) },
+		"peak":      func(servers *cluster) { measurePeak(servers, chosen, *duration) },
+	}[*workload]
+	if measure == nil || !isKnown || *keyType != "P-256" && *keyType != "RSA" || *clientCount < 1 || flag.NArg() == 0 {
+		fmt.Fprintln(os.Stderr, "usage: go-clients --workload NAME [OPTION...] SERVER [ARGUMENT...]")
+		flag.PrintDefaults()
 		os.Exit(2)
 	}
 
 	debug.SetGCPercent(400) // The clients' collector should leave the CPUs to the servers.
 	folder := must(os.MkdirTemp("", "netcd-go-clients-"))
-	servers := newCluster(flag.Args(), folder, *keyType)
-	measure(servers, *clientCount)
+	servers := newCluster(flag.Args(), folder, *keyType, *isPlain)
+	measure(servers)
 	servers.stop()
 	check(os.RemoveAll(folder)) // After a failure it stays, with the members' logs.
 }

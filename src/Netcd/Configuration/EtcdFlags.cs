@@ -172,11 +172,11 @@ internal static class EtcdFlags
     public static readonly Flag<string> Dialect = new(
         "dialect", "", FlagReaders.OneOf("", "3.7", "3.6", "3.5", "3.4", "2.3"),
         "The etcd version of a new cluster: 3.7, 3.6, 3.5, 3.4 or 2.3. It also raises an existing one. Default: keep it, or 3.4. "
-        + "A package that stands for etcd defaults to its release.");
+        + "In a drop-in package for etcd, the default is that etcd version.");
 
     public static readonly Flag<bool> AllowV3Keys = new(
         "allow-v3-keys", "false", FlagReaders.Boolean,
-        "Leave the v3 data of an etcd untouched instead of taking it over, and disable the v3 API.");
+        "Leave etcd's v3 data untouched instead of taking it over, and disable the v3 API.");
 
     public static readonly Flag<int> WatchHistory = new(
         "watch-history", "1000", FlagReaders.Count,

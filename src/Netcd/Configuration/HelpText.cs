@@ -36,7 +36,7 @@ internal static class HelpText
 
         A flag can be written -name value, --name value or --name=value; a boolean flag is enabled by its name alone or with
         --name=true, and disabled with --name=false. Each flag can also be set in the environment: ETCD_ and its name in
-        capitals, with _ for -, such as ETCD_DATA_DIR. The command line wins; an empty variable counts as unset.
+        capitals, with _ for -, such as ETCD_DATA_DIR. The command line wins; an empty variable is treated as unset.
 
         """;
 
@@ -46,7 +46,7 @@ internal static class HelpText
 
         Exit codes:
           0 after --help, --version and the removal of the member from its cluster, 1 if the server cannot start or has to stop,
-          2 if a flag cannot be read. netcd check exits with 0 if the member can be swapped, 1 if not, and 3 if it cannot tell.
+          2 if a flag cannot be read. netcd check exits with 0 if the member can be swapped, 1 if not, and 3 if the check is incomplete.
 
         An etcd flag that netcd does not implement is logged as having no effect. If ignoring it could do harm,
         netcd rejects it unless it has its default value.

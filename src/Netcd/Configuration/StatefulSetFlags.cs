@@ -11,7 +11,7 @@ internal static class StatefulSetFlags
 {
     public static readonly Flag<bool> Enabled = new(
         "statefulset", "false", FlagReaders.Boolean,
-        "Found, join and leave the cluster as a pod of a Kubernetes StatefulSet; --name is the pod's name.");
+        "Run as a pod of a StatefulSet, and bootstrap, join or leave the cluster automatically; --name is the pod's name.");
 
     public static readonly Flag<string> RestoreAt = new(
         "restore-at", "", FlagReaders.Text,

@@ -34,15 +34,15 @@ internal static class V3Flags
     public static readonly Flag<(TimeSpan Period, long Revisions)> CompactionRetention = V3FlagReaders.Late(
         "auto-compaction-retention", "0", V3FlagReaders.Retention,
         "a time such as 8h or, with --auto-compaction-mode=revision, a number of revisions",
-        "v3 history to retain, such as 8h or 1000. In periodic mode a bare number means hours; 0 disables auto-compaction.");
+        "Old v3 revisions to retain, such as 8h or 1000. In periodic mode a bare number means hours; 0 disables auto-compaction.");
 
     public static readonly Flag<long> CompactNearQuota = V3FlagReaders.Late(
         "compact-near-quota", "off", V3FlagReaders.RevisionsOrOff, "off, or the number of revisions to keep, such as 1000",
-        "Compact the oldest v3 history near the quota or the memory limit, but keep at least this many revisions.");
+        "Compact the oldest v3 revisions near the quota or the memory limit, but keep at least this many revisions.");
 
     public static readonly Flag<bool> AutoDisarm = new(
         "auto-disarm", "true", FlagReaders.Boolean,
-        "Disarm a NOSPACE alarm that a netcd has raised, once all members have room again; with false it stays, as in etcd.");
+        "Disarm a NOSPACE alarm that a netcd member raised, once all members have free space again; with false it stays, as in etcd.");
 
     public static readonly Flag<int> TxnOpsMax = Limit(
         "max-txn-ops", Defaults.TxnOpsMax, "Maximum number of operations in each list of a v3 transaction.");

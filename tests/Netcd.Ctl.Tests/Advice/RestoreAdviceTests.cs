@@ -88,7 +88,7 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
 
         FileText.Flip(Db, "<last>");
         var command = (await _cluster.ProvokeAsync("n1", "no --backup-url. To save what is sound, stop it and run: netcdctl (.*)"))[0];
-        Read((await _cluster.RunAsync("n1", $"verify --data-dir {Data}")).Output, $"or save what is sound: netcdctl {command}");
+        Read((await _cluster.RunAsync("n1", $"verify --data-dir {Data}")).Output, $"or save what is intact: netcdctl {command}");
         await SalvageAsync(command);
 
         await ResetAsync(intact);
@@ -97,8 +97,8 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
 
         await ResetAsync(intact);
         FileText.Flip(_cluster.SegmentOf("n1"), "<first>");
-        Read((await _cluster.RunAsync("n1", $"verify --data-dir {Data}")).Output, "\"netcdctl repair --salvage\" saves what is sound");
-        await SalvageAsync($"{repair} {Read((await _cluster.RunAsync("n1", repair)).Errors, @"To save what is sound, add (\S+)\.")[0]}");
+        Read((await _cluster.RunAsync("n1", $"verify --data-dir {Data}")).Output, "\"netcdctl repair --salvage\" saves what is intact");
+        await SalvageAsync($"{repair} {Read((await _cluster.RunAsync("n1", repair)).Errors, @"To save what is intact, add (\S+)\.")[0]}");
     }
 
     [Fact]

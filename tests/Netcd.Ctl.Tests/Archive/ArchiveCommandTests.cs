@@ -475,7 +475,7 @@ public sealed class ArchiveCommandTests : IDisposable
     [InlineData("restore --output-dir out --at 1h --revision 3", "only one of")]
     [InlineData("restore --output-dir out --snapshot file", "cannot be combined")]
     [InlineData("restore --output-dir out", "there is no backup at")]
-    [InlineData("undo key", "give the moment")]
+    [InlineData("undo key", "give the point in time")]
     [InlineData("undo /registry/ --at 1h --namespace=", "takes one name")]
     [InlineData("undo /registry/ --namespace a,b", "takes one name")]
     [InlineData("undo /registry/ --namespace a --exact", "cannot be combined")]

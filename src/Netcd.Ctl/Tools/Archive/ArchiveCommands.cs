@@ -55,7 +55,7 @@ internal static class ArchiveCommands
                 ],
                 Run = ChangesCommand.RunAsync,
             },
-            new("dismiss", "end the warnings that today's clusters lack the writes of --history; it deletes nothing")
+            new("dismiss", "stop warning that the cluster lacks the writes of the timeline --history; deletes nothing")
             {
                 Arguments = " ",
                 IsEtcdctlCommand = false,
@@ -69,7 +69,7 @@ internal static class ArchiveCommands
     {
         Arguments = "<prefix>",
         Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone. "
-            + "So is a key that another live lease holds, except with --exact. "
+            + "So is a key that is attached to another live lease, except with --exact. "
             + "With --namespace, the prefix is that of the Kubernetes API server, and nothing is deleted or overwritten.",
         IsEtcdctlCommand = false,
         Flags =
@@ -79,7 +79,7 @@ internal static class ArchiveCommands
             new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
             new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
             new(FlagKind.List, "only", "with --namespace, put back only this object, such as `deployment/web`, and what it owns"),
-            new(FlagKind.Switch, "allow-conflicts", "also put back a Kubernetes object that a check holds back, as for a taken port"),
+            new(FlagKind.Switch, "allow-conflicts", "also put back a Kubernetes object that fails a check, such as a port in use"),
             new(FlagKind.Switch, "yes", "do not ask before Kubernetes objects are rewound without --namespace"),
             new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup or the snapshot does not come from"),
             new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),
@@ -153,7 +153,7 @@ internal static class ArchiveCommands
     {
         var timeline = call.Flags.Text("history").Length > 0
             ? session.Timelines[0].Key
-            : throw ArchiveFlags.Error("--history is missing: the one whose writes nobody needs");
+            : throw ArchiveFlags.Error("--history is missing: it names the timeline whose writes nobody needs");
         new LeftTimelines(session.Store).Dismiss(timeline);
         ResultPrinter.Print(
             call, $"Dismissed history {timeline}. It can still be restored.", json => json.WriteString("history", timeline));

@@ -20,7 +20,7 @@ internal static class ArchiveFlags
     [
         new(FlagKind.Text, "backup-url", "the directory, s3://bucket/prefix or azblob://container/prefix of a continuous backup"),
         new(FlagKind.Text, "backup-key-file", "the `file` with its key, if it is encrypted"),
-        new(FlagKind.Text, "history", "the history to use, if several clusters have written there"),
+        new(FlagKind.Text, "history", "the timeline to use if there are several; archive list shows each as \"history ID\""),
         new(FlagKind.Switch, "include-deleted", "also read what was deleted from a bucket or container that keeps versions"),
     ];
 

@@ -82,7 +82,7 @@ internal static class CertCommands
         var path = call.Flags.Text("dir") is { Length: > 0 } given ? given : throw Error("--dir is empty");
         if (path.StartsWith('~'))
         {
-            throw Error($"--dir {path} begins with ~, which only a shell would replace; give the whole path");
+            throw Error($"--dir {path} begins with ~, which only a shell would replace; give the full path");
         }
 
         try

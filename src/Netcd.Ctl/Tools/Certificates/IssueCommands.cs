@@ -35,7 +35,7 @@ internal static class IssueCommands
 
         report.Advice(
             $"Recommended: add \"compact-near-quota: 1000\" to each {MemberSettingsFile.Name}. A full store or prefix then drops old "
-                + "history instead of refusing writes.");
+                + "revisions instead of refusing writes.");
         report.Advice($"Each client needs a certificate too: netcdctl cert add-client NAME{CertReport.DirectoryFlag(call)}");
     }
 

@@ -51,7 +51,7 @@ internal sealed class SigningCa(X509Certificate2 signer, X509Certificate2Collect
         if (ca.End <= now)
         {
             throw CertCommands.Error(
-                $"the CA {path} expired on {ca.End:yyyy-MM-dd}. Create all files anew with \"cert init\" and another --dir");
+                $"the CA {path} expired on {ca.End:yyyy-MM-dd}. Create all files again with \"cert init\" and another --dir");
         }
 
         return signer.NotBefore.ToUniversalTime() > now

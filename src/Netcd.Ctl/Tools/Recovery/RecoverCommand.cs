@@ -115,7 +115,8 @@ internal static class RecoverCommand
             {
                 if (!new DirectoryReader(SourceDirectory.Files, options).HasLog && copy.LoneBackend is not null)
                 {
-                    call.Console.Errors.WriteLine($"{options.Path} holds no log, so only its db counts. {WalDirectoryHint}");
+                    call.Console.Errors.WriteLine(
+                        $"{options.Path} holds no log, so only its backend database is considered. {WalDirectoryHint}");
                 }
 
                 return await copy.CountAsync(SourceDirectory.Files, ArchiveSession.ScratchFolder);

@@ -51,7 +51,9 @@ internal static class RecoveryCommands
                 .. ArchiveFlags.PointInTime,
                 new(FlagKind.Text, "initial-cluster", "the new members, each as name=peer-URL", "default=http://localhost:2380"),
                 new(FlagKind.Text, "standby", "the names of those that are standby learners, separated by commas"),
-                new(FlagKind.Switch, "recovery", "as a step of recover: --force-new-cluster counts as left over; --snapshot may be a db"),
+                new(
+                    FlagKind.Switch, "recovery",
+                    "as a step of recover: the members ignore a leftover --force-new-cluster; --snapshot may be a copy of member/snap/db"),
                 new(FlagKind.Text, "output-dir", "where to create a directory for each member, by its name"),
                 new(FlagKind.Text, "output-file", "with --backup-url: create this snapshot file, and no directories"),
                 WithoutV3,
@@ -76,7 +78,7 @@ internal static class RecoveryCommands
             [
                 DataDirectory,
                 WalDirectory,
-                new(FlagKind.Switch, "salvage", "also rewrite damaged files with all that is sound, and list what is dropped"),
+                new(FlagKind.Switch, "salvage", "also rewrite damaged files with all that is intact, and list what is dropped"),
                 new(FlagKind.Switch, "without-peers", "with --salvage: for a member whose peers are lost for good"),
             ],
             Run = RepairCommand.RunAsync,
@@ -92,7 +94,7 @@ internal static class RecoveryCommands
                 WalDirectory,
                 new(FlagKind.Switch, "report", "only print what --data-dir has, for a run on another machine"),
                 .. ArchiveFlags.Source,
-                new(FlagKind.Text, "from", "the copy to go on from, even if another has more: a member's name, backup, or a history"),
+                new(FlagKind.Text, "from", "the copy to use, even if another has more: a member's name, backup, or a timeline's ID"),
                 new(FlagKind.Text, "without", "the names of the members whose machines are gone, separated by commas"),
             ],
             Run = RecoverCommand.RunAsync,

@@ -38,7 +38,7 @@ internal static class RepairCommand
         }
         catch (IOException problem)
         {
-            var advice = Damage.Of(problem) is null || call.Flags.Switch("salvage") ? "" : " To save what is sound, add --salvage.";
+            var advice = Damage.Of(problem) is null || call.Flags.Switch("salvage") ? "" : " To save what is intact, add --salvage.";
             throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {problem.Message}{advice}");
         }
 

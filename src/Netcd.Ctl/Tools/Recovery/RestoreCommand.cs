@@ -99,7 +99,7 @@ internal static class RestoreCommand
 
             // Scripts read the lines above from the end of the output, so the warning goes elsewhere.
             (bump > 0 ? call.Console.Output : call.Console.Errors).WriteLine(bump > 0
-                ? $"Revisions and indexes are raised by {bump}, so every watcher is told to list again."
+                ? $"Revisions and indexes are raised by {bump}, so every watcher has to list again."
                 : "Revisions and indexes go back to those of the backup, and a watcher that is still running misses writes without an "
                     + "error. Restart all clients, or restore again with --bump-revision 1000000000 --mark-compacted.");
             if (contents is not null)

@@ -71,7 +71,8 @@ internal static class SalvageCommand
         var membership = log is null ? null : StoredMembership.Of(log);
         if (membership?.Self is null)
         {
-            throw Refusal("the sound part of the log does not have the member itself. Run \"netcdctl recover\". If db is whole, "
+            throw Refusal("the intact part of the log does not contain the member itself. Run \"netcdctl recover\". "
+                + "If the backend database is intact, "
                 + $"this saves the v3 keys: ETCDCTL_API=3 netcdctl snapshot restore {backend} --skip-hash-check --data-dir NEW");
         }
 

@@ -21,7 +21,7 @@ internal static class VerifyCommand
 {
     private const string RestoreOrRejoin =
         "Run \"netcdctl recover\" or, if the other members are healthy, remove this one from the cluster and add it again "
-            + "with an empty directory. Without any other copy, \"netcdctl repair --salvage\" saves what is sound.";
+            + "with an empty directory. Without any other copy, \"netcdctl repair --salvage\" saves what is intact.";
 
     public static async Task<int> RunAsync(Invocation call)
     {
@@ -96,7 +96,7 @@ internal static class VerifyCommand
     private static int CheckSnapshots(Invocation call, DirectoryReader reader)
     {
         const string Advice =
-            "At startup, netcd skips it and uses an older one. If the log below is whole, nothing is lost: move the file away, and "
+            "At startup, netcd skips it and uses an older one. If the log below is intact, nothing is lost: move the file away, and "
                 + "check the device.";
         var faults = 0;
         foreach (var file in reader.SnapshotFiles)
@@ -243,7 +243,7 @@ internal static class VerifyCommand
         var places = BackendCheck.Run(SourceDirectory.Files, reader.Backend);
         var again = BackendCheck.Run(SourceDirectory.Files, reader.Backend).Select(static place => place.Offset).ToHashSet();
         var advice = "Check the device. A member with peers repairs itself from them. Otherwise run \"netcdctl recover\", or save what is "
-            + "sound: " + DamageAdvice.SalvageCommand(call.Flags.Text("data-dir"), SourceDirectory.Optional(call, "wal-dir"));
+            + "intact: " + DamageAdvice.SalvageCommand(call.Flags.Text("data-dir"), SourceDirectory.Optional(call, "wal-dir"));
         var faults = places.Where(place => place.Offset == offset || again.Contains(place.Offset))
             .Sum(place => Report(call, place.File, place.Offset, place.Problem, $"{place.DescribeKeys()} {advice}".TrimStart()));
         return faults > 0 ? faults : Report(call, problem);

@@ -132,7 +132,7 @@ internal static class EditCommand
             {
                 throw new CommandException(
                     ExitCode.BadArguments,
-                    $"The editor {editor} ended with exit code {process.ExitCode}; nothing was saved. Set EDITOR to choose another.");
+                    $"The editor {editor} exited with code {process.ExitCode}; nothing was saved. Set EDITOR to choose another.");
             }
         }
         catch (Win32Exception problem)

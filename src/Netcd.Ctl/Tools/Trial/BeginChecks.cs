@@ -28,7 +28,7 @@ internal static class BeginChecks
             var problem = voter switch
             {
                 { Probe: null } => $"does not respond: {voter.Failure}. A trial needs all voters",
-                { IsNetcd: true } => "is a netcd, so the cluster needs no trial. For a backup, give that member --backup-url",
+                { IsNetcd: true } => "is a netcd member, so the cluster needs no trial. For a backup, give that member --backup-url",
                 { Release: { } release } when release < FirstWithLearners || ReportedVersion.ClusterVersionOf(release) > newest =>
                     $"runs etcd {release}. A trial needs etcd {FirstWithLearners} to {newest.ToString(2)}",
                 { Probe: { IsHealthy: false } or { HasSpaceAlarm: true } } => "is not healthy. Run \"netcdctl doctor\" for the cause",

@@ -34,7 +34,7 @@ internal static class ReportCommand
 
         if (etcds.Count == 0)
         {
-            throw TrialCommands.Refusal("every voter is a netcd, so there is no etcd member to compare with");
+            throw TrialCommands.Refusal("every voter runs netcd, so there is no etcd member to compare with");
         }
 
         var now = call.Clock.GetUtcNow() + (probe.ClockSkew ?? TimeSpan.Zero);

@@ -43,7 +43,7 @@ internal static class TrialCommands
                 ],
                 Run = static call => RunAsync(call, BeginCommand.RunAsync),
             },
-            new("report", "compare the learner with the etcd members, and say what stands against a swap")
+            new("report", "compare the learner with the etcd members, and report any obstacles to a swap")
             {
                 Arguments = " ",
                 Description = "It exits with 0 if nothing does, with 5 if something does, and with 4 if that is not known yet.",

@@ -42,7 +42,7 @@ internal static class UndoChecks
             session.OwnTimeline = (await cluster.Statistics.GetNetcdInfoAsync())?.BackupHistory;
             if (session.Timelines.Count > 1 && session.OwnTimeline is { } own)
             {
-                report.Note($"This cluster writes history {own}. For another, give --history.");
+                report.Note($"This cluster writes timeline {own}. For another timeline, give --history.");
             }
         }
         catch (NetcdException)

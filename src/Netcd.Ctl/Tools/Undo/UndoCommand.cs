@@ -64,7 +64,8 @@ internal static class UndoCommand
         ArchiveCommands.RequireSourceOfApi(call);
         if (!hasNamespace && pointInTime == new PointInTime() && !call.Flags.IsGiven("snapshot"))
         {
-            throw ArchiveFlags.Error("give the moment with --at, --revision or --v2-index; \"netcdctl archive changes\" helps to find it");
+            throw ArchiveFlags.Error(
+                "give the point in time with --at, --revision or --v2-index; \"netcdctl archive changes\" helps to find it");
         }
     }
 
@@ -152,7 +153,7 @@ internal static class UndoCommand
         }
         catch (ArchiveException damage)
         {
-            report.Note($"Hidden keys that were created after the moment are left alone. {damage.Message}");
+            report.Note($"Hidden keys that were created after that point in time are left alone. {damage.Message}");
             return null;
         }
     }

@@ -132,7 +132,7 @@ internal sealed class UndoReport(Invocation call)
         if (_leasesEnded > 0 && !IsDryRun)
         {
             errors.Add($"Error:  {Pluralizer.Keys(_leasesEnded)} had a lease of unknown TTL. Give --backup-url, or --snapshot with a file "
-                + "from before the lease ended.");
+                + "from before the lease expired or was revoked.");
         }
 
         return End(errors, lastStep);

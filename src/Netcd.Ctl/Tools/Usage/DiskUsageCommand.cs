@@ -23,11 +23,11 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
     public static Command Command { get; } = new("du", "show what fills the store: keys, bytes and old revisions by prefix")
     {
         Arguments = "[prefix]",
-        Description = "It reads all values and their history from the cluster. A snapshot file spares the cluster that load.",
+        Description = "It reads all values and their old revisions from the cluster. A snapshot file spares the cluster that load.",
         IsEtcdctlCommand = false,
         Flags =
         [
-            new(FlagKind.Number, "depth", "how many levels below the prefix to tell apart", "1"),
+            new(FlagKind.Number, "depth", "group the keys by this many levels below the prefix", "1"),
             new(FlagKind.Number, "limit", "how many of the largest prefixes to show; 0 for all", "20"),
             new(FlagKind.Text, "snapshot", "read this `file` of \"snapshot save\", or the db of a stopped member, and no cluster"),
         ],

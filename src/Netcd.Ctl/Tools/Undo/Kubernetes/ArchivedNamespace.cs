@@ -16,7 +16,7 @@ internal sealed record ArchivedNamespace(UndoPoint Point, IReadOnlyList<StoredOb
 
     public static CommandException Unreadable(ObjectKey key) => ArchiveFlags.Error(
         $"namespace {key.Name} is itself encrypted at rest, or is no Kubernetes object, so its state and the order of its objects are "
-            + "unknown. docs/backup.md shows how the whole cluster goes back");
+            + "unknown. docs/backup.md shows how to restore the entire cluster");
 
     /// <exception cref="CommandException">The namespace is not active at the source's point in time.</exception>
     public static async Task<ArchivedNamespace> ReadAsync(UndoSource source, Registry registry, ObjectKey space)

@@ -50,7 +50,7 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
         {
             context.Steps.AreRequired = true;
             context.Steps.Add(
-                "These volumes were retained, so their data is whole, and only their objects are deleted. Put those back:",
+                "These volumes were retained, so their data is intact, and only their objects are deleted. Put those back:",
                 _lostVolumes.Select(key => context.Steps.UndoKey(key, archived.RevisionOf(_archivedVolumes[key]))));
         }
 

@@ -28,7 +28,7 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
         var created = objects.FindAll(static one => one.State == UndoState.Create);
         if (created.Count(static one => !one.Wanted.IsReadable) is > 0 and var unreadable)
         {
-            Say($"Encrypted at rest: {Count(unreadable)}. Their owners are unknown, so a running operator may make one anew first.");
+            Say($"Encrypted at rest: {Count(unreadable)}. Their owners are unknown, so a running operator may recreate one first.");
         }
 
         Say("This restores objects, not the contents of volumes.");

@@ -98,7 +98,7 @@ internal sealed class NamespaceUndo(Invocation call, UndoContext context, Object
         if (present is not null && present.Uid != archived.Objects[0].Uid)
         {
             _checks.Note(
-                "Note: the namespace was created anew, and gets the objects of the former one. For its own, give a point in time.");
+                "Note: the namespace was recreated, and gets the objects of the former one. For its own, give a point in time.");
         }
     }
 

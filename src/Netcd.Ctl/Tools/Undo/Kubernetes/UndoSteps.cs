@@ -11,7 +11,7 @@ internal sealed partial class UndoSteps(Invocation call, string prefix)
 {
     /// <summary>The last step of an undo that has created an object.</summary>
     public const string Restart = "Last, restart kube-controller-manager on each control plane node, as docs/undo.md shows. Until then "
-        + "its garbage collector takes the restored UIDs for deleted, and may delete what they own, claims included.";
+        + "its garbage collector treats the restored UIDs as deleted, and may delete what they own, claims included.";
 
     /// <summary>What leads to the same cluster. A password is not printed.</summary>
     private static readonly string[] ConnectionFlags =

@@ -74,7 +74,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         Read((await _cluster.RunAsync("n1", "doctor")).Output, "they exchange nothing");
         var old = _cluster.MoveAway(_cluster.DataOf("n3"));
         var asked = await _cluster.RunAsync("n1", $"recover {_cluster.DataOf("n1")} {_cluster.DataOf("n2")} {old}");
-        Read(asked.Output, "(?s)have forked.*founded the cluster again");
+        Read(asked.Output, "(?s)have forked.*bootstrapped the cluster again");
         _cluster.Start("n3");
         await _cluster.UntilAsync("n3", "get other", "other");
         Assert.DoesNotMatch("they exchange nothing", (await _cluster.RunAsync("n1", "doctor")).Output);
@@ -261,7 +261,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.ProvokeAsync("n1", $"(?s){Warning}.*saved a base");
         var recover = $"recover --backup-url {_cluster.Backup} {_cluster.DataOf("n1")}";
 
-        var from = Read((await _cluster.RunAsync("n1", recover)).Output, @"that history instead, add (--from \w+)")[0];
+        var from = Read((await _cluster.RunAsync("n1", recover)).Output, @"that timeline instead, add (--from \w+)")[0];
         await RecoverySteps.FollowAsync(_cluster, await _cluster.SucceedAsync("n1", $"{recover} {from}"), ["n1"]);
 
         await _cluster.AssertKeysAndUsersAsync("n1");

@@ -116,7 +116,7 @@ public sealed class UndoSourceTests : IDisposable
         await _cluster.DeleteNamespaceAsync();
 
         Assert.Contains(
-            "! app/leased: its lease has ended", await UndoAsync(exitCode: 4, "--revision", revision), StringComparison.Ordinal);
+            "! app/leased: its lease has expired", await UndoAsync(exitCode: 4, "--revision", revision), StringComparison.Ordinal);
         Assert.Contains("deleted after it is unknown", await UndoAsync(exitCode: 0, Snapshot), StringComparison.Ordinal);
         Assert.Equal("leased=1*", await Member.ListAsync("app/"));
         Assert.Contains(

@@ -47,7 +47,7 @@ public sealed class NamespaceUndoTests : IDisposable
         Assert.Equal(deleted, await _cluster.ListAsync());
         Assert.Contains($"(revision {revision},", planned, StringComparison.Ordinal);
         Assert.Contains("jobs\n  + running: it had not finished, and will run again\n", planned, StringComparison.Ordinal);
-        Assert.Contains("makes them anew: events (1), pods (1).", planned, StringComparison.Ordinal);
+        Assert.Contains("recreates them: events (1), pods (1).", planned, StringComparison.Ordinal);
         Assert.EndsWith(
             "not the contents of volumes.\n9 objects put back.\n", await _cluster.UndoAsync(exitCode: 0), StringComparison.Ordinal);
 
@@ -112,7 +112,7 @@ public sealed class NamespaceUndoTests : IDisposable
                 "= again: it exists again", "! a: its resource definition things.example.com is missing", "no longer has the version v1",
                 "! of-a: its owner Thing a is missing", "! of-role: its owner", "! web: service test/other now has its node port 30009",
                 "+ lost: its volume gone was deleted", "! a-db-0: its volume disk is now claimed by test/data", "\n1 object put back",
-                "! db: it would start on an empty volume", "! lb: service test/lb now has its external IP", "was created anew",
+                "! db: it would start on an empty volume", "! lb: service test/lb now has its external IP", "was recreated",
             ],
             line => Assert.Contains(line, report, StringComparison.Ordinal));
         await _cluster.DefineAsync("things", "v1");

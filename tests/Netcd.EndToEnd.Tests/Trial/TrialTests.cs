@@ -40,7 +40,7 @@ public sealed class TrialTests
         Assert.Equal((0, "2"), (status, $"{report["members"]![0]!["lastCompared"]!["revision"]}"));
         var doctor = (await site.RunAsync("doctor")).Output;
         Assert.Matches("(?s)netcd-trial is a learner, and lacks.*1 of 1 members.*Learner netcd-trial had the same .* as n1 ", doctor);
-        Assert.DoesNotMatch("different versions|only the netcds|not fully checked", doctor);
+        Assert.DoesNotMatch("different versions|only the netcd|not fully checked", doctor);
 
         await site.SucceedAsync("put", "app/last", "written just before the end");
         Assert.Contains("contains all writes", await site.SucceedAsync("trial", "end"), StringComparison.Ordinal);

@@ -7,7 +7,7 @@ internal static class BackupDiagnosis
 
     public static IEnumerable<Finding> Check(IReadOnlyList<MemberHealthMetrics> members) => CheckWriter(members).Concat(
         members.SelectMany(static member => member.HistoriesLeftBehind).Distinct().Select(static history => new Finding(
-            FindingLevel.Warning, $"History {history} of the backup may have writes that this cluster lacks",
+            FindingLevel.Warning, $"Timeline {history} of the backup may have writes that this cluster lacks",
             $"\"netcdctl recover\" brings them back. If nobody needs them, run archive dismiss --history {history} with the --backup-url.",
             Alert.NetcdHistoryLeftBehind)));
 
@@ -27,7 +27,7 @@ internal static class BackupDiagnosis
                 "Give all the same bucket, or mount the same directory on all. The backup is lost with the writer's disk.",
                 Alert.NetcdBackupApart),
             { BackupAgeSeconds: { } age } => new(FindingLevel.Good, $"The backup is current: its last write is {age:0} s old"),
-            _ => new(FindingLevel.Warning, "The backup is just starting on the member that writes it", "Check again in a moment."),
+            _ => new(FindingLevel.Warning, "The backup is just starting on the member that writes it", "Check again shortly."),
         }];
 
     public static IEnumerable<Finding> CheckMember(string name, MemberHealthMetrics metrics) => metrics.IsBackupUnreachable != true ? [] :

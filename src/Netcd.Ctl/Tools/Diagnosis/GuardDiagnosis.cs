@@ -17,6 +17,6 @@ internal static class GuardDiagnosis
             { Refuses: false } => new Finding(FindingLevel.Good, $"Member {member} has delayed or timed out work: guard {name}", ""),
             _ => new Finding(
                 FindingLevel.Warning, $"Member {member} has refused or ended requests within the last minute: guard {name}",
-                "guards.md says when it acts, and what ends it."),
+                "guards.md says when this guard takes effect, and when it stops."),
         };
 }

@@ -99,8 +99,8 @@ internal static class MemberDiagnosis
         {
             yield return new(
                 FindingLevel.Warning,
-                $"Member {NameOf(member)} has waited {waited:0} s for a commit to db",
-                "Check the disk of its --data-dir and the kernel's log. Writes go on until too much is unsaved.",
+                $"Member {NameOf(member)} has waited {waited:0} s for a commit to its backend database",
+                "Check the disk of its --data-dir and the kernel's log. Writes continue until too much is unsaved.",
                 Alert.NetcdSlowCommits);
         }
 
@@ -139,7 +139,7 @@ internal static class MemberDiagnosis
         {
             yield return new(
                 FindingLevel.Warning,
-                $"The page cache of member {NameOf(member)} has room for {cache / 1e6:0} MB of the {stored / 1e6:0} MB in its db",
+                $"The page cache of member {NameOf(member)} fits only {cache / 1e6:0} MB of its {stored / 1e6:0} MB backend database",
                 "A list then costs a disk operation for each key, and Kubernetes allows it 30 s. Give the members more memory.");
         }
 
@@ -152,7 +152,7 @@ internal static class MemberDiagnosis
         {
             yield return new(
                 FindingLevel.Warning,
-                $"The disk of member {NameOf(member)} has {free / 1e6:0} MB left, beside {used / 1e6:0} MB of its data",
+                $"The disk of member {NameOf(member)} has {free / 1e6:0} MB left, and its data uses {used / 1e6:0} MB",
                 "Free space before it is full: a full disk rejects all writes.",
                 Alert.NetcdDiskAlmostFull);
         }

@@ -57,7 +57,7 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, string? Pro
     {
         if (Says(CertificateChecks.OutOfDate))
         {
-            return $"Its certificate is not valid now (it ends "
+            return $"Its certificate is not valid now (its expiry date is "
                 + $"{NotAfter:yyyy-MM-dd}). Replace it, and check the clocks of both machines.";
         }
 

@@ -44,14 +44,14 @@ internal static class ProductionDiagnosis
     private static Finding CheckCompaction(IReadOnlyList<ExaminedMember> members)
     {
         var item = new Item(
-            "v3 history is compacted automatically, or has been by a client",
+            "old v3 revisions are compacted automatically, or a client has compacted them",
             "Give every member --auto-compaction-retention and --compact-near-quota.",
             static member => NeedsNoClient(member) | member.Probe?.Metrics.CompactedRevision > 0);
         var finding = Check(item, members);
         var isProven = members.All(static member => NeedsNoClient(member) == true)
             || members.Any(static member => member.Probe?.Metrics.HasCompacted == true);
         return isProven || finding.Level != FindingLevel.Good ? finding : new(
-            FindingLevel.Warning, "Production: no client has compacted the v3 history since the members started",
+            FindingLevel.Warning, "Production: no client has compacted old v3 revisions since the members started",
             $"The compacted revision may come from a restore. Kubernetes compacts every five minutes. For other clients: {item.Advice}");
 
         static bool? NeedsNoClient(ExaminedMember member) =>
@@ -96,8 +96,8 @@ internal static class ProductionDiagnosis
                 $"Production: not checked at {unknown}: {item.Text}",
                 members.Any(static member => member.Probe is { IsGrpcOnly: true })
                     ? "A member's client URL serves only gRPC. Add its --listen-client-http-urls to --endpoints, on its machine if need be."
-                    : "A member that is down, an etcd and a netcd up to 0.3.0 report no settings, and v2's roles need its root. "
-                        + "Check it by hand.")
+                    : "etcd members, netcd up to 0.3.0 and members that are down report no settings, and only v2's root "
+                        + "can read its roles. Check it by hand.")
             : new(FindingLevel.Good, $"Production: {item.Text}");
 
         string NamesWith(bool? result) => SingleLine.Escape(string.Join(

@@ -29,7 +29,7 @@ internal static class SettingsDiagnosis
             yield return new Finding(
                 silent.Count < members.Count ? FindingLevel.Warning : FindingLevel.Good,
                 $"The settings of {string.Join(", ", silent.Select(static member => member.Name))} were not compared",
-                "An etcd, a netcd up to 0.3.0 and a port with only gRPC report none. Check by hand that their flags agree.");
+                "etcd members, netcd up to 0.3.0 and gRPC-only ports report no settings. Check by hand that their flags agree.");
         }
     }
 }

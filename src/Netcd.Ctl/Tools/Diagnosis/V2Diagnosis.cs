@@ -13,8 +13,8 @@ internal static class V2Diagnosis
         {
             yield return new(
                 FindingLevel.Warning,
-                "The first v2 write closed the way back: no etcd can join this cluster or take over a data directory",
-                $"Fine if you stay with netcd. To open it again, {V2Rollback.HowToOpen}.");
+                "The first v2 write closed the way back: no etcd member can join this cluster or take over a data directory",
+                $"Fine if you stay with netcd. To allow a rollback to etcd again, {V2Rollback.HowToOpen}.");
         }
 
         if (netcds.Select(static netcd => netcd.V2Refusal).FirstOrDefault(static reason => reason is not null) is { } refusal)
@@ -22,7 +22,7 @@ internal static class V2Diagnosis
             yield return new(
                 FindingLevel.Good,
                 $"v2 writes are refused, and v3 is not affected ({refusal})",
-                "They are accepted once every member is a netcd.");
+                "They are accepted once every member runs netcd.");
         }
     }
 }

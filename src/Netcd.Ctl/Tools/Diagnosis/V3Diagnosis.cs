@@ -97,7 +97,8 @@ internal static class V3Diagnosis
     private static Finding CorruptAlarmFinding(AlarmMember alarm) => new(
         FindingLevel.Fault,
         $"The alarm CORRUPT stands{(alarm.MemberID == 0 ? "" : $" for member {alarm.MemberID:x}")}: v3 writes are rejected",
-        "A netcd repairs itself. Replace any other member whose keys differ with an empty one. Then run netcdctl alarm disarm.",
+        "A netcd member repairs itself. Replace any other member whose keys differ with an empty one. "
+            + "Then run netcdctl alarm disarm.",
         Alert.NetcdAlarmRaised);
 
     private static async Task<Finding> CheckAccessAsync(NetcdClientOptions cluster, MemberProbeResult probe)
@@ -157,7 +158,7 @@ internal static class V3Diagnosis
                 new(
                     FindingLevel.Warning,
                     $"The downgrade to {SingleLine.Escape(target)} is not finished",
-                    "It ends when every member reports that version. See \"Downgrade\" in dialects.md."),
+                    "It finishes when every member reports that version. See \"Downgrade\" in dialects.md."),
             ]
             : [];
     }

@@ -101,7 +101,7 @@ internal static class DumpCommand
             if (loader.Finish() is { Auth.IsUsed: true } store)
             {
                 lines = [.. V3AuthFormatter.Format(store.Auth, store.Tokens.Count)];
-                lines[0] += isEnforced ? "" : "; left by an etcd, and not enforced by netcd";
+                lines[0] += isEnforced ? "" : "; left by etcd, and not enforced by netcd";
             }
         }
         catch (Exception damage) when (damage is DataDirectoryException or MvccFormatException)

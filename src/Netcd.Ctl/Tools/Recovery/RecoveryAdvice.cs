@@ -74,14 +74,14 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
     [
         .. from rival in plan.Backup.Rivals
            where rival != Source.Name
-           select $"the writes that only history {rival} has. To go on from that history instead, add --from {rival}",
+           select $"the writes that only timeline {rival} has. To continue from that timeline instead, add --from {rival}",
         .. from unread in plan.Backup.Unread select $"what could not be read of {unread}",
         .. from copy in plan.NewerStandalone select $"the writes that only {copy.Name} has",
         .. from copy in plan.Copies
            where IsFromOtherTimeline
            select $"the writes of {copy.Name} that {(Source.IsBackup ? "history " : "")}{Source.Name} lacks",
         .. from copy in plan.LeftBehind
-           select $"all writes of {copy.Name}, or all writes of the members that have founded the cluster again without it",
+           select $"all writes of {copy.Name}, or all writes of the members that have bootstrapped the cluster again without it",
         .. ListLossesOfCopies(),
     ];
 
@@ -108,7 +108,7 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
                 .. from other in Others
                    where other.Comparison.Missing > 0
                    select $"{other.Copy.Name} has {other.Comparison.Missing} committed entries that {Source.Name} may lack, in whole or in "
-                       + $"part. To go on from that copy instead, add {From(other.Copy)}",
+                       + $"part. To continue from that copy instead, add {From(other.Copy)}",
                 .. uncompared,
                 .. from member in plan.Missing
                    select $"{member.Name} may have newer writes: no copy that was given says that it is that member",

@@ -81,7 +81,7 @@ internal sealed class UndoReport(Invocation call)
         if (_rehearsal is null)
         {
             _leasesEnded++;
-            Print('!', "leaseEnded", key, ": its lease has ended, and its TTL is unknown");
+            Print('!', "leaseEnded", key, ": its lease has expired or was revoked, and its TTL is unknown");
         }
     }
 

@@ -93,7 +93,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
             _planned.Set(UndoState.Create, wanted.IsTerminating ? Terminating : ""); // The user has named it.
             if (wanted is { Key.Resource: "pods", Controller: not null })
             {
-                Conflict("its controller makes pods anew, and another pod may have its address");
+                Conflict("its controller recreates pods, and another pod may have its address");
             }
         }
 
@@ -144,7 +144,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
     private void RefuseOtherUid()
     {
         var (key, steps, revision) = (wanted.Key, context.Steps, _alone.Point.Revision);
-        Conflict("it was created anew, with another UID. Its controller would keep what both objects own");
+        Conflict("it was recreated, with another UID. Its controller would keep what both objects own");
         if (key.Resource is not (ObjectKey.Namespaces or ObjectKey.Claims or ObjectKey.Volumes or ObjectKey.Definitions))
         {
             steps.Add(

@@ -7,7 +7,7 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
 {
     public const string Expired = "they had finished, and have expired";
 
-    private const string MadeAnew = "the cluster makes them anew";
+    private const string Recreated = "the cluster recreates them";
 
     /// <summary>What a pod's status says of its former sandbox. Another pod may have that address by now.</summary>
     private static readonly Field[] SandboxStatus =
@@ -29,7 +29,7 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
             case "pods" when controller is not null:
             case "endpointslices" when controller is { Kind: "Service" or "Endpoints" }:
             case ObjectKey.Endpoints when _selectingServices.Contains(wanted.Key.Name):
-                planned.Set(UndoState.LeftOut, MadeAnew);
+                planned.Set(UndoState.LeftOut, Recreated);
                 break;
             case var _ when wanted.Pair.Lease != 0:
                 planned.Set(UndoState.LeftOut, "they had a time to live");

@@ -8,8 +8,20 @@ namespace Netcd.Client.V3.Watching;
 
 /// <summary>One gRPC stream with its watches. It ends with the last of them, and when the client leaves its member. Thread-safe.</summary>
 /// <remarks>
+/// <para>
 /// A shared stream never waits for a reader: a watch whose queue is full moves to a stream of its own, which does. The client chooses the
 /// IDs on a shared stream, so that it can send many requests at once. It sends only one until the member has accepted an ID.
+/// </para>
+/// <para>
+/// For example, watch A opens a stream in <see cref="Mode.Probing"/>, and its create request is sent. B and C are added, and their requests
+/// wait. The member creates A under the client's ID, so the stream becomes <see cref="Mode.Shared"/>, and sends both requests. Later, B's
+/// reader falls behind. B is canceled here, and continues on a new <see cref="Mode.Exclusive"/> stream from the first event that did not
+/// fit. When A and C have been removed, this stream closes.
+/// </para>
+/// <para>
+/// Had a proxy created A under an ID of its own, this stream would have become exclusive to A instead, and B and C would each have
+/// subscribed again on a new stream.
+/// </para>
 /// </remarks>
 internal sealed class ClientWatchStream
 {
@@ -32,14 +44,27 @@ internal sealed class ClientWatchStream
     private ProgressRequests? _progress;
     private long _nextId = FirstId;
     private long _lastRevision; // The highest that a response has shown.
-    private bool _isShared;
-    private bool _acceptsIds;
-    private bool _isClosed;
+    private Mode _mode;
+    private bool _isClosed; // Not a mode: the response that closes a stream is still delivered according to its mode.
 
     private ClientWatchStream(EndpointChannel channel, FailoverInvoker invoker, string token, bool isShared) =>
-        (_channel, _invoker, Token, _isShared) = (channel, invoker, token, isShared);
+        (_channel, _invoker, Token, _mode) = (channel, invoker, token, isShared ? Mode.Probing : Mode.Exclusive);
+
+    private enum Mode
+    {
+        /// <summary>Takes more watches, but sends one create request at a time, until the endpoint has created a watch.</summary>
+        Probing,
+
+        /// <summary>The endpoint uses the IDs that the client chooses, so create requests are sent at once.</summary>
+        Shared,
+
+        /// <summary>Carries a single watch, and waits for its reader.</summary>
+        Exclusive,
+    }
 
     public string Token { get; }
+
+    private bool IsExclusive => _mode == Mode.Exclusive;
 
     /// <summary>Opens a stream with its first watch. A failure ends that watch.</summary>
     public static ClientWatchStream Open(
@@ -55,7 +80,7 @@ internal sealed class ClientWatchStream
     {
         lock (_gate)
         {
-            if (_isClosed || !_isShared)
+            if (_isClosed || IsExclusive)
             {
                 return false;
             }
@@ -78,7 +103,7 @@ internal sealed class ClientWatchStream
 
     public Task RequestProgressAsync() => _stream!.TrySendAsync(ProgressRequests.Message);
 
-    /// <summary>A watch that moves here may have ended on its way.</summary>
+    /// <summary>Registers a watch and queues its create request. Skips one that was canceled while it moved to this stream.</summary>
     private void Add(WatchSubscription subscription)
     {
         var id = _nextId++;
@@ -112,7 +137,7 @@ internal sealed class ClientWatchStream
 
     /// <summary>
     /// Since 3.5.13, etcd reports no progress on a stream while one of its watches starts in the future, even at the next revision. So
-    /// those go on in another stream, if others wait for progress.
+    /// those continue in another stream, if others wait for progress.
     /// </summary>
     private void MoveFutureWatches()
     {
@@ -144,12 +169,12 @@ internal sealed class ClientWatchStream
 
     private void SendRequests()
     {
-        while ((_acceptsIds || _creating.Count == 0) && _unsent.TryDequeue(out var id))
+        while ((_mode == Mode.Shared || _creating.Count == 0) && _unsent.TryDequeue(out var id))
         {
             if (_watches.TryGetValue(id, out var subscription))
             {
                 var request = subscription.CreateRequest();
-                request.WatchId = _isShared ? id : request.WatchId;
+                request.WatchId = IsExclusive ? request.WatchId : id;
                 _creating.Enqueue(id);
                 _ = _stream!.TrySendAsync(new WatchRequest { CreateRequest = request });
             }
@@ -218,16 +243,16 @@ internal sealed class ClientWatchStream
                 return Task.CompletedTask;
             }
 
-            var id = response.Created ? OnCreated(response) : _isShared ? response.WatchId : _watches.Keys.FirstOrDefault();
+            var id = response.Created ? OnCreated(response) : IsExclusive ? _watches.Keys.FirstOrDefault() : response.WatchId;
             if (!_watches.TryGetValue(id, out subscription))
             {
                 return Task.CompletedTask;
             }
 
-            if (!_isShared || !subscription.IsFull || response.Events.Count == 0)
+            if (IsExclusive || !subscription.IsFull || response.Events.Count == 0)
             {
                 subscription.Deliver(response);
-                return _isShared ? Task.CompletedTask : subscription.WaitForRoomAsync();
+                return IsExclusive ? subscription.WaitForRoomAsync() : Task.CompletedTask;
             }
 
             subscription.Detach(response.Events[0].Kv.ModRevision);
@@ -246,20 +271,20 @@ internal sealed class ClientWatchStream
             return AllWatches;
         }
 
-        if (_isShared && !response.Canceled && !_acceptsIds)
+        if (_mode == Mode.Probing && !response.Canceled)
         {
-            _acceptsIds = _isShared = response.WatchId == id;
-            _channel.Watches.CanShare &= _acceptsIds;
+            _mode = response.WatchId == id ? Mode.Shared : Mode.Exclusive;
+            _channel.Watches.CanShare &= _mode == Mode.Shared;
         }
 
         // An etcd whose refusal has the ID may be older than 3.4.8, and then reads no further request.
-        if (_isShared && response.Canceled && response.WatchId == id)
+        if (!IsExclusive && response.Canceled && response.WatchId == id)
         {
             _channel.Watches.CanShare = false;
             _isClosed = true;
         }
 
-        while (!_isShared && _unsent.TryDequeue(out var waiting))
+        while (IsExclusive && _unsent.TryDequeue(out var waiting))
         {
             _watches.Remove(waiting, out var subscription);
             subscription?.End(failure: null);
@@ -284,7 +309,7 @@ internal sealed class ClientWatchStream
         lock (_gate)
         {
             return !_watches.Values.Any(static subscription => subscription.WantsProgress) ? ProgressNeed.None
-                : _acceptsIds ? ProgressNeed.FromMember
+                : _mode == Mode.Shared ? ProgressNeed.FromMember
                 : ProgressNeed.FromMemberOrProxy;
         }
     }

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Measures netcd beside etcd, and writes the tables of docs/performance.md and the figures of the READMEs.
+"""Measures netcd beside etcd, and writes the tables of docs/performance.md and the figures and the chart of the READMEs.
 
 Run it as root on an idle machine. NETCD is the native file, with netcdctl beside it. The part "main" takes about ten minutes. The others
 take up to an hour each; "kubernetes", "day" and "millions" need TMPDIR on a tmpfs.
@@ -21,12 +21,14 @@ from itertools import compress
 from pathlib import Path
 from typing import NamedTuple
 
+import chart
+
 ROOT = Path(__file__).resolve().parent.parent
-PAGE = ROOT / "docs/performance.md"
+PAGE, CHART = ROOT / "docs/performance.md", ROOT / "docs/performance/benchmark.svg"
 READMES = [ROOT / "README.md", ROOT / "README.zh-CN.md"]
 LOAD_TEST = ROOT / "bench/Netcd.LoadTest"
 ETCD_FOR_V2, ETCD_FOR_V3 = Path("/usr/bin/etcd"), ROOT / "artifacts/etcd-3.5/etcd"
-GO_CLIENTS, GO_WORKLOADS = ROOT / "artifacts/figures/go-clients", ("handshake", "sessions")
+GO_CLIENTS, GO_WORKLOADS = ROOT / "artifacts/figures/go-clients", ("handshake", "sessions", "peak")
 IMAGE_ROOT, LIBRARIES = ROOT / "artifacts/figures/image", f"usr/lib/{os.uname().machine}-linux-gnu"
 IN_IMAGE = " in the image"  # Ends a source of go-clients in which netcd has the libraries of its container image.
 OPTIONS = "--seconds 2"
@@ -51,7 +53,7 @@ class Figure(NamedTuple):
 
 
 class Round(NamedTuple):
-    """The metrics of one round with Go's client. Lower is better in each."""
+    """The metrics of one round with Go's client."""
     netcd: dict[str, float]
     etcd: dict[str, float]
 
@@ -164,8 +166,41 @@ class RoundTable:
         return [self.source]
 
 
-Table = Comparison | EventTable | RoundTable
+@dataclass(frozen=True)
+class PeakTable:
+    """A table with a row for each load of go-clients' workload "peak", and a chart of some of them."""
+    loads: dict[str, str]
+    charted: dict[str, str]
 
+    def measure(self, bench: Bench) -> list[list[str]]:
+        lines = format_pair_header(["Calls a second", "p99, ms", "CPU, µs"])
+        lines[0] += ["Share of etcd's CPU", "With mutual TLS: calls a second", "Share"]
+        lines[1] += ["---:"] * 3
+        for title, load in self.loads.items():
+            rates, p99s, cpus = (read_medians(bench, PLAIN_PEAK, f"{load}: {metric}") for metric in ("calls/s", "p99 ms", "CPU us/call"))
+            tls_rates = read_medians(bench, TLS_PEAK, f"{load}: calls/s")
+            lines.append([
+                title, *[f"{rate:,.0f}" for rate in round_rates(rates)], *format_pair(*[f"{p99:,.1f}" for p99 in p99s]),
+                *format_pair(*[f"{cpu:,.0f}" for cpu in cpus]), format_cpu_share(bench, PLAIN_PEAK, load),
+                "; ".join(f"{rate:,.0f}" for rate in round_rates(tls_rates)), format_cpu_share(bench, TLS_PEAK, load)])
+        return lines
+
+    def draw(self, bench: Bench) -> str:
+        def read(metric: str) -> list[tuple[float, float]]:
+            return [read_medians(bench, PLAIN_PEAK, f"{load}: {metric}") for load in self.charted.values()]
+
+        return chart.draw("etcd's benchmark: three members and 1,000 clients on two cores", list(self.charted), [
+            chart.Panel("Calls a second (more is better)", [round_rates(rates) for rates in read("calls/s")]),
+            chart.Panel("CPU time per call, µs (less is better)", read("CPU us/call"))])
+
+    @property
+    def sources(self) -> list[str]:
+        return [PLAIN_PEAK, TLS_PEAK]
+
+
+Table = Comparison | EventTable | RoundTable | PeakTable
+
+PLAIN_PEAK, TLS_PEAK = "peak --plain", "peak"
 SLOW_SYNCS, FAR_ZONES = "cloud --sync-delay 2.5", "cloud --round-trip 20"
 KUBERNETES = "kubeday --mtls --volume 125,3000,800"
 SUSTAINED = f"{KUBERNETES} --rate 150 --pods 10000 --phases steady,compact,replace"
@@ -208,6 +243,20 @@ PARTS: dict[str, dict[str, Table]] = {
             ("far zones: a lease renewal", FAR_ZONES, "lease renewal at a follower, p50 ms"),
             ("far zones: a lease renewal at the leader", FAR_ZONES, "lease renewal at the leader, p50 ms"),
         ]),
+    },
+    "peak": {
+        "peak": PeakTable(
+            {
+                "one client: put at the leader": "put1",
+                "one client: linearizable get at a follower": "get1",
+                "one client: serializable get": "sget1",
+                "1,000 clients: put at the leader": "put-leader",
+                "1,000 clients: put": "put",
+                "1,000 clients: linearizable get": "get",
+                "1,000 clients: serializable get": "sget",
+                "1,000 clients: Kubernetes' update": "update",
+            },
+            {"Put": "put", "Linearizable get": "get", "Serializable get": "sget", "Kubernetes' update": "update"}),
     },
     "kubernetes": {
         "kubernetes": Comparison([
@@ -329,12 +378,26 @@ def prepare_image_loader() -> list[str | Path]:
 
 
 def summarize(pairs: list[tuple[float, float]]) -> Figure:
-    """Does for go-clients what the load test does for itself."""
+    """Does for go-clients what the load test does for itself. The ratio assumes that lower is better."""
     netcd, etcd = (f"{statistics.median(values):,.2f}" for values in zip(*pairs))
     if any(0 in pair for pair in pairs):
         return Figure(netcd, etcd, "-", "")
     ratios = [theirs / ours for ours, theirs in pairs]
     return Figure(netcd, etcd, f"{statistics.median(ratios):.2f}", f"{min(ratios):.2f} to {max(ratios):.2f}")
+
+
+def read_medians(bench: Bench, source: str, metric: str) -> tuple[float, float]:
+    figure = bench.measure(source, metric)
+    return parse_number(figure.netcd), parse_number(figure.etcd)
+
+
+def round_rates(rates: tuple[float, float]) -> tuple[float, float]:
+    return round(rates[0], -2), round(rates[1], -2)
+
+
+def format_cpu_share(bench: Bench, source: str, load: str) -> str:
+    metric = f"{load}: CPU us/call"
+    return f"{statistics.median(one.netcd[metric] / one.etcd[metric] for one in bench.go_rounds[source]):.2f}"
 
 
 def read_openssl_version(root: Path) -> str:
@@ -413,6 +476,8 @@ def measure_pages(name: str, table: Table, bench: Bench, setup: str) -> dict[Pat
     text = "\n".join(map(format_row, table.measure(bench))) + f"\n\n{describe_run(table, bench, setup)}"
     print(f"{text}\n", flush=True)
     pages = {PAGE: replace_table(PAGE.read_text(encoding="utf-8"), name, text)}
+    if isinstance(table, PeakTable):
+        pages[CHART] = table.draw(bench)
     return pages | {path: replace_readme_rows(path.read_text(encoding="utf-8"), bench) for path in READMES}
 
 

@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Platform.Tls;
 using Netcd.Raft;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Logging;
@@ -96,20 +95,5 @@ public sealed class RefusedCertificateTests : IDisposable
                 // The client was rejected, or has disconnected.
             }
         }
-    }
-
-    /// <summary>Presents one certificate.</summary>
-    private sealed class FixedPeerTls(TestAuthority trusted, IssuedCertificate presented) : IPeerTls, ICertificateVerifier
-    {
-        public X509ChainPolicy Policy => new();
-
-        public PeerHandshake Begin(string host)
-        {
-            var own = new TlsIdentity(trusted.ClientOptions(presented).ClientCertificateContext!);
-            return new(new TlsHandshake(new(own, SslProtocols.Tls13, cipherSuites: null), this) { TargetHost = host }, static () => null);
-        }
-
-        public CertificateVerdict Verify(X509Certificate2? certificate, X509Certificate2Collection sent, X509Chain? chain) =>
-            CertificateVerdict.Valid;
     }
 }

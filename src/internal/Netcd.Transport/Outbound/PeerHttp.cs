@@ -87,16 +87,18 @@ public sealed class PeerHttp : IDisposable
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         context.InitialRequestMessage.Options.TryGetValue(UnixSocketUrl.OptionKey, out var unix);
-        var stream = unix is null ? await DialAsync(context, cancellationToken) : await DialAsync(unix, cancellationToken);
+        var transport = unix is null ? await DialAsync(context, cancellationToken) : await DialAsync(unix, cancellationToken);
+        var server = unix is null ? context.DnsEndPoint : new DnsEndPoint(unix.Host, port: 0);
+        var stream = context.InitialRequestMessage.RequestUri?.Scheme == Uri.UriSchemeHttps && _tls is not null
+            ? await HandshakeAsync(transport, server, _tls, cancellationToken)
+            : transport;
         if (CompletesInline)
         {
-            SocketThreads.CompleteInline(stream.Socket);
+            // Only now: a handshake computes for milliseconds, and the socket threads carry all Raft messages.
+            SocketThreads.CompleteInline(transport.Socket);
         }
 
-        var server = unix is null ? context.DnsEndPoint : new DnsEndPoint(unix.Host, port: 0);
-        return context.InitialRequestMessage.RequestUri?.Scheme == Uri.UriSchemeHttps && _tls is not null
-            ? await HandshakeAsync(stream, server, _tls, cancellationToken)
-            : stream;
+        return stream;
     }
 
     private async ValueTask<Stream> HandshakeAsync(

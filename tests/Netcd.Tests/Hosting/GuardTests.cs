@@ -8,7 +8,7 @@ namespace Netcd.Tests.Hosting;
 
 public sealed class GuardTests
 {
-    /// <summary><see cref="Guard.LeaseBacklog"/> has no row: only its metric label remains.</summary>
+    /// <summary>The former guard <c>lease_backlog</c> has no row: only its metric label remains.</summary>
     [Fact]
     public void The_manual_has_a_row_for_each_guard_and_the_list_of_tests_too() => Assert.All(
         ["docs/guards.md", "tests/guards.md"],

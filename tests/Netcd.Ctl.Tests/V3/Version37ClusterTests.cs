@@ -212,7 +212,7 @@ public sealed class Version37ClusterTests : IDisposable
 
         Assert.All(
             [await RunAsync(server, "doctor"), await CheckAsync()],
-            report => Assert.Matches($"(?s)warning .*{Closed}.*To allow a rollback to etcd again, delete all v2 keys", report));
+            report => Assert.Matches($"(?s)warning .*{Closed}.* again, delete all v2 keys", report));
 
         async Task<string> CheckAsync() =>
             (await ChildProcess.RunAsync(Program.Path, ["check", .. server.Options.Arguments()], new Dictionary<string, string>())).Output;

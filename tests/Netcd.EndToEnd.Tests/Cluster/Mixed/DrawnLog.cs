@@ -32,7 +32,7 @@ internal sealed class DrawnLog(SeededRandom random)
                 {
                     < 7 => SendAsync(root, ("auth/role/grant", new { name = "app", perm = NextPermission() })),
                     < 10 => SendAsync(root, NextAuthChange()),
-                    < 17 => SendAsync(random.OneIn(3) ? root : app, NextWrite()),
+                    < 17 => random.OneIn(3) ? SendAsync(root, NextWrite(mayRead: true)) : SendAsync(app, NextWrite(mayRead: false)),
                     < 19 => member.SendAsync(NextV2Write()),
                     _ => MaintainAsync(root),
                 });
@@ -69,26 +69,29 @@ internal sealed class DrawnLog(SeededRandom random)
         };
     }
 
-    private (string, object) NextWrite() => random.Below(12) switch
+    /// <param name="mayRead">
+    /// Whether a transaction may have top-level ranges. Only the etcd member that has received it checks the permission for those.
+    /// </param>
+    private (string, object) NextWrite(bool mayRead) => random.Below(12) switch
     {
         < 5 => ("kv/put", NextPut()),
-        < 8 => ("kv/txn", NextTxn()),
+        < 8 => ("kv/txn", NextTxn(mayRead)),
         8 => ("kv/deleterange", NextKeys()),
         < 11 => ("lease/grant", new { ID = 1 + random.Below(3), TTL = 10_000 + random.Below(100) }),
         _ => ("lease/revoke", new { ID = 1 + random.Below(3) }),
     };
 
-    private object NextTxn() => new
+    private object NextTxn(bool mayRead) => new
     {
         compare = new[] { new { key = NextKey(), target = "VERSION", version = random.Below(2) } },
-        success = new[] { NextOperation(), NextOperation() },
-        failure = new[] { NextOperation() },
+        success = new[] { NextOperation(mayRead), NextOperation(mayRead) },
+        failure = new[] { NextOperation(mayRead) },
     };
 
-    private object NextOperation() => random.Below(8) switch
+    private object NextOperation(bool mayRead) => random.Below(8) switch
     {
-        0 => new { request_txn = NextTxn() },
-        1 => new { request_range = NextKeys() },
+        0 => new { request_txn = NextTxn(mayRead: true) },
+        1 when mayRead => new { request_range = NextKeys() },
         2 => new { request_delete_range = NextKeys() },
         _ => new { request_put = NextPut() },
     };

@@ -392,7 +392,8 @@ def read_medians(bench: Bench, source: str, metric: str) -> tuple[float, float]:
 
 
 def round_rates(rates: tuple[float, float]) -> tuple[float, float]:
-    return round(rates[0], -2), round(rates[1], -2)
+    """Keeps three digits."""
+    return float(f"{rates[0]:.3g}"), float(f"{rates[1]:.3g}")
 
 
 def format_cpu_share(bench: Bench, source: str, load: str) -> str:
@@ -409,9 +410,9 @@ def describe_run(table: Table, bench: Bench, setup: str) -> str:
     sources = table.sources
     if not uses_go(sources[0]):
         only = f" --only {sources[0]}" if len(sources) == 1 else ""
-        return f"`--rounds {bench.rounds} {OPTIONS}{only}`: {setup}"
+        return f"The options were `--rounds {bench.rounds} {OPTIONS}{only}`.\n{setup}"
     image = f", and the image {read_openssl_version(IMAGE_ROOT)}" if any(source.endswith(IN_IMAGE) for source in sources) else ""
-    return f"`--rounds {bench.rounds}`: {setup} The host has OpenSSL {read_openssl_version(Path('/'))}{image}."
+    return f"The options were `--rounds {bench.rounds}`.\n{setup} It had OpenSSL {read_openssl_version(Path('/'))}{image}."
 
 
 def describe_setup(netcd: Path) -> str:
@@ -423,8 +424,9 @@ def describe_setup(netcd: Path) -> str:
     cpu = re.sub(r"\((R|TM)\)", "", model[1]) if model else os.uname().machine
     memory_gib = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     file_system = read_output("df", "--output=fstype", tempfile.gettempdir()).split()[-1]
-    return (f"netcd {read_version(netcd)}, etcd {read_version(ETCD_FOR_V3)}, and {read_version(ETCD_FOR_V2)} for v2.\n"
-            f"{os.cpu_count()} CPUs ({cpu}), {memory_gib:.0f} GiB, {file_system}.")
+    return (f"The servers were netcd {read_version(netcd)} and etcd {read_version(ETCD_FOR_V3)}, "
+            f"or etcd {read_version(ETCD_FOR_V2)} for v2.\n"
+            f"The machine had {os.cpu_count()} CPUs ({cpu}), {memory_gib:.0f} GiB, and {file_system}.")
 
 
 def parse_number(text: str) -> float:

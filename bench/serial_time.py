@@ -118,7 +118,7 @@ def main() -> None:
         for stage in server.stages:
             medians = [statistics.median(one[stage] for one in rounds) for rounds in loads]
             print(format_row([f"{server.name}: {stage}", *[f"{median:.1f}" for median in medians]]))
-    print(f"\n`--rounds {options.rounds}`: {describe_setup(options.netcd.resolve())}")
+    print(f"\nThe options were `--rounds {options.rounds}`.\n{describe_setup(options.netcd.resolve())}")
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 """Measures the CPU time that the leader spends on each write in work that only one thread can do, for netcd and for etcd 3.5.
 
 The longest such time limits the writes a second on a machine with any number of cores.
-Run it as root on an idle machine, with perf installed. NETCD is the native binary, with netcd.dbg beside it. It takes three minutes.
+Run it as root on an idle machine, with perf installed. NETCD is the native binary, with netcd.dbg beside it. It takes four minutes.
 """
 import argparse
 import os
@@ -76,7 +76,7 @@ def wait_for_load(clients: subprocess.Popen[bytes]) -> int:
 
 def measure(server: Server, load: str) -> dict[str, float]:
     """Returns the microseconds of each stage for one write."""
-    command = [str(build_go_clients()), "--workload=peak", "--plain", f"--loads={load}", f"--duration={PROFILE_SECONDS + 3}s"]
+    command = [str(build_go_clients()), "--workload=peak", "--plain", f"--loads={load}", f"--duration={PROFILE_SECONDS + 6}s"]
     with tempfile.TemporaryDirectory() as folder:
         file, settings = Path(folder, "profile"), {"ETCD_ENABLE_PPROF": "true"} if server.record is record_with_pprof else {}
         with subprocess.Popen([*command, server.program], env=os.environ | settings, stdout=subprocess.DEVNULL) as clients:
@@ -84,6 +84,8 @@ def measure(server: Server, load: str) -> dict[str, float]:
             applied, began = read_metric(leader, "proposals_applied_total"), time.monotonic()
             server.record(leader, clients.pid, file)
             rate = (read_metric(leader, "proposals_applied_total") - applied) / (time.monotonic() - began)
+        if clients.returncode != 0 or rate <= 0:
+            raise SystemExit(f"serial_time: the load on {server.name} has failed, or has ended before its profile")
         microseconds: Counter[str] = Counter()
         for sample_seconds, stack in server.read(file):
             if stage := next((stage for stage, function in server.stages.items() if function in stack), None):

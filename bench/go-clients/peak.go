@@ -32,6 +32,8 @@ var loads = []load{
 	{"update", 3, 1000, false, update},
 }
 
+const podCount = 10000
+
 var (
 	smallValue, podValue = strings.Repeat("v", 256), strings.Repeat("v", 2048)
 	writeCount           atomic.Int64
@@ -54,10 +56,24 @@ func getSerializable(kv clientv3.KV) error {
 
 // update is the transaction of Kubernetes' API server, with a comparison that always holds.
 func update(kv clientv3.KV) error {
-	key := fmt.Sprint("/registry/pods/", writeCount.Add(1)%10000)
+	key := podKey(writeCount.Add(1) % podCount)
 	_, err := kv.Txn(context.Background()).
 		If(clientv3.Compare(clientv3.ModRevision(key), ">", -1)).Then(clientv3.OpPut(key, podValue)).Else(clientv3.OpGet(key)).Commit()
 	return err
+}
+
+func podKey(number int64) string { return fmt.Sprint("/registry/pods/", number) }
+
+// createPods makes sure that each update finds its key, however few calls a server serves.
+func createPods(kv clientv3.KV) {
+	const batchSize = 100
+	for first := int64(0); first < podCount; first += batchSize {
+		var puts []clientv3.Op
+		for number := first; number < first+batchSize; number++ {
+			puts = append(puts, clientv3.OpPut(podKey(number), podValue))
+		}
+		must(kv.Txn(context.Background()).Then(puts...).Commit())
+	}
 }
 
 // findLoads returns the loads of a list of names, or all loads for an empty list.
@@ -99,6 +115,9 @@ func measureLoad(servers *cluster, each load, duration time.Duration) {
 		defer connection.Close()
 		check(getSerializable(connection))
 		connections = append(connections, connection)
+	}
+	if each.name == "update" {
+		createPods(connections[0])
 	}
 	time.Sleep(2 * time.Second) // The commits and collections of the load before this one end.
 

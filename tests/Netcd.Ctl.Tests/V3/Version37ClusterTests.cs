@@ -210,9 +210,9 @@ public sealed class Version37ClusterTests : IDisposable
         await RunAsync(server, $"member add n2 --learner --peer-urls=http://127.0.0.1:{FreePorts.Take()}"); // It never starts.
         await RunAsync(server, "set /a b");
 
-        Assert.All(
-            [await RunAsync(server, "doctor"), await CheckAsync()],
-            report => Assert.Matches($"(?s)warning .*{Closed}.* again, delete all v2 keys", report));
+        Assert.Matches(
+            $"(?s)warning .*{Closed}.*To allow a rollback to etcd again, delete all v2 keys", await RunAsync(server, "doctor"));
+        Assert.Matches($"(?s)warning .*{Closed}.*To open it again, delete all v2 keys", await CheckAsync());
 
         async Task<string> CheckAsync() =>
             (await ChildProcess.RunAsync(Program.Path, ["check", .. server.Options.Arguments()], new Dictionary<string, string>())).Output;

@@ -115,11 +115,12 @@ internal sealed class LeaseSession : ILeaseSession
 
     private async Task RenewAsync()
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Lost, _invoker.Disposed);
+        // A token that is linked to Lost would follow it only later, and a lost lease could be renewed meanwhile.
+        using var disposal = _invoker.Disposed.UnsafeRegister(_ => End(), state: null);
         var reason = "it has expired or was revoked";
         try
         {
-            await foreach (var renewal in _leases.RenewUntilLostAsync(Id, _last, stop.Token).ConfigureAwait(false))
+            await foreach (var renewal in _leases.RenewUntilLostAsync(Id, _last, Lost).ConfigureAwait(false))
             {
                 _last = renewal;
             }

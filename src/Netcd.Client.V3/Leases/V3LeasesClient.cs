@@ -104,6 +104,7 @@ public sealed class V3LeasesClient : IV3LeasesClient
             {
                 var pause = last.Interval - last.SentAt.Elapsed(time);
                 await Task.Delay(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, cancellationToken).ConfigureAwait(false);
+                cancellationToken.ThrowIfCancellationRequested();
                 var remaining = last.Remaining(time);
                 if (remaining <= TimeSpan.Zero)
                 {

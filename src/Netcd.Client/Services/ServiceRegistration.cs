@@ -125,7 +125,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
         var sentAt = DualTimestamp.Now(_client.Time);
         try
         {
-            var ifOwned = new WriteOptions { PreviousValue = Address };
+            var ifOwned = new WriteOptions { PreviousValue = Address, IsHarmlessIfLate = true };
             var refreshed = await _client.Keys.RefreshAsync(Key, _timeToLive, ifOwned, stopping).ConfigureAwait(false);
             return new KeepAliveKey(_client, refreshed.Node, Address, _timeToLive, sentAt);
         }

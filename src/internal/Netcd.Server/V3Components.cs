@@ -69,7 +69,7 @@ public sealed class V3Components
             new CorruptionChecks(
                 shared.Membership, shared.State.V3Store, Hashes, peers, shared.Proposals, options.RequestTimeout, shared.Logger),
             new HashComparison(
-                shared.Membership, shared.Mixed.Prober, shared.Peers, Store, Hashes.ComputeAsync, peers,
+                shared.Membership, shared.Mixed.Prober, shared.Peers, shared.State.V3Store, Hashes, peers,
                 () => shared.Scrubber.Status.LastEnd, TryCatchUpAsync,
                 new ComparisonRecord(shared.Membership, _directory.Comparisons, new MarkerWriter(write => _inbox.Post(write)), _time),
                 shared.Logger),

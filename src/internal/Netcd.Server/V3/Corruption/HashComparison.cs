@@ -18,8 +18,8 @@ internal sealed class HashComparison(
     ClusterMembership membership,
     PeerProber prober,
     IPeerTransport transport,
-    MvccReader store,
-    Func<long, CancellationToken, ValueTask<(MvccHash? Hash, V3Error Error)>> computeOwnHash,
+    MvccStore store,
+    KeyHashes own,
     PeerHashes peers,
     Func<DateTimeOffset?> readScrubEnd,
     Func<CancellationToken, Task<bool>> tryCatchUp,
@@ -33,6 +33,7 @@ internal sealed class HashComparison(
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<MemberId, (long Revision, bool Differs)> _results = new();
+    private readonly Dictionary<MemberId, long> _askedCompactions = [];
     private Dictionary<MemberId, int> _attemptsLeft = [];
     private DateTimeOffset? _scrubEnd = readScrubEnd();
 
@@ -59,7 +60,11 @@ internal sealed class HashComparison(
         foreach (var other in membership.Current.Members.Values.Where(other => other.Id != membership.Id))
         {
             var isConnected = transport.ActiveSince(other.Id) is not null;
-            if (prober.IsEtcd(other.Id) || _results.GetValueOrDefault(other.Id).Differs)
+            if (isConnected && FindStoredHash(other.Id) is { } compaction)
+            {
+                await CompareAsync(other, compaction, cancellationToken);
+            }
+            else if (prober.IsEtcd(other.Id) || _results.GetValueOrDefault(other.Id).Differs)
             {
                 await (isConnected ? CompareAsync(other, cancellationToken) : Task.CompletedTask);
             }
@@ -75,6 +80,33 @@ internal sealed class HashComparison(
         }
     }
 
+    /// <summary>The learner of a trial spares the etcds a scan where it can.</summary>
+    private CompactionHash? FindStoredHash(MemberId peer)
+    {
+        if (membership.Current.Members.GetValueOrDefault(membership.Id) is not { IsLearner: true } || !prober.IsEtcd(peer))
+        {
+            return null;
+        }
+
+        var hashed = store.CompactionHashes;
+        var revision = StoredHashes.Choose(
+            prober.Find(peer)?.Program?.Release, store.ReadSize().Bytes, hashed.Select(static one => one.Revision), store.CompactedRevision,
+            _askedCompactions.GetValueOrDefault(peer));
+        return hashed.Find(one => one.Revision == revision);
+    }
+
+    /// <summary>An etcd that has restarted since the compaction has no hash of it. The next round then takes a later one.</summary>
+    private async Task CompareAsync(MemberRecord other, CompactionHash compaction, CancellationToken cancellationToken)
+    {
+        _askedCompactions[other.Id] = compaction.Revision;
+        if (await own.ComputeAsync(compaction) is { } ours
+            && await peers.FetchAsync(other, compaction.Revision, Timeout, cancellationToken) is { } theirs
+            && theirs.Compacted == compaction.Previous)
+        {
+            Report(other, compaction.Revision, Describe(ours, theirs.Hash));
+        }
+    }
+
     /// <summary>Lets the peer choose the revision, since it may not have reached this member's.</summary>
     private async Task CompareAsync(MemberRecord other, CancellationToken cancellationToken)
     {
@@ -84,16 +116,18 @@ internal sealed class HashComparison(
             return;
         }
 
-        var (hash, error) = await computeOwnHash(theirs.Revision, cancellationToken);
+        var (hash, error) = await own.ComputeAsync(theirs.Revision, cancellationToken);
         if (hash is null && error == V3Error.FutureRevision)
         {
             Report(other, theirs.Revision, $"this member has applied the same log and is at revision {store.CurrentRevision}");
         }
         else if (hash is { } ours && ours.Compacted == theirs.Compacted)
         {
-            Report(other, theirs.Revision, ours.Hash == theirs.Hash ? null : $"hash {theirs.Hash} there, {ours.Hash} here");
+            Report(other, theirs.Revision, Describe(ours.Hash, theirs.Hash));
         }
     }
+
+    private static string? Describe(uint ours, uint theirs) => ours == theirs ? null : $"hash {theirs} there, {ours} here";
 
     private void Report(MemberRecord other, long revision, string? difference)
     {

@@ -1,0 +1,21 @@
+namespace Netcd.Server.V3.Corruption;
+
+/// <summary>Chooses a hash that an etcd has stored at a compaction, and so returns without a scan that delays its writes.</summary>
+internal static class StoredHashes
+{
+    /// <summary>From this size on, the pause between comparisons is as long as Kubernetes' interval between compactions.</summary>
+    private const long DataBytesMin = 300 * 1024 * 1024;
+
+    private static readonly Version FirstRelease = new(3, 5, 5);
+
+    /// <summary>Returns the revision of the compaction to compare, or null if the etcd has to hash its current revision.</summary>
+    /// <param name="etcd">The etcd's release; null if it is unknown.</param>
+    /// <param name="dataBytes">The size of the store.</param>
+    /// <param name="hashed">The compactions that this member has hashed, oldest first.</param>
+    /// <param name="compacted">The last compaction. The etcd may still be running it, and would then scan.</param>
+    /// <param name="asked">The compaction for which the etcd was last asked, or 0.</param>
+    public static long? Choose(Version? etcd, long dataBytes, IEnumerable<long> hashed, long compacted, long asked) =>
+        etcd >= FirstRelease && dataBytes >= DataBytesMin
+            ? hashed.Where(revision => revision > asked && revision < compacted).Cast<long?>().LastOrDefault()
+            : null;
+}

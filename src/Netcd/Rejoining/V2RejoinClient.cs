@@ -112,7 +112,9 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         catch (Exception malformed) when (malformed is JsonException or KeyNotFoundException or FormatException
             or InvalidOperationException or OverflowException)
         {
-            throw RejoinError($"returned {(int)response.StatusCode} instead of a member list; is it a client URL?", UrlAdvice);
+            throw body.AsSpan().StartsWith("Client sent an HTTP request to an HTTPS server"u8)
+                ? RejoinError("returned 400 instead of a member list, because it uses TLS", "write https://")
+                : RejoinError($"returned {(int)response.StatusCode} instead of a member list; is it a client URL?", UrlAdvice);
         }
     }
 

@@ -160,6 +160,18 @@ public sealed class MemberRejoinerTests : IDisposable
         Assert.Equal(["remove 2", $"add {OwnUrl}"], _cluster.Changes);
     }
 
+    [Fact]
+    public async Task A_member_that_starts_while_its_removal_waits_for_a_quorum_is_not_removed()
+    {
+        _cluster.Members.Add(Row(Old, "own", [OwnUrl]));
+        _cluster.WhileLeaderless = () => _cluster.RunningChecksLeft = int.MaxValue;
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+
+        Assert.Contains("and is running", refused.Message);
+        Assert.Empty(_cluster.Changes);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -456,6 +468,9 @@ public sealed class MemberRejoinerTests : IDisposable
 
         public int RejectionsLeft { get; set; }
 
+        /// <summary>If set, it runs during the next removal, which fails for lack of a leader.</summary>
+        public Action? WhileLeaderless { get; set; }
+
         /// <summary>The number of connection attempts that will still be refused.</summary>
         public int ConnectFailuresLeft { get; set; }
 
@@ -482,6 +497,13 @@ public sealed class MemberRejoinerTests : IDisposable
 
         public Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken)
         {
+            if (WhileLeaderless is { } happen)
+            {
+                WhileLeaderless = null;
+                happen();
+                return Task.FromResult<string?>("no leader");
+            }
+
             Changes.Add($"remove {member}");
             Members.RemoveAll(listed => listed.Id == member);
             return Task.FromResult<string?>(null);

@@ -47,6 +47,18 @@ public sealed class RejoinClientTests : IDisposable
     }
 
     [Fact]
+    public async Task An_http_URL_of_a_member_with_TLS_is_reported()
+    {
+        await using var host = await StartAsync();
+        using var client = new V2RejoinClient(
+            new HostUrl("http", "127.0.0.1", host.SecurePort), TlsOf([]), login: null, TimeSpan.FromSeconds(15));
+
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => client.ListAsync(CancellationToken.None));
+
+        Assert.EndsWith("because it uses TLS (write https://)", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_cluster_of_another_CA_is_not_trusted() => Assert.Equal(
         "is not trusted: x509: certificate signed by unknown authority "
             + "(correct its certificate, or give its CA as --trusted-ca-file or --peer-trusted-ca-file)",

@@ -211,6 +211,7 @@ public sealed class MemberRejoiner(
         async Task<string?> TryRemoveAsync()
         {
             own = (await WaitForListAsync(cancellationToken)).Members.FirstOrDefault(IsAtOwnUrl) ?? own;
+            await RequireStoppedAsync(own, cancellationToken); // After a power cut, it may be the member that restores the quorum.
             return await cluster.RemoveAsync(own.Id, cancellationToken);
         }
     }

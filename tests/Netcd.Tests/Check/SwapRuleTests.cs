@@ -119,6 +119,8 @@ public sealed class SwapRuleTests
     [Theory]
     [InlineData("3.5 3.5", false, false, "a writing transaction with a range at|a write while NOSPACE")]
     [InlineData("3.7 3.7", false, true, "a grant that lowers|a user's writing transaction")]
+    [InlineData(
+        "3.6 3.6", false, true, "a writing|a grant|a user's writing transaction with a range that the user may not read|a user's writing")]
     [InlineData("3.6 3.6 3.7", false, false, "a request that only some|a writing transaction")]
     [InlineData("3.5 3.5", true, true, "")]
     [InlineData("3.5", false, true, "")]

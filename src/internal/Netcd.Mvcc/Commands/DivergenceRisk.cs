@@ -34,6 +34,8 @@ public sealed record DivergenceRisk(string Request, string Remedy)
                 "a grant that lowers one of several permissions on one start key, in a role of more than "
                     + $"{etcds.Min(GoPermissionSort.StableCountMax)}",
                 "revoke the permission first")),
+            (hasAuth && oldest.Minor < 7, new(
+                "a user's writing transaction with a range that the user may not read", "grant the permission to read it")),
             (hasAuth, new("a user's writing transaction with a range that ends before its key", "leave that range out")),
             (hasAuth && rules.Exists(static one => one.HasFlag(ApplyRules.StoresInvalidPermissions)), new(
                 "a write of a user who has a permission with an empty key or range", "revoke that permission")),

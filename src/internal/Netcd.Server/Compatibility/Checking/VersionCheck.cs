@@ -57,10 +57,12 @@ public sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? s
     /// <summary>Names the requests with which the etcds that remain could make the members' keys differ.</summary>
     public CheckFinding[] ListRisks(bool hasAuth, int txnOpsMax)
     {
+        var likely = members.Where(static member => !member.IsNetcd).Max(static member => member.ServerVersion)
+            ?? members.Max(static member => member.ServerVersion) ?? _cluster;
         Version[] etcds =
         [
             .. members.Where(static member => member is { IsSelf: false, IsNetcd: false })
-                .Select(member => member.ServerVersion ?? members.Max(static other => other.ServerVersion) ?? _cluster)
+                .Select(member => member.ServerVersion ?? likely)
                 .OfType<Version>().Where(static release => release >= Etcd30),
         ];
         return

@@ -26,9 +26,12 @@ public sealed class HandshakeThreadTests : IDisposable
         _tls.Dispose();
     }
 
-    [Fact]
-    public async Task A_peers_handshake_runs_on_the_pool_and_its_stream_on_a_socket_thread()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(64)] // The pool's queue is never empty.
+    public async Task A_peers_handshake_runs_on_the_pool_and_its_stream_on_a_socket_thread(int busyClients)
     {
+        using var clients = new BusyClients(busyClients);
         using var listener = new TcpListener(IPAddress.Loopback, port: 0);
         listener.Start();
         var peerTls = new FixedPeerTls(_tls.Authority, _tls.Good);
@@ -53,5 +56,30 @@ public sealed class HandshakeThreadTests : IDisposable
     {
         await body.ReadExactlyAsync(new byte[1]).ConfigureAwait(false);
         return Thread.CurrentThread.IsThreadPoolThread;
+    }
+
+    /// <summary>Work items that compute, and then queue themselves again, as the requests of many clients do.</summary>
+    private sealed class BusyClients : IThreadPoolWorkItem, IDisposable
+    {
+        private volatile bool _isStopped;
+
+        public BusyClients(int count)
+        {
+            for (var client = 0; client < count; client++)
+            {
+                ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            }
+        }
+
+        public void Execute()
+        {
+            Thread.SpinWait(10_000);
+            if (!_isStopped)
+            {
+                ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            }
+        }
+
+        public void Dispose() => _isStopped = true;
     }
 }

@@ -120,7 +120,8 @@ public sealed class V3UndoTests(BrowserFixture browser) : IDisposable
     /// <summary>Returns a past second at which the page's member had a revision.</summary>
     private static async Task<DateTimeOffset> WaitForSecondAsync(ConsoleSession session, long revision)
     {
-        var second = 0L;
+        // A member samples its revision a little after each second begins, so the current second may include later writes.
+        var (current, second) = (DateTimeOffset.UtcNow.ToUnixTimeSeconds(), 0L);
         var url = ConsoleCluster.ConsoleUrl(session.Cluster.Members[0]);
         await Poll.UntilAsync(
             $"a second has revision {revision}",
@@ -128,7 +129,7 @@ public sealed class V3UndoTests(BrowserFixture browser) : IDisposable
             {
                 second = DateTimeOffset.UtcNow.ToUnixTimeSeconds() - 1;
                 var response = await session.Page.APIRequest.GetAsync($"{url}revision?at={second}");
-                return (long?)JsonNode.Parse(await response.TextAsync())?["revision"] == revision ? url : null;
+                return second > current && (long?)JsonNode.Parse(await response.TextAsync())?["revision"] == revision ? url : null;
             },
             () => $"{second}");
         return DateTimeOffset.FromUnixTimeSeconds(second);

@@ -40,12 +40,15 @@ internal sealed class TrialSite(ProcessCluster cluster) : IDisposable
         ProcessClusterOptions.Of(etcd with { Arguments = [] }, members) with { UsesV2 = false };
 
     /// <summary>Runs netcdctl, as root if the cluster has certificates.</summary>
-    public Task<ChildProcess.ExitResult> RunAsync(params string[] arguments)
+    public Task<ChildProcess.ExitResult> RunAsync(params string[] arguments) =>
+        RunAtAsync(string.Join(',', cluster.Members.Select(static member => member.Options.ClientUrl)), arguments);
+
+    public Task<ChildProcess.ExitResult> RunAtAsync(string endpoints, params string[] arguments)
     {
         var variables = new Dictionary<string, string>
         {
             ["ETCDCTL_API"] = "3",
-            ["ETCDCTL_ENDPOINTS"] = string.Join(',', cluster.Members.Select(static member => member.Options.ClientUrl)),
+            ["ETCDCTL_ENDPOINTS"] = endpoints,
         };
         if (cluster.Certificates is { } certificates)
         {

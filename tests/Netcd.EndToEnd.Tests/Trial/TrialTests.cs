@@ -38,6 +38,7 @@ public sealed class TrialTests
         site.StartLearner();
         var (report, status) = await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
         Assert.Equal((0, "2"), (status, $"{report["members"]![0]!["lastCompared"]!["revision"]}"));
+        AssertRefused(await site.RunAtAsync(site.ClientUrl, "trial", "report"), "client URL of a voter");
         var doctor = (await site.RunAsync("doctor")).Output;
         Assert.Matches("(?s)netcd-trial is a learner, and lacks.*1 of 1 members.*Learner netcd-trial had the same .* as n1 ", doctor);
         Assert.DoesNotMatch("different versions|only the netcd|not fully checked", doctor);
@@ -112,8 +113,27 @@ public sealed class TrialTests
         await site.SucceedAsync("trial", "end", $"--peer-url={site.PeerUrl}");
 
         await etcd.PutV3Async("k3s/apiaddresses", "[]");
-        AssertRefused(await site.BeginAsync(), "It promotes every learner");
+        var warned = await site.BeginAsync();
+        Assert.DoesNotContain("Start it", TrialSite.Succeeded(warned), StringComparison.Ordinal);
+        Assert.Matches($"It promotes every learner.*trial end --peer-url {site.PeerUrl}", warned.Errors);
+        await site.SucceedAsync("trial", "end", "--peer-url", site.PeerUrl);
         Assert.Equal(members, await site.SucceedAsync("member", "list"));
+    }
+
+    [Fact]
+    public async Task The_report_advises_against_a_swap_while_CORRUPT_stands()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 1));
+        using var site = new TrialSite(cluster);
+        TrialSite.Succeeded(await site.BeginAsync());
+        site.StartLearner();
+        await site.WaitForLogAsync("published ");
+
+        await cluster.Members[0].CallAsync("maintenance/alarm", """{"action":"ACTIVATE","alarm":"CORRUPT"}""");
+
+        var (report, status) = await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "stop");
+        Assert.Equal(5, status);
+        Assert.Contains("the alarm CORRUPT stands", report.ToJsonString(), StringComparison.Ordinal);
     }
 
     private static void AssertRefused(ChildProcess.ExitResult run, string reason) =>

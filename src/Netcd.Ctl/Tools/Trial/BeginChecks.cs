@@ -20,7 +20,7 @@ internal static class BeginChecks
     /// <summary>Each server of these keeps its address in a key, and their leader promotes every learner.</summary>
     private static readonly string[] PromotingInstallers = ["k3s", "rke2"];
 
-    public static async Task CheckClusterAsync(TrialCluster cluster)
+    public static void CheckCluster(TrialCluster cluster)
     {
         var newest = ReportedVersion.Etcd3.MaxCluster;
         foreach (var voter in cluster.Voters)
@@ -39,16 +39,22 @@ internal static class BeginChecks
                 throw TrialCommands.Refusal($"member {voter.Name} {problem}");
             }
         }
+    }
 
+    /// <summary>Returns a warning if an installer manages the cluster that would give the learner a vote.</summary>
+    public static async Task<string?> FindPromoterAsync(TrialCluster cluster)
+    {
         foreach (var installer in PromotingInstallers)
         {
             var key = $"{installer}/apiaddresses";
             if ((await cluster.Client.Keys.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8(key), CountOnly = true })).Count > 0)
             {
-                throw TrialCommands.Refusal(
-                    $"the key {key} shows that {installer} manages this cluster. It promotes every learner, so netcd would get a vote");
+                return $"Warning: the key {key} shows that {installer} manages this cluster. It promotes every learner, so netcd gets a "
+                    + "vote once it has started. Unless you want that, do not start it.";
             }
         }
+
+        return null;
     }
 
     /// <summary>Checks that the learner's name, URL and directory are unused.</summary>

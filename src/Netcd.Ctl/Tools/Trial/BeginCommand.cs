@@ -18,7 +18,8 @@ internal static class BeginCommand
           - Patroni may switch to the learner, which refuses its requests. Set use_proxies: true in Patroni's etcd3 section first.
           - While the learner is down, an upgrade of etcd does not raise the cluster version, and an old "kubeadm upgrade" fails.
           - etcd's own corruption checks skip the learner, and log a warning about that.
-          - The learner asks each etcd member for a hash, for which that member reads its whole database.
+          - An etcd leader with an older patch release than the learner reports logs a warning about that every 4 s.
+          - The learner asks each etcd member for a hash, for which that member may read its whole database.
 
         """;
 
@@ -32,7 +33,8 @@ internal static class BeginCommand
         var settings = await LearnerSettings.OfAsync(call, cluster);
         var path = LearnerSettings.PathOf(call, "config-file");
         var learner = cluster.Learners.FirstOrDefault(member => member.Entry.PeerURLs.Contains(settings.Peer.Url));
-        await BeginChecks.CheckClusterAsync(cluster);
+        BeginChecks.CheckCluster(cluster);
+        var promoter = await BeginChecks.FindPromoterAsync(cluster);
         if (learner is null)
         {
             BeginChecks.CheckUnused(cluster, settings);
@@ -65,14 +67,19 @@ internal static class BeginCommand
         else
         {
             Write(path, text);
-            Print($"Wrote {path}.");
+            Print($"Wrote {path}.{(learner?.Probe is null ? "" : " The running learner was started with another file.")}");
         }
 
         await output.FlushAsync();
         Print(learner is not null ? $"The learner {learner.Id} at {settings.Peer.Url} is already a member."
             : isDryRun ? $"Would add a learner at {settings.Peer.Url}. Nothing was changed."
             : $"Added the learner {await AddAsync(call, cluster, settings.Peer.Url):x} at {settings.Peer.Url}.");
-        if (!isDryRun && learner?.Probe is null)
+        if (promoter is not null)
+        {
+            await output.FlushAsync();
+            call.Console.Errors.WriteLine($"{promoter} \"netcdctl trial end --peer-url {settings.Peer.Url}\" removes the learner.");
+        }
+        else if (!isDryRun && learner?.Probe is null)
         {
             Print($"Start it with: netcd --config-file {DamageAdvice.Quote(path)}");
         }

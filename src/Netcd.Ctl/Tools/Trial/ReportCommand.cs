@@ -1,5 +1,8 @@
 using System.Globalization;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Server.Compatibility.Checking;
 
@@ -43,7 +46,7 @@ internal static class ReportCommand
         [
             ("Learner", [.. CheckLearner(learner, probe)]),
             ("Keys", [.. etcds.SelectMany(etcd => etcd.Describe(now, ageMax))]),
-            ("Swap", [.. CheckSwap(cluster, probe).Distinct()]),
+            ("Swap", [.. await CheckAlarmsAsync(cluster), .. CheckSwap(cluster, probe).Distinct()]),
             ("Backup", [.. CheckBackup(probe.Metrics)]),
             ("Memory and disk", [.. etcds.Select(static etcd => etcd.Member).Prepend(learner).Select(DescribeUsage)]),
         ]).Print(call);
@@ -57,6 +60,25 @@ internal static class ReportCommand
             [CheckFinding.Unknown($"{learner.Name} has a problem with its disk or its files (\"netcdctl doctor\" explains it)")],
         _ => [CheckFinding.Ok($"{learner.Name} runs netcd {probe.Netcd?.Version}, and is at revision {probe.Metrics.Revision:0}")],
     };
+
+    /// <summary>CORRUPT says that members differ, maybe since the last comparison.</summary>
+    private static async Task<IEnumerable<CheckFinding>> CheckAlarmsAsync(TrialCluster cluster)
+    {
+        try
+        {
+            var active = await V3Probe.SendAsync(
+                cluster.Options, static (client, stop) => client.Maintenance.AlarmAsync(new AlarmRequest(), stop));
+            return active?.Alarms.Select(Describe) ?? [CheckFinding.Unknown("no endpoint lists the alarms")];
+        }
+        catch (NetcdV3Exception problem) when (problem.Message != V3Errors.Learner)
+        {
+            return [CheckFinding.Unknown($"the alarms cannot be listed: {problem.Message}")];
+        }
+
+        static CheckFinding Describe(AlarmMember alarm) => alarm.Alarm == AlarmType.Corrupt
+            ? CheckFinding.Stop($"the alarm CORRUPT stands for member {alarm.MemberID:x}")
+            : CheckFinding.Warning($"the alarm {$"{alarm.Alarm}".ToUpperInvariant()} stands for member {alarm.MemberID:x}");
+    }
 
     /// <summary>Applies those rules of <c>netcd check</c> that need no flags and no files, to each etcd member in turn.</summary>
     private static IEnumerable<CheckFinding> CheckSwap(TrialCluster cluster, MemberProbeResult learner)
@@ -85,7 +107,7 @@ internal static class ReportCommand
                 var text = finding.Text
                     .Replace("this member", swapped.Name, StringComparison.Ordinal)
                     .Replace("this one", swapped.Name, StringComparison.Ordinal)
-                    .Replace("or let clients use only the netcds", "until the swap is finished", StringComparison.Ordinal);
+                    .Replace(", or let clients use only the netcds", "", StringComparison.Ordinal);
                 yield return finding with { Text = text };
             }
         }

@@ -76,6 +76,10 @@ internal static class TrialCommands
             using var cluster = await TrialCluster.OpenAsync(options);
             return await run(call, cluster);
         }
+        catch (NetcdV3Exception problem) when (problem.Message == V3Errors.Learner)
+        {
+            throw Refusal("--endpoints names a learner, which refuses this command's requests. Give the client URL of a voter");
+        }
         catch (NetcdV3Exception problem)
         {
             throw ApiChoice.ErrorOf(problem, V3Probe.IsDenied(problem) ? "This command needs --user with the role root.\n" : "");

@@ -171,6 +171,8 @@ public sealed class UndoSourceTests : IDisposable
         await UndoAsync(exitCode: 0, copy);
 
         Assert.Equal("a=saved", await Member.ListAsync("app/"));
+        await File.WriteAllBytesAsync(_cluster.SnapshotFile, bytes[..(2 * 4096)]);
+        Assert.Contains("Copy it again", await UndoAsync(exitCode: 1, copy), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Netcd.Client.V3;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Connections;
@@ -41,5 +42,13 @@ public sealed class GrpcPortTests
         // Under the name etcdctl, a port without v2 selects v3.
         var read = await Netcdctl.RunAsync("etcdctl", ["--endpoints", grpc, .. Netcdctl.TimeoutFlags, "get", "/three"], input: "");
         Assert.Equal((0, "/three\n3\n", ""), (read.ExitCode, read.Output, read.Errors));
+
+        // Only etcd needs a snapshot for a long history.
+        using var client = new NetcdV3Client(new NetcdV3ClientOptions { Endpoints = [new Uri(grpc)], RequestTimeout = Poll.Deadline });
+        await Parallel.ForAsync(
+            0, 10_100, new ParallelOptions { MaxDegreeOfParallelism = 200 },
+            async (_, stop) => await client.PutAsync("other", "1", cancellationToken: stop));
+        var changes = await Netcdctl.RunAtAsync(grpc, "archive", "changes", "--api", "3", "/three");
+        Assert.Equal((0, server == "etcd"), (changes.ExitCode, changes.Errors.Contains("temporary snapshot", StringComparison.Ordinal)));
     }
 }

@@ -97,7 +97,7 @@ public sealed class DoctorTests
     [Theory]
     [InlineData("http", true, "It speaks TLS. Use https://127.0.0.1:")]
     [InlineData("https", false, "signed by an unknown CA. Give that CA's certificate with --ca-file")]
-    [InlineData("https", true, "The certificate of member default expires in 4 days")]
+    [InlineData("https", true, "The certificate of member default ends in 4 days")]
     public async Task A_wrong_scheme_or_an_untrusted_or_expiring_certificate_is_reported(string scheme, bool isTrusted, string advice)
     {
         using var certificates = new CertificateFolder();
@@ -134,7 +134,7 @@ public sealed class DoctorTests
     }
 
     [Theory]
-    [InlineData(5, "warning", "The client certificate of this command expires in 4 days")]
+    [InlineData(5, "warning", "The client certificate of this command ends in 4 days")]
     [InlineData(-1, "fault", "The client certificate of this command has expired on")]
     public async Task The_certificate_of_the_command_itself_is_checked(int days, string level, string text)
     {
@@ -394,18 +394,18 @@ public sealed class DoctorTests
     [InlineData(
         "etcd_disk_wal_fsync_duration_seconds_sum 12\netcd_disk_wal_fsync_duration_seconds_count 100",
         "The disk of member one needs 120 ms per fsync on average")]
-    [InlineData("netcd_disk_backend_wait_seconds 19", "Member one has waited 19 s for a commit to its backend database")]
+    [InlineData("netcd_disk_backend_wait_seconds 19", "Member one has waited 19 s for a commit to db")]
     [InlineData(
         "netcd_server_refuses_writes 0\netcd_mvcc_db_total_size_in_bytes 9e+09\netcd_server_quota_backend_bytes 1e+10",
-        "The disk of member one has 1000 MB left, and its data uses 9000 MB")]
+        "The disk of member one has 1000 MB left, beside 9000 MB of its data")]
     [InlineData(
         "netcd_server_refuses_writes 0\nnetcd_data_size_in_bytes 9e+09\nnetcd_data_free_in_bytes 1e+09\netcd_server_quota_backend_bytes "
             + "2e+09",
-        "The disk of member one has 1000 MB left, and its data uses 9000 MB")]
+        "The disk of member one has 1000 MB left, beside 9000 MB of its data")]
     [InlineData("netcd_disk_damaged 1\nnetcd_repair_in_progress 1", "Member one is repairing damaged files")]
     [InlineData(
         "etcd_mvcc_db_total_size_in_use_in_bytes 2e+09\nnetcd_page_cache_limit_in_bytes 3e+08",
-        "The page cache of member one fits only 300 MB of its 2000 MB backend database")]
+        "The page cache of member one has room for 300 MB of the 2000 MB in its db")]
     [InlineData("netcd_repairs_last_day 1", "Member one has repaired damaged files")]
     [InlineData("netcd_server_slow_disk 1", "Member one has handed the leadership over")]
     [InlineData("netcd_client_limits_file_valid 1\nnetcd_client_limits_idle_rules 2", "has lines that probably limit nobody")]

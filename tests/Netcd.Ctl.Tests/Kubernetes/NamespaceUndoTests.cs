@@ -47,7 +47,7 @@ public sealed class NamespaceUndoTests : IDisposable
         Assert.Equal(deleted, await _cluster.ListAsync());
         Assert.Contains($"(revision {revision},", planned, StringComparison.Ordinal);
         Assert.Contains("jobs\n  + running: it had not finished, and will run again\n", planned, StringComparison.Ordinal);
-        Assert.Contains("recreates them: events (1), pods (1).", planned, StringComparison.Ordinal);
+        Assert.Contains("makes them anew: events (1), pods (1).", planned, StringComparison.Ordinal);
         Assert.EndsWith(
             "not the contents of volumes.\n9 objects put back.\n", await _cluster.UndoAsync(exitCode: 0), StringComparison.Ordinal);
 

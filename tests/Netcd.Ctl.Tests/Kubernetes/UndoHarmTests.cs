@@ -218,6 +218,22 @@ public sealed class UndoHarmTests : IDisposable
         Assert.Equal(before, (await _cluster.ListAsync())[Key].Value);
     }
 
+    [Fact]
+    public async Task An_exact_undo_only_warns_of_a_terminating_object_that_is_no_definition_or_volume()
+    {
+        const string Key = "configmaps/prod/settings";
+        await _cluster.StartAsync(SourceKind.Snapshot);
+        await _cluster.PutAsync("namespaces/kube-system", Manifest.Of("system"));
+        await _cluster.PutAsync("namespaces/prod", Manifest.Of("prod"));
+        var last = await _cluster.PutAsync(Key, Manifest.Of("settings", isTerminating: true));
+        await _cluster.DeleteAsync(Key);
+
+        var said = await _cluster.RunAsync(exitCode: 0, ["undo", TestRegistry.Prefix + Key, "--exact", "--revision", $"{last}"]);
+
+        Assert.Contains("Warning: ", said, StringComparison.Ordinal);
+        Assert.Contains(Key, (await _cluster.ListAsync()).Keys);
+    }
+
     [Theory]
     [InlineData("/registry/")]
     [InlineData("/reg")]

@@ -7,7 +7,7 @@ internal static class BackupDiagnosis
 
     public static IEnumerable<Finding> Check(IReadOnlyList<MemberHealthMetrics> members) => CheckWriter(members).Concat(
         members.SelectMany(static member => member.HistoriesLeftBehind).Distinct().Select(static history => new Finding(
-            FindingLevel.Warning, $"Timeline {history} of the backup may have writes that this cluster lacks",
+            FindingLevel.Warning, $"History {history} of the backup may have writes that this cluster lacks",
             $"\"netcdctl recover\" brings them back. If nobody needs them, run archive dismiss --history {history} with the --backup-url.",
             Alert.NetcdHistoryLeftBehind)));
 

@@ -61,7 +61,7 @@ internal static class CertificateDiagnosis
     private static string? FindEnd(DateTimeOffset end) => (end - DateTimeOffset.UtcNow) switch
     {
         { Ticks: < 0 } => $"has expired on {end:yyyy-MM-dd}",
-        var left when left < Soon => $"expires in {(int)left.TotalDays} days",
+        var left when left < Soon => $"ends in {(int)left.TotalDays} days",
         _ => null,
     };
 }

@@ -99,7 +99,7 @@ internal static class MemberDiagnosis
         {
             yield return new(
                 FindingLevel.Warning,
-                $"Member {NameOf(member)} has waited {waited:0} s for a commit to its backend database",
+                $"Member {NameOf(member)} has waited {waited:0} s for a commit to db",
                 "Check the disk of its --data-dir and the kernel's log. Writes continue until too much is unsaved.",
                 Alert.NetcdSlowCommits);
         }
@@ -139,7 +139,7 @@ internal static class MemberDiagnosis
         {
             yield return new(
                 FindingLevel.Warning,
-                $"The page cache of member {NameOf(member)} fits only {cache / 1e6:0} MB of its {stored / 1e6:0} MB backend database",
+                $"The page cache of member {NameOf(member)} has room for {cache / 1e6:0} MB of the {stored / 1e6:0} MB in its db",
                 "A list then costs a disk operation for each key, and Kubernetes allows it 30 s. Give the members more memory.");
         }
 
@@ -152,7 +152,7 @@ internal static class MemberDiagnosis
         {
             yield return new(
                 FindingLevel.Warning,
-                $"The disk of member {NameOf(member)} has {free / 1e6:0} MB left, and its data uses {used / 1e6:0} MB",
+                $"The disk of member {NameOf(member)} has {free / 1e6:0} MB left, beside {used / 1e6:0} MB of its data",
                 "Free space before it is full: a full disk rejects all writes.",
                 Alert.NetcdDiskAlmostFull);
         }
@@ -215,7 +215,7 @@ internal static class MemberDiagnosis
         _ => new(
             FindingLevel.Fault,
             $"Member {name} responds, but accepts no writes",
-            "It has no leader, or cannot write to its disk: its log names the cause."),
+            "It has no leader, or an alarm stands, or it cannot write to its disk: its log names the cause."),
     };
 
     private static Finding? DamageFinding(string name, MemberHealthMetrics metrics) => metrics switch

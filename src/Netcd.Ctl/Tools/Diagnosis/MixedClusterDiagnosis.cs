@@ -28,7 +28,7 @@ internal static class MixedClusterDiagnosis
         _ = int.TryParse(netcd.Settings.GetValueOrDefault("max-txn-ops"), CultureInfo.InvariantCulture, out var txnOpsMax);
         return DivergenceRisk.Of(etcds, hasAuth: netcd is { IsV3AuthEnabled: true }, txnOpsMax).Select(risk => new Finding(
             FindingLevel.Warning,
-            $"Members can diverge if an etcd member receives {risk.Request}",
+            $"Members can diverge if an etcd gets {risk.Request}",
             IsTrial(members) ? $"To avoid that, {risk.Remedy}."
                 : $"Until the last etcd member is replaced, {risk.Remedy}, or let clients use only the netcd members."));
     }

@@ -44,14 +44,14 @@ internal static class ProductionDiagnosis
     private static Finding CheckCompaction(IReadOnlyList<ExaminedMember> members)
     {
         var item = new Item(
-            "old v3 revisions are compacted automatically, or a client has compacted them",
+            "v3 history is compacted automatically, or has been by a client",
             "Give every member --auto-compaction-retention and --compact-near-quota.",
             static member => NeedsNoClient(member) | member.Probe?.Metrics.CompactedRevision > 0);
         var finding = Check(item, members);
         var isProven = members.All(static member => NeedsNoClient(member) == true)
             || members.Any(static member => member.Probe?.Metrics.HasCompacted == true);
         return isProven || finding.Level != FindingLevel.Good ? finding : new(
-            FindingLevel.Warning, "Production: no client has compacted old v3 revisions since the members started",
+            FindingLevel.Warning, "Production: no client has compacted the v3 history since the members started",
             $"The compacted revision may come from a restore. Kubernetes compacts every five minutes. For other clients: {item.Advice}");
 
         static bool? NeedsNoClient(ExaminedMember member) =>

@@ -97,7 +97,7 @@ internal static class V3Diagnosis
     private static Finding CorruptAlarmFinding(AlarmMember alarm) => new(
         FindingLevel.Fault,
         $"The alarm CORRUPT stands{(alarm.MemberID == 0 ? "" : $" for member {alarm.MemberID:x}")}: v3 writes are rejected",
-        "A netcd member repairs itself. Replace any other member whose keys differ with an empty one. "
+        "A netcd member repairs itself if it has an intact netcd peer. Replace any other member whose keys differ with an empty one. "
             + "Then run netcdctl alarm disarm.",
         Alert.NetcdAlarmRaised);
 

@@ -37,7 +37,7 @@ internal static class SubtreeCommands
         new("copy", "copy a directory to another cluster, and keep it in sync until CTRL+C")
         {
             Arguments = "<key>",
-            Description = HiddenKeysNote,
+            Description = $"It deletes the keys in the target directory that the source lacks. {HiddenKeysNote}",
             IsEtcdctlCommand = false,
             Flags =
             [

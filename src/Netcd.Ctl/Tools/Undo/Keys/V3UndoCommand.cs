@@ -104,7 +104,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         }
 
         var summary = string.Join(", ", counts.Select(static one => $"{one.Key} {Pluralizer.Keys(one.Value)}"));
-        console.Errors.Write($"This will {summary}. Continue? [y/N] ");
+        console.Errors.Write($"This will {summary}. Go on? [y/N] ");
         console.Errors.Flush();
         if (console.ReadInputLine().Trim().ToUpperInvariant() is not ("Y" or "YES"))
         {

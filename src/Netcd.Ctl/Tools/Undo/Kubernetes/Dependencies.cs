@@ -61,8 +61,8 @@ internal sealed class Dependencies(List<PlannedObject> objects, HashSet<string> 
                 {
                     UndoState.LeftOut => (UndoState.LeftOut, "their owners are left out"),
                     UndoState.Exists when next.Key.Resource is "replicasets" or "controllerrevisions" or "jobs" =>
-                        (UndoState.LeftOut, "their owners were recreated"),
-                    UndoState.Exists => (UndoState.Failed, $"its owner {owner.Kind} {owner.Name} was recreated, with another UID"),
+                        (UndoState.LeftOut, "their owners were created anew"),
+                    UndoState.Exists => (UndoState.Failed, $"its owner {owner.Kind} {owner.Name} was created anew, with another UID"),
                     _ => (UndoState.Failed, $"its owner {owner.Kind} {owner.Name} is missing. Put that back, and repeat the command"),
                 };
                 Hold(next, state, reason);

@@ -26,7 +26,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
     public async Task<KeyValue> CheckAsync()
     {
         var present = await context.Registry.GetAsync(wanted.Key);
-        if (wanted.IsTerminating && !context.AllowsConflicts)
+        if (wanted is { IsTerminating: true, Key.Resource: ObjectKey.Definitions or ObjectKey.Volumes } && !context.AllowsConflicts)
         {
             await RefuseTerminatingAsync();
             return wanted.Pair; // Only a dry run gets here.

@@ -7,7 +7,7 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
 {
     public const string Expired = "they had finished, and have expired";
 
-    private const string Recreated = "the cluster recreates them";
+    private const string Recreated = "the cluster makes them anew";
 
     /// <summary>What a pod's status says of its former sandbox. Another pod may have that address by now.</summary>
     private static readonly Field[] SandboxStatus =

@@ -50,7 +50,7 @@ internal sealed class ServiceAddresses(Registry registry)
 
             if (service.Wanted.Spec?[new(4, "type")]?.Text == "LoadBalancer")
             {
-                service.Warn("its load balancer is recreated, and may get another address");
+                service.Warn("its load balancer is made anew, and may get another address");
             }
 
             if (FindConflict(service, holders) is var conflict && (conflict is not null || !isComplete))

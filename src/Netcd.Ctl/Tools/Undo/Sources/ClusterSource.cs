@@ -106,18 +106,20 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) :
         return true;
     }
 
-    /// <summary>Returns null if the endpoint is down, or serves only gRPC.</summary>
+    /// <summary>Returns null if the endpoint is down, or is an etcd's port that serves only gRPC.</summary>
     private async Task<bool?> IsNetcdAsync(Uri endpoint)
     {
         try
         {
             using var guest = V3Clients.OpenV2AsGuest(client);
             guest.Endpoints = [endpoint];
+            await guest.Statistics.GetVersionAsync();
             return await guest.Statistics.GetNetcdInfoAsync() is not null;
         }
-        catch (NetcdException)
+        catch (NetcdException refused)
         {
-            return null;
+            // Only netcd explains itself at such a port.
+            return refused.Message.Contains("--listen-client-http-urls", StringComparison.Ordinal) ? true : null;
         }
     }
 

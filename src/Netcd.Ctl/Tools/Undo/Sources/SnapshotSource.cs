@@ -7,6 +7,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Recovery;
+using Netcd.Disk;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Records;
@@ -53,9 +54,17 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck) : UndoSou
             _file.RequireValidHash();
         }
 
-        Oldest = UndoPoint.Of(Math.Max(1, StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Meta]).CompactedRevision));
-        LastRevision = Oldest.Revision;
-        ReadBucket(MvccBuckets.Keys, (revision, _) => LastRevision = Math.Max(LastRevision, StoredChange.RevisionOf(revision)));
+        try
+        {
+            Oldest = UndoPoint.Of(Math.Max(1, StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Meta]).CompactedRevision));
+            LastRevision = Oldest.Revision;
+            ReadBucket(MvccBuckets.Keys, (revision, _) => LastRevision = Math.Max(LastRevision, StoredChange.RevisionOf(revision)));
+        }
+        catch (DataDirectoryException damage) when (skipsHashCheck) // Its own advice is for a member's file.
+        {
+            throw ArchiveFlags.Error(
+                SingleLine.Escape($"{path} {damage.Problem}. Copy it again, or save a file with \"etcdctl snapshot save\""));
+        }
     }
 
     /// <summary>The file does not name its cluster. But what the cluster had at the file's last revision must be in it.</summary>

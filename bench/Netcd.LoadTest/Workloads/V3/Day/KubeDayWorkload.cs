@@ -14,8 +14,10 @@ internal sealed class KubeDayWorkload(LoadTestOptions options) : BenchWorkload("
     public static readonly string[] DefaultPhases = ["steady", "compact", "snapshot", "list", "reboot", "leader", "replace", "coldlist"];
     public static readonly string[] Phases = [.. DefaultPhases, "purge"];
 
+    private const int SnapshotCount = 10_000;
+
     private static readonly TimeSpan RebootTime = TimeSpan.FromSeconds(30);
-    private static readonly string[] Flags = ["--snapshot-count", "10000", "--quota-backend-bytes", "17179869184"];
+    private static readonly string[] Flags = ["--snapshot-count", $"{SnapshotCount}", "--quota-backend-bytes", "17179869184"];
 
     public override Measurement Measure(BenchTarget target)
     {
@@ -81,6 +83,9 @@ internal sealed class KubeDayWorkload(LoadTestOptions options) : BenchWorkload("
     {
         using var client = new StoreClient(cluster.Leader.Endpoint);
         cluster.Volumes.Values.ToList().ForEach(static volume => volume.SetLimited(false));
+
+        // These entries change no key. After them, etcd has compacted its log, and so sends a new member a snapshot as netcd does.
+        Parallel.For(0, SnapshotCount, _ => client.Delete("absent"u8.ToArray()));
         KubeObjects.Load(client, options.Reports, options.Reports, valueBytes: 100, KubeObjects.Report);
         KubeObjects.Load(client, KubeObjects.NodeCount, KubeObjects.NodeCount, KubeObjects.NodeLeaseBytes, KubeObjects.NodeLease);
         KubeObjects.Load(client, options.Pods, options.Pods, options.PodBytes, KubeObjects.Pod);

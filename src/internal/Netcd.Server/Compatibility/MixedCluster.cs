@@ -44,7 +44,9 @@ internal sealed class MixedCluster
         if (Releases.Present is not null)
         {
             // An entry that an earlier netcd may have applied in this directory keeps its result.
-            Releases.SortLikeGo((directory.Startup.IsFromEtcd ? state.ConsistentIndex : node.Last.Index) + 1);
+            Releases.SortLikeGo(!directory.Startup.IsFromEtcd ? node.Last.Index + 1
+                : Releases.ReleaseAt(state.ConsistentIndex) is null ? 1 // The etcd has applied the entries up to there.
+                : state.ConsistentIndex + 1);
         }
 
         Rules = new ApplyRuleChoice(Releases, membership);

@@ -34,6 +34,24 @@ public sealed class SameStateTests(ITestOutputHelper output)
     [Fact]
     public Task Across_a_rollback() => RunAsync(TestServers.Netcd, Older.Server, Older.Netcdctl);
 
+    [Fact]
+    public async Task In_a_backup_that_a_member_continues_with_entries_that_its_etcd_has_applied()
+    {
+        await using var cluster = await StartAsync(ServerProgram.Etcd35);
+        var (first, second) = (cluster.Members[0], cluster.Members[1]);
+        await RestartAsync(cluster, first, TestServers.Netcd, isKilled: false, missedCount: 0);
+        await RestoredBackup.WaitForAsync(cluster, await (await first.AsAsync("root")).PutAsync("mark", ""), Poll.Deadline);
+        await first.StopAsync();
+        await cluster.LeaderAsync();
+        await _log.AppendAsync(cluster, count: 100);
+
+        await second.StopAsync();
+        second.LaunchAs(TestServers.Netcd);
+        await RestoreAsync(cluster, TestServers.Netcd, TestServers.Netcdctl);
+
+        Assert.True(_differences.Count == 0, string.Join('\n', _differences));
+    }
+
     /// <summary>Returns all that a client can read and that a restore keeps, one part in each line.</summary>
     private static async Task<List<string>> ReadDataAsync(ServerProcess server, V3GatewayClient root)
     {
@@ -70,15 +88,20 @@ public sealed class SameStateTests(ITestOutputHelper output)
         return [.. await ReadDataAsync(member.Running, root), $"hash {await root.HashAsync()}"];
     }
 
-    private async Task RunAsync(ServerProgram before, ServerProgram after, string netcdctl)
+    private Task<ProcessCluster> StartAsync(ServerProgram program)
     {
         output.WriteLine($"NETCD_LOG_SEED={Seed}");
-        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(before, members: 3) with
+        return ProcessCluster.StartAsync(ProcessClusterOptions.Of(program, members: 3) with
         {
             HasUsers = true,
             BackupUrl = "backup",
             ExtraFlags = SecuredCluster.Flags,
         });
+    }
+
+    private async Task RunAsync(ServerProgram before, ServerProgram after, string netcdctl)
+    {
+        await using var cluster = await StartAsync(before);
         await _log.AppendAsync(cluster, count: 40);
         await RestartAsync(cluster, cluster.Members[0], after, isKilled: true, missedCount: 0);
         await RestartAsync(cluster, cluster.Members[1], after, isKilled: false, missedCount: 10);

@@ -19,9 +19,11 @@ internal sealed class ApplyRuleChoice(EtcdReleaseHistory releases, ClusterMember
         (command.Rules == ApplyRules.None ? FindUnnamed(command, entry, commands) : command.Rules) | EmptyKeyRuleAt(entry.Index);
 
     /// <summary>Returns the rules that this member would add to an entry that names none.</summary>
-    public ApplyRules DefaultAt(ulong index) =>
-        (releases.ReleaseAt(index) is { } release ? RulesOf(release) | releases.SortRuleAt(index) : ApplyRules.None)
-        | EmptyKeyRuleAt(index);
+    /// <remarks>A member may continue the backup with entries that its etcd has applied. Their replay needs that etcd's rules.</remarks>
+    public ApplyRules DefaultAt(ulong index) => releases.PredecessorAt(index) is { } etcd
+        ? RulesOf(etcd) | ApplyRules.SortsLikeGo
+        : (releases.ReleaseAt(index) is { } release ? RulesOf(release) | releases.SortRuleAt(index) : ApplyRules.None)
+            | EmptyKeyRuleAt(index);
 
     private ApplyRules EmptyKeyRuleAt(ulong index) => releases.HonorsEmptyKeysAt(index) ? ApplyRules.HonorsEmptyKeys : ApplyRules.None;
 

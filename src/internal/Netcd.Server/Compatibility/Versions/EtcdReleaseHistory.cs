@@ -55,6 +55,11 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
         return null;
     }
 
+    /// <summary>Returns the release of the etcd that has applied an entry in this directory before the take-over, or null.</summary>
+    /// <remarks>Only after a take-over does <see cref="GoSortFrom"/> precede the first release.</remarks>
+    public Version? PredecessorAt(ulong index) =>
+        _history is [var first, ..] && index < first.From && SortRuleAt(index) != ApplyRules.None ? first.Release : null;
+
     /// <summary>Follows a release from an entry on that has not been applied yet. Durable on return, so a replay does the same.</summary>
     public void Follow(ulong from, Version release)
     {

@@ -9,7 +9,7 @@ public sealed class V3CallCounters
     private long _receivedBytes;
     private long _sentBytes;
 
-    /// <summary>The counters of every method that has been called.</summary>
+    /// <summary>The counters of every registered method.</summary>
     public IEnumerable<GrpcMethodCounters> Methods => _methods.Values;
 
     /// <summary>Bytes received on gRPC connections.</summary>

@@ -2,7 +2,7 @@
 """Measures netcd beside etcd, and writes the tables of docs/performance.md and the figures and the chart of the READMEs.
 
 Run it as root on an idle machine. NETCD is the native file, with netcdctl beside it. The part "main" takes about ten minutes. The others
-take up to an hour each; "kubernetes", "day" and "millions" need TMPDIR on a tmpfs.
+take as long or less; "kubernetes" needs TMPDIR on a tmpfs.
 A table whose measurement fails stays as it was.
 """
 import argparse
@@ -32,7 +32,7 @@ GO_CLIENTS, GO_WORKLOADS = ROOT / "artifacts/figures/go-clients", ("handshake", 
 IMAGE_ROOT, LIBRARIES = ROOT / "artifacts/figures/image", f"usr/lib/{os.uname().machine}-linux-gnu"
 IN_IMAGE = " in the image"  # Ends a source of go-clients in which netcd has the libraries of its container image.
 OPTIONS = "--seconds 2"
-SMOKE_OPTIONS, SMOKE_CLIENTS = "--keys 2000 --pods 3000 --pod-bytes 500 --reports 10000", "--clients 100"
+SMOKE_OPTIONS, SMOKE_CLIENTS = "--keys 2000 --pods 3000 --pod-bytes 500", "--clients 100"
 README_ROW = re.compile(r"^\| ([^|]+) \|.*(<!-- `([^`]+)`: (.+) -->) \|$", re.MULTILINE)
 
 
@@ -128,25 +128,6 @@ class Comparison:
 
 
 @dataclass(frozen=True)
-class EventTable:
-    """A table with a row for each event, and two columns for each metric. In the source and the metrics, {} stands for the event."""
-    source: str
-    events: dict[str, str]
-    metrics: dict[str, str]
-
-    def measure(self, bench: Bench) -> list[list[str]]:
-        lines = format_pair_header(self.metrics)
-        for title, event in self.events.items():
-            figures = [bench.measure(self.source.format(event), metric.format(event)) for metric in self.metrics.values()]
-            lines.append([title, *[cell for figure in figures for cell in format_pair(figure.netcd, figure.etcd)]])
-        return lines
-
-    @property
-    def sources(self) -> list[str]:
-        return [self.source.format("EVENT")]
-
-
-@dataclass(frozen=True)
 class RoundTable:
     """A table with a row for each round of go-clients, for figures that vary too much for a median alone."""
     source: str
@@ -198,14 +179,12 @@ class PeakTable:
         return [PLAIN_PEAK, TLS_PEAK]
 
 
-Table = Comparison | EventTable | RoundTable | PeakTable
+Table = Comparison | RoundTable | PeakTable
 
 PLAIN_PEAK, TLS_PEAK = "peak --plain", "peak"
 SLOW_SYNCS, FAR_ZONES = "cloud --sync-delay 2.5", "cloud --round-trip 20"
-KUBERNETES = "kubeday --mtls --volume 125,3000,800"
-SUSTAINED = f"{KUBERNETES} --rate 150 --pods 10000 --phases steady,compact,replace"
-MILLIONS = f"{KUBERNETES} --rate 300 --pods 2000 --reports 2000000 --phases leader,purge"
-CROWD, SESSIONS = "crowd --clients 1000 --events {}", "sessions --clients 5000"
+SUSTAINED = "kubeday --mtls --volume 125,3000,800 --rate 150 --pods 10000 --phases steady,compact,replace"
+SESSIONS = "sessions --clients 5000"
 
 # Each table goes between the page's comments "figures: NAME" and "end". The READMEs' figures come first.
 PARTS: dict[str, dict[str, Table]] = {
@@ -279,54 +258,6 @@ PARTS: dict[str, dict[str, Table]] = {
                 "Leader changes": "leader changes",
                 "Observed, s": "s observed",
                 "No session at the end": "clients without a session at the end",
-            }),
-    },
-    "day": {
-        "day": EventTable(
-            f"{KUBERNETES} --rate 300 --pods 30000",
-            {
-                "no event": "steady",
-                "a compaction": "compact",
-                "`snapshot save`": "snapshot",
-                "a list of all pods": "list",
-                "a follower starts after 30 s, with an empty page cache": "reboot",
-                "the leader restarts": "leader",
-                "a member is replaced": "replace",
-                "a list from an empty page cache": "coldlist",
-            },
-            {"Takes, s": "{}, s", "Write p99, ms": "{}, write p99 ms", "Failed requests": "{}, failed requests"}),
-    },
-    "crowd": {
-        "crowd-at-rest": Comparison([
-            ("memory of the members for each client, kB", CROWD.format("hiccup"), "memory kB/client"),
-            ("their CPU time to let it in, ms", CROWD.format("hiccup"), "server CPU ms/client to connect"),
-        ]),
-        "crowd": EventTable(
-            CROWD,
-            {
-                "the leader pauses for 0.7 s": "hiccup",
-                "the leader pauses for 5 s": "pause",
-                "the leader is killed": "kill",
-                "all members restart in turn": "restart",
-                "all clients reconnect": "reconnect",
-                "the name server is silent": "dns",
-                "100,000 watched keys are deleted": "delete",
-            },
-            {
-                "Leases lost": "{}: leases lost",
-                "Events missed": "{}: events missed",
-                "All are settled, s": "{}: s until all are settled",
-            }),
-    },
-    "millions": {
-        "millions": EventTable(
-            MILLIONS,
-            {"the leader restarts": "leader", "two million keys are deleted": "purge"},
-            {
-                "Takes, s": "{}, s",
-                "Longest write, ms": "{}, longest write ms",
-                "Get p99, ms": "{}, get p99 ms",
-                "Failed requests": "{}, failed requests",
             }),
     },
 }

@@ -294,7 +294,7 @@ public sealed class UndoHarmTests : IDisposable
         Assert.Equal(goesOn ? (0, "configmaps/settings") : (1, "configmaps/newer"), (exitCode, await _cluster.ListProdAsync()));
         Assert.Contains("add --namespace", $"{output}", StringComparison.Ordinal);
         Assert.Equal(
-            isTerminal, $"{output}".Contains("create 1 key, overwrite 0 keys, delete 2 keys. Continue?", StringComparison.Ordinal));
+            isTerminal, $"{output}".Contains("create 1 key, overwrite 0 keys, delete 2 keys. Go on?", StringComparison.Ordinal));
     }
 
     private async Task StartAsync()

@@ -85,7 +85,7 @@ internal sealed class KubeDayWorkload(LoadTestOptions options) : BenchWorkload("
         cluster.Volumes.Values.ToList().ForEach(static volume => volume.SetLimited(false));
 
         // These entries change no key. After them, etcd has compacted its log, and so sends a new member a snapshot as netcd does.
-        Parallel.For(0, SnapshotCount, _ => client.Delete("absent"u8.ToArray()));
+        Parallel.For(0, SnapshotCount, new ParallelOptions { MaxDegreeOfParallelism = 4 }, _ => client.Delete("absent"u8.ToArray()));
         KubeObjects.Load(client, options.Reports, options.Reports, valueBytes: 100, KubeObjects.Report);
         KubeObjects.Load(client, KubeObjects.NodeCount, KubeObjects.NodeCount, KubeObjects.NodeLeaseBytes, KubeObjects.NodeLease);
         KubeObjects.Load(client, options.Pods, options.Pods, options.PodBytes, KubeObjects.Pod);

@@ -298,6 +298,7 @@ internal sealed class NetcdProcess : IDisposable
         var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, _serverLogger)
         {
             IsRunningAsync = (member, cancellationToken) => cluster.IsRunningAsync(member, inquiry, cancellationToken),
+            CheckQuorumAsync = cluster.CheckQuorumAsync,
         };
         return MustRejoin ? await rejoiner.PrepareAsync(CancellationToken.None) : await rejoiner.TryPrepareAsync(CancellationToken.None);
     }

@@ -15,6 +15,9 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     public const int ResponseBytesMax = 1024 * 1024;
     public const string UrlAdvice = "give the client URL of a running member, such as http://10.0.0.1:2379";
 
+    /// <summary>The key of the read that proves a quorum. It need not exist.</summary>
+    public const string QuorumKey = "health";
+
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
 
     private readonly HostUrl _url;
@@ -49,6 +52,11 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     public Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken) => _lacksLeader
         ? Task.FromResult<string?>($"{_url} has no leader") // The list came from v2, which does not show whether this is a standby.
         : CallAsync(api => api.RemoveAsync(member, cancellationToken), cancellationToken);
+
+    /// <summary>Makes a linearizable read. Returns the reason to retry if it fails for lack of a quorum, otherwise null.</summary>
+    public async Task<string?> CheckQuorumAsync(CancellationToken cancellationToken) => await CallAsync(
+        api => api is V3RejoinClient v3 ? v3.LacksQuorumAsync(cancellationToken) : _v2.LacksQuorumAsync(cancellationToken),
+        cancellationToken) ? $"{_url} has no leader" : null;
 
     /// <summary>Returns whether the cluster is connected to a member. Without that view, it asks at the member's own peer URLs.</summary>
     /// <remarks>This process responds at none of them, since it does not serve yet.</remarks>

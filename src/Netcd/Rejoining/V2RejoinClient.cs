@@ -97,6 +97,14 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         return response.StatusCode != HttpStatusCode.NotFound;
     }
 
+    /// <summary>Returns whether a quorum read ends in a server error, as it does without a quorum.</summary>
+    /// <exception cref="MemberStartException">There is no response.</exception>
+    public async Task<bool> LacksQuorumAsync(CancellationToken cancellationToken)
+    {
+        using var response = await SendAsync(HttpMethod.Get, $"/v2/keys/{QuorumKey}?quorum=true", content: null, cancellationToken);
+        return response.StatusCode >= HttpStatusCode.InternalServerError;
+    }
+
     public async Task<RemoteCluster> ListAsync(CancellationToken cancellationToken)
     {
         using var response = await SendAsync(HttpMethod.Get, "/v2/members", content: null, cancellationToken);

@@ -49,6 +49,20 @@ internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login
         alreadyDone: "etcdserver: member not found",
         cancellationToken);
 
+    /// <summary>Returns whether a linearizable read fails for lack of a quorum. Other refusals, such as an alarm's, do not count.</summary>
+    public async Task<bool> LacksQuorumAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SendAsync((client, stop) => client.GetAsync(RejoinClient.QuorumKey, stop), cancellationToken);
+            return false;
+        }
+        catch (NetcdV3Exception failure) when (!IsDenied(failure))
+        {
+            return LacksLeader(failure);
+        }
+    }
+
     /// <param name="change">Sends the request.</param>
     /// <param name="alreadyDone">The refusal that follows an earlier attempt which timed out, but was applied.</param>
     /// <param name="cancellationToken">Ends the wait.</param>

@@ -65,6 +65,26 @@ public sealed class MemberIdentityAdviceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_copy_of_the_flags_does_not_remove_the_member_whose_start_restores_the_quorum()
+    {
+        await _cluster.BootstrapAsync(Three);
+        var live = await IdOfAsync("n3");
+        _cluster.Kill("n2");
+        _cluster.Kill("n3");
+        _cluster.SetRejoin("n4", _cluster.UrlOf("n1"));
+        _cluster.Set("n4", "--name=n3", $"--initial-advertise-peer-urls={_cluster.PeerUrlOf("n3")}");
+        var copy = _cluster.Start("n4");
+        await _cluster.AwaitLogAsync("n4", $"member {live} has lost its data directory");
+
+        _cluster.Start("n3");
+
+        Assert.Equal(1, await copy.WaitForExitAsync());
+        await _cluster.AwaitLogAsync("n4", $"member {live} .* is running; nothing was changed");
+        await _cluster.UntilAsync("n3", "get key", "precious");
+        Assert.Equal(live, await IdOfAsync("n3"));
+    }
+
+    [Fact]
     public async Task An_empty_member_that_was_removed_exits_and_is_added_again()
     {
         await _cluster.BootstrapAsync(Three);

@@ -173,6 +173,26 @@ public sealed class MemberRejoinerTests : IDisposable
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task No_removal_is_sent_without_a_quorum_nor_just_after_its_return(int secondsAfterQuorum)
+    {
+        _cluster.Members.Add(Row(Old, "own", [OwnUrl]));
+        var clock = new AutoAdvancingClock();
+        var quorumReturns = TimeSpan.FromSeconds(20);
+        var rejoiner = new MemberRejoiner(_cluster, CreateOptions(), new PhysicalFileSystem(), clock, _log)
+        {
+            CheckQuorumAsync = _ => Task.FromResult(clock.GetElapsedTime(0) < quorumReturns ? "no leader" : null),
+            IsRunningAsync = (_, _) => Task.FromResult(clock.GetElapsedTime(0) >= quorumReturns + TimeSpan.FromSeconds(secondsAfterQuorum)),
+        };
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(() => rejoiner.PrepareAsync(CancellationToken.None));
+
+        Assert.Contains("and is running", refused.Message);
+        Assert.Empty(_cluster.Changes);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_member_whose_log_is_not_mounted_is_not_replaced(bool isListed)

@@ -24,7 +24,7 @@ public sealed class MemberRejoiner(
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>How long a member with data waits for a peer that starts together with it, and for a response.</summary>
+    /// <summary>How long to wait for a member that starts together with others. A member with data waits longer for a response.</summary>
     private static readonly TimeSpan ShortRetryTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ShortRequestTimeout = TimeSpan.FromSeconds(10);
 
@@ -38,6 +38,9 @@ public sealed class MemberRejoiner(
 
     /// <summary>Returns whether a listed member is known to be running. A pod does not ask, since its name is unique.</summary>
     public Func<RemoteMember, CancellationToken, Task<bool>> IsRunningAsync { get; init; } = static (_, _) => Task.FromResult(false);
+
+    /// <summary>Returns null once a quorum has confirmed a read, otherwise the reason to retry. A pod's lists prove that.</summary>
+    public Func<CancellationToken, Task<string?>> CheckQuorumAsync { get; init; } = static _ => Task.FromResult<string?>(null);
 
     /// <summary>Returns whether a member goes on without --rejoin after a problem with that flag. One with data does.</summary>
     public static bool StartsDespite(string problem, MemberOptions options, IFileSystem files, ILogger logger)
@@ -210,9 +213,23 @@ public sealed class MemberRejoiner(
         // A list from before the election may be stale, or may not show the role.
         async Task<string?> TryRemoveAsync()
         {
+            await WaitForQuorumAsync(cancellationToken);
             own = (await WaitForListAsync(cancellationToken)).Members.FirstOrDefault(IsAtOwnUrl) ?? own;
-            await RequireStoppedAsync(own, cancellationToken); // After a power cut, it may be the member that restores the quorum.
+            await RequireStoppedAsync(own, cancellationToken);
             return await cluster.RemoveAsync(own.Id, cancellationToken);
+        }
+    }
+
+    /// <summary>
+    /// A removal that is sent without a quorum waits in the cluster, and would hit the very member whose start restores the quorum.
+    /// </summary>
+    private async Task WaitForQuorumAsync(CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        await RetryAsync(() => CheckQuorumAsync(cancellationToken), cancellationToken);
+        if (time.GetElapsedTime(start) >= RetryInterval)
+        {
+            await Task.Delay(ShortRetryTimeout, time, cancellationToken); // After a power cut, the members start together.
         }
     }
 

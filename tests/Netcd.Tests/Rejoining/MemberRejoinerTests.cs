@@ -173,10 +173,12 @@ public sealed class MemberRejoinerTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(2)]
-    public async Task No_removal_is_sent_without_a_quorum_nor_just_after_its_return(int secondsAfterQuorum)
+    [InlineData(0, 0)]
+    [InlineData(2, 0)]
+    [InlineData(2, 20)] // With a login, the first list already waits for the quorum.
+    public async Task No_removal_is_sent_without_a_quorum_nor_just_after_its_return(int secondsAfterQuorum, int leaderlessLists)
     {
+        _cluster.LeaderlessListsLeft = leaderlessLists;
         _cluster.Members.Add(Row(Old, "own", [OwnUrl]));
         var clock = new AutoAdvancingClock();
         var quorumReturns = TimeSpan.FromSeconds(20);

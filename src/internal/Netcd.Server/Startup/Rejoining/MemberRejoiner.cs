@@ -32,6 +32,7 @@ public sealed class MemberRejoiner(
     private static readonly TimeSpan FailureDetectionTimeout = TimeSpan.FromSeconds(10);
 
     private readonly OfflineDataDirectory _directory = new(files, options.Paths);
+    private bool _wasClusterDown;
 
     /// <summary>Pods take turns to join. A pod starts only once its volumes are mounted, so a missing log is certainly lost.</summary>
     public bool IsPod { get; init; }
@@ -153,7 +154,7 @@ public sealed class MemberRejoiner(
     private async Task<RemoteCluster> WaitForListAsync(CancellationToken cancellationToken)
     {
         RemoteCluster? listed = null;
-        await RetryAsync(async () => await cluster.PingAsync(cancellationToken) ?? await TryListAsync(), cancellationToken);
+        await WaitForClusterAsync(async () => await cluster.PingAsync(cancellationToken) ?? await TryListAsync(), cancellationToken);
         return listed!; // The last attempt has set it.
 
         async Task<string?> TryListAsync()
@@ -225,12 +226,21 @@ public sealed class MemberRejoiner(
     /// </summary>
     private async Task WaitForQuorumAsync(CancellationToken cancellationToken)
     {
-        var start = time.GetTimestamp();
-        await RetryAsync(() => CheckQuorumAsync(cancellationToken), cancellationToken);
-        if (time.GetElapsedTime(start) >= RetryInterval)
+        await WaitForClusterAsync(() => CheckQuorumAsync(cancellationToken), cancellationToken);
+        if (_wasClusterDown && !IsPod)
         {
+            _wasClusterDown = false;
             await Task.Delay(ShortRetryTimeout, time, cancellationToken); // After a power cut, the members start together.
+            await RetryAsync(() => CheckQuorumAsync(cancellationToken), cancellationToken);
         }
+    }
+
+    /// <summary>A single request can also wait for an election, so its duration shows that the cluster was down.</summary>
+    private async Task WaitForClusterAsync(Func<Task<string?>> request, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        await RetryAsync(request, cancellationToken);
+        _wasClusterDown |= time.GetElapsedTime(start) >= RetryInterval;
     }
 
     /// <summary>Logs the stopped members that have this name at other URLs. Only the operator knows whether they are lost.</summary>

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Net;
+using Netcd.LoadTest.Measures;
 using Netcd.LoadTest.Workloads.Crowd;
 
 namespace Netcd.LoadTest.Workloads.Costs;
@@ -10,10 +12,12 @@ internal sealed class CostClient(EventLoop loop, IReadOnlyList<IPEndPoint> membe
     public const string Renewal = "Lease/LeaseKeepAlive", Watch = "Watch/Watch";
 
     private readonly Queue<(string Method, byte[] Request)> _waiting = [];
-    private readonly Dictionary<int, string> _calls = [];
+    private readonly Dictionary<int, (string Method, long SentAt)> _calls = [];
 
     /// <summary>Whether each call has had a response.</summary>
     public bool IsIdle => _waiting.Count == 0 && _calls.Count == 0;
+
+    public Latencies Renewals { get; } = new();
 
     protected override bool ProbesBandwidth => true;
 
@@ -36,14 +40,15 @@ internal sealed class CostClient(EventLoop loop, IReadOnlyList<IPEndPoint> membe
     {
         while (IsConnected && _waiting.TryDequeue(out var call))
         {
-            _calls[Begin(call.Method, call.Request, isStream: call.Method is Renewal or Watch)] = call.Method;
+            _calls[Begin(call.Method, call.Request, isStream: call.Method is Renewal or Watch)] = (call.Method, Stopwatch.GetTimestamp());
         }
     }
 
     protected override void OnMessage(int stream, ReadOnlySpan<byte> message)
     {
-        if (_calls.Remove(stream, out var method) && method == Renewal)
+        if (_calls.Remove(stream, out var call) && call.Method == Renewal)
         {
+            Renewals.Add(Stopwatch.GetTimestamp() - call.SentAt);
             Cancel(stream);
         }
     }

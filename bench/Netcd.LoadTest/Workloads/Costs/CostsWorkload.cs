@@ -37,6 +37,7 @@ internal sealed class CostsWorkload(TimeSpan duration) : BenchWorkload("costs")
         Row("serializable get", CallsPerSecond, number => clients[number % Members].Call("KV/Range", LocalGet));
         Row("linearizable get", CallsPerSecond, number => clients[number % Members].Call("KV/Range", Key));
         Row("renewal", CallsPerSecond, number => clients[number % Members].Call(CostClient.Renewal, Number(field: 1, Lease)));
+        metrics.AddRange(loop.Run(() => Latencies.Of([.. clients.Select(static client => client.Renewals)])).Summarize("renewal"));
         var watch = Bytes(field: 1, [.. Text(field: 1, "pods/"), .. Text(field: 2, "pods0"), .. Number(field: 6, 1)]);
         loop.Run(() => Array.ForEach(clients[..Members], client => client.Call(CostClient.Watch, watch)));
         Row("watched update", CallsPerSecond, number => clients[number % Members].Call("KV/Txn", Update($"pods/{number % 1000}")));

@@ -195,7 +195,7 @@ PARTS: dict[str, dict[str, Table]] = {
             ("a lease renewal, on a stream of its own", "costs", "renewal: CPU of all us"),
             ("an update with three watchers", "costs", "watched update: CPU of all us"),
             ("a new connection and its first call", "costs", "connection: CPU of all us"),
-            ("the p99 latency of those renewals, in ms", "costs", "renewal, p99 ms"),
+            ("the p99 latency of a lease renewal, in ms", "costs", "renewal, p99 ms"),
         ]),
         "client": Comparison([
             ("Kubernetes' updates a second", "v3update1", "requests/s"),

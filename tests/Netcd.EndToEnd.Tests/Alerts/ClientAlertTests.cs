@@ -53,9 +53,8 @@ public sealed class ClientAlertTests(ITestOutputHelper output) : AlertDrill(outp
         var watch = $$$"""{"create_request":{"key":"{{{V3Gateway.Base64("/app/key")}}}"}}""";
         await client.SendAsync(RawRequest.Create("POST", "/v3/watch", headers: [], watch).Bytes);
         var stopWriter = Repeat(0.2, () => Member.TryPutAsync(new string('x', 300_000)));
-        await Member.WaitForMetricAsync("etcd_debugging_mvcc_slow_watcher_total");
-        await stopWriter();
         await ConfirmAsync("slow_watcher_total 1", @"ESTAB +\d+ +\d{5}");
+        await stopWriter(); // Not earlier: the metric also counts a send that the socket's buffers then absorb.
         await FixAsync(client.Dispose);
     }
 

@@ -55,8 +55,10 @@ public sealed class TrialFaultTests(ITestOutputHelper output) : IDisposable
         foreach (var step in steps)
         {
             output.WriteLine($"{DateTime.UtcNow:T} {step.Method.Name}");
+            var term = await site.ReadTermAsync();
             await step();
             await AssertUnharmedAsync();
+            Assert.True(step == MoveLeaderAsync || step == RestartWithEtcd35Async || term == await site.ReadTermAsync(), "An election.");
         }
 
         Assert.Contains("contains all writes", await site.SucceedAsync("trial", "end"), StringComparison.Ordinal);
@@ -114,8 +116,8 @@ public sealed class TrialFaultTests(ITestOutputHelper output) : IDisposable
         }
 
         _site.StartLearner();
-        await WriteUntilAsync("the learner has noticed", () => _site.Learner.HasExited || HasLogged("damaged"));
-        await WriteAsync(FewWrites);
+        await WriteUntilAsync("the learner has exited", () => _site.Learner.HasExited);
+        await _site.BeginAgainAsync();
     }
 
     private async Task MoveLeaderAsync()

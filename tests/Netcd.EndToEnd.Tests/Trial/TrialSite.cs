@@ -75,6 +75,20 @@ internal sealed class TrialSite(ProcessCluster cluster) : IDisposable
         $"--client-url={ClientUrl}", .. flags,
     ]);
 
+    /// <summary>Follows the advice of a learner that cannot repair itself.</summary>
+    public async Task BeginAgainAsync()
+    {
+        Assert.Contains("that would depose the etcd leader", Learner.Errors, StringComparison.Ordinal);
+        await SucceedAsync("trial", "end");
+        Directory.Move(DataDir, $"{DataDir}.damaged");
+        Succeeded(await BeginAsync(CertificateFlags));
+        StartLearner();
+    }
+
+    /// <summary>Returns the highest Raft term of the etcd members.</summary>
+    public async Task<long> ReadTermAsync() => JsonNode.Parse(await SucceedAsync("endpoint", "status", "--write-out=json"))!.AsArray()
+        .Max(static endpoint => (long)endpoint!["Status"]!["raftTerm"]!);
+
     public void StartLearner(int? heapMiB = null)
     {
         _learner?.Dispose();

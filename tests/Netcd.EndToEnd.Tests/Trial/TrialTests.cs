@@ -136,6 +136,35 @@ public sealed class TrialTests
         Assert.Contains("the alarm CORRUPT stands", report.ToJsonString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_learner_that_has_lost_its_log_causes_no_election_and_the_trial_begins_again()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 1));
+        using var site = new TrialSite(cluster);
+        TrialSite.Succeeded(await site.BeginAsync());
+        site.StartLearner();
+        await site.WaitForLogAsync("published ");
+        await site.SucceedAsync("put", "before", "the damage");
+        await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
+        var term = await site.ReadTermAsync();
+        await site.KillLearnerAsync();
+        await using (var log = File.OpenWrite(Directory.GetFiles($"{site.DataDir}/member/wal", "*.wal").Single()))
+        {
+            await log.WriteAsync(Enumerable.Repeat((byte)0xFF, 64 * 1024).ToArray());
+        }
+
+        site.StartLearner();
+        Assert.Equal(1, await site.Learner.WaitForExitAsync());
+        await site.BeginAgainAsync();
+
+        await site.SucceedAsync("put", "after", "the damage");
+        await site.WaitForReportAsync(
+            static report => $"{report["verdict"]}" == "ok" && report["learner"]!["backupAgeSeconds"] is not null);
+        Assert.Contains("contains all writes", await site.SucceedAsync("trial", "end"), StringComparison.Ordinal);
+        Assert.Matches(@"\(revision 3,", await site.SucceedAsync("archive", "verify", $"--backup-url={site.Backup}"));
+        Assert.Equal(term, await site.ReadTermAsync());
+    }
+
     private static void AssertRefused(ChildProcess.ExitResult run, string reason) =>
         Assert.True(run.Status != 0 && run.Errors.Contains(reason, StringComparison.Ordinal), $"No \"{reason}\" in {run}");
 }

@@ -46,6 +46,9 @@ public sealed class RepairTableTests
         ["it takes every voter"] = (LostLog with { Peers = Among(5, Intact, Intact, Intact), Silent = ["e"] }, RepairStep.Wait),
         ["a voter that waits counts"] = (LostLog with { Peers = Among(5, Intact, Intact, Intact) }, RepairStep.FetchLog),
         ["it is a stale copy"] = (LostLog with { Peers = Among(3, Intact, Intact), Twin = "a" }, RepairStep.Refuse),
+        ["a learner deposes no etcd"] = (LostState with { Peers = AsLearner(Among(3, Etcd, Etcd)) }, RepairStep.Refuse),
+        ["it ends what it has begun"] = (LostLog with { Peers = AsLearner(Among(3, Etcd, Etcd)), IsBegun = true }, RepairStep.FetchLog),
+        ["a netcd's learner is no trial"] = (LostLog with { Peers = AsLearner(Among(3, Intact, Etcd)) }, RepairStep.FetchLog),
     };
 
     public static TheoryData<string> Cases => [.. Rows.Keys];
@@ -58,6 +61,9 @@ public sealed class RepairTableTests
 
         Assert.Equal((Rows[row].Step, step is RepairStep.Wait or RepairStep.Refuse), (step, reason is not null));
     }
+
+    private static RepairPeers AsLearner(RepairPeers peers) =>
+        peers with { Members = peers.Members.SetItem(0, peers.Members[0] with { IsLearner = true }) };
 
     private static RepairPeers Among(int voters, params NetcdPeerStatus?[] running)
     {

@@ -32,6 +32,10 @@ internal sealed record RepairPeers(
     /// <summary>Whether they could, if all ran.</summary>
     public bool CanBeQuorum => OtherVoters.Count() >= Quorum;
 
+    /// <summary>Whether the damaged member has no vote, and no running voter is a netcd, as in a trial.</summary>
+    public bool IsLearnerOfEtcds => Members.Any(member => member.Id == Identity.Member && member.IsLearner)
+        && !Survey.Peers.Any(peer => peer.Status is not null && OtherVoters.Any(voter => voter.Id == peer.Id));
+
     /// <summary>The damaged member as each of them lists it. None does if it was removed.</summary>
     public ImmutableArray<RemoteMember> Self { get; init; } = [];
 

@@ -120,6 +120,9 @@ internal static class RepairTable
             { Silent: [_, ..] } => (RepairStep.Wait,
                 $"that takes every other voter, and none responds at {silent}. Start those members, or remove them from the cluster"),
             { Twin: { } url } => (RepairStep.Refuse, $"the same member already runs at {url}"),
+            { Peers.IsLearnerOfEtcds: true, IsBegun: false } => (RepairStep.Refuse,
+                "that would depose the etcd leader, and stop all writes until an election. Remove this learner, as \"netcdctl trial end\" "
+                + "does, move its data directory away, and add it again, as \"netcdctl trial begin\" does"),
             _ => (RepairStep.FetchLog, null),
         };
     }

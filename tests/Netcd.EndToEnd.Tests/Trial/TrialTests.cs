@@ -1,4 +1,5 @@
 using Netcd.EndToEnd.Tests.Cluster;
+using Netcd.EndToEnd.Tests.TakeOver;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 
@@ -136,25 +137,27 @@ public sealed class TrialTests
         Assert.Contains("the alarm CORRUPT stands", report.ToJsonString(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_learner_that_has_lost_its_log_causes_no_election_and_the_trial_begins_again()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_learner_that_has_lost_its_log_causes_no_election_and_the_trial_begins_again(bool isEmptied)
     {
         await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 1));
         using var site = new TrialSite(cluster);
-        TrialSite.Succeeded(await site.BeginAsync());
-        site.StartLearner();
-        await site.WaitForLogAsync("published ");
-        await site.SucceedAsync("put", "before", "the damage");
-        await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
+        await BeginAndKillAsync(site);
         var term = await site.ReadTermAsync();
-        await site.KillLearnerAsync();
-        await using (var log = File.OpenWrite(Directory.GetFiles($"{site.DataDir}/member/wal", "*.wal").Single()))
+        if (isEmptied)
         {
-            await log.WriteAsync(Enumerable.Repeat((byte)0xFF, 64 * 1024).ToArray());
+            Directory.Delete($"{site.DataDir}/member", recursive: true);
+        }
+        else
+        {
+            DamageLog(site.DataDir);
         }
 
         site.StartLearner();
         Assert.Equal(1, await site.Learner.WaitForExitAsync());
+        Assert.Equal(isEmptied, site.Learner.Errors.Contains("unless it is a learner", StringComparison.Ordinal));
         await site.BeginAgainAsync();
 
         await site.SucceedAsync("put", "after", "the damage");
@@ -163,6 +166,64 @@ public sealed class TrialTests
         Assert.Contains("contains all writes", await site.SucceedAsync("trial", "end"), StringComparison.Ordinal);
         Assert.Matches(@"\(revision 3,", await site.SucceedAsync("archive", "verify", $"--backup-url={site.Backup}"));
         Assert.Equal(term, await site.ReadTermAsync());
+    }
+
+    [Fact]
+    public async Task A_damaged_learner_waits_for_a_stopped_etcd_and_does_not_advise_to_remove_it()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 3));
+        using var site = new TrialSite(cluster);
+        await BeginAndKillAsync(site);
+        DamageLog(site.DataDir);
+        var stopped = (await cluster.FollowersAsync())[0];
+        await stopped.KillAsync();
+
+        site.StartLearner();
+        await site.WaitForLogAsync($"a netcd among the voters for that, and none responds at {stopped.Options.PeerUrl}. Start those");
+        await stopped.RestartAsync();
+
+        Assert.Equal(1, await site.Learner.WaitForExitAsync());
+        Assert.Contains("that would depose the etcd leader", site.Learner.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("remove them", site.Learner.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_damaged_copy_of_a_running_learner_does_not_advise_to_end_the_trial()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 1));
+        using var site = new TrialSite(cluster);
+        using var copy = new TrialSite(cluster) { ConfigFile = $"{cluster.Folder}/copy.yml", DataDir = $"{cluster.Folder}/copy.etcd" };
+        await BeginAndKillAsync(site);
+        DirectoryCopies.Copy(site.DataDir, copy.DataDir);
+        DamageLog(copy.DataDir);
+        File.Copy(site.ConfigFile, copy.ConfigFile);
+        SettingsFile.Set(copy.ConfigFile, "data-dir", copy.DataDir);
+        SettingsFile.Set(copy.ConfigFile, "listen-peer-urls", copy.PeerUrl);
+        SettingsFile.Set(copy.ConfigFile, "listen-client-urls", copy.ClientUrl);
+        site.StartLearner();
+        await site.WaitForLogAsync("published ");
+
+        copy.StartLearner();
+
+        Assert.Equal(1, await copy.Learner.WaitForExitAsync());
+        Assert.Contains($"the same member already runs at {site.PeerUrl}", copy.Learner.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("trial end", copy.Learner.Errors, StringComparison.Ordinal);
+    }
+
+    private static async Task BeginAndKillAsync(TrialSite site)
+    {
+        TrialSite.Succeeded(await site.BeginAsync());
+        site.StartLearner();
+        await site.WaitForLogAsync("published ");
+        await site.SucceedAsync("put", "before", "the damage");
+        await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
+        await site.KillLearnerAsync();
+    }
+
+    private static void DamageLog(string dataDir)
+    {
+        using var log = File.OpenWrite(Directory.GetFiles($"{dataDir}/member/wal", "*.wal").Single());
+        log.Write(Enumerable.Repeat((byte)0xFF, 64 * 1024).ToArray());
     }
 
     private static void AssertRefused(ChildProcess.ExitResult run, string reason) =>

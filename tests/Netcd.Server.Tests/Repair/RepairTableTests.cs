@@ -47,6 +47,7 @@ public sealed class RepairTableTests
         ["a voter that waits counts"] = (LostLog with { Peers = Among(5, Intact, Intact, Intact) }, RepairStep.FetchLog),
         ["it is a stale copy"] = (LostLog with { Peers = Among(3, Intact, Intact), Twin = "a" }, RepairStep.Refuse),
         ["a learner deposes no etcd"] = (LostState with { Peers = AsLearner(Among(3, Etcd, Etcd)) }, RepairStep.Refuse),
+        ["an unknown voter may be a netcd"] = (LostLog with { Peers = AsLearner(Among(4, Etcd, Etcd)) }, RepairStep.Wait),
         ["it ends what it has begun"] = (LostLog with { Peers = AsLearner(Among(3, Etcd, Etcd)), IsBegun = true }, RepairStep.FetchLog),
         ["a netcd's learner is no trial"] = (LostLog with { Peers = AsLearner(Among(3, Intact, Etcd)) }, RepairStep.FetchLog),
     };
@@ -67,7 +68,8 @@ public sealed class RepairTableTests
 
     private static RepairPeers Among(int voters, params NetcdPeerStatus?[] running)
     {
-        MemberRecord[] members = [.. Enumerable.Range(1, voters).Select(static id => new MemberRecord { Id = new MemberId((ulong)id) })];
+        MemberRecord[] members =
+            [.. Enumerable.Range(1, voters).Select(static id => new MemberRecord { Id = new MemberId((ulong)id), PeerUrls = [$"{id}"] })];
         var survey = new ProbedPeers([.. running.Select((status, i) => new PeerProgram(members[i + 1].Id, new(3, 5, 0), "3.5.0", status))]);
         return new RepairPeers(new WalMetadata(members[0].Id, new ClusterId(9)), [.. members], [.. members[1..][..running.Length]], survey)
         {

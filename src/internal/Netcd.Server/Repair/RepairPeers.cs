@@ -36,6 +36,10 @@ internal sealed record RepairPeers(
     public bool IsLearnerOfEtcds => Members.Any(member => member.Id == Identity.Member && member.IsLearner)
         && !Survey.Peers.Any(peer => peer.Status is not null && OtherVoters.Any(voter => voter.Id == peer.Id));
 
+    /// <summary>The peer URLs of the other voters that have not told their version.</summary>
+    public IReadOnlyList<string> UnknownVoterUrls =>
+        [.. OtherVoters.Where(voter => Survey.Peers.All(peer => peer.Id != voter.Id)).SelectMany(static voter => voter.PeerUrls)];
+
     /// <summary>The damaged member as each of them lists it. None does if it was removed.</summary>
     public ImmutableArray<RemoteMember> Self { get; init; } = [];
 

@@ -61,7 +61,9 @@ internal sealed class RepairProbe(
         found = found with { Silent = [.. silent.SelectMany(static peerUrls => peerUrls)] };
 
         // A stale copy of a member that runs elsewhere looks like one that has lost entries.
-        var ownUrls = RepairTable.Choose(found).Step == RepairStep.FetchLog ? peers!.Self[0].PeerUrls : []; // That step needs peers.
+        var ownUrls = peers is { Self: [var twin, ..] } && (peers.IsLearnerOfEtcds || RepairTable.Choose(found).Step == RepairStep.FetchLog)
+            ? twin.PeerUrls
+            : [];
         var twins = await new ClusterProbe(inquiry, options.ElectionTimeout, cancellationToken).AskAsync(ownUrls);
         return found with { Twin = twins.Of(self.Cluster).FirstUrl };
     }

@@ -117,6 +117,9 @@ internal static class RepairTable
             { Peers: null or { AreQuorum: false } } => (RepairStep.Wait,
                 $"that takes {(found.LogStart is null ? "" : "another running netcd, or ")}a quorum without it, and none responds at "
                 + $"{silent}. Start those members"),
+            { Peers: { IsLearnerOfEtcds: true, UnknownVoterUrls: [_, ..] unknown }, IsBegun: false } => (RepairStep.Wait,
+                $"a learner needs a netcd among the voters for that, and none responds at {string.Join(", ", unknown)}. "
+                + "Start those members"),
             { Silent: [_, ..] } => (RepairStep.Wait,
                 $"that takes every other voter, and none responds at {silent}. Start those members, or remove them from the cluster"),
             { Twin: { } url } => (RepairStep.Refuse, $"the same member already runs at {url}"),

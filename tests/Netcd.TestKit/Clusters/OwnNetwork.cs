@@ -19,7 +19,7 @@ public static class OwnNetwork
             Installed.Find("unshare"),
             [
                 "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
-                "mount -t tmpfs tmpfs /run/netns && /usr/sbin/ip link set lo up && \"$@\"", "sh",
+                "mkdir -p /run/netns && mount -t tmpfs tmpfs /run/netns && /usr/sbin/ip link set lo up && \"$@\"", "sh",
                 "dotnet", "vstest", tests.Assembly.Location, $"--TestCaseFilter:FullyQualifiedName={tests.FullName}.{test}",
                 "--logger:console;verbosity=detailed",
             ],

@@ -21,6 +21,9 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     public void A_copy_that_takes_over_with_a_new_key_restores_only_its_own_writes() => Run(seed: 195280173000002, BackupMistake.None);
 
     [Fact]
+    public void A_copy_leaves_a_timeline_whose_first_base_came_during_its_trial() => Run(seed: 121040032000015, BackupMistake.None);
+
+    [Fact]
     [Trait("Tier", "Integration")]
     public void The_backup_keeps_its_invariants()
     {

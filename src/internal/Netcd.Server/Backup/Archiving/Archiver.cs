@@ -330,6 +330,12 @@ internal sealed class Archiver(
             return false;
         }
 
+        // An original may have uploaded more during the trial, and died. Readers would join its chain to a new one.
+        if (session is { Writer.IsOnTrial: true, Chain.Base: null } && await finder.EndsWithForeignWriteAsync(claim.History))
+        {
+            return false;
+        }
+
         judge.EndTrial(session.Writer);
         tail.DropSaved(_status.SavedIndex);
         session.Checks++;

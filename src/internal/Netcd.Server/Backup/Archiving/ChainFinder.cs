@@ -134,6 +134,10 @@ internal sealed class ChainFinder(
     /// <summary>Returns the newest chain of a timeline that has a base; null if there is none.</summary>
     public async Task<ChainName?> FindNewestAsync(uint history) => (await ListBasesAsync(history))?[^1].Chain;
 
+    /// <summary>Whether the last write of a timeline is one that this member's log refutes.</summary>
+    public async Task<bool> EndsWithForeignWriteAsync(uint history) =>
+        await ReadEndAsync(history) is { Chain: { } chain } && tail.HasApplied(chain.From) == false;
+
     private static EntryMark NewestOf(List<WriterClaim> claims) =>
         WriterClaim.Valid(claims).Select(static claim => claim.Latest).DefaultIfEmpty().MaxBy(static mark => mark.Index);
 

@@ -52,7 +52,6 @@ else
     dotnet restore netcd.slnx -p:FailOnAdvisories=true
     compile dotnet build netcd.slnx --configuration Release --no-restore
     wait "$tools"
-    wait "$etcd35" || true # Without it, the tests that need it fail and say so.
     step built
     case "$(uname -m)" in
     aarch64) target=linux-arm64 ;;
@@ -70,7 +69,7 @@ else
     linting=$!
     compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 NETCD_REUSE_NATIVE=1 \
         eng/package.sh --without-nuget --without-etcd "$target" || { wait; exit 1; }
-    wait "$root" || true # Without it, the tests that need it fail and say so.
+    wait "$root" "$etcd35" || true # Without them, the tests that need them fail and say so.
     step packaged
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
     # This limits the clusters: four test hosts run at once, each with at most one test per core.

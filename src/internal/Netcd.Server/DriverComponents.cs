@@ -55,7 +55,8 @@ internal sealed class DriverComponents
         var repairer = new Repairer(
             node, directory, shared.Wal, state.V3Store, shared.Damage, shared.Repair, values,
             new StateFetcher(
-                node, membership, peers, shared.Successors, () => shared.Receiver.IsReceivingSnapshot, options, logger),
+                node, membership, peers, shared.Successors, () => shared.Receiver.IsReceivingSnapshot, shared.Mixed.Prober, options,
+                logger),
             Snapshots, shared.Mixed.Prober, options, shared.Time, logger);
 
         // The snapshot of a member without v3 data would lack what the log has.

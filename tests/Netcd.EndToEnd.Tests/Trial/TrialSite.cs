@@ -78,8 +78,9 @@ internal sealed class TrialSite(ProcessCluster cluster) : IDisposable
     /// <summary>Follows the advice of a learner that cannot repair itself.</summary>
     public async Task BeginAgainAsync()
     {
-        Assert.Contains("that would depose the etcd leader", Learner.Errors, StringComparison.Ordinal);
+        Assert.Contains("Remove this learner, as \"netcdctl trial end\" does", Learner.Errors, StringComparison.Ordinal);
         await SucceedAsync("trial", "end");
+        await Learner.WaitForExitAsync();
         Directory.Move(DataDir, $"{DataDir}.damaged");
         Succeeded(await BeginAsync(CertificateFlags));
         StartLearner();

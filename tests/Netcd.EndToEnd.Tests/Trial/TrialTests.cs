@@ -1,6 +1,7 @@
 using Netcd.EndToEnd.Tests.Cluster;
 using Netcd.EndToEnd.Tests.TakeOver;
 using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Trial;
@@ -40,6 +41,7 @@ public sealed class TrialTests
         var (report, status) = await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
         Assert.Equal((0, "2"), (status, $"{report["members"]![0]!["lastCompared"]!["revision"]}"));
         AssertRefused(await site.RunAtAsync(site.ClientUrl, "trial", "report"), "client URL of a voter");
+        AssertRefused(await site.RunAtAsync(site.ClientUrl, "scrub"), "client URL of a voter");
         var doctor = (await site.RunAsync("doctor")).Output;
         Assert.Matches("(?s)netcd-trial is a learner, and lacks.*1 of 1 members.*Learner netcd-trial had the same .* as n1 ", doctor);
         Assert.DoesNotMatch("different versions|only the netcd|not fully checked", doctor);
@@ -157,6 +159,7 @@ public sealed class TrialTests
 
         site.StartLearner();
         Assert.Equal(1, await site.Learner.WaitForExitAsync());
+        Assert.Contains("that would depose the etcd leader", site.Learner.Errors, StringComparison.Ordinal);
         Assert.Equal(isEmptied, site.Learner.Errors.Contains("unless it is a learner", StringComparison.Ordinal));
         await site.BeginAgainAsync();
 
@@ -166,6 +169,48 @@ public sealed class TrialTests
         Assert.Contains("contains all writes", await site.SucceedAsync("trial", "end"), StringComparison.Ordinal);
         Assert.Matches(@"\(revision 3,", await site.SucceedAsync("archive", "verify", $"--backup-url={site.Backup}"));
         Assert.Equal(term, await site.ReadTermAsync());
+    }
+
+    [Fact]
+    public async Task A_learner_that_finds_damage_while_it_runs_says_how_to_begin_again_and_its_backup_is_not_called_current()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 1));
+        using var site = new TrialSite(cluster);
+        await site.SucceedAsync("put", "key", "<precious>");
+        TrialSite.Succeeded(await site.BeginAsync());
+        site.StartLearner();
+        await site.WaitForReportAsync(static report => $"{report["findings"]}".Contains("backup is current", StringComparison.Ordinal));
+        var (term, database) = (await site.ReadTermAsync(), $"{site.DataDir}/member/snap/db");
+        await Poll.UntilAsync("db has the value", () => FileText.Has(database, "<precious>"));
+
+        FileText.Flip(LogOf(site.DataDir), "<precious>");
+        FileText.Flip(database, "<precious>");
+        Assert.Contains("the key \"key\"", (await site.RunAsync("scrub", "--now")).Output, StringComparison.Ordinal);
+        await site.WaitForLogAsync("no other member has sent a sound snapshot");
+
+        var report = await site.RunAsync("trial", "report");
+        Assert.Equal(4, report.Status);
+        Assert.Matches("Backup\n +warning +The backup may lack writes", report.Output);
+        Assert.Contains("The backup may lack writes", (await site.RunAsync("doctor")).Output, StringComparison.Ordinal);
+        await site.WaitForLogAsync("all voters run etcd, which sends no snapshot on request");
+        await site.BeginAgainAsync();
+        await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
+        Assert.Equal(term, await site.ReadTermAsync());
+    }
+
+    [Fact]
+    public async Task A_damaged_learner_that_was_removed_says_that_a_rejoin_would_give_it_a_vote()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 1));
+        using var site = new TrialSite(cluster);
+        await BeginAndKillAsync(site);
+        DamageLog(site.DataDir);
+        await site.SucceedAsync("trial", "end");
+
+        site.StartLearner();
+
+        Assert.Equal(1, await site.Learner.WaitForExitAsync());
+        Assert.Contains("--rejoin. That adds a voter, while \"netcdctl trial begin\"", site.Learner.Errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -220,9 +265,11 @@ public sealed class TrialTests
         await site.KillLearnerAsync();
     }
 
+    private static string LogOf(string dataDir) => Directory.GetFiles($"{dataDir}/member/wal", "*.wal").Single();
+
     private static void DamageLog(string dataDir)
     {
-        using var log = File.OpenWrite(Directory.GetFiles($"{dataDir}/member/wal", "*.wal").Single());
+        using var log = File.OpenWrite(LogOf(dataDir));
         log.Write(Enumerable.Repeat((byte)0xFF, 64 * 1024).ToArray());
     }
 

@@ -26,6 +26,11 @@ internal static class BackupDiagnosis
                 FindingLevel.Warning, "The members do not share the backup: some cannot see what the writer uploads",
                 "Give all the same bucket, or mount the same directory on all. The backup is lost with the writer's disk.",
                 Alert.NetcdBackupApart),
+
+            // The lag counts only the writes that the writer has applied.
+            { IsLearner: true } and ({ HasLeader: false } or { HasStorageFault: true }) => new(
+                FindingLevel.Warning, "The backup may lack writes, because the learner that writes it may not apply them",
+                "The finding about that learner has the cause."),
             { BackupAgeSeconds: { } age } => new(FindingLevel.Good, $"The backup is current: its last write is {age:0} s old"),
             _ => new(FindingLevel.Warning, "The backup is just starting on the member that writes it", "Check again shortly."),
         }];

@@ -35,6 +35,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it has damaged files that it has not repaired yet; netcd only.</summary>
     public bool? IsDamaged { get; private init; }
 
+    /// <summary>Whether its disk or its files may keep it from applying writes.</summary>
+    public bool HasStorageFault => IsDiskFull == true || HasDiskFailed || IsDiskStalled == true || IsDamaged == true;
+
     /// <summary>Whether its scrub fails or does not end; netcd only.</summary>
     public bool? IsScrubOverdue { get; private init; }
 

@@ -13,7 +13,7 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 internal static class V3MemberList
 {
     /// <returns>Null if it serves no v3 API either.</returns>
-    /// <exception cref="CommandException">The list requires a login.</exception>
+    /// <exception cref="CommandException">The list requires a login, or the endpoint is a learner.</exception>
     public static async Task<SeedEndpoint?> ReadAsync(NetcdClientOptions options)
     {
         try
@@ -24,6 +24,10 @@ internal static class V3MemberList
                 [.. list.Members.Select(member => new ClusterMember(Hex(member.ID), member.Name, member.PeerURLs, member.ClientURLs))],
                 [.. list.Members.Where(member => member.IsLearner).Select(member => Hex(member.ID))],
                 new MemberSelf(Hex(list.Header.MemberId), Name: "", StartTime: ""));
+        }
+        catch (NetcdV3Exception problem) when (problem.Message == V3Errors.Learner)
+        {
+            throw ApiChoice.ErrorOf(problem, "The endpoint is a learner, which lists no members. Give the client URL of a voter.\n");
         }
         catch (NetcdV3Exception problem) when (problem.Message.StartsWith("etcdserver:", StringComparison.Ordinal))
         {

@@ -56,7 +56,7 @@ internal static class ReportCommand
     private static IEnumerable<CheckFinding> CheckLearner(TrialMember learner, MemberProbeResult probe) => probe.Metrics switch
     {
         { HasLeader: false } => [CheckFinding.Unknown($"{learner.Name} has no leader, so it gets no writes")],
-        { IsDiskFull: true } or { HasDiskFailed: true } or { IsDiskStalled: true } or { IsDamaged: true } =>
+        { HasStorageFault: true } =>
             [CheckFinding.Unknown($"{learner.Name} has a problem with its disk or its files (\"netcdctl doctor\" explains it)")],
         _ => [CheckFinding.Ok($"{learner.Name} runs netcd {probe.Netcd?.Version}, and is at revision {probe.Metrics.Revision:0}")],
     };

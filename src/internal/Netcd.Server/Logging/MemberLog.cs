@@ -732,6 +732,10 @@ internal static partial class MemberLog
             + "\"netcdctl member update {Member} --peer-urls URL\" at another member lets the repair go on")]
     public static partial void RepairMayBeUnreachable(ILogger logger, string problem, MemberId member);
 
+    [LoggerMessage(EventId = 3991, Level = LogLevel.Error,
+        Message = "repair: all voters run etcd, which sends no snapshot on request. {Advice}")]
+    public static partial void LearnerGetsNoRepair(ILogger logger, string advice);
+
     [LoggerMessage(EventId = 3986, Level = LogLevel.Error, Message = "repair: this member does not repair itself: {Reason}")]
     public static partial void RepairGivesUp(ILogger logger, string reason);
 

@@ -77,6 +77,8 @@ internal sealed record RepairFindings
 internal static class RepairTable
 {
     public const string Rejoin = "this member's data directory and its log away, and start it with --rejoin";
+    public const string ReplaceLearner = "Remove this learner, as \"netcdctl trial end\" does, move its data directory away, "
+        + "and add it again, as \"netcdctl trial begin\" does";
 
     /// <returns>The step, and the reason if a start must wait or is refused.</returns>
     public static (RepairStep Step, string? Reason) Choose(RepairFindings found) => FindRow(found) switch
@@ -104,7 +106,8 @@ internal static class RepairTable
             { IsRunning: true } => (found.NeedsState ? RepairStep.FetchState : RepairStep.Rewrite, null),
             { Peers: null, NameMismatch: { } mismatch } => (waitOrRefuse, mismatch),
             { Peers.Self.IsEmpty: true } => (waitOrRefuse,
-                $"the other members do not list it, so it was removed, or had another name or URL. To add it again, move {Rejoin}"),
+                $"the other members do not list it, so it was removed, or had another name or URL. To add it again, move {Rejoin}. "
+                + "That adds a voter, while \"netcdctl trial begin\" adds a learner"),
             { Peers.Survey.ClusterVersions: [{ Major: 2 }, ..] } => (RepairStep.Refuse, "a cluster of version 2.3 has no means for it"),
             _ when senders.Exists(peer => found.IsBegun || !(peer.Status?.CommitIndex < found.LogStart)) => (RepairStep.FetchState, null),
             _ when foreign is [var other, ..] => (RepairStep.Wait,
@@ -124,8 +127,7 @@ internal static class RepairTable
                 $"that takes every other voter, and none responds at {silent}. Start those members, or remove them from the cluster"),
             { Twin: { } url } => (RepairStep.Refuse, $"the same member already runs at {url}"),
             { Peers.IsLearnerOfEtcds: true, IsBegun: false } => (RepairStep.Refuse,
-                "that would depose the etcd leader, and stop all writes until an election. Remove this learner, as \"netcdctl trial end\" "
-                + "does, move its data directory away, and add it again, as \"netcdctl trial begin\" does"),
+                $"that would depose the etcd leader, and stop all writes until an election. {ReplaceLearner}"),
             _ => (RepairStep.FetchLog, null),
         };
     }

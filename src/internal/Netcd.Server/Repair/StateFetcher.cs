@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
+using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
@@ -13,7 +14,7 @@ namespace Netcd.Server.Repair;
 /// <remarks>Nothing is applied while it asks. After a round in vain, a member that has a <c>db</c> serves for a while.</remarks>
 internal sealed class StateFetcher(
     RaftNode node, ClusterMembership membership, IPeerTransport peers, SuccessorChoice successors, Func<bool> isReceiving,
-    MemberOptions options, ILogger logger)
+    PeerProber prober, MemberOptions options, ILogger logger)
 {
     /// <summary>The longest pause between two rounds, in election timeouts.</summary>
     private const int PauseTimeoutsMax = 64;
@@ -89,6 +90,11 @@ internal sealed class StateFetcher(
         else
         {
             MemberLog.RepairHasNoSource(logger);
+        }
+
+        if (prober.Read().IsLearnerOfEtcds)
+        {
+            MemberLog.LearnerGetsNoRepair(logger, RepairTable.ReplaceLearner);
         }
     }
 

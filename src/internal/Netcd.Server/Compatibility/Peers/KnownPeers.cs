@@ -18,6 +18,10 @@ internal sealed record KnownPeers(ClusterView Cluster, MemberId Self, IReadOnlyL
     public bool RepairOnlyAsLeaders => Others.Count(static peer => !peer.Record.IsLearner) > 1
         && Others.All(static peer => peer.ConnectedProgram is { Status: not { SendsRepairs: true } });
 
+    /// <summary>Whether this member has no vote, and every voter was an etcd when it was last probed, as in a trial.</summary>
+    public bool IsLearnerOfEtcds => Cluster.Members.GetValueOrDefault(Self) is { IsLearner: true }
+        && Others.All(static peer => peer.Record.IsLearner || peer.Program is { IsEtcd3: true });
+
     public KnownPeer? Find(Func<KnownPeer, bool> isSought) => Others.Where(isSought).Cast<KnownPeer?>().FirstOrDefault();
 
     /// <summary>Whether this member and the selected peers are a majority of the voters.</summary>

@@ -43,6 +43,8 @@ public sealed class TrialTests
         AssertRefused(await site.RunAtAsync(site.ClientUrl, "trial", "report"), "client URL of a voter");
         AssertRefused(await site.RunAtAsync(site.ClientUrl, "scrub"), "client URL of a voter");
         var doctor = (await site.RunAsync("doctor")).Output;
+        var withLearner = await site.RunAtAsync($"{site.ClientUrl},{cluster.Members[0].Options.ClientUrl}", "doctor");
+        Assert.Matches("(?s)netcd-trial is a learner, and lacks.*1 of 1 members", TrialSite.Succeeded(withLearner));
         Assert.Matches("(?s)netcd-trial is a learner, and lacks.*1 of 1 members.*Learner netcd-trial had the same .* as n1 ", doctor);
         Assert.DoesNotMatch("different versions|only the netcd|not fully checked", doctor);
 
@@ -186,13 +188,12 @@ public sealed class TrialTests
         FileText.Flip(LogOf(site.DataDir), "<precious>");
         FileText.Flip(database, "<precious>");
         Assert.Contains("the key \"key\"", (await site.RunAsync("scrub", "--now")).Output, StringComparison.Ordinal);
-        await site.WaitForLogAsync("no other member has sent a sound snapshot");
+        await site.WaitForLogAsync("all voters run etcd, which sends no snapshot on request");
 
         var report = await site.RunAsync("trial", "report");
         Assert.Equal(4, report.Status);
         Assert.Matches("Backup\n +warning +The backup may lack writes", report.Output);
         Assert.Contains("The backup may lack writes", (await site.RunAsync("doctor")).Output, StringComparison.Ordinal);
-        await site.WaitForLogAsync("all voters run etcd, which sends no snapshot on request");
         await site.BeginAgainAsync();
         await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
         Assert.Equal(term, await site.ReadTermAsync());
@@ -210,7 +211,7 @@ public sealed class TrialTests
         site.StartLearner();
 
         Assert.Equal(1, await site.Learner.WaitForExitAsync());
-        Assert.Contains("--rejoin. That adds a voter, while \"netcdctl trial begin\"", site.Learner.Errors, StringComparison.Ordinal);
+        Assert.Contains("--rejoin. That adds a voter. In a trial, run", site.Learner.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

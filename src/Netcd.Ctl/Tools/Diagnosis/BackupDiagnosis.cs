@@ -30,7 +30,7 @@ internal static class BackupDiagnosis
             // The lag counts only the writes that the writer has applied.
             { IsLearner: true } and ({ HasLeader: false } or { HasStorageFault: true }) => new(
                 FindingLevel.Warning, "The backup may lack writes, because the learner that writes it may not apply them",
-                "The finding about that learner has the cause."),
+                "The learner's log has the cause, and says what to do."),
             { BackupAgeSeconds: { } age } => new(FindingLevel.Good, $"The backup is current: its last write is {age:0} s old"),
             _ => new(FindingLevel.Warning, "The backup is just starting on the member that writes it", "Check again shortly."),
         }];

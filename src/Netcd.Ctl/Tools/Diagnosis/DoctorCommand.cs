@@ -73,6 +73,10 @@ internal static class DoctorCommand
         {
             return (null, await EndpointDiagnosis.ExplainAsync(options, endpoint, problem));
         }
+        catch (CommandException refusal) when (options.Endpoints.Count > 1 && V3MemberList.IsFromLearner(refusal))
+        {
+            return (null, new(FindingLevel.Fault, $"{endpoint.OriginalString} is a learner, which lists no members", "Give a voter too."));
+        }
     }
 
     private static Finding ForeignClusterFinding(SeedEndpoint seed) => new(

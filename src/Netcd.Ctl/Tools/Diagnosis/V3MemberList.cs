@@ -39,5 +39,8 @@ internal static class V3MemberList
         }
     }
 
+    /// <summary>Returns whether <see cref="ReadAsync"/> has failed because the endpoint is a learner.</summary>
+    public static bool IsFromLearner(CommandException refusal) => refusal.Message.EndsWith(V3Errors.Learner, StringComparison.Ordinal);
+
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 }

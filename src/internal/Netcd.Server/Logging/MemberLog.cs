@@ -733,7 +733,8 @@ internal static partial class MemberLog
     public static partial void RepairMayBeUnreachable(ILogger logger, string problem, MemberId member);
 
     [LoggerMessage(EventId = 3991, Level = LogLevel.Error,
-        Message = "repair: all voters run etcd, which sends no snapshot on request. {Advice}")]
+        Message = "repair: no other member has sent a sound snapshot. This member keeps asking. "
+            + "But all voters run etcd, which sends no snapshot on request. {Advice}")]
     public static partial void LearnerGetsNoRepair(ILogger logger, string advice);
 
     [LoggerMessage(EventId = 3986, Level = LogLevel.Error, Message = "repair: this member does not repair itself: {Reason}")]

@@ -107,7 +107,7 @@ internal static class RepairTable
             { Peers: null, NameMismatch: { } mismatch } => (waitOrRefuse, mismatch),
             { Peers.Self.IsEmpty: true } => (waitOrRefuse,
                 $"the other members do not list it, so it was removed, or had another name or URL. To add it again, move {Rejoin}. "
-                + "That adds a voter, while \"netcdctl trial begin\" adds a learner"),
+                + "That adds a voter. In a trial, run \"netcdctl trial begin\" instead"),
             { Peers.Survey.ClusterVersions: [{ Major: 2 }, ..] } => (RepairStep.Refuse, "a cluster of version 2.3 has no means for it"),
             _ when senders.Exists(peer => found.IsBegun || !(peer.Status?.CommitIndex < found.LogStart)) => (RepairStep.FetchState, null),
             _ when foreign is [var other, ..] => (RepairStep.Wait,

@@ -83,18 +83,17 @@ internal sealed class StateFetcher(
     private void ReportFailure()
     {
         var listed = membership.Current.Members.GetValueOrDefault(node.Id)?.PeerUrls ?? [];
-        if (RepairOwnerCheck.CheckUrls(options, listed) is { } problem)
+        if (prober.Read().IsLearnerOfEtcds)
+        {
+            MemberLog.LearnerGetsNoRepair(logger, RepairTable.ReplaceLearner);
+        }
+        else if (RepairOwnerCheck.CheckUrls(options, listed) is { } problem)
         {
             MemberLog.RepairMayBeUnreachable(logger, problem, node.Id);
         }
         else
         {
             MemberLog.RepairHasNoSource(logger);
-        }
-
-        if (prober.Read().IsLearnerOfEtcds)
-        {
-            MemberLog.LearnerGetsNoRepair(logger, RepairTable.ReplaceLearner);
         }
     }
 

@@ -173,7 +173,10 @@ class Member:
             expect([key for key, value in expected.items() if stored.get(key) != value], [])
 
     def ctl(self, *words: str, api: int = 3, code: int = 0, stdin: bytes = b"", **variables: str) -> str:
-        return run(NETCDCTL, f"--endpoints={self.url}", *words, code=code, stdin=stdin, variables={"ETCDCTL_API": str(api), **variables})
+        """Raises netcdctl's timeouts: on a busy machine, a TLS handshake under Wine takes longer than their defaults."""
+        timeouts = ("--timeout", "--total-timeout") if api == 2 else ("--dial-timeout", "--command-timeout")
+        flags = [f"--endpoints={self.url}", *(f"{flag}={TIMEOUT_SECONDS // 2}s" for flag in timeouts)]
+        return run(NETCDCTL, *flags, *words, code=code, stdin=stdin, variables={"ETCDCTL_API": str(api), **variables})
 
     def files(self, pattern: str) -> list[str]:
         return sorted(file.name for file in self.path.glob(f"member/{pattern}"))

@@ -87,6 +87,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
     public async Task Recover_prefers_the_backup_to_members_that_have_lost_what_it_has()
     {
         await _cluster.BootstrapAsync(["n1"]);
+        await _cluster.AwaitBackupAsync(); // A copy from before the first base knows no timeline, and cannot be compared with one.
         _cluster.Kill("n1");
         var older = await _cluster.CopyAsync(_cluster.DataOf("n1"));
         _cluster.Start("n1");

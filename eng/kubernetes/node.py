@@ -48,6 +48,11 @@ IMPORT_IMAGES = """
     kill $! && wait && rm /srv/images.tar"""
 
 
+def can_use_kvm() -> bool:
+    """Without the CPU's support, /dev/kvm may still exist, as with PVM, but Debian's kernel does not boot on it."""
+    return os.access("/dev/kvm", os.W_OK) and not {"vmx", "svm"}.isdisjoint(Path("/proc/cpuinfo").read_text().split())
+
+
 class Node:
     """Needs network and mount namespaces of its own. Logs the console in console.log, and the commands in shell.log."""
 
@@ -64,7 +69,7 @@ class Node:
         with (work / "coredns.log").open("wb") as log:
             self._dns = subprocess.Popen([KUBERNETES / "coredns"], cwd=control_plane.home, stdout=log, stderr=log)
         self._qemu = subprocess.Popen([
-            "qemu-system-x86_64", *(KVM if os.access("/dev/kvm", os.W_OK) else EMULATION), "-smp", "2", "-m", "4096", "-nodefaults",
+            "qemu-system-x86_64", *(KVM if can_use_kvm() else EMULATION), "-smp", "2", "-m", "4096", "-nodefaults",
             "-display", "none", "-serial", "file:console.log", "-monitor", "unix:monitor,server,nowait",
             "-drive", "file=disk,format=raw,if=virtio,cache=unsafe",  # A reset loses the guest's page cache, and the host never fails.
             "-netdev", "tap,id=cable,ifname=tap0,script=no,downscript=no", "-device", "virtio-net-pci,netdev=cable",

@@ -125,6 +125,21 @@ public sealed class TrialTests
         Assert.Equal(members, await site.SucceedAsync("member", "list"));
     }
 
+    /// <summary>Within one second, etcd derives the same ID for the same peer URL, and it refuses the ID of a removed member.</summary>
+    [Fact]
+    public async Task A_trial_can_begin_right_after_the_last_one_has_ended()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 1));
+        using var site = new TrialSite(cluster);
+
+        for (var round = 0; round < 4; round++)
+        {
+            Assert.Contains("Added the learner", TrialSite.Succeeded(await site.BeginAsync()), StringComparison.Ordinal);
+            var ended = await site.SucceedAsync("trial", "end", $"--peer-url={site.PeerUrl}");
+            Assert.Contains("Removed the learner", ended, StringComparison.Ordinal);
+        }
+    }
+
     [Fact]
     public async Task The_report_advises_against_a_swap_while_CORRUPT_stands()
     {

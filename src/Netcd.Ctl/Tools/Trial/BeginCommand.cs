@@ -23,8 +23,7 @@ internal static class BeginCommand
 
         """;
 
-    /// <summary>etcd adds no member until all voters have been connected for 5 s.</summary>
-    private static readonly TimeSpan UnhealthyWaitMax = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan AddWaitMax = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
     public static async Task<int> RunAsync(Invocation call, TrialCluster cluster)
@@ -100,13 +99,20 @@ internal static class BeginCommand
             {
                 return (await cluster.Client.Members.AddAsync(new MemberAddRequest { PeerURLs = { peerUrl }, IsLearner = true })).Member.ID;
             }
-            catch (NetcdV3Exception refused) when (refused.Message.Contains("unhealthy cluster", StringComparison.Ordinal)
-                && call.Clock.GetElapsedTime(startedAt) < UnhealthyWaitMax)
+            catch (NetcdV3Exception refused) when (IsTemporary(refused) && call.Clock.GetElapsedTime(startedAt) < AddWaitMax)
             {
                 await Task.Delay(RetryInterval, call.Clock);
             }
         }
     }
+
+    /// <summary>
+    /// etcd adds no member until all voters have been connected for 5 s. It derives the ID from the peer URL and the current second, and
+    /// responds "member not found" if that is the ID of a removed member.
+    /// </summary>
+    private static bool IsTemporary(NetcdV3Exception refusal) =>
+        refusal.Message.Contains("unhealthy cluster", StringComparison.Ordinal)
+        || refusal.Message.Contains("member not found", StringComparison.Ordinal);
 
     private static string? Read(string path)
     {

@@ -153,16 +153,8 @@ public sealed class RequestFuzzTests : IDisposable
             await leases.LeaseGrantAsync(new LeaseGrantRequest { ID = ValidRequests.Lease, TTL = 100_000 }, AsRoot);
         }
 
-        try
-        {
-            var added = await cluster.MemberAddAsync(new MemberAddRequest { PeerURLs = { _urls.Pick(random) }, IsLearner = true }, AsRoot);
-            return new ValidRequests(_urls, added.Member.ID, lease.Header.Revision);
-        }
-        catch (RpcException removed) when (removed.StatusCode == StatusCode.NotFound)
-        {
-            // As in etcd, the same URL within one second gives the same ID, and that one was just removed.
-            return new ValidRequests(_urls, learner: 1, lease.Header.Revision);
-        }
+        var added = await cluster.MemberAddAsync(new MemberAddRequest { PeerURLs = { _urls.Pick(random) }, IsLearner = true }, AsRoot);
+        return new ValidRequests(_urls, added.Member.ID, lease.Header.Revision);
     }
 
     private async Task DisarmAsync()

@@ -58,9 +58,8 @@ internal sealed class ChaosRun : IAsyncDisposable
             await run.InjectFaultsAsync();
             if (options.Soak > TimeSpan.Zero)
             {
-                var flat = run._levels.AssertFlatAsync(options.Soak);
-                report($"soak: {await SoakLoad.RunAsync(run._cluster, until: flat)} requests in {options.Soak.TotalSeconds} s");
-                await flat;
+                var requests = await new SoakLoad(cluster).RunAsync(() => run._levels.AssertFlatAsync(options.Soak));
+                report($"soak: {requests} requests in the warm-up and the {options.Soak.TotalSeconds} s after it");
             }
 
             await run.VerifyHistoryAsync();

@@ -8,28 +8,42 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.EndToEnd.Tests.Chaos.Load;
 
 /// <summary>A load of both APIs at full speed, on keys of its own, with watches, expiry and ever new connections.</summary>
-internal static class SoakLoad
+internal sealed class SoakLoad(ProcessCluster cluster)
 {
     private const int Clients = 8;
     private const int Keys = 5000;
     private const long FirstLease = 1_000_000_000;
 
-    /// <summary>Runs until a task ends, deletes its keys, and returns the number of requests.</summary>
-    public static async Task<int> RunAsync(ProcessCluster cluster, Task until)
+    // A member's memory grows for about this many requests, however long they take on a busy machine.
+    private const int WarmUpRequests = 200_000;
+
+    private readonly TaskCompletionSource _warmedUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _requests;
+
+    /// <summary>Warms the members up, goes on while it measures, deletes its keys, and returns the number of requests.</summary>
+    public async Task<int> RunAsync(Func<Task> measure)
     {
-        var requests = await Task.WhenAll(Enumerable.Range(0, Clients).Select(seed => WorkAsync(cluster.Members, seed, until)));
+        var measuring = MeasureAsync();
+        await Task.WhenAll(Enumerable.Range(0, Clients).Select(seed => WorkAsync(seed, until: measuring)));
+        await measuring;
         await (await cluster.Members[0].AsAsync("app")).CallAsync("kv/deleterange", AllKeys().ToJsonString());
         var deleted = await cluster.Members[0].SendAsync(RawRequest.Create("DELETE", "/v2/keys/soak?recursive=true", [], body: null));
         Assert.Equal(200, deleted.Status);
-        return requests.Sum();
+        return _requests;
+
+        async Task MeasureAsync()
+        {
+            await _warmedUp.Task;
+            await measure();
+        }
     }
 
-    private static async Task<int> WorkAsync(IReadOnlyList<ProcessMember> members, int seed, Task until)
+    private async Task WorkAsync(int seed, Task until)
     {
         var (random, isV3, requests) = (new Random(seed), seed >= Clients / 2, 0);
         while (!until.IsCompleted)
         {
-            var client = await members[random.Next(members.Count)].AsAsync("app");
+            var client = await cluster.Members[random.Next(cluster.Members.Count)].AsAsync("app");
             using var connection = await client.ConnectAsync();
             using var watch = await client.ConnectAsync();
             var v2Watch = RawRequest.Get($"/v2/keys/soak?wait=true&recursive=true{(seed % 2 == 0 ? "&stream=true" : "")}");
@@ -39,10 +53,12 @@ internal static class SoakLoad
                 var response = await connection.ExchangeAsync(
                     isV3 ? NextV3(random, seed, requests).WithHeader("Authorization", client.Token!) : NextV2(random));
                 Assert.True(response.Status is 200 or 201 or 404 or 412, $"{response.Status} {response.Body}");
+                if (Interlocked.Increment(ref _requests) == WarmUpRequests)
+                {
+                    _warmedUp.SetResult();
+                }
             }
         }
-
-        return requests;
     }
 
     private static JsonObject AllKeys() => new() { ["key"] = V3Json.Encode("/soak/"), ["range_end"] = V3Json.Encode("/soak0") };

@@ -131,12 +131,18 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
         }
     }
 
-    private static void Send(Stream stream, WatchRequest request) =>
-        stream.Process.Execute(() => stream.Requests.Writer.TryWrite(request));
+    /// <summary>A stream keeps its order, although a prolonged freeze can reorder the actions of a process.</summary>
+    private static void Send(Stream stream, WatchRequest request)
+    {
+        stream.InFlight.Enqueue(request);
+        stream.Process.Execute(() => stream.Requests.Writer.TryWrite(stream.InFlight.Dequeue()));
+    }
 
     private sealed class Stream(SimulatedProcess process)
     {
         public SimulatedProcess Process => process;
+
+        public Queue<WatchRequest> InFlight { get; } = [];
 
         public Channel<WatchRequest> Requests { get; } =
             Channel.CreateUnbounded<WatchRequest>(new UnboundedChannelOptions { AllowSynchronousContinuations = true });

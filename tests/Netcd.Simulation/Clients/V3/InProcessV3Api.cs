@@ -84,6 +84,7 @@ internal sealed class InProcessV3Api(Member member, string? user = null, V3Optio
     {
         var transport = new InMemoryTransport(requests: [], bytes => receiveAsync(WatchResponse.Parser.ParseFrom(bytes)));
         var call = new V3Call(_api.Methods.Find("/etcdserverpb.Watch/Watch")!, MetadataOf(token), transport, CancellationToken.None);
+        call.Threads = member.Threads;
         _ = CallAdmission.AdmitAsync(member, call); // As the dispatcher would. A watch waits for no turn.
         var watches = new WatchSet(member, Options, memory: null);
         var authorizer = new CallAuthorizer(member, new CallAuthenticator(member, Options, static (_, _, _) => { }));

@@ -7,7 +7,7 @@
 # Needs what eng/test.sh has built and installed, and helm or micromamba. Leaves the results in artifacts/last-release.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
-release=fb7f0528
+release=2388e6b1
 clients=(Ctl Client Client.V3)
 servers=(EndToEnd Conformance.V2 Conformance.V3 Console)
 
@@ -23,7 +23,6 @@ done
 
 # The old tests that no longer hold although nothing broke, such as those of a corrected wrong result. Each has its reason.
 corrected=(
-    Each_server_accepts_the_tokens_of_the_other_until # It demands exactly the claims of etcd, and a JWT now has one more.
 )
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}

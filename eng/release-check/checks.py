@@ -10,7 +10,7 @@ from check import EVERY_FILE, Check, Need
 TARGET = "linux-arm64" if platform.machine() == "aarch64" else "linux-x64"
 NATIVE = f"artifacts/native/{TARGET}"
 # Those with v3 before that of eng/last-release.sh.
-RELEASES = ("b245ae1", "c0695c13", "6acc161d", "e55fc8d4", "6f586e13", "6a227c01", "e47e662e")
+RELEASES = ("b245ae1", "c0695c13", "6acc161d", "e55fc8d4", "6f586e13", "6a227c01", "e47e662e", "fb7f0528")
 
 KUBERNETES = ("eng/kubernetes", "eng/capacity/connection.py", "docs/kubernetes.md")
 SERVER_TESTS = ("tests/Netcd.EndToEnd.Tests/", "tests/Netcd.Conformance.", "tests/Netcd.Console.Tests/")

@@ -483,7 +483,7 @@ public sealed class ArchiveCommandTests : IDisposable
     [InlineData("undo /registry/ --at 1h --only deployments/web", "--only needs --namespace")]
     [InlineData("undo /registry/ --namespace a --only web", "a kind and a name")]
     [InlineData("undo key --snapshot file", "cannot be combined")]
-    [InlineData("undo /registry/ --at 1h --allow-conflicts", "needs --namespace")]
+    [InlineData("undo /app --api v2 --at 1h --allow-conflicts", "cannot be combined with --api v2")]
     public async Task A_mistake_is_named(string command, string message)
     {
         _backup = ["--backup-url", _directory.Path];

@@ -2,6 +2,9 @@ using System.IO.Pipes;
 using System.Security.Cryptography;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Tests.Kubernetes;
+using Netcd.Ctl.Tools.Undo.Kubernetes;
+using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.TestKit.Files;
 using Netcd.TestKit.Fixtures;
 
 namespace Netcd.Ctl.Tests.Archive;
@@ -149,8 +152,54 @@ public sealed class UndoSourceTests : IDisposable
         Assert.Contains("give its name with --exact", output, StringComparison.Ordinal);
         await _cluster.RunAsync(exitCode: 0, ["undo", "app/leader", "--exact", .. Snapshot]);
         Assert.Equal("=n1*", await Member.ListAsync("app/leader"));
+    }
 
-        async Task<long> GrantAsync() => (await Member.V3.Leases.GrantAsync(new LeaseGrantRequest { TTL = 600 })).ID;
+    [Fact]
+    public async Task A_key_that_had_no_lease_loses_its_new_one_and_the_other_held_keys_need_the_flag_that_the_note_names()
+    {
+        await _cluster.StartAsync(SourceKind.Cluster);
+        await Member.PutAsync("app/setting", "good");
+        var revision = $"{(await Member.PutAsync("app/offer", "good", await GrantAsync())).Header.Revision}";
+        await Member.PutAsync("app/setting", "bad", await GrantAsync());
+        await Member.PutAsync("app/offer", "bad", await GrantAsync());
+        await Member.PutAsync("app/lock", "held", await GrantAsync());
+
+        var output = await UndoAsync(exitCode: 0, "--revision", revision);
+
+        Assert.Equal("lock=held* offer=bad* setting=good", await Member.ListAsync("app/"));
+        Assert.Contains("To undo all of them, add --allow-conflicts", output, StringComparison.Ordinal);
+        await UndoAsync(exitCode: 0, "--revision", revision, "--allow-conflicts");
+        Assert.Equal("offer=good* setting=good", await Member.ListAsync("app/"));
+    }
+
+    [Fact]
+    public async Task A_snapshot_is_searched_for_an_API_server_in_one_pass_however_deep_the_key_lies()
+    {
+        await _cluster.StartAsync(SourceKind.Cluster);
+        await Member.PutAsync($"/{Registry.Marker}", "outer");
+        await Member.PutAsync($"/a/{Registry.Marker}", new string('x', 100_000));
+        await _cluster.SaveSnapshotAsync();
+        await Member.DeleteAsync($"/{Registry.Marker}");
+        await Member.DeleteAsync($"/a/{Registry.Marker}");
+
+        var shallow = await FindAsync("/a/key");
+        var deep = await FindAsync("/a/b/c/d/e/f/key");
+
+        Assert.Equal("/a/", deep.Prefix);
+        Assert.InRange(deep.ReadBytes, 100_000, 2 * 100_000);
+        Assert.Equal(shallow, deep);
+
+        async Task<(string? Prefix, long ReadBytes)> FindAsync(string key)
+        {
+            var files = new MemoryFileSystem();
+            files.WriteAll("/saved.db", await File.ReadAllBytesAsync(_cluster.SnapshotFile));
+            using var source = new SnapshotSource("/saved.db", skipsHashCheck: false, files);
+            source.Open();
+            await source.MoveToAsync(UndoPoint.Of(source.LastRevision));
+            var readBytes = 0L;
+            files.OnRead = (_, _, bytes) => readBytes += bytes;
+            return ((await Registry.FindAsync(Member.V3, source, key))?.Prefix, readBytes);
+        }
     }
 
     [Fact]
@@ -237,6 +286,8 @@ public sealed class UndoSourceTests : IDisposable
 
         static (string, string, bool) Essence(KeyValue pair) => (pair.Key.ToBase64(), pair.Value.ToBase64(), pair.Lease != 0);
     }
+
+    private async Task<long> GrantAsync() => (await Member.V3.Leases.GrantAsync(new LeaseGrantRequest { TTL = 600 })).ID;
 
     private Task<string> UndoAsync(int exitCode, params string[] flags) => _cluster.RunAsync(exitCode, ["undo", "app/", .. flags]);
 }

@@ -69,7 +69,7 @@ internal static class ArchiveCommands
     {
         Arguments = "<prefix>",
         Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone. "
-            + "So is a key that is attached to another live lease, except with --exact. "
+            + "So is a key that is attached to another live lease, unless it had no lease then, or with --exact or --allow-conflicts. "
             + "With --namespace, the prefix is that of the Kubernetes API server, and nothing is deleted or overwritten.",
         IsEtcdctlCommand = false,
         Flags =
@@ -79,7 +79,9 @@ internal static class ArchiveCommands
             new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
             new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
             new(FlagKind.List, "only", "with --namespace, put back only this object, such as `deployment/web`, and what it owns"),
-            new(FlagKind.Switch, "allow-conflicts", "also put back a Kubernetes object that fails a check, such as a port in use"),
+            new(
+                FlagKind.Switch, "allow-conflicts",
+                "also put back a Kubernetes object that fails a check, such as a port in use, and keys that another lease holds"),
             new(FlagKind.Switch, "yes", "do not ask before Kubernetes objects are rewound without --namespace"),
             new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup or the snapshot does not come from"),
             new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),

@@ -56,9 +56,9 @@ internal static class UndoCommand
             throw ArchiveFlags.Error("--only needs --namespace");
         }
 
-        if (!hasNamespace && (isV2 || !isExact) && call.Flags.Switch("allow-conflicts"))
+        if (isV2 && call.Flags.Switch("allow-conflicts"))
         {
-            throw ArchiveFlags.Error("--allow-conflicts needs --namespace, or --exact with a v3 key");
+            throw ArchiveFlags.Error("--allow-conflicts cannot be combined with --api v2");
         }
 
         ArchiveCommands.RequireSourceOfApi(call);

@@ -114,7 +114,7 @@ internal sealed class UndoReport(Invocation call)
         {
             call.Console.Output.Flush();
             Note($"Note: a running program may rely on the {Pluralizer.Keys(_leasesHeld)} that another lease holds. To undo such a key "
-                + "all the same, give its name with --exact.");
+                + "all the same, give its name with --exact. To undo all of them, add --allow-conflicts.");
         }
 
         var errors = new List<string>();

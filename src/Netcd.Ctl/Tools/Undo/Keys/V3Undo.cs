@@ -18,6 +18,9 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
 
     private readonly Dictionary<ByteString, long> _startRevisions = [];
 
+    /// <summary>Whether to change even the keys that another live lease holds.</summary>
+    public required bool AllowsConflicts { get; init; }
+
     public V3KeyRange Range { get; } = isExact ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
 
     /// <summary>The keys that the cluster had at the start.</summary>
@@ -63,7 +66,9 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
                 continue;
             }
 
-            if (!isExact && present is not null && await leases.IsHeldByOtherAsync(present.Lease, wanted?.Lease ?? 0))
+            // A key that had no lease was no lock, so its present lease may be the very mistake.
+            if (!isExact && !AllowsConflicts && present is not null && wanted is not { Lease: 0 }
+                && await leases.IsHeldByOtherAsync(present.Lease, wanted?.Lease ?? 0))
             {
                 report.AddLeaseHeld(ArgumentBytes.Decode(present.Key.Span));
                 continue;

@@ -20,7 +20,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
 
     public async Task<int> RunAsync(PointInTime pointInTime, NetcdClientOptions options)
     {
-        var undo = new V3Undo(client, prefix, _isExact, _report, call.Clock);
+        var undo = new V3Undo(client, prefix, _isExact, _report, call.Clock) { AllowsConflicts = call.Flags.Switch("allow-conflicts") };
         var revision = await undo.ReadStartAsync();
         await source.OpenAsync(_report);
         await source.MoveToAsync(pointInTime, revision);

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
@@ -27,10 +26,16 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
     /// <remarks>It looks in the cluster, and then in the source, because the mistake may have deleted the marker too.</remarks>
     public static async Task<Registry?> FindAsync(NetcdV3Client client, UndoSource source, string key)
     {
-        var prefix = await FindPrefixAsync(
-                key, async marker => (await client.Keys.RangeAsync(new() { Key = marker, CountOnly = true })).Count > 0)
-            ?? await FindPrefixAsync(key, async marker => (await source.ReadAsync(KeySelection.Of(V3KeyRange.Of(marker)))).Any());
-        return prefix is null ? null : new Registry(client, new RegistryKeys(prefix));
+        ByteString[] markers =
+        [
+            .. from end in Enumerable.Range(start: 0, key.Length).Reverse() // The longest prefix wins.
+               where key[end] == '/'
+               select ByteString.CopyFrom(ArgumentBytes.Encode(key[..(end + 1)] + Marker)),
+        ];
+        var found = await UndoSource.FindFirstAsync(
+                markers, async marker => (await client.Keys.RangeAsync(new() { Key = marker, CountOnly = true })).Count > 0)
+            ?? await source.FindFirstAsync(markers);
+        return found is null ? null : new Registry(client, new RegistryKeys(ArgumentBytes.Decode(found.Span[..^Marker.Length])));
     }
 
     public static CommandException Terminating(ObjectKey space) => new(
@@ -96,25 +101,4 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
         { IsReadable: false } => throw ArchivedNamespace.Unreadable(key),
         var found => found,
     };
-
-    /// <summary>Returns the longest part of a key that ends with a slash and has the marker below it.</summary>
-    private static async Task<string?> FindPrefixAsync(string key, Func<ByteString, Task<bool>> exists)
-    {
-        for (var end = key.LastIndexOf('/'); end >= 0; end = end == 0 ? -1 : key.LastIndexOf('/', end - 1))
-        {
-            try
-            {
-                if (await exists(ByteString.CopyFrom(ArgumentBytes.Encode(key[..(end + 1)] + Marker))))
-                {
-                    return key[..(end + 1)];
-                }
-            }
-            catch (NetcdV3Exception refused) when (refused.Status == StatusCode.PermissionDenied)
-            {
-                // The user of an API server may read all of its prefix.
-            }
-        }
-
-        return null;
-    }
 }

@@ -6,8 +6,8 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.Tools.Recovery;
 using Netcd.Disk;
+using Netcd.Disk.Files;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Records;
@@ -19,9 +19,10 @@ namespace Netcd.Ctl.Tools.Undo.Sources;
 /// <summary>A file from <c>snapshot save</c>. It is ordered by revision, so each read is one pass, which keeps only its keys.</summary>
 /// <param name="path">The file.</param>
 /// <param name="skipsHashCheck">Whether to accept it without a valid checksum, as a copy of a member's database has none.</param>
-internal sealed class SnapshotSource(string path, bool skipsHashCheck) : UndoSource
+/// <param name="files">The file system.</param>
+internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSystem files) : UndoSource
 {
-    private readonly SavedSnapshot _file = SavedSnapshot.Open(path, SourceDirectory.Files);
+    private readonly SavedSnapshot _file = SavedSnapshot.Open(path, files);
 
     public override string Name => "the snapshot";
 
@@ -92,6 +93,25 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck) : UndoSou
 
     public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) =>
         Task.FromResult<IEnumerable<KeyValue>>(Read(keys, Point.Revision));
+
+    public override Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys)
+    {
+        var found = keys is [] ? [] : Replay(new KeySelection(V3KeyRange.All, IsSought), Point.Revision, static _ => { });
+        return Task.FromResult(keys.FirstOrDefault(found.ContainsKey));
+
+        bool IsSought(ReadOnlySpan<byte> stored)
+        {
+            for (var position = 0; position < keys.Count; position++)
+            {
+                if (stored.SequenceEqual(keys[position].Span))
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
 
     /// <summary>The file has only the leases of its last revision.</summary>
     public override long? TtlOf(long lease) => LeaseStore.Leases.TryFind(lease, out var saved) ? saved.TtlSeconds : null;

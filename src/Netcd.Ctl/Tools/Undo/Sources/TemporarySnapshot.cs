@@ -2,6 +2,7 @@ using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Recovery;
 
 namespace Netcd.Ctl.Tools.Undo.Sources;
 
@@ -18,7 +19,7 @@ internal sealed class TemporarySnapshot : IDisposable
         if (_source is null)
         {
             await SaveAsync(client);
-            _source = new SnapshotSource(_path, skipsHashCheck: false);
+            _source = new SnapshotSource(_path, skipsHashCheck: false, SourceDirectory.Files);
             if (!OperatingSystem.IsWindows())
             {
                 File.Delete(_path); // The open file stays readable, and is gone however the process ends.

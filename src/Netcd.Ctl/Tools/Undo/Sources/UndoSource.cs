@@ -1,8 +1,11 @@
+using Google.Protobuf;
+using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Recovery;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 
@@ -39,7 +42,8 @@ internal abstract class UndoSource : IDisposable
         try
         {
             return await UseAsync(!call.Flags.IsGiven("snapshot") ? new ClusterSource(cluster, V3KeyRange.Prefix(prefix).Key)
-                : call.Flags.Text("snapshot") is { Length: > 0 } path ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"))
+                : call.Flags.Text("snapshot") is { Length: > 0 } path
+                    ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.Files)
                 : throw ArchiveFlags.Error("--snapshot needs a file from \"netcdctl snapshot save\""));
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
@@ -99,6 +103,31 @@ internal abstract class UndoSource : IDisposable
 
     /// <summary>Returns keys in order. No compaction can take them any more, and they can be enumerated until the next move.</summary>
     public abstract Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys);
+
+    /// <summary>Returns the first of a few keys that exists; null if none does, as far as the user may see.</summary>
+    public virtual Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys) =>
+        FindFirstAsync(keys, async key => (await ReadAsync(KeySelection.Of(V3KeyRange.Of(key)))).Any());
+
+    /// <summary>The same by a request for each key.</summary>
+    public static async Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys, Func<ByteString, Task<bool>> exists)
+    {
+        foreach (var key in keys)
+        {
+            try
+            {
+                if (await exists(key))
+                {
+                    return key;
+                }
+            }
+            catch (NetcdV3Exception refused) when (refused.Status == StatusCode.PermissionDenied)
+            {
+                // The user may still read the other keys.
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Returns the seconds for which a lease was granted; null if that is unknown.</summary>
     public abstract long? TtlOf(long lease);

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs a package that stands for etcd with RHEL 8's glibc and OpenSSL release, on the default CPU of QEMU, which lacks SSE4 and AVX.
-# Then runs it where only OpenSSL 4 is installed, and installs and removes the RPM.
+# Then runs it where only OpenSSL 4 is installed, also with ML-DSA keys, and installs and removes the RPM.
 # Run "eng/package.sh rpm linux-x64-baseline" first. Needs root, micromamba, qemu-user and rpm.
 set -Eeu -o pipefail
 cd "$(dirname "$0")/.."
@@ -67,6 +67,19 @@ host=(unshare --mount bash -ec
     'for library in /usr/lib/*/libssl.so.[13]*; do mount --bind /dev/null "$library"; done; LD_LIBRARY_PATH=$0 exec "$@"'
     "$artifacts/openssl-4/lib")
 run_cluster libssl.so.4
+
+# The same with ML-DSA keys, in the form that Go writes, for the CA, the member and netcdctl.
+mkdir ml-dsa && cd ml-dsa
+request=("$artifacts/openssl-4/bin/openssl" req -quiet -x509 -newkey ML-DSA-65 -provparam ml-dsa.output_formats=seed-only -noenc -days 2)
+"${request[@]}" -keyout ca.key -out ca.pem -subj /CN=ca
+"${request[@]}" -keyout own.key -out own.pem -subj /CN=own -CA ca.pem -CAkey ca.key \
+    -addext basicConstraints=CA:false -addext subjectAltName=IP:127.0.0.1
+"${host[@]}" ../etcd --listen-client-urls https://127.0.0.1:21379 --advertise-client-urls https://127.0.0.1:21379 \
+    --cert-file own.pem --key-file own.key --trusted-ca-file ca.pem --client-cert-auth 2>n1.log &
+members=($!)
+"${host[@]}" ../etcdctl --endpoints https://127.0.0.1:21379 --dial-timeout 2m --command-timeout 2m \
+    --cacert ca.pem --cert own.pem --key own.key put key value
+cd ..
 
 # Debian has no RPM of the dependencies.
 cp -a "$artifacts/debian-root" root

@@ -91,6 +91,12 @@ internal static class CertificateFlags
 
         X509Certificate2? TryAttach(X509Certificate2 leaf)
         {
+            if (CertificateSignature.IsMLDsa(leaf.GetKeyAlgorithm()) && !TlsTrial.HasMLDsa)
+            {
+                refusal ??= $"tls: failed to parse private key ({TlsTrial.MLDsaAdvice})";
+                return null;
+            }
+
             if (ListOpenSslKeys(leaf, key) is not { } keys)
             {
                 return PrivateKeys.TryAttach(leaf, key.Blocks, SystemTls.AttachKey);
@@ -112,12 +118,13 @@ internal static class CertificateFlags
         }
     }
 
-    /// <summary>Lists the candidates for an Ed25519 or a short RSA key, which Go takes and the framework's TLS does not.</summary>
+    /// <summary>Lists the candidates for an Ed25519, ML-DSA or short RSA key, which Go takes and the framework's TLS does not.</summary>
     /// <returns>The keys in PKCS #8; null for any other kind of certificate.</returns>
     private static IEnumerable<byte[]>? ListOpenSslKeys(X509Certificate2 leaf, PemFile key) => leaf.GetKeyAlgorithm() switch
     {
         _ when !OperatingSystem.IsLinux() => null,
         Ed25519Keys.Oid => key.Blocks.Select(block => Ed25519Keys.FindSecret(block.Data)).OfType<byte[]>().Select(Ed25519Keys.ToPkcs8),
+        var oid when CertificateSignature.IsMLDsa(oid) => PrivateKeys.ListIn(key.Blocks).Select(block => block.Data).OfType<byte[]>(),
         RsaOid when leaf.GetPublicKey().Length < SentChain.RsaBitsMin / 8 =>
             PrivateKeys.TryAttach(leaf, key.Blocks)?.GetRSAPrivateKey() is { } rsa ? [rsa.ExportPkcs8PrivateKey()] : [],
         _ => null,

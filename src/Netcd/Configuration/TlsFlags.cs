@@ -8,7 +8,7 @@ internal sealed class TlsFlags
     private TlsFlags(string prefix, string others, string side)
     {
         CertFile = Text($"{prefix}cert-file", $"TLS certificate, with its intermediates, presented to {others}.");
-        KeyFile = Text($"{prefix}key-file", "Key of that certificate: RSA, ECDSA or, on Linux, Ed25519, in PEM, not encrypted.");
+        KeyFile = Text($"{prefix}key-file", "Key of that certificate: RSA, ECDSA or, on Linux, Ed25519 or ML-DSA, in PEM, not encrypted.");
         ClientCertFile = Text(
             $"{prefix}client-cert-file", $"Certificate to present when dialing a {side} port. Default: --{prefix}cert-file.");
         ClientKeyFile = Text($"{prefix}client-key-file", "Key of that certificate.");

@@ -48,7 +48,7 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
         using var shortKey = rsa is { KeySize: < SentChain.RsaBitsMin } ? certificate.GetRSAPrivateKey() : null;
         return new KeyPair(certificate, [.. found.Skip(1)])
         {
-            OpenSslKey = shortKey?.ExportPkcs8PrivateKey() ?? keys.FindEd25519Key(certificate),
+            OpenSslKey = shortKey?.ExportPkcs8PrivateKey() ?? keys.FindOpenSslKey(certificate),
         };
     }
 

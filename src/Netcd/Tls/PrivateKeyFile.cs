@@ -24,12 +24,42 @@ internal sealed class PrivateKeyFile
     }
 
     /// <summary>Returns the certificate with its key attached, or null if this file lacks that key.</summary>
-    public X509Certificate2? TryAttach(X509Certificate2 certificate) => FindEd25519Key(certificate) is not null
+    public X509Certificate2? TryAttach(X509Certificate2 certificate) => FindOpenSslKey(certificate) is not null
         ? certificate // The framework cannot attach it.
         : PrivateKeys.TryAttach(certificate, _keys, SystemTls.AttachKey);
 
-    /// <summary>Returns the certificate's key in PKCS #8, if it is Ed25519 and this system's TLS can use it.</summary>
-    public byte[]? FindEd25519Key(X509Certificate2 certificate)
+    /// <summary>Returns the certificate's key in PKCS #8, if it is Ed25519 or ML-DSA and this system's TLS can use it.</summary>
+    public byte[]? FindOpenSslKey(X509Certificate2 certificate) => CertificateSignature.IsMLDsa(certificate.GetKeyAlgorithm())
+        ? FindMLDsaKey(certificate)
+        : FindEd25519Key(certificate);
+
+    /// <summary>Returns the first usable key.</summary>
+    /// <exception cref="TlsFileException">There is none.</exception>
+    public AsymmetricAlgorithm ImportFirst() => _keys.Select(PrivateKeys.TryImport).FirstOrDefault(static key => key is not null)
+        ?? throw ExplainUnreadable() ?? CreateError("failed to parse private key", "give an RSA or ECDSA key");
+
+    /// <summary>Returns the secret of the first Ed25519 key.</summary>
+    /// <exception cref="TlsFileException">There is none.</exception>
+    public byte[] ReadEd25519Secret() => _keys.Select(static block => Ed25519Keys.FindSecret(block.Data)).OfType<byte[]>().FirstOrDefault()
+        ?? throw ExplainUnreadable() ?? CreateError("it holds no Ed25519 key", "create one: openssl genpkey -algorithm ed25519");
+
+    /// <summary>Creates the exception that explains why no key matches the certificate.</summary>
+    public TlsFileException ExplainMismatch(X509Certificate2 certificate, string certFile)
+    {
+        var isMLDsa = CertificateSignature.IsMLDsa(certificate.GetKeyAlgorithm());
+        return ExplainUnreadable()
+            ?? (isMLDsa && !TlsTrial.HasMLDsa ? CreateError("tls: failed to parse private key", TlsTrial.MLDsaAdvice)
+            : isMLDsa || _keys.Any(IsKey)
+                ? CreateError("tls: private key does not match public key", $"give the key that {certFile} was made for")
+            : CreateError(
+                "tls: failed to parse private key",
+                $"give an RSA or ECDSA key; the certificate has one of {certificate.PublicKey.Oid.FriendlyName}"));
+    }
+
+    private byte[]? FindMLDsaKey(X509Certificate2 certificate) => _keys.Select(static block => block.Data).OfType<byte[]>()
+        .FirstOrDefault(key => TlsTrial.HasMLDsa && TlsTrial.FindLoadProblem(new TlsIdentity(certificate, intermediates: [], key)) is null);
+
+    private byte[]? FindEd25519Key(X509Certificate2 certificate)
     {
         var publicKey = new byte[Ed25519Keys.KeyBytes];
         foreach (var secret in certificate.GetKeyAlgorithm() == Ed25519Keys.Oid ? _keys.Select(FindEd25519Secret).OfType<byte[]>() : [])
@@ -43,23 +73,6 @@ internal sealed class PrivateKeyFile
 
         return null;
     }
-
-    /// <summary>Returns the first usable key.</summary>
-    /// <exception cref="TlsFileException">There is none.</exception>
-    public AsymmetricAlgorithm ImportFirst() => _keys.Select(PrivateKeys.TryImport).FirstOrDefault(static key => key is not null)
-        ?? throw ExplainUnreadable() ?? CreateError("failed to parse private key", "give an RSA or ECDSA key");
-
-    /// <summary>Returns the secret of the first Ed25519 key.</summary>
-    /// <exception cref="TlsFileException">There is none.</exception>
-    public byte[] ReadEd25519Secret() => _keys.Select(static block => Ed25519Keys.FindSecret(block.Data)).OfType<byte[]>().FirstOrDefault()
-        ?? throw ExplainUnreadable() ?? CreateError("it holds no Ed25519 key", "create one: openssl genpkey -algorithm ed25519");
-
-    /// <summary>Creates the exception that explains why no key matches the certificate.</summary>
-    public TlsFileException ExplainMismatch(X509Certificate2 certificate, string certFile) => ExplainUnreadable() ?? (_keys.Any(IsKey)
-        ? CreateError("tls: private key does not match public key", $"give the key that {certFile} was made for")
-        : CreateError(
-            "tls: failed to parse private key",
-            $"give an RSA or ECDSA key; the certificate has one of {certificate.PublicKey.Oid.FriendlyName}"));
 
     private TlsFileException? ExplainUnreadable() =>
         WrongFileDiagnosis.DiagnoseKeys(_blocks, _file) is var (reason, advice) ? CreateError(reason, advice)

@@ -3,10 +3,15 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Netcd.Configuration;
+using Netcd.Platform.Tls;
 using Netcd.SharedSource.X509;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
+using Netcd.Tests.Tls.Chains;
 using Netcd.Tls;
+using Org.BouncyCastle.Crypto.Generators;
+using Org.BouncyCastle.Crypto.Parameters;
+using Org.BouncyCastle.Security;
 
 namespace Netcd.Tests.Tls;
 
@@ -85,6 +90,25 @@ public sealed class SavedFileTests : IDisposable
         ChildProcess.Succeed(openssl, "pkey", "-in", pem, "-outform", "der", "-out", _tls.Good.KeyFile);
 
         Assert.Empty(Problems());
+    }
+
+    /// <summary><c>eng/old-linux.sh</c> serves with such a key, where this system's OpenSSL cannot.</summary>
+    [Fact]
+    public void An_ML_DSA_key_and_signature_work_where_OpenSSL_has_them_and_otherwise_the_error_says_so()
+    {
+        var generator = new MLDsaKeyPairGenerator();
+        generator.Init(new MLDsaKeyGenerationParameters(new SecureRandom(), MLDsaParameters.ml_dsa_65));
+        var own = new CertificateDraft("me") { Key = generator.GenerateKeyPair() };
+        using var certificate = X509Certificate2.CreateFromPem(own.Pem);
+        using var other = X509Certificate2.CreateFromPem(new CertificateDraft("me") { Key = generator.GenerateKeyPair() }.Pem);
+        File.WriteAllText(_tls.Good.CertFile, own.Pem);
+        File.WriteAllText(_tls.Good.KeyFile, own.KeyPem);
+
+        Assert.Matches(TlsTrial.HasMLDsa ? "^$" : "ML-DSA key, which needs Linux with OpenSSL 3.5", string.Concat(Problems()));
+        Assert.Equal(MLDsa.IsSupported, CertificateSignature.IsBy(certificate, certificate, ed25519: null));
+        Assert.False(CertificateSignature.IsBy(certificate, other, ed25519: null));
+        File.WriteAllText(_tls.Good.CertFile, other.ExportCertificatePem());
+        Assert.Matches(TlsTrial.HasMLDsa ? "does not match" : "OpenSSL 3.5", Assert.Single(Problems()));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed class TlsIdentity
     public TlsIdentity(SslStreamCertificateContext context) =>
         (Certificate, Intermediates, Context) = (context.TargetCertificate, context.IntermediateCertificates, context);
 
-    /// <summary>For a key in PKCS #8 that only OpenSSL takes: Ed25519, or RSA of fewer than 2048 bits.</summary>
+    /// <summary>For a key in PKCS #8 that only OpenSSL takes: Ed25519, ML-DSA, or RSA of fewer than 2048 bits.</summary>
     public TlsIdentity(X509Certificate2 certificate, IReadOnlyList<X509Certificate2> intermediates, byte[] key) =>
         (Certificate, Intermediates, Key) = (certificate, intermediates, key);
 

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Platform.Tls;
@@ -7,8 +8,14 @@ namespace Netcd.Platform.Tls;
 /// <summary>Tries a certificate and its key with OpenSSL before connections depend on them. Other systems report nothing.</summary>
 public static class TlsTrial
 {
+    public const string MLDsaAdvice =
+        "the certificate has an ML-DSA key, which needs Linux with OpenSSL 3.5 or later: upgrade OpenSSL, or give an RSA or ECDSA key";
+
     /// <summary>Enough for TLS 1.2, and for TLS 1.3 with a second hello.</summary>
     private const int RoundTripsMax = 4;
+
+    /// <summary>Whether this side's own key may be ML-DSA.</summary>
+    public static bool HasMLDsa => OperatingSystem.IsLinux() && MLDsa.IsSupported;
 
     /// <summary>Returns why OpenSSL does not take them, or null.</summary>
     public static string? FindLoadProblem(TlsIdentity own) =>

@@ -15,6 +15,9 @@ internal static class CertificateSignature
     private const string RsaPss = Rsa + "10";
     private const string Ecdsa = "1.2.840.10045.4.";
     private const string Ed25519 = "1.3.101.112";
+    private const string MLDsa44 = "2.16.840.1.101.3.4.3.17";
+    private const string MLDsa65 = "2.16.840.1.101.3.4.3.18";
+    private const string MLDsa87 = "2.16.840.1.101.3.4.3.19";
     private const string DsaWithSha1 = "1.2.840.10040.4.3";
     private const string OldRsaWithSha1 = "1.3.14.3.2.29";
     private const string Sha1 = "1.3.14.3.2.26";
@@ -30,6 +33,9 @@ internal static class CertificateSignature
     public static bool IsWeak(X509Certificate2 certificate) =>
         Split(certificate).Hash is Rsa + "2" or Rsa + "3" or Rsa + "4" or Rsa + "5" or Ecdsa + "1" or DsaWithSha1 or Sha1 or OldRsaWithSha1;
 
+    /// <summary>Whether an OID is that of ML-DSA, whose keys and signatures share theirs (RFC 9881 §2).</summary>
+    public static bool IsMLDsa(string algorithm) => algorithm is MLDsa44 or MLDsa65 or MLDsa87;
+
     /// <summary>Whether the issuer's key has made it. Without <paramref name="ed25519"/>, no such key has.</summary>
     public static bool IsBy(X509Certificate2 certificate, X509Certificate2 issuer, Ed25519Verifier? ed25519)
     {
@@ -38,6 +44,13 @@ internal static class CertificateSignature
         {
             return issuer.GetKeyAlgorithm() == Ed25519 && ed25519 is not null && ed25519(issuer.GetPublicKey(), data.ToArray(), signature);
         }
+
+#if NET10_0_OR_GREATER
+        if (IsMLDsa(algorithm))
+        {
+            return issuer.GetKeyAlgorithm() == algorithm && VerifyMLDsa(algorithm, issuer.GetPublicKey(), data.Span, signature);
+        }
+#endif
 
         if (HashOf(hashOid) is not { } hash)
         {
@@ -60,6 +73,20 @@ internal static class CertificateSignature
             return false;
         }
     }
+
+#if NET10_0_OR_GREATER
+    private static bool VerifyMLDsa(string oid, byte[] publicKey, ReadOnlySpan<byte> data, byte[] signature)
+    {
+        var algorithm = oid == MLDsa44 ? MLDsaAlgorithm.MLDsa44 : oid == MLDsa65 ? MLDsaAlgorithm.MLDsa65 : MLDsaAlgorithm.MLDsa87;
+        if (!MLDsa.IsSupported || publicKey.Length != algorithm.PublicKeySizeInBytes)
+        {
+            return false;
+        }
+
+        using var key = MLDsa.ImportMLDsaPublicKey(algorithm, publicKey);
+        return key.VerifyData(data, signature);
+    }
+#endif
 
     private static HashAlgorithmName? HashOf(string oid) => oid switch
     {

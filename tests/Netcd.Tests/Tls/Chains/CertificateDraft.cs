@@ -96,6 +96,7 @@ internal sealed class CertificateDraft(string name)
             {
                 RsaKeyParameters => UsesPss ? $"{Hash}withRSAandMGF1" : $"{Hash}withRSA",
                 ECKeyParameters => $"{Hash}withECDSA",
+                MLDsaPrivateKeyParameters key => key.Parameters.Name,
                 _ => "Ed25519",
             },
             issuer.Key.Private);

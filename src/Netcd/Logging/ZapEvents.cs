@@ -30,6 +30,9 @@ internal static class ZapEvents
         [2001] = new("removed remote peer", Self, ("removed-remote-peer-id", "Member")),
         [2010] = new("peer became active", ("peer-id", "Member")),
         [2011] = new("peer became inactive (message send to peer failed)", ("peer-id", "Member")),
+        [2013] = new(
+            "request sent was ignored due to cluster ID mismatch", Peer, ("remote-peer-cluster-id", "RemoteCluster"),
+            ("local-member-cluster-id", "LocalCluster")),
         [2020] = new("established TCP streaming connection with remote peer", ("stream-{End}-type", "Source"), Self, Peer),
         [2021] = new("lost TCP streaming connection with remote peer", ("stream-{End}-type", "Source"), Self, Peer),
         [2022] = new("closed TCP streaming connection with remote peer", ("stream-writer-type", "Source"), Peer),

@@ -30,6 +30,11 @@ internal static partial class TransportLog
     public static partial void Failed(
         ILogger logger, string action, MemberId member, string source, string reason, SuppressedLines held);
 
+    /// <summary>Supervisors look for its level and its message in the structured log.</summary>
+    [LoggerMessage(EventId = 2013, Level = LogLevel.Error,
+        Message = "request sent was ignored due to cluster ID mismatch (remote[{Member}]={RemoteCluster}, local={LocalCluster})")]
+    public static partial void ClusterIdMismatch(ILogger logger, MemberId member, string remoteCluster, string localCluster);
+
     [LoggerMessage(EventId = 2020, Level = LogLevel.Information,
         Message = "established a TCP streaming connection with peer {Member} ({Source} {End}){Held}")]
     public static partial void Established(

@@ -49,9 +49,12 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
     }
 
     [Theory]
-    [InlineData("capnslog")]
-    [InlineData("zap")]
-    public async Task A_member_of_another_cluster_logs_the_error_that_scripts_wait_for(string logger)
+    [InlineData("capnslog", @" E \| .*request sent was ignored due to cluster ID mismatch")]
+    [InlineData(
+        "zap",
+        """\{"level":"error",.*"msg":"request sent was ignored due to cluster ID mismatch","remote-peer-id":"\w+","""
+            + """.remote-peer-cluster-id":"\w+","local-member-cluster-id":"\w+""")]
+    public async Task A_member_of_another_cluster_logs_the_error_that_scripts_wait_for(string logger, string entry)
     {
         using var cluster = ProcessCluster.Create(ProcessClusterOptions.Of(TestServers.Netcd, members: 2) with
         {
@@ -62,6 +65,8 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
         cluster.Members[1].Launch();
 
         await cluster.Members[1].WaitForLogAsync("\"error\":\"cluster ID mismatch\"");
+        await cluster.Members[1].WaitForLogAsync("request sent was ignored due to cluster ID mismatch");
+        Assert.Matches(entry, cluster.Members[1].Log);
     }
 
     [Fact]

@@ -72,6 +72,11 @@ internal sealed class PeerContext(MemberId member, UrlPicker urls, LocalMember l
 
         var text = failure.ToString();
         LogThrottled($"{action} {failure.Cause}", suppressed => TransportLog.Failed(Logger, action, member, source, text, suppressed));
+        if (failure.Clusters is var (remoteCluster, localCluster))
+        {
+            LogThrottled("other cluster", _ => TransportLog.ClusterIdMismatch(Logger, member, remoteCluster, localCluster));
+        }
+
         if (wasActive)
         {
             Traffic.CountDisconnect();

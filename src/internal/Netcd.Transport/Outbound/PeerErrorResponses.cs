@@ -81,7 +81,10 @@ internal static class PeerErrorResponses
                     "request sent was ignored (cluster ID mismatch: "
                         + $"remote[{member}]={theirCluster}, local={local.ClusterId})",
                     "the two belong to different clusters: correct the peer URL, or empty the data directory of the one"
-                        + " that was started with a wrong --initial-cluster or --initial-cluster-token");
+                        + " that was started with a wrong --initial-cluster or --initial-cluster-token")
+                {
+                    Clusters = (theirCluster ?? "", $"{local.ClusterId}"),
+                };
             case "to field mismatch":
                 return new PeerFailure(
                     "address",

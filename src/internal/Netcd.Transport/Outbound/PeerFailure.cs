@@ -12,5 +12,8 @@ internal sealed record PeerFailure(string Cause, string Reason, string? Advice)
     /// <summary>The cause when the peer knows another process with this member's ID.</summary>
     public const string Duplicate = "duplicate";
 
+    /// <summary>The IDs of both clusters, if the peer belongs to another one.</summary>
+    public (string Remote, string Local)? Clusters { get; init; }
+
     public override string ToString() => Advice is null ? Reason : $"{Reason}; {Advice}";
 }

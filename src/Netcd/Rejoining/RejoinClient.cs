@@ -21,10 +21,13 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
 
     private readonly HostUrl _url;
+    private readonly IPeerTls _tls;
     private readonly LoginFile? _login;
+    private readonly TimeSpan _silenceTimeout;
     private readonly V2RejoinClient _v2;
     private IMembersApi _api;
     private bool _lacksLeader;
+    private bool _isV3Denied;
 
     /// <param name="url">A member's client URL.</param>
     /// <param name="tls">The TLS settings for an https URL.</param>
@@ -33,7 +36,9 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     public RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login, TimeSpan electionTimeout)
     {
         _url = url;
+        _tls = tls;
         _login = login;
+        _silenceTimeout = PeerTimeouts.Extend(TimeSpan.FromSeconds(5), electionTimeout); // As for a connection between peers.
         _v2 = new V2RejoinClient(url, tls, login, TimeoutFor(electionTimeout));
         _api = new V3RejoinClient(url, tls, login, TimeoutFor(electionTimeout));
     }
@@ -47,11 +52,11 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
         CallAsync(api => api.ListAsync(cancellationToken), cancellationToken);
 
     public Task<string?> AddAsync(IEnumerable<string> peerUrls, bool asStandby, CancellationToken cancellationToken) =>
-        CallAsync(api => api.AddAsync(peerUrls, asStandby, cancellationToken), cancellationToken);
+        ChangeAsync(api => api.AddAsync(peerUrls, asStandby, cancellationToken), cancellationToken);
 
     public Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken) => _lacksLeader
         ? Task.FromResult<string?>($"{_url} has no leader") // The list came from v2, which does not show whether this is a standby.
-        : CallAsync(api => api.RemoveAsync(member, cancellationToken), cancellationToken);
+        : ChangeAsync(api => api.RemoveAsync(member, cancellationToken), cancellationToken);
 
     /// <summary>Makes a linearizable read. Returns the reason to retry if it fails for lack of a quorum, otherwise null.</summary>
     public async Task<string?> CheckQuorumAsync(CancellationToken cancellationToken) => await CallAsync(
@@ -62,9 +67,15 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     /// <remarks>This process responds at none of them, since it does not serve yet.</remarks>
     public async Task<bool> IsRunningAsync(RemoteMember member, IClusterInquiry inquiry, CancellationToken cancellationToken)
     {
-        if (await _v2.IsRunningAsync(member.Id, cancellationToken) is { } isConnected)
+        var view = await _v2.ReadViewAsync(member.Id, cancellationToken);
+        if (view == PeerView.RunningOrHung)
         {
-            return isConnected;
+            return (await Task.WhenAll(member.PeerUrls.Select(url => IsSilentAsync(url, cancellationToken)))).Contains(false);
+        }
+
+        if (view != PeerView.Unknown)
+        {
+            return view == PeerView.Running;
         }
 
         var lists = await Task.WhenAll(member.PeerUrls.Select(url => inquiry.GetMembersAsync(url, ProbeTimeout, cancellationToken)));
@@ -72,6 +83,25 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     }
 
     public void Dispose() => _v2.Dispose();
+
+    /// <summary>A refused handshake is a sign of life too: a copy of a member's certificate may not work from this machine.</summary>
+    private async Task<bool> IsSilentAsync(string peerUrl, CancellationToken cancellationToken)
+    {
+        if (!HostUrl.TryParse(peerUrl, out var url, out _) || url.Scheme is not ("http" or "https"))
+        {
+            return false;
+        }
+
+        using var peer = new V2RejoinClient(url, _tls, login: null, _silenceTimeout);
+        return await peer.PingAsync(cancellationToken) is not null;
+    }
+
+    /// <summary>An etcd member with v3 users refuses a change over v2 with a bare 500, so the reason is what v3 has said.</summary>
+    private async Task<string?> ChangeAsync(Func<IMembersApi, Task<string?>> change, CancellationToken cancellationToken)
+    {
+        var reason = await CallAsync(change, cancellationToken);
+        return reason is not null && _isV3Denied ? $"{reason}, and v3 has refused the request {LoginFile.AdviceFor(_login)}" : reason;
+    }
 
     private async Task<T> CallAsync<T>(Func<IMembersApi, Task<T>> call, CancellationToken cancellationToken)
     {
@@ -96,6 +126,7 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
                     : $"--rejoin: {_url} serves no v2 API, and v3 failed: {failure.Message}; is it a client URL? ({UrlAdvice})");
             }
 
+            _isV3Denied = V3RejoinClient.IsDenied(failure);
             return await call(_api = _v2);
         }
     }

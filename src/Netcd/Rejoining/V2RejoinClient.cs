@@ -63,29 +63,31 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         }
     }
 
-    /// <summary>Returns whether the responding member has this ID, or is connected to it. Null if it serves no metrics.</summary>
-    /// <remarks>etcd 3.4 and later report both in their metrics, as netcd does, also without v2 and without a login.</remarks>
-    public async Task<bool?> IsRunningAsync(MemberId member, CancellationToken cancellationToken)
+    /// <summary>Returns what the responding member knows of a member.</summary>
+    /// <remarks>etcd 3.4 and later report that in their metrics, as netcd does, also without v2 and without a login.</remarks>
+    public async Task<PeerView> ReadViewAsync(MemberId member, CancellationToken cancellationToken)
     {
         try
         {
             var metrics = await _http.GetStringAsync(new Uri("/metrics", UriKind.Relative), cancellationToken);
             if (!metrics.Contains("etcd_server_id{", StringComparison.Ordinal))
             {
-                return null; // etcd 2.3
+                return PeerView.Unknown; // etcd 2.3
             }
 
-            return metrics.Split('\n').Select(static line => line.Split('"')).Any(parts => parts switch
+            var isNetcd = metrics.Contains("\nnetcd_", StringComparison.Ordinal);
+            return metrics.Split('\n').Max(line => line.Split('"') switch
             {
-                ["etcd_server_id{server_id=", var self, "} 1"] => self == $"{member}",
-                ["etcd_network_active_peers{Local=", _, ",Remote=", var peer, "} 1"] => peer == $"{member}",
-                _ => false,
+                ["etcd_server_id{server_id=", var self, "} 1"] when self == $"{member}" => PeerView.Running,
+                ["etcd_network_active_peers{Local=", _, ",Remote=", var peer, "} 1"] when peer == $"{member}" =>
+                    isNetcd ? PeerView.Running : PeerView.RunningOrHung,
+                _ => PeerView.Disconnected,
             });
         }
         catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return null;
+            return PeerView.Unknown;
         }
     }
 
@@ -98,11 +100,19 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
     }
 
     /// <summary>Returns whether a quorum read ends in a server error, as it does without a quorum.</summary>
+    /// <remarks>v3's root may change a netcd's members, but not read its v2 keys. The probe makes such a read without a login.</remarks>
     /// <exception cref="MemberStartException">There is no response.</exception>
     public async Task<bool> LacksQuorumAsync(CancellationToken cancellationToken)
     {
-        using var response = await SendAsync(HttpMethod.Get, $"/v2/keys/{QuorumKey}?quorum=true", content: null, cancellationToken);
-        return response.StatusCode >= HttpStatusCode.InternalServerError;
+        var status = await ReadStatusAsync($"/v2/keys/{QuorumKey}?quorum=true");
+        return (status == HttpStatusCode.Unauthorized ? await ReadStatusAsync("/readyz/linearizable_read") : status)
+            >= HttpStatusCode.InternalServerError;
+
+        async Task<HttpStatusCode> ReadStatusAsync(string path)
+        {
+            using var response = await ExchangeAsync(HttpMethod.Get, path, content: null, cancellationToken);
+            return response.StatusCode;
+        }
     }
 
     public async Task<RemoteCluster> ListAsync(CancellationToken cancellationToken)
@@ -147,11 +157,17 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
     private async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string path, HttpContent? content, CancellationToken cancellationToken)
     {
+        var response = await ExchangeAsync(method, path, content, cancellationToken);
+        return response.StatusCode == HttpStatusCode.Unauthorized ? throw Unauthorized() : response;
+    }
+
+    private async Task<HttpResponseMessage> ExchangeAsync(
+        HttpMethod method, string path, HttpContent? content, CancellationToken cancellationToken)
+    {
         using var request = new HttpRequestMessage(method, path) { Content = content };
         try
         {
-            var response = await _http.SendAsync(request, cancellationToken);
-            return response.StatusCode == HttpStatusCode.Unauthorized ? throw Unauthorized() : response;
+            return await _http.SendAsync(request, cancellationToken);
         }
         catch (HttpRequestException failure)
         {

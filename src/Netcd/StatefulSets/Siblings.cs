@@ -41,7 +41,7 @@ internal sealed class Siblings(
         {
             // An outdated list could show this pod's former self as never started, and the pod would take its ID without its votes.
             var cluster = new V3RejoinClient(url, clientTls, login, requestTimeout) { IsLinearizable = true };
-            var rejoiner = new MemberRejoiner(cluster, options, files, TimeProvider.System, logger) { IsPod = true };
+            var rejoiner = MemberRejoiner.ForPod(cluster, options, files, TimeProvider.System, logger);
             return new Placement.Start(options.Forcing, await rejoiner.PrepareAsync(timeout.Token));
         }
         catch (NetcdV3Exception failure)

@@ -48,6 +48,36 @@ public sealed class MemberIdentityAdviceTests : IDisposable
 
     [Theory]
     [InlineData(true)]
+    [InlineData(false)] // The operator has only emptied the directory.
+    public async Task A_rejoin_with_a_corrected_peer_URL_names_the_learner_to_remove(bool keepsDirectory)
+    {
+        await _cluster.BootstrapAsync(Three);
+        var old = await WipeAsync("n3");
+        var typed = _cluster.PeerUrlOf("n4");
+        _cluster.SetRejoin("n3", _cluster.UrlOf("n1"));
+        _cluster.Start("n3", $"--initial-advertise-peer-urls={typed}", $"--initial-cluster=n3={typed}");
+        await _cluster.AwaitLogAsync("n3", "elected leader");
+        _cluster.Kill("n3");
+        if (!keepsDirectory)
+        {
+            _cluster.MoveAway(_cluster.DataOf("n3"));
+        }
+
+        _cluster.Start("n3");
+        var command = (await _cluster.AwaitLogAsync("n3", $@"learner \w+ at {typed}.*ETCDCTL_API=3 netcdctl (member remove \w+)"))[0];
+        await _cluster.UntilAsync("n1", command, "removed");
+        if (keepsDirectory)
+        {
+            _cluster.Kill("n3");
+            _cluster.MoveAway(_cluster.DataOf("n3"));
+            _cluster.Start("n3");
+        }
+
+        Assert.DoesNotContain(typed, await AwaitVoterAsync("n3", other: old), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
     [InlineData(false)] // The client URL of --rejoin then serves no metrics.
     public async Task A_copy_of_the_flags_of_a_running_member_removes_nobody_and_joins_with_its_own(bool servesHttp)
     {

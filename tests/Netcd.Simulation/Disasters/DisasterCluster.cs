@@ -172,7 +172,13 @@ internal sealed class DisasterCluster : ISimulatedCluster
     {
         var process = new SimulatedProcess(Timeline, _random.Fork(), static () => { });
         var time = new ProcessClock(Timeline, host.Clock, process);
-        var rejoiner = new MemberRejoiner(new SimulatedRejoin(through, process), host.Options, host.Files, time, NullLogger.Instance);
+        var client = new SimulatedRejoin(through, process);
+        var rejoiner = new MemberRejoiner(client, host.Options, host.Files, time, NullLogger.Instance)
+        {
+            IsRunningAsync = (member, _) =>
+                Task.FromResult(Hosts.Exists(other => other.Member?.Id == member.Id && other.Process is { IsFrozen: false })),
+            CheckQuorumAsync = client.CheckQuorumAsync,
+        };
         process.Spawn(async () =>
         {
             try

@@ -41,7 +41,7 @@ internal sealed class SimulatedPod(List<Host> hosts, Host self, SimulatedProcess
         var cluster = new SimulatedRejoin(hosts.Single(host => host.Options.AdvertiseClientUrls.Contains(clientUrl)), process);
         try
         {
-            var rejoiner = new MemberRejoiner(cluster, _options, self.Files, time, NullLogger.Instance) { IsPod = true };
+            var rejoiner = MemberRejoiner.ForPod(cluster, _options, self.Files, time, NullLogger.Instance);
             return new Placement.Start(_options.Forcing, await rejoiner.PrepareAsync(cancellationToken));
         }
         catch (MemberStartException failure)

@@ -30,6 +30,9 @@ internal sealed class SimulatedRejoin(Host target, SimulatedProcess caller) : IR
         async serving => !serving.Cluster.Members.ContainsKey(member)
             || await serving.Changes.RemoveAsync(member, isForced: false, cancellationToken) is MembershipResult.Done);
 
+    public Task<string?> CheckQuorumAsync(CancellationToken cancellationToken) =>
+        CallAsync(async member => await member.Proposals.ConfirmLeadershipAsync(cancellationToken) is null);
+
     private Task<string?> CallAsync(Func<Member, Task<bool>> change)
     {
         var response = new TaskCompletionSource<string?>();

@@ -134,6 +134,54 @@ public sealed class StartTests
         cluster.Await("it to catch up", () => DisasterCluster.Has(cluster.Hosts[2].ServingMember, "new3"));
     }
 
+    [Fact]
+    public void A_standby_that_has_lost_its_directory_rejoins_without_an_election()
+    {
+        var cluster = Boot(Current, Current, Current, Wiped);
+        Start(cluster, 0, 1, 2);
+        var term = cluster.Leader.Progress.Term;
+
+        cluster.StartRejoining(cluster.Hosts[3], through: cluster.Hosts[0]);
+
+        cluster.Await("it to catch up", () => DisasterCluster.Has(cluster.Hosts[3].ServingMember, "new3"));
+        cluster.Pass(seconds: 10);
+        Assert.Equal((term, true), (cluster.Leader.Progress.Term, cluster.Hosts[3].Member?.IsLearner));
+    }
+
+    [Theory]
+    [InlineData(true, -5)] // It runs all the time.
+    [InlineData(false, 0)] // Its start restores the quorum.
+    [InlineData(true, 2)] // After a power cut, it boots a little later than the others.
+    public void A_rejoin_with_copied_flags_removes_nobody(bool hasQuorumWithout, double secondsAfterQuorum)
+    {
+        var cluster = Boot(Current, Current, Current, Wiped);
+        var original = cluster.Hosts[2];
+        var copy = cluster.Hosts[3];
+        copy.Options = original.Options;
+        Start(cluster, secondsAfterQuorum < 0 ? [0, 1, 2] : [0]);
+
+        cluster.StartRejoining(copy, through: cluster.Hosts[0]);
+        cluster.Pass(seconds: 20);
+        if (secondsAfterQuorum >= 0)
+        {
+            if (hasQuorumWithout)
+            {
+                cluster.Hosts[1].Start();
+                cluster.Await("a quorum", () => cluster.FindLeader() is not null);
+                cluster.Pass(secondsAfterQuorum);
+            }
+
+            original.Start();
+        }
+
+        cluster.Pass(seconds: 30);
+        cluster.Write("later");
+
+        cluster.Await("the original to have the write", () => DisasterCluster.Has(original.ServingMember, "later"));
+        Assert.Empty(cluster.Leader.Cluster.Removed);
+        Assert.Null(copy.Member);
+    }
+
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 3)]

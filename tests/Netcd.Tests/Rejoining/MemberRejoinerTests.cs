@@ -195,6 +195,24 @@ public sealed class MemberRejoinerTests : IDisposable
     }
 
     [Theory]
+    [InlineData(0, false)]
+    [InlineData(3, true)]
+    public async Task A_refused_addition_names_recover_only_without_a_quorum(int checksWithoutQuorum, bool isNamed)
+    {
+        _cluster.RejectionsLeft = 1;
+        var rejoiner = new MemberRejoiner(_cluster, CreateOptions(), new PhysicalFileSystem(), new AutoAdvancingClock(), _log)
+        {
+            CheckQuorumAsync = _ => Task.FromResult(checksWithoutQuorum-- > 0 ? "no leader" : null),
+            IsRunningAsync = static (_, _) => Task.FromResult(false),
+        };
+
+        await rejoiner.PrepareAsync(CancellationToken.None);
+
+        Assert.Contains(_log.Lines, static line => line.Contains("waiting, since another one is waited for"));
+        Assert.Equal(isNamed, _log.Lines.Any(static line => line.Contains("recover")));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_member_whose_log_is_not_mounted_is_not_replaced(bool isListed)
@@ -473,6 +491,7 @@ public sealed class MemberRejoinerTests : IDisposable
         new(_cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), _log)
         {
             IsRunningAsync = (_, _) => Task.FromResult(_cluster.RunningChecksLeft-- > 0),
+            CheckQuorumAsync = static _ => Task.FromResult<string?>(null),
         };
 
     private sealed class FakeCluster : IRejoinClient

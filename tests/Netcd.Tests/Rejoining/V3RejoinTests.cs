@@ -52,6 +52,19 @@ public sealed class V3RejoinTests : IDisposable
             () => isChange ? client.AddAsync(urls, asStandby: false, default) : client.ListAsync(CancellationToken.None))).Message;
     }
 
+    [Fact]
+    public async Task A_change_that_v3_denies_and_v2_fails_names_the_login()
+    {
+        var options = new ServerOptions { DataDir = _directory.Child("data"), Extra = ["--enable-v2=true", "--bcrypt-cost=4"] };
+        using var etcd = await ServerProcess.StartAsync(ServerProgram.Etcd, options);
+        await etcd.EnableRootAsync("secret");
+        using var guest = ClientOf(options.ClientPort, login: null);
+
+        var reason = await guest.AddAsync([$"http://127.0.0.1:{FreePorts.Take()}"], asStandby: false, CancellationToken.None);
+
+        Assert.Matches("(?s)returned 500.*give --rejoin-login-file with", reason);
+    }
+
     private RejoinClient ClientOf(int port, string? login)
     {
         var (file, settings) = (_directory.Child("login"), TestSettings.FromFlags());

@@ -345,6 +345,12 @@ internal static partial class MemberLog
             + "ETCDCTL_API=3 netcdctl member remove {Member}")]
     public static partial void NamesakeStays(ILogger logger, MemberId member, string peerUrls);
 
+    [LoggerMessage(EventId = 5036, Level = LogLevel.Warning,
+        Message = "--rejoin: this member was added as learner {Member} at {PeerUrls}, which is not its peer URL now. If that URL was "
+            + "wrong, stop this member, move its data directory away, and start it again after: ETCDCTL_API=3 netcdctl member remove "
+            + "{Member}")]
+    public static partial void RejoinedAtOtherUrl(ILogger logger, MemberId member, string peerUrls);
+
     [LoggerMessage(EventId = 5033, Level = LogLevel.Information,
         Message = "--rejoin: the cluster expects a new member at {PeerUrls}")]
     public static partial void Registered(ILogger logger, string peerUrls);
@@ -353,6 +359,9 @@ internal static partial class MemberLog
         Message = "--rejoin: waiting, since {Reason}. If this lasts, the URL is wrong or the cluster has no quorum, for which "
             + "\"netcdctl recover\" gives the steps")]
     public static partial void RejoinWaits(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 5037, Level = LogLevel.Warning, Message = "--rejoin: waiting, since {Reason}")]
+    public static partial void RejoinIsRefused(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 7006, Level = LogLevel.Warning, Message = "{Problem}. This member starts from its own data")]
     public static partial void IgnoresRejoin(ILogger logger, string problem);

@@ -34,14 +34,24 @@ public sealed class MemberRejoiner(
     private readonly OfflineDataDirectory _directory = new(files, options.Paths);
     private bool _wasClusterDown;
 
+    /// <summary>Returns whether a listed member is known to be running.</summary>
+    public required Func<RemoteMember, CancellationToken, Task<bool>> IsRunningAsync { get; init; }
+
+    /// <summary>Returns null once a quorum has confirmed a read, otherwise the reason to retry.</summary>
+    public required Func<CancellationToken, Task<string?>> CheckQuorumAsync { get; init; }
+
     /// <summary>Pods take turns to join. A pod starts only once its volumes are mounted, so a missing log is certainly lost.</summary>
-    public bool IsPod { get; init; }
+    private bool IsPod { get; init; }
 
-    /// <summary>Returns whether a listed member is known to be running. A pod does not ask, since its name is unique.</summary>
-    public Func<RemoteMember, CancellationToken, Task<bool>> IsRunningAsync { get; init; } = static (_, _) => Task.FromResult(false);
-
-    /// <summary>Returns null once a quorum has confirmed a read, otherwise the reason to retry. A pod's lists prove that.</summary>
-    public Func<CancellationToken, Task<string?>> CheckQuorumAsync { get; init; } = static _ => Task.FromResult<string?>(null);
+    /// <summary>Creates the rejoiner of a pod. No other process has a pod's name, and each of its lists proves a quorum.</summary>
+    public static MemberRejoiner ForPod(
+        IRejoinClient cluster, MemberOptions options, IFileSystem files, TimeProvider time, ILogger logger) =>
+        new(cluster, options, files, time, logger)
+        {
+            IsPod = true,
+            IsRunningAsync = static (_, _) => Task.FromResult(false),
+            CheckQuorumAsync = static _ => Task.FromResult<string?>(null),
+        };
 
     /// <summary>Returns whether a member goes on without --rejoin after a problem with that flag. One with data does.</summary>
     public static bool StartsDespite(string problem, MemberOptions options, IFileSystem files, ILogger logger)
@@ -86,7 +96,7 @@ public sealed class MemberRejoiner(
         string? reason;
         try
         {
-            reason = await TryForAsync(ShortRetryTimeout, () => cluster.PingAsync(timeout.Token), timeout.Token);
+            reason = await TryForAsync(ShortRetryTimeout, () => cluster.PingAsync(timeout.Token), MemberLog.RejoinWaits, timeout.Token);
             listed = reason is null ? await cluster.ListAsync(timeout.Token) : null;
         }
         catch (Exception failure) when (failure is MemberStartException or IOException or OperationCanceledException)
@@ -137,6 +147,11 @@ public sealed class MemberRejoiner(
         if (identity is not null && step == StartStep.Continue)
         {
             MemberLog.NothingToRejoin(logger, identity.Member, listed.Id);
+            if (ListUnstartedElsewhere(listed).FirstOrDefault(member => member.Id == identity.Member) is { } self)
+            {
+                MemberLog.RejoinedAtOtherUrl(logger, self.Id, string.Join(',', self.PeerUrls));
+            }
+
             return listed;
         }
 
@@ -202,14 +217,31 @@ public sealed class MemberRejoiner(
         {
             await RequireStoppedAsync(own, cancellationToken);
             MemberLog.ReplacesLost(logger, own.Id, options.DataDirectory);
-            await RetryAsync(TryRemoveAsync, cancellationToken);
+            await RetryAsync(TryRemoveAsync, MemberLog.RejoinIsRefused, cancellationToken);
         }
 
         var asStandby = own is { IsLearner: true } && !AutoPromotionMark.IsOn(own.Id);
-        await RetryAsync(() => cluster.AddAsync(peerUrls, asStandby, cancellationToken), cancellationToken);
+        await RetryAsync(TryAddAsync, MemberLog.RejoinIsRefused, cancellationToken);
         MemberLog.Registered(logger, urlList);
 
         bool IsAtOwnUrl(RemoteMember member) => member.PeerUrls.Intersect(peerUrls).Any();
+
+        async Task<string?> TryAddAsync()
+        {
+            if (await cluster.AddAsync(peerUrls, asStandby, cancellationToken) is not { } reason)
+            {
+                return null;
+            }
+
+            // Only this wait advises a recovery, which would harm a cluster that has a leader.
+            await WaitForClusterAsync(() => CheckQuorumAsync(cancellationToken), cancellationToken);
+
+            // The cluster adds no member while it waits for another, which may be this one from a start with a mistyped URL.
+            return ListUnstartedElsewhere(listed).FirstOrDefault() is not { } learner
+                ? reason
+                : $"{reason} (learner {learner.Id} at {string.Join(',', learner.PeerUrls)} has never started. If it is this member with a "
+                    + $"wrong peer URL, run: ETCDCTL_API=3 netcdctl member remove {learner.Id})";
+        }
 
         // A list from before the election may be stale, or may not show the role.
         async Task<string?> TryRemoveAsync()
@@ -221,6 +253,10 @@ public sealed class MemberRejoiner(
         }
     }
 
+    /// <summary>Returns the learners that have never started, and that have other peer URLs than this process.</summary>
+    private IEnumerable<RemoteMember> ListUnstartedElsewhere(RemoteCluster listed) => listed.Members
+        .Where(member => !IsPod && member is { Name: "", IsLearner: true } && member != OwnPeerUrls.FindMember(options, listed.Members));
+
     /// <summary>
     /// A removal that is sent without a quorum waits in the cluster, and would hit the very member whose start restores the quorum.
     /// </summary>
@@ -231,7 +267,7 @@ public sealed class MemberRejoiner(
         {
             _wasClusterDown = false;
             await Task.Delay(ShortRetryTimeout, time, cancellationToken); // After a power cut, the members start together.
-            await RetryAsync(() => CheckQuorumAsync(cancellationToken), cancellationToken);
+            await RetryAsync(() => CheckQuorumAsync(cancellationToken), MemberLog.RejoinWaits, cancellationToken);
         }
     }
 
@@ -239,7 +275,7 @@ public sealed class MemberRejoiner(
     private async Task WaitForClusterAsync(Func<Task<string?>> request, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        await RetryAsync(request, cancellationToken);
+        await RetryAsync(request, MemberLog.RejoinWaits, cancellationToken);
         _wasClusterDown |= time.GetElapsedTime(start) >= RetryInterval;
     }
 
@@ -274,16 +310,17 @@ public sealed class MemberRejoiner(
     }
 
     /// <summary>The others may start later, and members that rejoin together take turns.</summary>
-    private async Task RetryAsync(Func<Task<string?>> attempt, CancellationToken cancellationToken)
+    private async Task RetryAsync(Func<Task<string?>> attempt, Action<ILogger, string> logWait, CancellationToken cancellationToken)
     {
-        if (await TryForAsync(RetryTimeout, attempt, cancellationToken) is { } reason)
+        if (await TryForAsync(RetryTimeout, attempt, logWait, cancellationToken) is { } reason)
         {
             throw new MemberStartException($"--rejoin: {reason}, for {RetryTimeout.TotalMinutes} minutes; nothing was changed here");
         }
     }
 
     /// <summary>Returns null once an attempt succeeds, or else why the last has failed.</summary>
-    private async Task<string?> TryForAsync(TimeSpan timeout, Func<Task<string?>> attempt, CancellationToken cancellationToken)
+    private async Task<string?> TryForAsync(
+        TimeSpan timeout, Func<Task<string?>> attempt, Action<ILogger, string> logWait, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         for (var isFirst = true; await attempt() is { } reason; isFirst = false)
@@ -295,7 +332,7 @@ public sealed class MemberRejoiner(
 
             if (isFirst)
             {
-                Action<ILogger, string> log = IsPod ? MemberLog.PodQueues : MemberLog.RejoinWaits;
+                var log = IsPod ? MemberLog.PodQueues : logWait;
                 log(logger, reason);
             }
 

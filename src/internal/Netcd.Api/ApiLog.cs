@@ -13,7 +13,8 @@ internal static partial class ApiLog
     public static partial void Unhealthy(ILogger logger);
 
     [LoggerMessage(EventId = 4009, Level = LogLevel.Warning,
-        Message = "/health error due to the alarm {Alarm} of the v3 API; clear it with etcdctl alarm disarm after fixing its cause")]
+        Message = "/health error due to the alarm {Alarm} of the v3 API; clear it with etcdctl alarm disarm after fixing its cause"
+            + ", unless it then clears by itself")]
     public static partial void UnhealthyByAlarm(ILogger logger, string alarm);
 
     [LoggerMessage(EventId = 4004, Level = LogLevel.Error, Message = "error {Change} ({Cause})")]

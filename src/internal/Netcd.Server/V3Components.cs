@@ -84,7 +84,7 @@ public sealed class V3Components
             shared.Membership, options, _state.V3Store, _state.V2Store, MvccCounters, shared.Proposals, shared.QuotaAdmission,
             shared.Prefixes, shared.QuotaCompaction, _time, shared.Logger)
         {
-            DescribePrefixesAsync = shared.LargestPrefixes.DescribeAsync,
+            FindPrefixesAsync = shared.LargestPrefixes.FindAsync,
             FindDiskRefusal = findBackendRefusal,
         };
         _pacer = shared.Pacer;

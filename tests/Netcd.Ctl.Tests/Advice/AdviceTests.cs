@@ -54,9 +54,32 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         _cluster.Kill("n1");
         var recover = $"{Read(report, "run \"netcdctl (recover)\"")[0]} {_cluster.DataOf("n1")}";
         var without = Read(await _cluster.SucceedAsync("n1", recover), "run this command again with (--without n2)")[0];
-        await RecoverySteps.FollowAsync(_cluster, await _cluster.SucceedAsync("n1", $"{recover} {without}"), ["n1"]);
+        var advice = await _cluster.SucceedAsync("n1", $"{recover} {without}");
+        await RecoverySteps.FollowAsync(_cluster, advice, ["n1"]);
 
         await _cluster.AssertKeysAndUsersAsync("n1");
+        _cluster.MoveAway(_cluster.DataOf("n2"));
+        _cluster.Rejoin("n2", Read(advice, @"If you replace n2 later, .* --rejoin (\S+)")[0]);
+        await _cluster.AssertKeysAndUsersAsync("n2");
+    }
+
+    [Fact]
+    public async Task A_restore_to_an_earlier_point_says_how_to_dismiss_the_later_writes()
+    {
+        await _cluster.BootstrapAsync(["n1"]);
+        await _cluster.AwaitBackupAsync();
+        await _cluster.AwaitBackupAsync();
+        _cluster.Kill("n1");
+        var source = $"--backup-url {_cluster.Backup}";
+        var latest = await _cluster.RunAsync("n1", $"restore {source} --output-file {_cluster.NewPath()}");
+
+        var earlier = await _cluster.RestoreAsync($"{source} --revision 3");
+
+        Assert.Equal((0, ""), (latest.ExitCode, latest.Errors));
+        await _cluster.UntilAsync("n1", "doctor", "may have writes that this cluster lacks");
+        await _cluster.SucceedAsync("n1", Read(earlier.Errors, "writes its backup, run: netcdctl (.*)")[0]);
+        _cluster.Start("n1"); // A running member looks for a dismissal only now and then.
+        Assert.DoesNotContain("recover", await _cluster.UntilAsync("n1", "doctor", "backup is current"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -195,22 +218,26 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AssertKeysAndUsersAsync("n2");
     }
 
-    [Fact]
-    public async Task A_full_store_takes_writes_again()
+    [Theory]
+    [InlineData(true, "Delete keys and compact, and the alarm clears", @"Run netcdctl (.*), and the alarm clears\.")]
+    [InlineData(false, "Delete keys, compact, then run etcdctl alarm disarm", @"Run netcdctl (\w+ \w+) and netcdctl (alarm disarm)\.")]
+    public async Task A_full_store_takes_writes_again(bool disarms, string logged, string steps)
     {
-        await _cluster.BootstrapAsync(["n1"], "--quota-backend-bytes=1000000");
+        await _cluster.BootstrapAsync(["n1"], "--quota-backend-bytes=1000000", $"--auto-disarm={(disarms ? "true" : "false")}");
         await _cluster.RepeatAsync(
             "n1", $"put large {new string('x', 300_000)}", api: "", put => put.Errors.Contains("space exceeded", StringComparison.Ordinal));
         var revision = Read(await _cluster.UntilAsync("n1", "get key -w json", "revision"), "\"revision\":(\\d+)")[0];
 
-        await _cluster.AwaitLogAsync("n1", "Delete keys, compact, then run etcdctl alarm disarm");
+        await _cluster.AwaitLogAsync("n1", $"Old revisions fill the store: give the members --compact-near-quota 1000.* {logged}");
         var report = await _cluster.UntilAsync("n1", "doctor", "NOSPACE");
-        foreach (var command in Read(report, @"Run netcdctl (.*), netcdctl (.*) and netcdctl (.*)\."))
+        Assert.DoesNotContain("defrag", report, StringComparison.Ordinal);
+        foreach (var command in Read(report, steps))
         {
             await _cluster.SucceedAsync("n1", command.Replace("REVISION", revision, StringComparison.Ordinal));
         }
 
         await _cluster.AssertKeysAndUsersAsync("n1");
+        Assert.Contains("Old revisions fill the store: give the members --compact-near-quota", report, StringComparison.Ordinal);
     }
 
     private static string ValueOf(string flag, string printed) =>

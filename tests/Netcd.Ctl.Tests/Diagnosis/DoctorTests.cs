@@ -253,6 +253,21 @@ public sealed class DoctorTests
         Assert.Equal(2, result.Output.Split(down).Length);
     }
 
+    [Theory]
+    [InlineData("etcd_server_has_leader 1", false)] // As under an alarm.
+    [InlineData("etcd_server_has_leader 0", true)]
+    [InlineData("", true)]
+    public async Task Recover_is_named_only_if_no_member_reports_a_leader(string metrics, bool isNamed)
+    {
+        using var member = new MockMember { IsHealthy = false, Metrics = metrics };
+
+        var result = await Netcdctl.RunAtAsync(member.Url, "doctor");
+
+        Expect(result, ExitUnhealthy, "fault", "0 of 1 members are healthy; writes need 1");
+        Assert.Equal(isNamed, result.Output.Contains("recover", StringComparison.Ordinal));
+        Assert.Equal(isNamed, result.Output.Contains("netcdnoleader", StringComparison.OrdinalIgnoreCase));
+    }
+
     [Fact]
     public async Task Two_members_of_three_down_is_reported_as_quorum_loss()
     {

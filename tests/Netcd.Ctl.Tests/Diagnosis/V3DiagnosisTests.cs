@@ -107,8 +107,19 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         Assert.Equal(5, sick.ExitCode);
         Assert.Matches(
             @"(?s)uses \d+ % of its v3 quota of 1 MB.*v3 keys require a login.*The alarm CORRUPT stands for member 7", sick.Output);
+        Assert.Equal(server == "etcd", sick.Output.Contains("netcdctl defrag", StringComparison.Ordinal));
+        Assert.DoesNotMatch("compact-near-quota|recover", sick.Output); // A current key fills the store, and there is a leader.
         var anonymous = await member.RunAsync("doctor");
         Assert.Contains("--username", anonymous.Output + anonymous.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Doctor_says_to_disarm_an_alarm_that_was_raised_by_hand()
+    {
+        using var member = await TestMember.StartNetcdAsync(_directory.Path);
+        await member.V3.Maintenance.AlarmAsync(new() { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Nospace });
+
+        Assert.Contains("REVISION and netcdctl alarm disarm", (await member.RunAsync("doctor")).Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -118,7 +129,7 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         await member.PutAsync("app/k", "1");
         await member.PutAsync("app/k", "2");
         await member.V3.Maintenance.AlarmAsync(new() { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Nospace });
-        Assert.Contains("has the alarm NOSPACE", (await member.RunAsync("doctor")).Output, StringComparison.Ordinal);
+        Assert.Matches("has the alarm NOSPACE.*\n.*defrag and netcdctl alarm disarm", (await member.RunAsync("doctor")).Output);
         foreach (var command in (string[])
         [
             "user add root:p", "user grant-role root root", "role add app", "role grant-permission --prefix app read app/", "user add al:p",

@@ -208,7 +208,9 @@ public sealed class TrialTests
         var report = await site.RunAsync("trial", "report");
         Assert.Equal(4, report.Status);
         Assert.Matches("Backup\n +warning +The backup may lack writes", report.Output);
-        Assert.Contains("The backup may lack writes", (await site.RunAsync("doctor")).Output, StringComparison.Ordinal);
+        var doctor = await site.RunAsync("doctor");
+        Assert.Equal(5, doctor.Status);
+        Assert.Matches("(?s)fault +Member netcd-trial has damaged files, and cannot .*trial end.*backup may lack writes", doctor.Output);
         await site.BeginAgainAsync();
         await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
         Assert.Equal(term, await site.ReadTermAsync());

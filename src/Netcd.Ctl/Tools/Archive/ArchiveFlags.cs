@@ -1,7 +1,9 @@
 using System.Globalization;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Tools.Recovery;
 using Netcd.GoText;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Archive;
 
@@ -58,6 +60,13 @@ internal static class ArchiveFlags
             : time > now.AddMinutes(1) ? throw Error($"--{flag} is in the future. Check its zone")
             : time;
     }
+
+    /// <summary>Repeats the flags that name the backup, for a command that a message advises.</summary>
+    public static string QuoteLocation(Invocation call) => string.Join(
+        ' ',
+        from flag in (string[])["backup-url", "backup-key-file"]
+        where SourceDirectory.Optional(call, flag) is not null
+        select $"--{flag} {DamageAdvice.Quote(call.Flags.Text(flag))}");
 
     public static CommandException Error(string reason) => new(ExitCode.BadArguments, $"Error:  {reason}.");
 }

@@ -29,6 +29,16 @@ internal static class ArchiveRestore
                 json.WriteString("history", timeline[0].Chain.TimelineId);
                 ArchiveCommands.WritePoint(json, point);
             });
+            if (!call.WantsJson && point.Id != timeline[^1].Last.Id)
+            {
+                // Scripts read the output, so this goes elsewhere. A dismissal counts only for the timelines that exist by then.
+                call.Console.Output.Flush();
+                call.Console.Errors.WriteLine(
+                    "Note: the backup has later writes, and a restored cluster that uses it warns that it lacks them. If you mean to "
+                    + "give them up, do not recover them. Once that cluster writes its backup, run: netcdctl archive dismiss "
+                    + $"{ArchiveFlags.QuoteLocation(call)} --history {timeline[0].Chain.TimelineId}");
+            }
+
             return Task.FromResult(ExitCode.Success);
         });
     }

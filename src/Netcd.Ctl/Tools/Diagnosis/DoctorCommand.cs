@@ -96,16 +96,23 @@ internal static class DoctorCommand
         // The v2 member list of an etcd does not mark learners.
         var learners = reached.Where(member => member.Metrics.IsLearner == true).Select(member => member.MemberId).OfType<string>();
         var seed = seeds[0] with { Learners = [.. seeds[0].Learners.Union(learners)] };
-        var commitIndex = reached.FirstOrDefault(member => member.Metrics.IsLeader == true)?.Metrics.CommitIndex;
-        var checks = await Task.WhenAll(
-            members.Zip(examined, (member, found) => CheckMemberAsync(options, member, found, seed, commitIndex)));
+        MemberSearch.Result[] voters = [.. examined.Where((_, position) => IsVoter(members[position], seed))];
+        var largest = await PrefixDiagnosis.FindLargestAsync(options, reached);
+        var cluster = new ClusterFacts(
+            reached.FirstOrDefault(member => member.Metrics.IsLeader == true)?.Metrics.CommitIndex,
+            AreVotersEtcds: voters.All(voter => voter.Response is { IsProgramKnown: true, Netcd: null }),
+            new SpaceAdvice(reached, largest.Sizes));
+        var checks = await Task.WhenAll(members.Zip(examined, (member, found) => CheckMemberAsync(options, member, found, seed, cluster)));
         findings.AddRange(checks.SelectMany(check => check));
         findings.AddRange(HistoryDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
         findings.AddRange(DuplicateDiagnosis.CheckReports(members, [.. examined.Select(member => member.Response?.Metrics)]));
         findings.AddRange(DifferenceDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
 
-        bool?[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seed)).Select(pair => pair.Second.IsHealthy)];
-        findings.Add(CheckQuorum(voters, isAnyDown: examined.Any(member => member is { Response: null, IsHealthy: false })));
+        // An etcd learner never campaigns, so it reports its last leader for ever.
+        findings.Add(CheckQuorum(
+            [.. voters.Select(voter => voter.IsHealthy)],
+            hasLeader: reached.Any(member => member.Metrics.HasLeader == true && member is not { Netcd: null, Metrics.IsLearner: true }),
+            isAnyDown: examined.Any(member => member is { Response: null, IsHealthy: false })));
 
         var isTrial = MixedClusterDiagnosis.IsTrial(reached);
         string[] versions =
@@ -131,19 +138,19 @@ internal static class DoctorCommand
         findings.AddRange(SettingsDiagnosis.Check(named));
         findings.AddRange(BackupDiagnosis.Check([.. examined.Select(member => member.Response?.Metrics).OfType<MemberHealthMetrics>()]));
         findings.AddRange(V2Diagnosis.Check([.. reached.Select(member => member.Netcd).OfType<NetcdInfo>()]));
-        findings.AddRange(await V3Diagnosis.CheckAsync(options, [.. named.Where(member => member.Probe.ServesV3)]));
+        findings.AddRange(await V3Diagnosis.CheckAsync(options, [.. named.Where(member => member.Probe.ServesV3)], cluster.Space));
         findings.AddRange(PrefixDiagnosis.CheckQuotas(reached.Select(member => member.Metrics)));
-        findings.AddRange(await PrefixDiagnosis.NameLargestAsync(options, reached));
+        findings.AddRange(largest.Findings);
         return [.. members.Zip(examined, (member, result) => new ExaminedMember(member, IsVoter(member, seed), result.Response))];
     }
 
     private static async Task<List<Finding>> CheckMemberAsync(
-        NetcdClientOptions options, ClusterMember member, MemberSearch.Result found, SeedEndpoint seed, double? commitIndex)
+        NetcdClientOptions options, ClusterMember member, MemberSearch.Result found, SeedEndpoint seed, ClusterFacts cluster)
     {
         List<Finding> findings = [.. MemberDiagnosis.CheckEntry(member, IsVoter(member, seed), seed.Members), .. found.Findings];
         if (found.Response is { } response)
         {
-            findings.AddRange(MemberDiagnosis.CheckProbe(member, response, commitIndex));
+            findings.AddRange(MemberDiagnosis.CheckProbe(member, response, cluster));
             findings.AddRange(GuardDiagnosis.Check(MemberDiagnosis.NameOf(member), response.Metrics));
             findings.AddRange(BackupDiagnosis.CheckMember(MemberDiagnosis.NameOf(member), response.Metrics));
             findings.AddRange(await CertificateDiagnosis.CheckMemberAsync(options, MemberDiagnosis.NameOf(member), response));
@@ -155,8 +162,9 @@ internal static class DoctorCommand
     private static bool IsVoter(ClusterMember member, SeedEndpoint seed) => !seed.Learners.Contains(member.Id);
 
     /// <param name="voters">Whether each voter is healthy; null if it was not checked.</param>
+    /// <param name="hasLeader">Whether a member reports one. An alarm or a full disk makes members unhealthy all the same.</param>
     /// <param name="isAnyDown">Whether a member does not respond.</param>
-    private static Finding CheckQuorum(bool?[] voters, bool isAnyDown)
+    private static Finding CheckQuorum(bool?[] voters, bool hasLeader, bool isAnyDown)
     {
         var members = voters.Length;
         var healthy = voters.Count(isHealthy => isHealthy == true);
@@ -172,8 +180,9 @@ internal static class DoctorCommand
             ? new(
                 FindingLevel.Fault,
                 $"{healthy} of {members} members are healthy; writes need {majority}",
-                "Start the others. If they are lost for good, run \"netcdctl recover\".",
-                Alert.NetcdNoLeader)
+                hasLeader ? "A member reports a leader, so a quorum runs: stop no member. The other findings name the cause."
+                    : "Start the others. If they are lost for good, run \"netcdctl recover\".",
+                hasLeader ? null : Alert.NetcdNoLeader)
             : new(
                 healthy == members ? FindingLevel.Good : FindingLevel.Warning,
                 $"{healthy} of {members} members are healthy; {healthy - majority} more may fail",

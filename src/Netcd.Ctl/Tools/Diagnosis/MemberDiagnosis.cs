@@ -1,4 +1,5 @@
 using Netcd.Client.Members;
+using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 
@@ -49,10 +50,11 @@ internal static class MemberDiagnosis
     /// <summary>Checks the result of probing the member.</summary>
     /// <param name="member">The member.</param>
     /// <param name="probe">Its responses.</param>
-    /// <param name="commitIndex">That of the leader, if it is known. An etcd leader does not report how far a learner lags.</param>
-    public static IEnumerable<Finding> CheckProbe(ClusterMember member, MemberProbeResult probe, double? commitIndex)
+    /// <param name="cluster">What the other members add.</param>
+    public static IEnumerable<Finding> CheckProbe(ClusterMember member, MemberProbeResult probe, ClusterFacts cluster)
     {
-        var lag = probe.Netcd?.Lag ?? (commitIndex - probe.Metrics.AppliedIndex is { } entries ? (ulong)Math.Max(0, entries) : null);
+        var lag = probe.Netcd?.Lag
+            ?? (cluster.CommitIndex - probe.Metrics.AppliedIndex is { } entries ? (ulong)Math.Max(0, entries) : null);
         yield return probe.IsHealthy
             ? new(FindingLevel.Good, $"Member {NameOf(member)} responds at {probe.Url.OriginalString}, version {probe.VersionText}")
             : ExplainUnhealthy(NameOf(member), probe.Metrics, lag);
@@ -73,7 +75,7 @@ internal static class MemberDiagnosis
 
         if (probe.HasSpaceAlarm)
         {
-            yield return SpaceAlarmFinding(NameOf(member));
+            yield return cluster.Space.DescribeAlarm(NameOf(member));
         }
 
         if (probe.ClockSkew is { } ahead && ahead.Duration() > ClockSkewMax)
@@ -113,7 +115,7 @@ internal static class MemberDiagnosis
                 Alert.NetcdSlowDiskHandover);
         }
 
-        if (DamageFinding(NameOf(member), probe.Metrics) is { } damage)
+        if (DamageFinding(NameOf(member), probe.Metrics, cluster) is { } damage)
         {
             yield return damage;
         }
@@ -157,12 +159,6 @@ internal static class MemberDiagnosis
                 Alert.NetcdDiskAlmostFull);
         }
     }
-
-    public static Finding SpaceAlarmFinding(string member) => new(
-        FindingLevel.Warning,
-        $"Member {member} has the alarm NOSPACE: v3 puts are rejected, and the v2 API still works",
-        "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, netcdctl defrag and netcdctl alarm disarm.",
-        Alert.NetcdAlarmRaised);
 
     private static Finding LimitsFinding(string name, MemberHealthMetrics metrics) => metrics switch
     {
@@ -218,8 +214,13 @@ internal static class MemberDiagnosis
             "It has no leader, or an alarm stands, or it cannot write to its disk: its log names the cause."),
     };
 
-    private static Finding? DamageFinding(string name, MemberHealthMetrics metrics) => metrics switch
+    private static Finding? DamageFinding(string name, MemberHealthMetrics metrics, ClusterFacts cluster) => metrics switch
     {
+        { IsRepairing: true, IsLearner: true } when cluster.AreVotersEtcds => new(
+            FindingLevel.Fault,
+            $"Member {name} has damaged files, and cannot repair them: all voters run etcd, which sends no snapshot on request",
+            $"{DamageAdvice.ReplaceLearner}.",
+            Alert.NetcdFilesDamaged),
         { IsRepairing: true } => new(
             FindingLevel.Warning,
             $"Member {name} is repairing damaged files",

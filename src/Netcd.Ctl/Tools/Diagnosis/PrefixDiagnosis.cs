@@ -22,7 +22,8 @@ internal static class PrefixDiagnosis
                 Alert.NetcdPrefixAlmostFull));
 
     /// <summary>Asks the first netcd that reports prefixes. An etcd and an older netcd cannot.</summary>
-    public static async Task<IEnumerable<Finding>> NameLargestAsync(NetcdClientOptions options, IEnumerable<MemberProbeResult> members)
+    public static async Task<(IReadOnlyList<PrefixSize> Sizes, IEnumerable<Finding> Findings)> FindLargestAsync(
+        NetcdClientOptions options, IEnumerable<MemberProbeResult> members)
     {
         foreach (var member in members.Where(static member => member.Netcd is not null))
         {
@@ -30,12 +31,12 @@ internal static class PrefixDiagnosis
             {
                 using var client = new NetcdClient(options with { Endpoints = [member.Url] });
                 var largest = await client.Statistics.GetLargestPrefixesAsync();
-                return largest.GroupBy(static size => size.Api).Select(static api => new Finding(
-                    FindingLevel.Good, $"The largest v{api.Key} prefixes: {string.Join(", ", api.Take(NamedMax).Select(Describe))}"));
+                return (largest, largest.GroupBy(static size => size.Api).Select(static api => new Finding(
+                    FindingLevel.Good, $"The largest v{api.Key} prefixes: {string.Join(", ", api.Take(NamedMax).Select(Describe))}")));
             }
             catch (NetcdException refused) when (refused.StatusCode == HttpStatusCode.Unauthorized)
             {
-                return [new(FindingLevel.Good, "Only root sees the largest prefixes")];
+                return ([], [new(FindingLevel.Good, "Only root sees the largest prefixes")]);
             }
             catch (NetcdException)
             {
@@ -43,7 +44,7 @@ internal static class PrefixDiagnosis
             }
         }
 
-        return [];
+        return ([], []);
     }
 
     private static string Describe(PrefixSize size) =>

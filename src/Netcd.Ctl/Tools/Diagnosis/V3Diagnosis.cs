@@ -12,16 +12,16 @@ namespace Netcd.Ctl.Tools.Diagnosis;
 /// <summary>Checks the v3 store: its quota, compaction and alarms, whether the members agree, whether it is open, and downgrades.</summary>
 internal static class V3Diagnosis
 {
-    private const double QuotaWarning = 0.8;
     private const double UncompactedRevisionsMin = 100_000;
     private const double UncompactedRevisionsPerKey = 10;
 
     /// <param name="options">The client options, including the user if there is one.</param>
     /// <param name="members">The name and probe of each member that responds and serves v3.</param>
+    /// <param name="space">The advice for a full store.</param>
     public static async Task<IReadOnlyList<Finding>> CheckAsync(
-        NetcdClientOptions options, IReadOnlyList<(string Name, MemberProbeResult Probe)> members)
+        NetcdClientOptions options, IReadOnlyList<(string Name, MemberProbeResult Probe)> members, SpaceAdvice space)
     {
-        List<Finding> findings = [.. members.SelectMany(member => CheckQuota(member.Name, member.Probe.Metrics))];
+        List<Finding> findings = [.. members.SelectMany(member => space.CheckQuota(member.Name, member.Probe))];
         findings.AddRange(members.Take(1).SelectMany(member => CheckCompaction(member.Probe.Metrics)));
         if (members.Count == 0)
         {
@@ -42,7 +42,7 @@ internal static class V3Diagnosis
             if (alarms?.Alarms.FirstOrDefault(alarm => alarm.Alarm == AlarmType.Nospace) is { } full
                 && !members.Any(member => member.Probe.HasSpaceAlarm)) // etcd 3.4's health check does not distinguish it from other faults.
             {
-                findings.Add(MemberDiagnosis.SpaceAlarmFinding($"{full.MemberID:x}"));
+                findings.Add(space.DescribeAlarm($"{full.MemberID:x}"));
             }
 
             findings.AddRange(await CheckHashesAsync(options, members));
@@ -59,27 +59,6 @@ internal static class V3Diagnosis
         }
 
         return findings;
-    }
-
-    public static IEnumerable<Finding> CheckQuota(string member, MemberHealthMetrics metrics)
-    {
-        if (metrics is { V3Bytes: { } used, QuotaBytes: > 0 and var quota } && used >= QuotaWarning * quota)
-        {
-            yield return new(
-                FindingLevel.Warning,
-                $"Member {member} uses {100 * used / quota:0} % of its v3 quota of {quota / 1e6:0.#} MB; at 100 % v3 puts are rejected",
-                "See what fills it (netcdctl du). Run netcdctl compaction REVISION and netcdctl defrag, or raise --quota-backend-bytes.",
-                Alert.NetcdQuotaAlmostUsed);
-        }
-
-        if (metrics.IndexMemoryShare is >= QuotaWarning and var share)
-        {
-            yield return new(
-                FindingLevel.Warning,
-                $"The v3 index of member {member} uses {100 * share:0} % of its memory; at 100 % v3 puts are rejected",
-                "Values stay on disk, so give each member 200 MiB of memory plus 600 bytes for each revision, or compact.",
-                Alert.NetcdV3MemoryAlmostUsed);
-        }
     }
 
     public static IEnumerable<Finding> CheckCompaction(MemberHealthMetrics metrics)

@@ -5,7 +5,6 @@ using Netcd.Ctl.Tools.Archive;
 using Netcd.Disk;
 using Netcd.Disk.Reading;
 using Netcd.Server.Backup;
-using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Recovery;
 
@@ -173,12 +172,8 @@ internal static class RecoverCommand
     private static void Print(Invocation call, RecoveryPlan plan)
     {
         PrintCopies(call, plan);
-        var backupFlags = string.Join(' ',
-            from flag in (string[])["backup-url", "backup-key-file"]
-            where SourceDirectory.Optional(call, flag) is not null
-            select $"--{flag} {DamageAdvice.Quote(call.Flags.Text(flag))}");
         var advice = new RecoveryAdvice(
-            plan, backupFlags + (call.Flags.Switch("include-deleted") ? " --include-deleted" : ""),
+            plan, ArchiveFlags.QuoteLocation(call) + (call.Flags.Switch("include-deleted") ? " --include-deleted" : ""),
             isEncrypted: SourceDirectory.Optional(call, "backup-key-file") is not null);
         List<string> losses = [.. advice.ListLosses()];
         List<string> steps = [.. advice.ListSteps()];

@@ -35,7 +35,9 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
     private bool MayBackupBeNewer => plan.Backup.Rivals.Count > 0 || plan.Backup.IsOwnUnread || plan.NewerStandalone.Any();
 
     /// <summary>What follows the steps, or stands in their place; null if nothing does.</summary>
-    public string? Notes => plan.Verdict switch
+    public string? Notes => ReplacementNote is { } note ? $"{VerdictNotes}\n{note}".TrimStart('\n') : VerdictNotes;
+
+    private string? VerdictNotes => plan.Verdict switch
     {
         _ when plan.HasSides => string.Join('\n', ListSides()),
         RecoveryVerdict.Choose => $"To get the steps, run this command again with {From(plan.Proposed)}",
@@ -59,6 +61,12 @@ internal sealed class RecoveryAdvice(RecoveryPlan plan, string backupFlags, bool
         ? $"These steps need the machines of {string.Join(", ", names)}. For those that are gone, run this command again with --without "
             + DamageAdvice.Quote(string.Join(',', plan.Gone.Concat(names)))
         : null;
+
+    /// <summary>With the flags of the lost member, a replacement would wait, or even bootstrap an empty cluster.</summary>
+    private string? ReplacementNote => plan.Gone is [] || plan.NeedsChoice || ArePods ? null
+        : $"If you replace {string.Join(", ", plan.Gone)} later, give each replacement this flag before its machine boots: --rejoin "
+            + (plan.NewMembers.Where(static member => !member.IsStandby).SelectMany(static member => member.ClientUrls).FirstOrDefault()
+                ?? "CLIENT-URL");
 
     /// <summary>Terms and indexes say nothing across timelines.</summary>
     private bool IsFromOtherTimeline => !plan.Copies.Contains(Source);

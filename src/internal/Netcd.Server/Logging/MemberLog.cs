@@ -8,8 +8,6 @@ namespace Netcd.Server.Logging;
 /// <summary>All log messages of a member. Event IDs are 3000 to 3999 and are never reused.</summary>
 internal static partial class MemberLog
 {
-    private const string NoSpaceRemedy = "Delete keys, compact, then run etcdctl alarm disarm";
-
     [LoggerMessage(EventId = 3000, Level = LogLevel.Information,
         Message = "starting member {Member} in cluster {Cluster}")]
     public static partial void Starting(ILogger logger, MemberId member, ClusterId cluster);
@@ -555,14 +553,15 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3303, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: {SizeBytes} bytes of v3 data and a write of {WriteBytes} exceed the quota of {QuotaBytes} "
-            + "(--quota-backend-bytes). " + NoSpaceRemedy + ". The largest prefixes: {Prefixes}")]
-    public static partial void QuotaReached(ILogger logger, long sizeBytes, long writeBytes, long quotaBytes, string prefixes);
+            + "(--quota-backend-bytes). {Remedy}. The largest prefixes: {Prefixes}")]
+    public static partial void QuotaReached(
+        ILogger logger, long sizeBytes, long writeBytes, long quotaBytes, string remedy, string prefixes);
 
     [LoggerMessage(EventId = 3304, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: v3 data needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
-            + "and the rest is reserved for restarts and requests. " + NoSpaceRemedy
-            + "; or give the member more memory. The largest prefixes: {Prefixes}")]
-    public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB, string prefixes);
+            + "and the rest is reserved for restarts and requests. {Remedy}; or give the member more memory. "
+            + "The largest prefixes: {Prefixes}")]
+    public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB, string remedy, string prefixes);
 
     [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,
         Message = "{File} holds v3 users or roles of an etcd, which netcd 0.1.0 up to commit b245ae1 has ignored. netcd keeps them, but "

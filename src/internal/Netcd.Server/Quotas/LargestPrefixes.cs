@@ -8,6 +8,9 @@ namespace Netcd.Server.Quotas;
 /// <summary>Finds what fills the stores, on request and without reading a value from disk. Thread-safe.</summary>
 public sealed class LargestPrefixes
 {
+    public const string HistoryAdvice =
+        "Old revisions fill the store: give the members --compact-near-quota 1000, so that they compact before it is full.";
+
     private const int DescribedMax = 5;
 
     private readonly MvccReader _v3;
@@ -27,24 +30,28 @@ public sealed class LargestPrefixes
         }
     }
 
-    /// <summary>Names those of v3, for the log.</summary>
-    internal async Task<string> DescribeAsync() => string.Join(
-        ", ", (await FindAsync()).V3.Take(DescribedMax).Select(static found => found.Describe()).DefaultIfEmpty("none has 1 %"));
+    /// <summary>Whether a compaction would free at least a quarter, which takes a full store well below its limit.</summary>
+    public static bool IsFilledByHistory(long bytes, long historyBytes) => 4 * historyBytes >= bytes;
 
     private async Task<Ranking> WalkAsync()
     {
         var v3 = new PrefixRanking(_v3.ReadSize().Bytes);
         var root = _v2.Peek(KeySpaces.Client);
         var v2 = new PrefixRanking(root?.KeyBytes ?? 0);
+        var historyBytes = 0L;
         await _threads.Run(() =>
         {
-            _v3.MeasureKeys(v3.Add);
+            _v3.MeasureKeys((key, usage) =>
+            {
+                historyBytes += usage.HistoryBytes;
+                v3.Add(key, usage);
+            });
             if (root is { } directory)
             {
                 Rank(directory, v2);
             }
         });
-        return new Ranking(v2.Finish(), v3.Finish());
+        return new Ranking(v2.Finish(), v3.Finish()) { V3HistoryBytes = historyBytes };
     }
 
     /// <summary>Returns the size of the largest subdirectory. Hidden names are left out, since they may be secrets.</summary>
@@ -71,5 +78,13 @@ public sealed class LargestPrefixes
     }
 
     /// <summary>Up to ten prefixes of each store, the largest first. One may lie within another.</summary>
-    public sealed record Ranking(IReadOnlyList<MeasuredPrefix> V2, IReadOnlyList<MeasuredPrefix> V3);
+    public sealed record Ranking(IReadOnlyList<MeasuredPrefix> V2, IReadOnlyList<MeasuredPrefix> V3)
+    {
+        /// <summary>What a compaction can free in the whole v3 store.</summary>
+        internal long V3HistoryBytes { get; init; }
+
+        /// <summary>Names those of v3, for the log.</summary>
+        internal string DescribeV3() =>
+            string.Join(", ", V3.Take(DescribedMax).Select(static found => found.Describe()).DefaultIfEmpty("none has 1 %"));
+    }
 }

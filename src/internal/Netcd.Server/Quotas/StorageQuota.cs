@@ -90,8 +90,8 @@ public sealed class StorageQuota : IQuota<long>
     /// <summary>Whether writes are refused for lack of space, or soon will be for lack of memory.</summary>
     internal bool NeedsRoom => IsAlarmActive || !FitsMemory(_store.ReadSize(), bytes: 0, NearlyFull);
 
-    /// <summary>Names the largest prefixes. It takes as long as a range of all keys.</summary>
-    public required Func<Task<string>> DescribePrefixesAsync { get; init; }
+    /// <summary>Finds what fills the store. It takes as long as a range of all keys.</summary>
+    public required Func<Task<LargestPrefixes.Ranking>> FindPrefixesAsync { get; init; }
 
     /// <summary>Returns why <c>db</c> takes no more data, or null.</summary>
     public required Func<ProposalResult.Failed?> FindDiskRefusal { get; init; }
@@ -320,14 +320,22 @@ public sealed class StorageQuota : IQuota<long>
     private async Task LogAlarmAsync(long bytes)
     {
         var size = _store.ReadSize();
-        var prefixes = await DescribePrefixesAsync();
+        var ranking = await FindPrefixesAsync();
+        var prefixes = ranking.DescribeV3();
+        var remedy = _disarms ? "Delete keys and compact, and the alarm clears" : "Delete keys, compact, then run etcdctl alarm disarm";
+        if (_compaction is null && LargestPrefixes.IsFilledByHistory(size.Bytes, ranking.V3HistoryBytes))
+        {
+            remedy = $"{LargestPrefixes.HistoryAdvice} {remedy}";
+        }
+
         if (Bytes > 0 && size.Bytes + bytes >= Bytes)
         {
-            MemberLog.QuotaReached(_logger, size.Bytes, bytes, Bytes, prefixes);
+            MemberLog.QuotaReached(_logger, size.Bytes, bytes, Bytes, remedy, prefixes);
         }
         else
         {
-            MemberLog.MemoryShareReached(_logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes), prefixes);
+            MemberLog.MemoryShareReached(
+                _logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes), remedy, prefixes);
         }
     }
 

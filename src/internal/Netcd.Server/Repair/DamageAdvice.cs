@@ -5,9 +5,13 @@ using Netcd.Server.Options;
 
 namespace Netcd.Server.Repair;
 
-/// <summary>Tells the operator of a member without peers what is damaged, and which commands bring it back.</summary>
+/// <summary>Tells the operator of a member that no peer can repair what is damaged, and which commands bring it back.</summary>
 public static class DamageAdvice
 {
+    /// <summary>For a learner whose voters all run etcd.</summary>
+    public const string ReplaceLearner = "Remove this learner, as \"netcdctl trial end\" does, move its data directory away, "
+        + "and add it again, as \"netcdctl trial begin\" does";
+
     private const int PlacesMax = 5;
     private const string Recover = "\"netcdctl recover\" compares all copies, and gives the steps.";
 

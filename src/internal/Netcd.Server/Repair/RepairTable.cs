@@ -77,9 +77,6 @@ internal sealed record RepairFindings
 internal static class RepairTable
 {
     public const string Rejoin = "this member's data directory and its log away, and start it with --rejoin";
-    public const string ReplaceLearner = "Remove this learner, as \"netcdctl trial end\" does, move its data directory away, "
-        + "and add it again, as \"netcdctl trial begin\" does";
-
     /// <returns>The step, and the reason if a start must wait or is refused.</returns>
     public static (RepairStep Step, string? Reason) Choose(RepairFindings found) => FindRow(found) switch
     {
@@ -127,7 +124,7 @@ internal static class RepairTable
                 $"that takes every other voter, and none responds at {silent}. Start those members, or remove them from the cluster"),
             { Twin: { } url } => (RepairStep.Refuse, $"the same member already runs at {url}"),
             { Peers.IsLearnerOfEtcds: true, IsBegun: false } => (RepairStep.Refuse,
-                $"that would depose the etcd leader, and stop all writes until an election. {ReplaceLearner}"),
+                $"that would depose the etcd leader, and stop all writes until an election. {DamageAdvice.ReplaceLearner}"),
             _ => (RepairStep.FetchLog, null),
         };
     }

@@ -85,7 +85,7 @@ internal sealed class StateFetcher(
         var listed = membership.Current.Members.GetValueOrDefault(node.Id)?.PeerUrls ?? [];
         if (prober.Read().IsLearnerOfEtcds)
         {
-            MemberLog.LearnerGetsNoRepair(logger, RepairTable.ReplaceLearner);
+            MemberLog.LearnerGetsNoRepair(logger, DamageAdvice.ReplaceLearner);
         }
         else if (RepairOwnerCheck.CheckUrls(options, listed) is { } problem)
         {

@@ -521,9 +521,16 @@ public sealed class Member : IAsyncDisposable
         }
     }
 
-    private Task RunHandoverAsync() => Completion.IsFaulted
-        ? Task.CompletedTask // The reason for the failure should stay the last log line.
-        : CreateHandover().RunAsync(_parts.Options.RequestTimeout, _parts.Options.ElectionTimeout, _parts.Options.HeartbeatInterval);
+    private Task RunHandoverAsync()
+    {
+        if (Completion.IsFaulted)
+        {
+            return Task.CompletedTask; // The reason for the failure should stay the last log line.
+        }
+
+        _archive?.Archiver.BeginStop();
+        return CreateHandover().RunAsync(_parts.Options.RequestTimeout, _parts.Options.ElectionTimeout, _parts.Options.HeartbeatInterval);
+    }
 
     private LeadershipHandover CreateHandover() => new(
         _parts.Node, _parts.Successors, _parts.Peers, _parts.Membership, _parts.Inbox, _parts.Leaders, _parts.Lifetime, _parts.Clock,

@@ -57,8 +57,7 @@ public sealed class LastReleaseTests
             Assert.Equal(keys, await ReadAsync(await member.AsAsync("root")));
         }
 
-        await (await cluster.LeaderAsync()).StopAsync();
-        await WaitForBackupAsync(cluster.Backup!, revision);
+        await (await cluster.LeaderAsync()).StopAsync(); // A stop uploads the last writes.
         foreach (var (netcdctl, folder) in new[] { (TestServers.Netcdctl, "new"), (last.Netcdctl, "old") })
         {
             var output = Path.Combine(cluster.Folder, folder);
@@ -67,18 +66,6 @@ public sealed class LastReleaseTests
             using var restored = await ServerProcess.StartAsync(folder == "old" ? last.Server : TestServers.Netcd, options);
             Assert.Equal(keys, await ReadAsync(await new V3GatewayClient(options).LogInAsync("root", "root")));
         }
-    }
-
-    /// <summary>A leader that stops may leave its last writes to its successor, which after many restarts may need a new base.</summary>
-    private static async Task WaitForBackupAsync(ClusterBackup backup, ulong revision)
-    {
-        string List() => ChildProcess.Succeed(TestServers.Netcdctl, ["archive", "list", .. backup.Flags]);
-
-        await Poll.UntilAsync(
-            $"the backup has revision {revision}",
-            () => Task.FromResult(List().Contains($"(revision {revision},", StringComparison.Ordinal) ? "yes" : null),
-            List,
-            3 * Poll.Deadline);
     }
 
     private static async Task<string> ReadAsync(V3GatewayClient root) =>

@@ -27,9 +27,6 @@ public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, Dat
     /// <summary>The timelines with writes that the cluster lacks, until a person dismisses them.</summary>
     public IReadOnlyList<string> LeftBehind { get; init; } = [];
 
-    /// <summary>Whether this member has writes that it has yet to upload.</summary>
-    internal bool LacksWrites { get; init; }
-
     /// <summary>Whether this member has stopped, and waits until its claim lets it upload the last writes.</summary>
     internal bool AwaitsTrial { get; init; }
 

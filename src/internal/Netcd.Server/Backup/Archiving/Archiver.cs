@@ -36,6 +36,10 @@ internal sealed class Archiver(
 
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromSeconds(2);
+
+    /// <summary>A member that has only just become the writer needs about ten requests, one after another.</summary>
+    private static readonly TimeSpan SlowStoreWaitMax = TimeSpan.FromSeconds(7);
+
     private static readonly TimeSpan BaseCheckInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
@@ -47,6 +51,8 @@ internal sealed class Archiver(
     private bool _isFailing;
     private ulong _savedIndex;
     private Task? _stopWait;
+    private volatile bool _isResponsible; // For uploading this member's writes.
+    private volatile bool _staysWriter;
     private volatile bool _stopsOnTrial;
     private volatile WriteAge? _lag;
     private volatile WriteAge? _last;
@@ -62,6 +68,9 @@ internal sealed class Archiver(
         ? session.Chain.Base is null ? ArchiverState.UploadingBase : ArchiverState.Appending
         : _search is null ? ArchiverState.Following : ArchiverState.Searching;
 
+    /// <summary>Any thread. The status may be older than the last write, while a call to the object store hangs.</summary>
+    private bool LacksWrites => (_isResponsible || _staysWriter) && tail.Last?.Entry.Index > Volatile.Read(ref _savedIndex);
+
     /// <summary>Runs until the member stops, and until the job that it then abandons has ended.</summary>
     /// <param name="published">Completes when the member has applied a write of its own.</param>
     public async Task RunAsync(Task published)
@@ -73,18 +82,26 @@ internal sealed class Archiver(
         await job.ConfigureAwait(IgnoreFailure);
     }
 
+    /// <summary>Keeps a writer in its role beyond the handover, since its successor may stop too, or lack its writes. Any thread.</summary>
+    public void BeginStop() => _staysWriter = choice.IsChosen;
+
     /// <summary>Gives the last writes of a stopped member a short time to reach the object store, and warns if they have not.</summary>
     public Task WaitForStopAsync() => _stopWait ??= AwaitLastWritesAsync();
 
     private async Task AwaitLastWritesAsync()
     {
         await _running.WaitAsync(StopWaitMax, time).ConfigureAwait(IgnoreFailure);
+        if (LacksWrites)
+        {
+            await _running.WaitAsync(SlowStoreWaitMax, time).ConfigureAwait(IgnoreFailure);
+        }
+
         if (_stopsOnTrial)
         {
             await _running.WaitAsync(options.TrialTime, time).ConfigureAwait(IgnoreFailure);
         }
 
-        if (_status.LacksWrites && completion.IsCompletedSuccessfully)
+        if (LacksWrites && completion.IsCompletedSuccessfully)
         {
             MemberLog.ArchiveIncomplete(logger);
         }
@@ -175,7 +192,7 @@ internal sealed class Archiver(
         }
 
         var isChosen = choice.IsChosen && judge.OwnIndex is not null;
-        if (!isChosen && !(choice.IsLeaderless && choice.MayUpload))
+        if (!isChosen && !((choice.IsLeaderless || _staysWriter) && choice.MayUpload))
         {
             Enter(search: null);
         }
@@ -387,12 +404,11 @@ internal sealed class Archiver(
             _savedIndex = chain.Base is null ? 0 : chain.Head.Last.Id.Index;
         }
 
-        var isResponsible = choice.IsChosen || _session is not null || (_search is not null && _isFailing);
+        _isResponsible = choice.IsChosen || _session is not null || (_search is not null && _isFailing);
         var status = _status with
         {
             State = State,
             ClearBases = _session?.Upkeep.ClearBases ?? 0,
-            LacksWrites = isResponsible && tail.Last?.Entry.Index > _savedIndex,
             IsUnreachable = State == ArchiverState.Following && watch.IsUnreachable,
             Writer = timeline.IsConfirmed ? _session?.Writer.Claim.Writer ?? 0 : 0,
             SavedIndex = timeline.IsConfirmed && State == ArchiverState.Appending ? _savedIndex : 0,

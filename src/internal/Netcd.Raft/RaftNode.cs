@@ -55,6 +55,12 @@ public sealed class RaftNode
     /// <summary>Whether <see cref="SuspectLeader"/> was called, and the leader has been silent since.</summary>
     public bool SuspectsLeader => _member.Timer.SuspectsLeader;
 
+    /// <summary>
+    /// Whether what this member proposes now can become an entry only in the present term. False behind an etcd or an older netcd, which
+    /// may forward it to a later leader.
+    /// </summary>
+    public bool BindsProposalsToTerm => Role == RaftRole.Leader || _member.LeaderChecksProposalTerms;
+
     public Configuration Configuration => _member.Configuration;
 
     public ulong Term => _member.Term;
@@ -201,12 +207,12 @@ public sealed class RaftNode
     /// Appends a command to the log, or forwards it to the leader. Returns false if no leader is known or the leader currently accepts
     /// no proposals. The command was then dropped and can be proposed again.
     /// </summary>
-    public bool Propose(ReadOnlyMemory<byte> data) => Propose(EntryType.Normal, data);
+    public bool Propose(ReadOnlyMemory<byte> data) => Propose(EntryType.Normal, data, ProposalTerm);
 
     /// <summary>
     /// Proposes a configuration change. Only one may be pending (thesis §4.1): the leader replaces a second one with an empty entry.
     /// </summary>
-    public bool ProposeConfChange(ReadOnlyMemory<byte> data) => Propose(EntryType.ConfChange, data);
+    public bool ProposeConfChange(ReadOnlyMemory<byte> data) => Propose(EntryType.ConfChange, data, ProposalTerm);
 
     /// <summary>
     /// Requests a read index for a linearizable read (thesis §6.4). The result arrives as a <see cref="ReadState"/>, or not at all if
@@ -311,8 +317,8 @@ public sealed class RaftNode
     }
 
     /// <summary>
-    /// Reports that the leader's process seems to have exited. Until the leader is heard from again, this follower grants votes, and it
-    /// starts a pre-vote after a missed heartbeat. Does nothing in the 2.3 dialect, which has no pre-vote.
+    /// Reports that the leader's process seems to have exited, or that it was removed. Until the leader is heard from again, this follower
+    /// grants votes, and it starts a pre-vote after a missed heartbeat. Does nothing in the 2.3 dialect, which has no pre-vote.
     /// </summary>
     public void SuspectLeader()
     {
@@ -466,6 +472,8 @@ public sealed class RaftNode
 
     private int CampaignDelayTicks => _member.CampaignDelayTicks() + _member.Config.AvoidanceTicks;
 
+    private ulong ProposalTerm => BindsProposalsToTerm ? Term : 0;
+
     private Outgoing CollectOutgoing()
     {
         _roles.Leadership?.Send();
@@ -496,10 +504,10 @@ public sealed class RaftNode
     {
         switch (message.Type)
         {
-            case MessageType.Propose:
+            case MessageType.Propose when message.Term == 0 || (message.Term == Term && Role == RaftRole.Leader):
                 foreach (var entry in message.Entries)
                 {
-                    Propose(entry.Type, entry.Data);
+                    Propose(entry.Type, entry.Data, message.Term);
                 }
 
                 break;
@@ -537,11 +545,11 @@ public sealed class RaftNode
                 _roles.HandleTimeoutNow();
                 break;
             default:
-                break; // Local, or from a future version.
+                break; // Local, from a future version, or a proposal that has missed its term.
         }
     }
 
-    private bool Propose(EntryType type, ReadOnlyMemory<byte> data)
+    private bool Propose(EntryType type, ReadOnlyMemory<byte> data, ulong term)
     {
         if (_roles.Leadership is { } leadership)
         {
@@ -553,7 +561,7 @@ public sealed class RaftNode
             return false;
         }
 
-        _forwarder.Propose(type, data);
+        _forwarder.Propose(type, data, term);
         return true;
     }
 }

@@ -61,7 +61,8 @@ internal sealed class DriverComponents
 
         // The snapshot of a member without v3 data would lack what the log has.
         var joins = directory.KeepsV3Data ? new JoinSnapshots(node, membership, log, transfers) : null;
-        var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
+        var exited = new ExitedPeers(node, peers, options.ElectionTicks);
+        var inFlight = new InFlightProposals(node, pending, exited, options, shared.Time, logger);
         var filter = shared.Mixed.CreateSendFilter(shared.Receiver, index => shared.Inbox.Post(() => log.DiscardThrough(index)));
         _catchUp = new WalCatchUp(node, directory, transfers, peers, shared.Pacer, shared.Inbox, options, shared.Time, logger);
         var sender = new MessageSender(peers, shared.ClockSync, transfers, _catchUp, filter);
@@ -82,14 +83,14 @@ internal sealed class DriverComponents
             Sampler = v3.Sampler,
         };
 
-        var failures = new LeaderFailureDetector(node, peers, shared.Mixed.Prober, inFlight, logger);
+        var failures = new LeaderFailureDetector(node, membership, peers, shared.Mixed.Prober, exited, logger);
         var ticks = new TickMonitor(options, directory.Dialect, peers, shared.Delays, shared.Time, logger);
         var history = new HistoryTracker(node, shared.History, directory.Markers, options, shared.Time, logger);
         Driver = new MemberDriver(
             node,
             shared.Inbox,
             new MessageStepper(
-                node, history, shared.ClockSync, inFlight, shared.Writes, shared.Disk, shared.FullDisk, Housekeeping, repairer, transfers,
+                node, history, shared.ClockSync, exited, shared.Writes, shared.Disk, shared.FullDisk, Housekeeping, repairer, transfers,
                 joins),
             new RaftLogWriter(node, shared.Wal, installer, shared.Disk, shared.SlowDisk, pending, shared.WriteSteps, logger),
             sender,
@@ -115,6 +116,7 @@ internal sealed class DriverComponents
                 TickCatchUp,
                 repairer.Tick,
                 reads.Tick,
+                exited.Tick,
                 inFlight.Tick,
             ],
             TickRaft = TickRaft,

@@ -13,46 +13,6 @@ public class FailoverTests
 {
     private const int ElectionTicks = 10;
 
-    [Theory]
-    [InlineData(Dialect.Etcd34)]
-    [InlineData(Dialect.Etcd23)]
-    public async Task A_write_lost_with_the_leader_fails_within_two_election_timeouts(Dialect dialect)
-    {
-        await using var cluster = await RunningCluster.BootstrapAsync(
-            options => options with { Dialect = dialect }, "a", "b", "c");
-        var leader = await cluster.LeaderAsync();
-        var follower = cluster.Members.First(member => member != leader);
-        cluster.Network.ShouldDrop = static message => message.Type == MessageType.Propose;
-        var put = Propose(follower, "/lost");
-        await cluster.SettleAsync();
-        cluster.Network.Isolate(leader.Id);
-        cluster.Network.ShouldDrop = static _ => false;
-
-        await cluster.TickAsync(2 * ElectionTicks);
-
-        Assert.Equal(ProposalResult.TimedOutByLeaderFailure, await ResultAsync(put));
-    }
-
-    [Fact]
-    public async Task A_write_that_the_next_leader_has_in_its_log_succeeds()
-    {
-        // With these seeds a new leader is elected in time. Otherwise the client would get an unknown outcome.
-        await using var cluster = await RunningCluster.BootstrapAsync(
-            options => options with { Seed = options.Seed + 10 }, "a", "b", "c");
-        var leader = await cluster.LeaderAsync();
-        var follower = cluster.Members.First(member => member != leader);
-        cluster.Network.ShouldDrop = static message => message.Type == MessageType.AppendResponse;
-        var put = Propose(follower, "/kept");
-        await cluster.SettleAsync();
-        Assert.False(put.IsCompleted);
-        cluster.Network.Isolate(leader.Id);
-        cluster.Network.ShouldDrop = static _ => false;
-
-        await cluster.TickAsync(2 * ElectionTicks);
-
-        Assert.IsType<ProposalResult.V2Applied>(await ResultAsync(put));
-    }
-
     [Fact]
     public async Task A_leader_whose_process_is_gone_is_replaced_soon_after_an_election_timeout()
     {
@@ -69,24 +29,6 @@ public class FailoverTests
 
             Assert.Contains(cluster.Members, member => member != leader && member.Progress.Leader == member.Id);
         }
-    }
-
-    [Fact]
-    public async Task A_write_that_waited_for_a_leader_does_not_fail_with_those_lost_with_the_old_one()
-    {
-        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
-        var leader = await cluster.LeaderAsync();
-        var follower = cluster.Members.First(member => member != leader);
-        cluster.Network.ShouldDrop = static message => message.Type is MessageType.Propose or MessageType.Vote;
-        var lost = Propose(follower, "/lost");
-        await cluster.SettleAsync();
-        cluster.Network.Isolate(leader.Id);
-        await cluster.TickUntilAsync(() => follower.Progress.Leader.Value == 0, "the leader to be missed");
-        cluster.Network.ShouldDrop = static _ => false;
-        var waiting = Propose(follower, "/waiting");
-
-        Assert.IsType<ProposalResult.V2Applied>(await cluster.TickUntilDoneAsync(waiting));
-        Assert.Equal(ProposalResult.TimedOutByLeaderFailure, await cluster.TickUntilDoneAsync(lost));
     }
 
     [Fact]

@@ -125,6 +125,12 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         }
     }
 
+    /// <summary>Hands a message to its recipient, such as one that was held up on its way.</summary>
+    public void Deliver(Message message) => TransportOf(message.To).Receiver.TryReceive(message);
+
+    /// <summary>Tells a member that the port of another has refused its connection.</summary>
+    public void Refuse(MemberId dialer, MemberId target) => TransportOf(dialer).Receiver.ReportConnectionRefused(target);
+
     /// <summary>Restores the links that <see cref="Isolate"/> cut.</summary>
     public void Reconnect(MemberId member)
     {
@@ -204,6 +210,14 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
                     _listening.Remove(url);
                 }
             }
+        }
+    }
+
+    private MemoryTransport TransportOf(MemberId member)
+    {
+        lock (_gate)
+        {
+            return _listening.Values.First(transport => transport.Options.Id == member);
         }
     }
 

@@ -17,6 +17,8 @@ internal sealed class MemoryTransport(
 
     public TransportOptions Options => options;
 
+    public IPeerReceiver Receiver => receiver;
+
     public PeerStatistics Statistics { get; } = new(time);
 
     public void AddPeer(MemberId member, IReadOnlyList<string> peerUrls) =>

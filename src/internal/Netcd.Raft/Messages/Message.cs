@@ -12,7 +12,10 @@ public sealed record Message
 
     public MemberId From { get; init; }
 
-    /// <summary>The sender's term; 0 for a forwarded proposal or read.</summary>
+    /// <summary>
+    /// The sender's term; 0 for a forwarded read. A proposal with a term is bound to it: only the leader of that term appends it, and
+    /// nobody forwards it. A proposal with 0 is forwarded until it reaches any leader, as in etcd.
+    /// </summary>
     public ulong Term { get; init; }
 
     /// <summary>
@@ -40,6 +43,9 @@ public sealed record Message
 
     /// <summary>In a heartbeat response, that the sender should not get the leadership.</summary>
     public bool AvoidsLeadership { get; init; }
+
+    /// <summary>In a heartbeat or an append, that the leader takes proposals with a term. etcd and netcd up to 0.8.0 do not.</summary>
+    public bool ChecksProposalTerms { get; init; }
 
     /// <summary>Marks a heartbeat response that asks any member for its state, and the snapshot that this member sends.</summary>
     public bool IsForRepair { get; init; }

@@ -14,6 +14,6 @@ internal static class MessageTypeExtensions
         or MessageType.VoteResponse
         or MessageType.PreVoteResponse;
 
-    /// <summary>Whether it is forwarded to the leader regardless of the term.</summary>
-    public static bool HasNoTerm(this MessageType type) => type is MessageType.Propose or MessageType.ReadIndex;
+    /// <summary>Whether it is a client's request on its way to the leader. Such a message never changes a term.</summary>
+    public static bool IsForwarded(this MessageType type) => type is MessageType.Propose or MessageType.ReadIndex;
 }

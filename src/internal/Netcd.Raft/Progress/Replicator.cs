@@ -85,6 +85,7 @@ internal sealed class Replicator(RaftNodeState member)
             Commit = Math.Min(follower.Match, _log.Committed),
             Context = context,
             Reject = commitsWithoutIt,
+            ChecksProposalTerms = true,
         });
 
     private int BytesMaxFor(FollowerProgress follower) =>
@@ -131,6 +132,7 @@ internal sealed class Replicator(RaftNodeState member)
             Previous = previous < _log.Compacted.Index ? _log.OnDisk.IdAt(previous) : new EntryId(_log.TermAt(previous), previous),
             Entries = entries,
             Commit = _log.Committed,
+            ChecksProposalTerms = true,
         });
         if (entries.Count > 0)
         {

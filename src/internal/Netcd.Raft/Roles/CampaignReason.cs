@@ -9,6 +9,9 @@ public enum CampaignReason
     /// <summary>The leader's process seems to have exited.</summary>
     LeaderSuspected,
 
+    /// <summary>The leader was removed from the cluster.</summary>
+    LeaderRemoved,
+
     /// <summary>The leader has transferred the leadership to it.</summary>
     Transfer,
 }

@@ -12,6 +12,7 @@ internal sealed class FollowerHandler(RaftNodeState member)
     public void HandleAppend(Message append)
     {
         var log = member.Log;
+        member.LeaderChecksProposalTerms |= append.ChecksProposalTerms; // A short frame of the append stream lacks the flag.
         if (!IsInOrder(append))
         {
             return;
@@ -58,6 +59,7 @@ internal sealed class FollowerHandler(RaftNodeState member)
         }
 
         member.Log.CommitTo(heartbeat.Commit);
+        member.LeaderChecksProposalTerms |= heartbeat.ChecksProposalTerms;
 
         // It only says that this member has not moved on to a later term, which no crash can make untrue.
         member.Outbox.Send(member.NewMessage(MessageType.HeartbeatResponse, heartbeat.From) with

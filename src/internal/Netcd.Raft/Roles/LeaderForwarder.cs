@@ -7,6 +7,7 @@ namespace Netcd.Raft.Roles;
 internal sealed class LeaderForwarder(RaftNodeState member)
 {
     private readonly List<Entry> _proposals = [];
+    private ulong _term; // That of the queued proposals.
 
     public bool HasProposals => _proposals.Count > 0;
 
@@ -15,7 +16,19 @@ internal sealed class LeaderForwarder(RaftNodeState member)
         new() { Type = type, Id = EntryId.Zero, Data = data };
 
     /// <summary>Queues a proposal for the next <see cref="SendProposals"/>.</summary>
-    public void Propose(EntryType type, ReadOnlyMemory<byte> data) => _proposals.Add(NewEntry(type, data));
+    /// <param name="type">The type of its entry.</param>
+    /// <param name="data">The data of its entry.</param>
+    /// <param name="term">The only term in which it may be appended, or 0 for any.</param>
+    public void Propose(EntryType type, ReadOnlyMemory<byte> data, ulong term)
+    {
+        if (term != _term)
+        {
+            SendProposals();
+            _term = term;
+        }
+
+        _proposals.Add(NewEntry(type, data));
+    }
 
     /// <summary>Sends the queued proposals. Without a leader they are dropped, just as if they were sent to a dead one.</summary>
     public void SendProposals()
@@ -27,6 +40,7 @@ internal sealed class LeaderForwarder(RaftNodeState member)
             {
                 Type = MessageType.Propose,
                 From = member.Id,
+                Term = _term,
                 Entries = _proposals.GetRange(first, count),
             });
             first += count;

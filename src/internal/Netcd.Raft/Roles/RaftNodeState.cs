@@ -72,6 +72,9 @@ internal sealed class RaftNodeState
 
     public MemberId Leader { get; private set; }
 
+    /// <summary>Whether the leader of this term has said that it takes proposals with a term.</summary>
+    public bool LeaderChecksProposalTerms { get; set; }
+
     /// <summary>Whether a Ready is taken and not yet advanced. The state machine may then be between two entries' states.</summary>
     public bool IsApplying { get; set; }
 
@@ -90,7 +93,12 @@ internal sealed class RaftNodeState
     public void Become(RaftRole role, ulong term, MemberId leader)
     {
         Invariant.Holds(term >= Term);
-        Vote = term == Term ? Vote : MemberId.None;
+        if (term > Term)
+        {
+            Vote = MemberId.None;
+            LeaderChecksProposalTerms = false;
+        }
+
         (Role, Term, Leader) = (role, term, leader);
         Timer.Restart();
     }

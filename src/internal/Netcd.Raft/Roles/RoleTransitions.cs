@@ -77,7 +77,9 @@ internal sealed class RoleTransitions
             return;
         }
 
-        CampaignReason = _member.Timer.SuspectsLeader ? CampaignReason.LeaderSuspected : CampaignReason.Timeout;
+        CampaignReason = !_member.Timer.SuspectsLeader ? CampaignReason.Timeout
+            : _member.Configuration.Contains(_member.Leader) ? CampaignReason.LeaderSuspected
+            : CampaignReason.LeaderRemoved;
         if (_member.Timer.SuspectsLeader)
         {
             BecomePreCandidate(); // Whatever the setting: one member's suspicion must not raise the term.

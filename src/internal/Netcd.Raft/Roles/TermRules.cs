@@ -10,7 +10,7 @@ internal static class TermRules
 
     public static TermAction Decide(RaftNodeState member, Message message)
     {
-        if (message.Type.HasNoTerm() || message.Term == member.Term)
+        if (message.Type.IsForwarded() || message.Term == member.Term)
         {
             return TermAction.Process;
         }

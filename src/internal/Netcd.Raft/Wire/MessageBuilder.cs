@@ -102,21 +102,23 @@ internal sealed class MessageBuilder
             throw new WireFormatException($"message has the unknown type {_type}");
         }
 
-        var hint = RejectHints.Decode((MessageType)_type, _rejectHint);
+        var type = _type == MessageCodec.BoundProposalType && _term > 0 ? MessageType.Propose : (MessageType)_type;
+        var hint = RejectHints.Decode(type, _rejectHint);
         return new Message
         {
-            Type = (MessageType)_type, // May be an unknown type, which Raft ignores.
+            Type = type, // May be an unknown type, which Raft ignores.
             To = new MemberId(_to),
             From = new MemberId(_from),
             Term = _term,
             Previous = new EntryId(_previousTerm, _previousIndex),
             Entries = _entries.Count == 0 ? [] : _entries,
             Commit = _commit,
-            Snapshot = (MessageType)_type == MessageType.Snapshot ? _snapshot : null,
+            Snapshot = type == MessageType.Snapshot ? _snapshot : null,
             Reject = _reject,
             RejectHint = hint.RejectHint,
             AvoidsLeadership = hint.AvoidsLeadership,
             IsForRepair = hint.IsForRepair,
+            ChecksProposalTerms = hint.ChecksProposalTerms,
             Context = _context,
             History = _history,
         };

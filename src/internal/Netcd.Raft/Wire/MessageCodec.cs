@@ -18,6 +18,12 @@ public static class MessageCodec
     /// <summary>The maximum number of entries in a message. More than a full append of the smallest entries has.</summary>
     internal const int EntriesMax = 256 * 1024;
 
+    /// <summary>
+    /// The type of a proposal that is bound to a term. etcd and older netcd ignore unknown types. They would forward an ordinary proposal
+    /// into a later term, if one of them had replaced the leader's process while the message was on its way.
+    /// </summary>
+    internal const ulong BoundProposalType = 100;
+
     // etcd writes a snapshot field into every message, usually an empty one.
     private static readonly byte[] NoSnapshot23 = EncodeMetadata(new() { Id = EntryId.Zero }, Dialect.Etcd23);
     private static readonly byte[] NoSnapshot34 = EncodeMetadata(new() { Id = EntryId.Zero }, Dialect.Etcd34);
@@ -49,7 +55,7 @@ public static class MessageCodec
     internal static void EncodeBeforeSnapshot(IBufferWriter<byte> output, Message message)
     {
         var writer = new ProtoWriter(output);
-        writer.Varint(MessageFields.Type, (ulong)message.Type);
+        writer.Varint(MessageFields.Type, message is { Type: MessageType.Propose, Term: > 0 } ? BoundProposalType : (ulong)message.Type);
         writer.Varint(MessageFields.To, message.To.Value);
         writer.Varint(MessageFields.From, message.From.Value);
         writer.Varint(MessageFields.Term, message.Term);

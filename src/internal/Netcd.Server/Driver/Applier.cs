@@ -82,6 +82,7 @@ internal sealed class Applier(
                 throw new EntryNotApplicableException(entry.Id, verdict.Error);
         }
 
+        pending.ForbidRepeat(envelope.Header.RequestId); // An entry that was skipped here has no result, but it is in the log.
         return null;
     }
 

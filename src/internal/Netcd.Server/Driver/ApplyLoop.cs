@@ -60,6 +60,7 @@ internal sealed class ApplyLoop(
         if (snapshot is not null)
         {
             RunQueue.Spill();
+            inFlight.OnSnapshot();
             installer.Restore();
             snapshots.StartFrom(snapshot.Id);
             backend?.OnSnapshotInstalled();
@@ -89,7 +90,6 @@ internal sealed class ApplyLoop(
             var entry = committed[count];
             var revision = store.CurrentRevision;
             Invariant.Holds(entry.Index == committed[0].Index + (ulong)count);
-            inFlight.OnApplying(entry.Term);
             _applyingIndex = entry.Index;
             Leases.OnApplying(entry.Index);
             try

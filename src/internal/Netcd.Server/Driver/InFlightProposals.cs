@@ -1,126 +1,160 @@
+using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 
 namespace Netcd.Server.Driver;
 
 /// <summary>
-/// Tracks this member's proposals that were handed to the leader, whether that is this member or another. They may be lost with the
-/// leader, and their clients then get a timely error. Driver thread only.
+/// Tracks this member's proposals that were handed to a leader, and proposes again those that were provably lost with it (decision 91).
+/// Driver thread only.
 /// </summary>
 /// <remarks>
-/// They are never proposed again. The leader may have replicated one before it died, or may do so when it resumes, and applying it
-/// twice is worse than an unknown outcome. Once an entry of a later term is applied here, all proposals that survived in the log are
-/// applied too. The rest get a few more ticks, in which a leader that transferred leadership forwards late arrivals.
+/// <para>
+/// The proof: a proposal that is bound to a term becomes an entry of that term, or none at all. Terms never decrease along the log. So once
+/// this member has applied an entry of a later term without meeting the proposal, no log will ever commit it.
+/// </para>
+/// <para>
+/// Without that proof, a request fails early only if it cannot be applied after a later write. Otherwise it waits for its timeout.
+/// </para>
 /// </remarks>
-/// <param name="node">The Raft node.</param>
-/// <param name="pending">The proposals that wait for a result.</param>
-/// <param name="electionTicks">
-/// The election timeout. All lost proposals fail within twice this time after the leader was last heard.
-/// </param>
-internal sealed class InFlightProposals(RaftNode node, PendingProposals pending, int electionTicks)
+internal sealed class InFlightProposals(
+    RaftNode node, PendingProposals pending, ExitedPeers exited, MemberOptions options, TimeProvider time, ILogger logger)
 {
-    private readonly Queue<ulong> _inFlight = [];
+    private readonly Queue<Sent> _sent = []; // Oldest first, so their terms never decrease.
     private readonly List<ulong> _lost = [];
-    private (ulong Term, MemberId Leader, bool IsSelf) _leadership;
-    private ulong _lostTerm; // The last term in which a lost proposal was handed to a leader.
-    private bool _isLeaderSuspected; // Until it is heard from again.
-    private bool _awaitsForwarding; // Whether the leader of the lost proposals may still be running.
-    private int _silentTicks;
-    private int _ticksUntilFailure = int.MaxValue;
+    private readonly List<Sent> _unbound = []; // Of past terms. Their former leader may still forward them.
+    private ulong _ledTerm; // 0 unless this member is the leader.
+    private long _tickedAt = time.GetTimestamp();
+    private bool _wasPaused;
 
-    /// <summary>Records a proposal that is being handed to the current leader.</summary>
+    /// <summary>Whether <see cref="ProposeLostAgain"/> has something to do.</summary>
+    public bool HasLost => _lost.Count > 0 && !MayHaveBeenPaused;
+
+    /// <summary>After a pause of the process, timers and sockets need a tick to report which callers have left meanwhile.</summary>
+    private bool MayHaveBeenPaused => _wasPaused || time.GetElapsedTime(_tickedAt) > options.TickGapMax;
+
+    /// <summary>Records a proposal that was just handed to Raft.</summary>
     public void Add(ulong requestId)
     {
-        while (_inFlight.TryPeek(out var oldest) && !pending.IsWaiting(oldest))
-        {
-            _inFlight.Dequeue();
-        }
-
-        _inFlight.Enqueue(requestId);
+        DropAnswered();
+        _sent.Enqueue(new Sent(requestId, node.Term, node.Leader, node.BindsProposalsToTerm));
     }
 
     /// <summary>Whether a proposal's client still waits.</summary>
     public bool IsAwaited(ulong requestId) => pending.IsAwaited(requestId);
 
-    /// <summary>Records that a message arrived from a member.</summary>
-    public void OnMessageFrom(MemberId member)
+    /// <summary>Call it when a snapshot replaces the state. The snapshot may contain any proposal that is not yet proven lost.</summary>
+    public void OnSnapshot()
     {
-        if (member == _leadership.Leader)
+        foreach (var sent in _sent)
         {
-            (_silentTicks, _isLeaderSuspected) = (0, false);
+            pending.ForbidRepeat(sent.RequestId);
         }
     }
 
-    /// <summary>Records that the leader's process seems to have exited, so it will forward nothing.</summary>
-    public void OnLeaderSuspected() => _isLeaderSuspected = true;
-
-    /// <summary>Checks for a leader change. Call it before proposing anything new.</summary>
+    /// <summary>Sorts out the proposals of terms that have ended. Call it between two batches of entries.</summary>
     public void Observe()
     {
-        if (_leadership.Term == node.Term && _leadership.Leader == node.Leader)
+        if (_ledTerm == node.Term && node.Role != RaftRole.Leader)
         {
-            return;
+            FailOwnAppends(); // This leader has stepped down without a successor.
         }
 
-        if (_inFlight.Count > 0)
+        _ledTerm = node.Role == RaftRole.Leader ? node.Term : 0;
+        var unboundCount = _unbound.Count;
+        while (_sent.TryPeek(out var oldest) && oldest.Term < node.LastApplied.Term)
         {
-            _awaitsForwarding |= !_isLeaderSuspected;
-            _lost.AddRange(_inFlight);
-            _inFlight.Clear();
-            _lostTerm = _leadership.Term;
-            _ticksUntilFailure = Math.Min(_ticksUntilFailure, Math.Max((2 * electionTicks) - 1 - _silentTicks, 0));
-            if (_leadership.IsSelf && _leadership.Term == node.Term)
+            _sent.Dequeue();
+            if (!oldest.IsBound)
             {
-                FailLost(ProposalResult.TimedOutByLostConnection); // This leader heard from no quorum for an election timeout.
+                _unbound.Add(oldest);
             }
-            else if (_ticksUntilFailure == 0)
+            else if (pending.FindRepeatable(oldest.RequestId) is not null)
             {
-                FailLost(ProposalResult.TimedOutByLeaderFailure);
+                _lost.Add(oldest.RequestId);
+            }
+            else
+            {
+                pending.Complete(oldest.RequestId, ProposalResult.TimedOutByLeaderFailure); // Unless it has its result.
             }
         }
 
-        _leadership = (node.Term, node.Leader, node.Role == RaftRole.Leader);
-        (_silentTicks, _isLeaderSuspected) = (0, false);
+        if (_unbound.Count > unboundCount)
+        {
+            FailThoseOfExitedLeaders();
+        }
     }
 
-    /// <summary>Records the term of an entry that is about to be applied.</summary>
-    public void OnApplying(ulong term)
+    /// <summary>Call it only while a leader accepts proposals, and before newer ones.</summary>
+    public void ProposeLostAgain()
     {
-        if (_lost.Count == 0 || term <= _lostTerm)
+        if (!HasLost)
         {
             return;
         }
 
-        if (_awaitsForwarding)
+        var count = 0;
+        foreach (var requestId in _lost)
         {
-            _ticksUntilFailure = Math.Min(_ticksUntilFailure, electionTicks / 2);
+            if (pending.FindRepeatable(requestId) is { } data)
+            {
+                node.Propose(data);
+                Add(requestId);
+                count++;
+            }
         }
-        else
+
+        _lost.Clear();
+        if (count > 0)
         {
-            FailLost(ProposalResult.TimedOutByLeaderFailure);
+            MemberLog.ProposedAgain(logger, count, node.Term);
         }
     }
 
     /// <summary>Counts one tick of the clock.</summary>
     public void Tick()
     {
-        _silentTicks = node.Role == RaftRole.Leader ? 0 : _silentTicks + 1;
-        if (_lost.Count > 0 && --_ticksUntilFailure <= 0)
-        {
-            FailLost(ProposalResult.TimedOutByLeaderFailure);
-        }
+        _wasPaused = time.GetElapsedTime(_tickedAt) > options.TickGapMax;
+        _tickedAt = time.GetTimestamp();
+        DropAnswered();
+        FailThoseOfExitedLeaders();
     }
 
-    private void FailLost(ProposalResult.Failed failed)
+    private void DropAnswered()
     {
-        foreach (var requestId in _lost)
+        while (_sent.TryPeek(out var oldest) && !pending.IsWaiting(oldest.RequestId))
         {
-            pending.Complete(requestId, failed);
+            _sent.Dequeue();
+        }
+    }
+
+    /// <summary>They have their place in the log, so any later write comes after them.</summary>
+    private void FailOwnAppends()
+    {
+        foreach (var sent in _sent)
+        {
+            if (sent.Term == _ledTerm)
+            {
+                pending.Complete(sent.RequestId, ProposalResult.TimedOutByLostConnection);
+            }
+        }
+    }
+
+    private void FailThoseOfExitedLeaders()
+    {
+        foreach (var sent in _unbound)
+        {
+            if (exited.Contains(sent.Leader))
+            {
+                pending.Complete(sent.RequestId, ProposalResult.TimedOutByLeaderFailure);
+            }
         }
 
-        _lost.Clear();
-        _awaitsForwarding = false;
-        _ticksUntilFailure = int.MaxValue;
+        _unbound.RemoveAll(sent => !pending.IsWaiting(sent.RequestId));
     }
+
+    private readonly record struct Sent(ulong RequestId, ulong Term, MemberId Leader, bool IsBound);
 }

@@ -1,22 +1,34 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
+using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Logging;
 using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>Reports to Raft what the connections reveal about the leader, which speeds up the next election. Driver thread only.</summary>
+/// <summary>Reports to Raft that the leader is disconnected, gone or removed, which speeds up the next election. Driver thread only.</summary>
 internal sealed class LeaderFailureDetector(
-    RaftNode node, IPeerTransport peers, PeerProber prober, InFlightProposals inFlight, ILogger logger)
+    RaftNode node, ClusterMembership membership, IPeerTransport peers, PeerProber prober, ExitedPeers exited, ILogger logger)
 {
     /// <summary>Call it before each tick.</summary>
     public void Tick()
     {
-        if (node.Role == RaftRole.Follower && node.Leader != MemberId.None && peers.ActiveSince(node.Leader) is null)
+        if (node.Role != RaftRole.Follower || node.Leader == MemberId.None)
+        {
+            return;
+        }
+
+        if (peers.ActiveSince(node.Leader) is null)
         {
             node.ReportLeaderDisconnected();
+        }
+
+        // The prober has forgotten a removed member. But one that checks the terms of proposals also confirms its renewals.
+        if (!node.SuspectsLeader && node.BindsProposalsToTerm && membership.Current.Removed.Contains(node.Leader))
+        {
+            node.SuspectLeader();
         }
     }
 
@@ -26,11 +38,11 @@ internal sealed class LeaderFailureDetector(
     /// </summary>
     public void OnConnectionRefused(MemberId member)
     {
+        exited.OnConnectionRefused(member);
         if (member == node.Leader && !node.SuspectsLeader && prober.ConfirmsRenewals(member))
         {
             MemberLog.LeaderSuspected(logger, member);
             node.SuspectLeader();
-            inFlight.OnLeaderSuspected();
         }
     }
 }

@@ -176,7 +176,7 @@ internal sealed class MemberDriver(
         : RequestPhase.Quorum;
 
     /// <summary>Whether the last iteration left work that needs no new input.</summary>
-    private bool HasWorkLeft => _isFreeing || (HasLeader && duties.IsBehind);
+    private bool HasWorkLeft => _isFreeing || (HasLeader && duties.IsBehind) || (inFlight.HasLost && TakesProposals);
 
     private void Handle(InboxBatch batch)
     {
@@ -191,8 +191,12 @@ internal sealed class MemberDriver(
         }
 
         slowDisk.Observe(batch.Tick);
-        inFlight.Observe();
         delay.OnProgress();
+        if (TakesProposals)
+        {
+            inFlight.ProposeLostAgain();
+        }
+
         Propose(batch.Proposals, mayWait: batch is { Tick: false, Stop: false, Calls: [] });
         duties.Propose(HasLeader);
         delay.OnProposed();
@@ -207,6 +211,7 @@ internal sealed class MemberDriver(
         }
 
         DrainReady();
+        inFlight.Observe();
         tracer.Clock.SetBackpressure(BackpressureCause);
         inbox.DelaySmallBatch(delay.IsActive);
     }

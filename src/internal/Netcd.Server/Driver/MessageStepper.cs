@@ -11,7 +11,7 @@ internal sealed class MessageStepper(
     RaftNode node,
     HistoryTracker history,
     LeaderClockSync clockSync,
-    InFlightProposals inFlight,
+    ExitedPeers exited,
     WriteScheduler writes,
     DiskWatchdog disk,
     FullDiskGuard fullDisk,
@@ -50,7 +50,7 @@ internal sealed class MessageStepper(
 
     private void StepAdmitted(Message message)
     {
-        inFlight.OnMessageFrom(message.From);
+        exited.OnMessageFrom(message.From);
         if (message is { Type: MessageType.HeartbeatResponse, IsForRepair: true })
         {
             if (repairer.IsIntact)

@@ -75,6 +75,7 @@ internal sealed class LeaderObserver(
     {
         CampaignReason.Transfer => "the leader transferred the leadership to it",
         CampaignReason.LeaderSuspected => "the leader's process seems to have exited",
+        CampaignReason.LeaderRemoved => "the leader was removed from the cluster",
         _ => "it heard from no leader for an election timeout",
     };
 }

@@ -406,6 +406,10 @@ internal static partial class MemberLog
         Message = "leader {Leader} refuses connections; an election starts early unless it sends a heartbeat")]
     public static partial void LeaderSuspected(ILogger logger, MemberId leader);
 
+    [LoggerMessage(EventId = 7250, Level = LogLevel.Information,
+        Message = "proposed {Count} request(s) again in term {Term}, because the former leader had not committed them")]
+    public static partial void ProposedAgain(ILogger logger, int count, ulong term);
+
     [LoggerMessage(EventId = 3060, Level = LogLevel.Information,
         Message = "no guest role access found, creating default")]
     public static partial void CreatesGuestRole(ILogger logger);

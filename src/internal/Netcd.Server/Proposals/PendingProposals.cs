@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 
@@ -70,10 +71,12 @@ internal sealed class PendingProposals : IDisposable
     /// <param name="requestId">The proposal's request ID.</param>
     /// <param name="completeInline">Whether the continuation is short enough for the completing thread.</param>
     /// <param name="request">Times the wait, if a client waits.</param>
-    public Task<ProposalResult> Add(ulong requestId, bool completeInline = false, TimedRequest? request = null)
+    /// <param name="repeatable">The data of the proposal, if it may be proposed again once it is proven lost.</param>
+    public Task<ProposalResult> Add(
+        ulong requestId, bool completeInline = false, TimedRequest? request = null, ReadOnlyMemory<byte> repeatable = default)
     {
         Interlocked.Increment(ref _count);
-        var waiter = new Waiter(request, _threads, completeInline);
+        var waiter = new Waiter(request, _threads, completeInline) { Repeatable = repeatable.IsEmpty ? null : new(repeatable) };
         _waiters[requestId] = waiter;
         _oldestFirst.Enqueue((requestId, _time.GetTimestamp(), Extension));
         StartSweeping();
@@ -90,6 +93,19 @@ internal sealed class PendingProposals : IDisposable
 
     /// <summary>Whether a request still has a waiter whose caller has not left.</summary>
     public bool IsAwaited(ulong requestId) => _waiters.TryGetValue(requestId, out var waiter) && !waiter.Task.IsCompleted;
+
+    /// <summary>Returns the data of a proposal whose caller still waits, unless it must not be proposed again.</summary>
+    public ReadOnlyMemory<byte>? FindRepeatable(ulong requestId) =>
+        _waiters.TryGetValue(requestId, out var waiter) ? waiter.Repeatable?.Value : null;
+
+    /// <summary>Records that a proposal may be in the committed log, although its waiter has no result.</summary>
+    public void ForbidRepeat(ulong requestId)
+    {
+        if (_waiters.TryGetValue(requestId, out var waiter))
+        {
+            waiter.Repeatable = null;
+        }
+    }
 
     /// <summary>Records that the caller has left. The request still counts as pending, and as failed if it times out.</summary>
     public void Abandon(ulong requestId)
@@ -185,8 +201,12 @@ internal sealed class PendingProposals : IDisposable
         /// <summary>Null once the wait has ended, so that an abandoned waiter does not keep its call in memory.</summary>
         public TimedRequest? Request { get; private set; } = request;
 
+        /// <summary>Also null once the wait has ended. Boxed, because any thread may end the wait while the driver reads it.</summary>
+        public StrongBox<ReadOnlyMemory<byte>>? Repeatable { get; set; }
+
         public void EndWait(bool hasFailed)
         {
+            Repeatable = null;
             Request?.EndWait(diskTime: hasFailed ? null : 0);
             Request = null;
         }

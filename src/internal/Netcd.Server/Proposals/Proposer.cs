@@ -72,7 +72,7 @@ public sealed class Proposer
     /// <summary>Proposes a command and waits until it is applied. Failures are returned, not thrown.</summary>
     /// <remarks>
     /// After a cancellation, the command may still be committed. So may one that reports a failure, since it may be late
-    /// rather than lost. Without a leader, the command waits for one.
+    /// rather than lost. Without a leader, the command waits for one. If it is provably lost with a leader, it is proposed again.
     /// </remarks>
     public ValueTask<ProposalResult> ProposeAsync(V2Command command, CancellationToken cancellationToken) =>
         ProposeAsync(command, completeInline: false, cancellationToken);
@@ -279,7 +279,9 @@ public sealed class Proposer
     {
         using var span = ServerActivitySource.Source.StartActivity("propose");
         from.Request?.BeginProposal(proposal.RequestId);
-        var result = _pending.Add(proposal.RequestId, completeInline, from.Request); // Before posting, or the result could be missed.
+
+        // Before posting, or the result could be missed.
+        var result = _pending.Add(proposal.RequestId, completeInline, from.Request, repeatable: proposal.Data);
         using var turn = _writes.Submit(proposal, from);
         try
         {

@@ -59,6 +59,24 @@ public abstract class V3FailoverContract(SharedV3Server server) : V3ClientOnServ
     }
 
     [Fact]
+    public async Task An_unanswered_ping_ends_a_write_at_a_member_that_the_client_has_left()
+    {
+        using var relay = new FreezingRelay(Server.Port);
+        var client = Open(OptionsOf(relay.Url, Server.Url) with
+        {
+            RequestTimeout = Timeout.InfiniteTimeSpan,
+            KeepAliveTime = TimeSpan.FromSeconds(2),
+            KeepAliveTimeout = TimeSpan.FromSeconds(3),
+        });
+        await client.PutAsync(Prefix, "1");
+        relay.Freeze();
+
+        var failure = await Assert.ThrowsAsync<NetcdV3Exception>(() => client.PutAsync(Prefix, "2", cancellationToken: Deadline));
+
+        Assert.Equal((true, true), (failure.IsTransient, failure.MayHaveBeenApplied));
+    }
+
+    [Fact]
     public async Task A_contender_whose_member_freezes_while_it_leaves_the_queue_moves_on()
     {
         using var relay = new FreezingRelay(Server.Port);

@@ -162,16 +162,30 @@ public sealed class HealthMonitorTests
     }
 
     [Fact]
-    public void A_call_from_before_a_leader_change_is_given_up()
+    public void A_read_from_before_a_leader_change_is_given_up()
     {
         _own.Monitor.RecordService(term: 2);
-        using var earlier = _own.Call(isIdempotent: false);
+        using var earlier = _own.Call(isIdempotent: true);
         _own.Monitor.RecordService(term: 3);
-        using var later = _own.Call(isIdempotent: false);
+        using var later = _own.Call(isIdempotent: true);
 
         Pass(seconds: 1.3);
 
         Assert.Equal((true, false, false), (earlier.IsAborted, later.IsAborted, _own.IsLeft));
+    }
+
+    [Fact]
+    public void A_write_that_was_sent_keeps_waiting_after_a_leader_change()
+    {
+        _own.Monitor.RecordService(term: 2);
+        using var sent = _own.Call(isIdempotent: false);
+        using var unsent = _own.Call(isIdempotent: false);
+        sent.MarkSent();
+        _own.Monitor.RecordService(term: 3);
+
+        Pass(seconds: 60);
+
+        Assert.Equal((false, true), (sent.IsAborted, unsent.IsAborted));
     }
 
     [Fact]
@@ -180,15 +194,15 @@ public sealed class HealthMonitorTests
         _own.Monitor.RecordService(term: 2);
         Pass(seconds: 2);
         _own.Monitor.RecordService(term: 0); // An event, which says nothing about the term.
-        using var write = _own.Call(isIdempotent: false);
+        using var read = _own.Call(isIdempotent: true);
         _own.Monitor.RecordService(term: 3);
         Pass(seconds: 5);
-        Assert.False(write.IsAborted);
+        Assert.False(read.IsAborted);
 
         _own.Monitor.RecordService(term: 4);
         Pass(seconds: 1.3);
 
-        Assert.True(write.IsAborted);
+        Assert.True(read.IsAborted);
     }
 
     /// <summary>Without the test's synchronization context, what a timer completes goes on at once.</summary>

@@ -30,13 +30,14 @@ internal sealed class ConnectionPool : HttpMessageHandler
     public void Renew() => Replace(_current);
 
     /// <summary>Closes each connection once its requests have ended. The application's handlers stay: it may use them again.</summary>
-    public void Drain() => _current.Sockets.Dispose();
+    public void Drain() => _current.Drain();
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         while (true)
         {
             var handlers = _current;
+            handlers.BeginRequest();
             try
             {
                 return await handlers.Invoker.SendAsync(request, cancellationToken).ConfigureAwait(false);
@@ -48,6 +49,10 @@ internal sealed class ConnectionPool : HttpMessageHandler
             catch (ObjectDisposedException) when (handlers != _current)
             {
                 // Another request has just replaced them.
+            }
+            finally
+            {
+                handlers.EndRequest();
             }
         }
     }
@@ -74,7 +79,7 @@ internal sealed class ConnectionPool : HttpMessageHandler
             try
             {
                 _current = CreateHandlers();
-                outdated.Sockets.Dispose();
+                outdated.Drain();
             }
             catch (InvalidOperationException failure)
             {
@@ -102,11 +107,31 @@ internal sealed class ConnectionPool : HttpMessageHandler
 
     private sealed class Handlers(SocketsHttpHandler sockets, HttpMessageInvoker invoker)
     {
-        public SocketsHttpHandler Sockets => sockets;
+        private int _users = 1; // The requests that wait for a response, and the pool until it drains them.
+        private int _isDraining;
 
         public HttpMessageInvoker Invoker => invoker;
 
         public bool IsFinal { get; set; }
+
+        public void BeginRequest() => Interlocked.Increment(ref _users);
+
+        public void EndRequest()
+        {
+            if (Interlocked.Decrement(ref _users) == 0)
+            {
+                sockets.Dispose();
+            }
+        }
+
+        /// <summary>A disposed handler sends no keepalive pings, which are what ends the wait for a frozen member.</summary>
+        public void Drain()
+        {
+            if (Interlocked.Exchange(ref _isDraining, 1) == 0)
+            {
+                EndRequest();
+            }
+        }
     }
 
     private sealed class OutdatedTlsException() : IOException("The certificates have changed.");

@@ -108,7 +108,7 @@ internal sealed class HealthMonitor(IProbedConnection connection, ProbeTiming ti
             (_round, _notBefore) = (0, 0);
             if (term > _term && _term != 0 && _calls > 0 && timing.IsEnabled && !_isStopped)
             {
-                // What the member forwarded to the former leader may be lost, and an etcd reports that only after 7 s.
+                // A read that the member sent to the former leader may be lost, and an etcd reports that only after 7 s.
                 _overdue.CancelAfter(timing.Grace);
                 _overdue = new CancellationTokenSource(Timeout.InfiniteTimeSpan, timing.Clock);
             }

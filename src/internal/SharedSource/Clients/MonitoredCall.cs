@@ -2,8 +2,8 @@ namespace Netcd.SharedSource.Clients;
 
 /// <summary>One attempt of a request. It records whether the request was sent, and ends once waiting for its response is useless.</summary>
 /// <remarks>
-/// When the client leaves the connection, a request that can be repeated ends at once. A write that was sent keeps waiting for its
-/// caller's timeout: the member may wake up and apply it, and would then overwrite whatever the caller has written since.
+/// A request that can be repeated ends when the client leaves the connection, and a while after a leader change. A write that was sent
+/// keeps waiting for its caller's timeout: a member may wake up and apply it, and would then overwrite what the caller has written since.
 /// </remarks>
 internal sealed class MonitoredCall : IDisposable
 {
@@ -35,8 +35,8 @@ internal sealed class MonitoredCall : IDisposable
             _ended = new CancellationTokenSource();
             Token = _ended.Token;
             _onCanceled = cancellationToken.UnsafeRegister(static call => ((MonitoredCall)call!)._ended!.Cancel(), this);
-            _onOverdue = monitor.BeginCall().UnsafeRegister(static call => ((MonitoredCall)call!).Abort(), this);
-            _onLeft = monitor.Left.UnsafeRegister(static call => ((MonitoredCall)call!).OnLeft(), this);
+            _onOverdue = monitor.BeginCall().UnsafeRegister(static call => ((MonitoredCall)call!).AbortIfSafe(), this);
+            _onLeft = monitor.Left.UnsafeRegister(static call => ((MonitoredCall)call!).AbortIfSafe(), this);
         }
     }
 
@@ -73,17 +73,9 @@ internal sealed class MonitoredCall : IDisposable
         _monitor?.EndCall(IsAnswered);
     }
 
-    private void OnLeft()
+    private void AbortIfSafe()
     {
-        if (_isIdempotent || !Abandon())
-        {
-            Abort();
-        }
-    }
-
-    private void Abort()
-    {
-        if (!_isLarge)
+        if ((_isIdempotent || !Abandon()) && !_isLarge)
         {
             IsAborted = true;
             _ended!.Cancel(); // Only a call with a monitor gets here.

@@ -44,7 +44,7 @@ internal sealed class ProbeTiming(TimeProvider clock, TimeSpan interval, TimeSpa
     public TimeSpan FirstTimeout =>
         Timeout + (connectTimeout > TimeSpan.Zero && connectTimeout < ConnectTimeoutMax ? connectTimeout : ConnectTimeoutMax);
 
-    /// <summary>How much longer a call may wait after a leader change, which has probably lost it.</summary>
+    /// <summary>How much longer a read may wait after a leader change, which has probably lost it.</summary>
     public TimeSpan Grace => Timeout * 3;
 
     private int Doublings => _doublings > 0 && clock.GetElapsedTime(Volatile.Read(ref _doubledAt)) < ResetAfter ? _doublings : 0;

@@ -30,6 +30,26 @@ public sealed class EarlyElectionTests(ITestOutputHelper output)
         expectsNewLeader: true);
 
     [Fact]
+    public void The_removal_of_the_leader_is_as_quick_as_its_crash_and_splits_no_more_votes()
+    {
+        var crashes = Run(
+            voters => voters >= 3,
+            (_, leader) => leader.CutPower(CrashKind.KillProcess),
+            after: 0.9 * Simulation.ElectionTimeout,
+            expectsNewLeader: true);
+        var removals = Run(voters => voters >= 3, Remove, after: 0.9 * Simulation.ElectionTimeout, expectsNewLeader: true);
+
+        output.WriteLine($"{Clusters} crashes took {crashes} terms, and as many removals {removals}");
+        Assert.InRange(removals, (ulong)Clusters, crashes);
+
+        static void Remove(Simulation simulation, Host leader)
+        {
+            leader.IsRemovalRequested = true;
+            leader.Process!.Spawn(() => leader.Member!.Changes.RemoveAsync(leader.Id, isForced: true, CancellationToken.None).AsTask());
+        }
+    }
+
+    [Fact]
     public void A_leader_whose_cable_is_cut_has_no_successor_within_the_election_timeout() => Run(
         voters => voters >= 3,
         (simulation, leader) => Followers(simulation, leader).ForEach(follower => Cut(simulation, leader, follower)),
@@ -67,11 +87,13 @@ public sealed class EarlyElectionTests(ITestOutputHelper output)
         }
     }
 
-    private void Run(Func<int, bool> hasSize, Action<Simulation, Host> fault, TimeSpan after, bool expectsNewLeader)
+    /// <returns>The terms that have begun after the faults, in all clusters.</returns>
+    private ulong Run(Func<int, bool> hasSize, Action<Simulation, Host> fault, TimeSpan after, bool expectsNewLeader)
     {
+        var terms = 0UL;
         var simulations = Enumerable.Range(1, int.MaxValue)
             .Select(seed => new SimulationOptions { Seed = (ulong)seed, Only = [], MayAvoidLeadership = false, Until = Until })
-            .Select(options => (options.Seed, Simulation: new Simulation(options with { MayHoldUpWrites = false })))
+            .Select(options => (options.Seed, Simulation: new Simulation(options with { MayHoldUpWrites = false, MayMixReleases = false })))
             .Where(run => hasSize(run.Simulation.Hosts.Count) && run.Simulation.Hosts[0].Options.Dialect == Dialect.Etcd34);
         foreach (var (seed, simulation) in simulations.Take(Clusters))
         {
@@ -86,9 +108,12 @@ public sealed class EarlyElectionTests(ITestOutputHelper output)
                     var node = simulation.FindLeader()?.Process!.Driver!.Node;
                     var hasNewLeader = node is not null && node.TermAt(node.CommitIndex) > term;
                     Assert.Equal((seed, expectsNewLeader), (seed, hasNewLeader));
+                    terms += (node?.Term ?? term) - term;
                 });
             });
             simulation.Run();
         }
+
+        return terms;
     }
 }

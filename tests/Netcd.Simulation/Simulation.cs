@@ -74,7 +74,12 @@ internal sealed class Simulation : ISimulatedCluster
         }
 
         Bug = options.LeavesBugOut ? new PlantedBug() : bug;
-        Network = new HostNetwork(Timeline, random.Fork(), Bug, Trace);
+        Network = new HostNetwork(Timeline, random.Fork(), Bug, Trace)
+        {
+            Releases = options is { MayMixReleases: true, Bug: null } && options.Seed % 3 == 0
+                ? new OlderReleases(new SimulationRandom(options.Seed + 1))
+                : null,
+        };
         Checks = new AllChecks(this, ElectionTimeout, ClockDifferenceMax);
         Network.RenewalArrived = OnRenewal;
         var clientRandom = random.Fork();

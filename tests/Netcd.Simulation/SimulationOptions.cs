@@ -13,6 +13,9 @@ internal sealed record SimulationOptions
     /// <summary>Whether the seed may draw long entries and small quotas. Tests that measure times turn it off.</summary>
     public bool MayHoldUpWrites { get; init; } = true;
 
+    /// <summary>Whether every third seed has <see cref="Network.OlderReleases"/>. Tests of what those lack turn it off.</summary>
+    public bool MayMixReleases { get; init; } = true;
+
     /// <summary>The numbers of the planned faults to inject, or null for all.</summary>
     public ImmutableSortedSet<int>? Only { get; init; }
 

@@ -26,6 +26,8 @@ internal static class PlantedBugs
         ["send-wrong-record"] = _ => new WrongRecord(),
         ["send-overwritten-term"] = _ => new OverwrittenTerm(),
         ["lose-command"] = random => new LostCommand(random),
+        ["repeat-after-snapshot"] = _ => new RepeatAfterSnapshot(),
+        ["ignore-proposal-term"] = _ => new IgnoredProposalTerm(),
         ["lose-compaction"] = _ => new LostCompaction(),
         ["split-transaction"] = _ => new SplitTransaction(),
         ["lose-renewal"] = _ => new LostRenewal(),

@@ -18,6 +18,7 @@ namespace Netcd.Simulation.Checks;
 internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory history, GracePeriodChecks grace)
 {
     private readonly RaftSafetyChecks _consensus = new();
+    private readonly RequestChecks _requests = new();
     private readonly StoreChecks _stores = new();
     private readonly Dictionary<int, ObservedState> _seen = []; // By host.
 
@@ -193,6 +194,7 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
                 foreach (var entry in message.Entries)
                 {
                     _consensus.OnEntry(entry);
+                    _requests.OnEntry(entry);
                 }
 
                 break;
@@ -235,7 +237,9 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
         var first = Math.Max(seen.Committed + 1, node.Compacted.Index);
         for (var index = Math.Max(first, 1); index <= node.CommitIndex && index <= node.Last.Index; index++)
         {
-            _consensus.OnCommitted(host.Name, node.Term, new EntryId(node.TermAt(index), index));
+            var id = new EntryId(node.TermAt(index), index);
+            _consensus.OnCommitted(host.Name, node.Term, id);
+            _requests.OnCommitted(id);
         }
 
         seen.Committed = Math.Max(seen.Committed, node.CommitIndex);

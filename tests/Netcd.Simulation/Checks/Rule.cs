@@ -25,6 +25,9 @@ internal enum Rule
     /// </summary>
     AcknowledgedWritesAreOnDisk,
 
+    /// <summary>No request is committed twice, whichever releases the members run.</summary>
+    RequestsApplyOnce,
+
     SameEvents,
 
     /// <summary>Equal stores at equal applied indexes.</summary>

@@ -348,11 +348,13 @@ internal sealed class FaultInjector(Simulation simulation)
 
     /// <summary>
     /// Isolates a host until the others have compacted the entries that it lacks. Clients keep sending it requests, also while it
-    /// installs the snapshot that it then needs.
+    /// installs the snapshot that it then needs. In half of the cases the host can still send, so that this snapshot has its own
+    /// proposals, and the leadership then moves while their clients wait.
     /// </summary>
     private void LeaveBehind(PlannedFault fault, Host host)
     {
-        var pairs = Pairs(simulation.Hosts.Count).Where(pair => pair.From == host.Number || pair.To == host.Number);
+        var canSend = fault.Seed % 2 == 0;
+        var pairs = Pairs(simulation.Hosts.Count).Where(pair => (pair.From == host.Number && !canSend) || pair.To == host.Number);
         var links = pairs.Select(pair => simulation.Network[pair.From, pair.To]).ToList();
         links.ForEach(link => link.Cut());
         var (isHealed, left) = (false, 0);
@@ -369,10 +371,19 @@ internal sealed class FaultInjector(Simulation simulation)
             {
                 left++;
                 heal();
+                simulation.Timeline.After(Simulation.ElectionTimeout, MoveLeader);
             }
             else if (!isHealed)
             {
                 simulation.Timeline.After(LeftBehindPollInterval, Check);
+            }
+        }
+
+        void MoveLeader()
+        {
+            if (canSend && !simulation.IsQuiet && simulation.FindLeader() is { Process: { } process, Member: { } leader })
+            {
+                process.Spawn(() => leader.TransferLeadershipAsync(host.Id));
             }
         }
     }

@@ -35,6 +35,9 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
     /// <summary>Replaces a message that arrives at a member.</summary>
     public Func<SimulatedTransport, Message, Message>? Arriving { get; set; }
 
+    /// <summary>Null if all processes are of this release.</summary>
+    public OlderReleases? Releases { get; init; }
+
     /// <summary>Called when a forwarded renewal of a lease reaches a member.</summary>
     public Action<Server.Member, long>? RenewalArrived { get; set; }
 
@@ -107,7 +110,7 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
 
     public void Send(SimulatedTransport from, int to, Message message)
     {
-        foreach (var sent in bug.OnSend(this, from, message))
+        foreach (var sent in bug.OnSend(this, from, Releases?.OnSend(from.Process, message) ?? message))
         {
             Transmit(from, to, sent);
         }
@@ -203,9 +206,14 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
 
         other.AddRemote(from);
         trace.Add(((ulong)message.Type << 32) ^ message.Term ^ (message.Previous.Index << 8), timeline.Now);
+        if ((Releases is null ? message : Releases.OnArrival(other.Process, message)) is not { } read)
+        {
+            return;
+        }
+
         other.Process.Execute(() =>
         {
-            foreach (var delivered in bug.OnArrival(this, other, Arriving?.Invoke(other, message) ?? message))
+            foreach (var delivered in bug.OnArrival(this, other, Arriving?.Invoke(other, read) ?? read))
             {
                 other.Snapshots.OnArrival(delivered);
                 if (!other.Receiver.TryReceive(delivered))

@@ -214,6 +214,10 @@ PARTS: dict[str, dict[str, Table]] = {
             ("from a first start to the first write, ms (v2)", "startup", "first PUT ms"),
             ("from a kill to the next read, with 100,000 keys, ms", "v3load", "recovery ms"),
         ]),
+        "elections": Comparison([
+            (f"the leader is {fault}", "failover", f"leader {fault}: failed v3 writes")
+            for fault in ("killed", "frozen", "stopped", "removed")
+        ]),
         "cloud": Comparison([
             ("slow syncs: a put", SLOW_SYNCS, "put at a follower, p50 ms"),
             ("slow syncs: a linearizable get", SLOW_SYNCS, "linearizable get at a follower, p50 ms"),

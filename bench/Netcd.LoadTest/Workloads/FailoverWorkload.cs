@@ -4,12 +4,13 @@ using System.Net.Sockets;
 using Netcd.LoadTest.Http;
 using Netcd.LoadTest.Measures;
 using Netcd.LoadTest.Servers;
+using Netcd.LoadTest.Workloads.V3;
 
 namespace Netcd.LoadTest.Workloads;
 
 /// <summary>
 /// Kills the leader with SIGKILL while a client with a short timeout writes to each follower. Measures the time to the next successful
-/// write, and counts lost acknowledged writes.
+/// write, and counts lost acknowledged writes. Then counts the v3 writes that fail at each <see cref="LeaderFault"/>.
 /// </summary>
 internal sealed class FailoverWorkload() : BenchWorkload("failover")
 {
@@ -21,6 +22,12 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMilliseconds(250);
 
     public override Measurement Measure(BenchTarget target)
+    {
+        var v2 = MeasureV2(target);
+        return v2 with { Metrics = [.. v2.Metrics, .. LeaderFault.All.SelectMany(fault => fault.Measure(target.V3))] };
+    }
+
+    private static Measurement MeasureV2(BenchTarget target)
     {
         using var cluster = target.StartCluster();
         var leader = cluster.Leader;

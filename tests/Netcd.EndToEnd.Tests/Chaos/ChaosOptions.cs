@@ -18,7 +18,10 @@ internal sealed record ChaosOptions
     /// <summary>The number of members that run a real etcd.</summary>
     public required int Etcds { get; init; }
 
-    /// <summary>Their release, if <c>eng/chaos.sh</c> names one.</summary>
+    /// <summary>The number of further members that run the last release of netcd.</summary>
+    public int Released { get; init; }
+
+    /// <summary>The release of the etcd members, if <c>eng/chaos.sh</c> names one.</summary>
     public EtcdRelease? Release { get; } = EtcdRelease.FromVariable("NETCD_ETCD");
 
     /// <summary>Their program. Without a release, odd seeds choose 3.5 and even ones 3.4.</summary>
@@ -47,6 +50,7 @@ internal sealed record ChaosOptions
     public string ReplayCommand => string.Create(
         CultureInfo.InvariantCulture,
         $"eng/chaos.sh --seed {Seed} --members {Members} --etcds {Etcds} --seconds {Duration.TotalSeconds:F0}")
+        + (Released == 0 ? "" : $" --released {Released}")
         + (Release is null ? "" : $" --etcd {Path.GetDirectoryName(Etcd.Path)}");
 
     /// <summary>Returns the single run that <c>eng/chaos.sh</c> requests, or null.</summary>
@@ -56,6 +60,7 @@ internal sealed record ChaosOptions
             Seed = ReadInt("NETCD_SEED") ?? CommitSeed.Value,
             Members = members,
             Etcds = ReadInt("NETCD_CHAOS_ETCDS") ?? 0,
+            Released = ReadInt("NETCD_CHAOS_RELEASED") ?? 0,
         }
         : null;
 

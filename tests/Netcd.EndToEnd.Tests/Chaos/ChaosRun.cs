@@ -146,17 +146,19 @@ internal sealed class ChaosRun : IAsyncDisposable
         }
     }
 
-    /// <summary>In a mixed cluster, has a netcd lead before every other fault, and an etcd before the rest.</summary>
+    /// <summary>In a mixed cluster, the programs take turns as the leader before each fault, beginning with this netcd.</summary>
     private async Task AlternateLeadershipAsync()
     {
-        if (_options.Etcds == 0 || _options.Etcds == _options.Members)
+        var turns = _cluster.Members.DistinctBy(member => member.Program.Name)
+            .OrderBy(member => member.Program != TestServers.Netcd).ToList();
+        if (turns.Count == 1)
         {
             return;
         }
 
-        var (leader, wantsNetcd) = (await _cluster.LeaderAsync(), _faultLog.Count % 2 == 0);
-        var wanted = _cluster.Members.First(member => member.Program == TestServers.Netcd == wantsNetcd);
-        if (leader.Program != wanted.Program)
+        var leader = await _cluster.LeaderAsync();
+        var wanted = turns[_faultLog.Count % turns.Count];
+        if (leader.Program.Name != wanted.Program.Name)
         {
             await _load.V3.TryMoveLeaderAsync(leader, wanted);
         }

@@ -37,7 +37,8 @@ public sealed class ChaosTests(ITestOutputHelper output)
     [Theory]
     [MemberData(nameof(Runs), DisableDiscoveryEnumeration = true)]
     public Task The_client_history_is_consistent_under_faults(int seed, int members, int etcds) =>
-        ChaosRun.RunAsync(new ChaosOptions { Seed = seed, Members = members, Etcds = etcds }, output.WriteLine);
+        ChaosRun.RunAsync(
+            ChaosOptions.FromEnvironment() ?? new ChaosOptions { Seed = seed, Members = members, Etcds = etcds }, output.WriteLine);
 
     [Fact]
     [Trait("Tier", "Release")]

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Chaos;
 
@@ -10,10 +11,15 @@ internal static class ProductionShape
     private static readonly string[] Flags = ["--bcrypt-cost=4", "--auto-compaction-mode=periodic", "--auto-compaction-retention=1m"];
     private static readonly string LimitsFile = Path.Combine(AppContext.BaseDirectory, "Chaos", "client-limits.txt");
 
-    /// <summary>Starts it. The first members are the etcds.</summary>
+    /// <summary>Starts it. The first members are the etcds, and the next ones run the last release.</summary>
     public static Task<ProcessCluster> StartAsync(ChaosOptions options) => ProcessCluster.StartAsync(new ProcessClusterOptions
     {
-        Programs = [.. Enumerable.Range(0, options.Members).Select(index => index < options.Etcds ? options.Etcd : TestServers.Netcd)],
+        Programs =
+        [
+            .. Enumerable.Range(0, options.Members).Select(index => index < options.Etcds ? options.Etcd
+                : index < options.Etcds + options.Released ? NetcdRelease.BuildLast().Server
+                : TestServers.Netcd),
+        ],
         CertificatesBy = TestServers.Netcdctl,
         HasUsers = options.HasUsers,
         AppPrefixes = ["app/", "/"],

@@ -31,7 +31,7 @@ public sealed class ClientInteractionTests
         var forwarded = Assert.Single(cluster.Network.InFlight).Message;
         cluster.Settle();
 
-        Assert.Equal((MessageType.Propose, FakePeers.Self, 0UL), (forwarded.Type, forwarded.To, forwarded.Term));
+        Assert.Equal((MessageType.Propose, FakePeers.Self, 1UL), (forwarded.Type, forwarded.To, forwarded.Term));
         Assert.Equal(EntryId.Zero, Assert.Single(forwarded.Entries).Id); // The leader assigns the term and index.
         Assert.Equal("x"u8.ToArray(), cluster[2].AppliedEntries[^1].Data.ToArray());
     }

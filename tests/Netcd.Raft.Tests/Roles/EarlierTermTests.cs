@@ -11,13 +11,13 @@ public sealed class EarlierTermTests
 {
     private const ulong Term = 3;
 
-    /// <summary>Every message type that has a term, for a member in every role.</summary>
+    /// <summary>Every message type that names a term, for a member in every role.</summary>
     public static TheoryData<RaftRole, MessageType> Messages
     {
         get
         {
             var messages = new TheoryData<RaftRole, MessageType>();
-            foreach (var type in Enum.GetValues<MessageType>().Where(type => !type.HasNoTerm()))
+            foreach (var type in Enum.GetValues<MessageType>().Where(type => type != MessageType.ReadIndex))
             {
                 messages.Add(RaftRole.Follower, type);
                 messages.Add(RaftRole.Candidate, type);

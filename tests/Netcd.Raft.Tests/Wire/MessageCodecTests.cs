@@ -62,6 +62,29 @@ public class MessageCodecTests
         Assert.Equal(bytes, Encoded(read, Dialect.Etcd34));
     }
 
+    [Theory]
+    [InlineData(MessageType.Heartbeat)]
+    [InlineData(MessageType.Append)]
+    public void A_leader_says_in_the_reject_hint_that_it_checks_the_terms_of_proposals(MessageType type)
+    {
+        var bytes = Encoded(new Message { Type = type, ChecksProposalTerms = true }, Dialect.Etcd34);
+
+        Assert.Equal(Encoded(new Message { Type = type, RejectHint = 3 }, Dialect.Etcd34), bytes);
+        Assert.True(MessageCodec.Decode(bytes).ChecksProposalTerms);
+    }
+
+    [Theory]
+    [InlineData(0, 2)]
+    [InlineData(7, 100)]
+    public void A_proposal_with_a_term_has_a_type_that_etcd_does_not_know(ulong term, byte typeOnWire)
+    {
+        var bytes = Encoded(new Message { Type = MessageType.Propose, Term = term }, Dialect.Etcd34);
+
+        var read = MessageCodec.Decode(bytes);
+
+        Assert.Equal((typeOnWire, MessageType.Propose, term), (bytes[1], read.Type, read.Term));
+    }
+
     [Theory, MemberData(nameof(Recorded))]
     public void Messages_from_etcd_round_trip_byte_for_byte(Dialect dialect, MessageType type, string hex)
     {

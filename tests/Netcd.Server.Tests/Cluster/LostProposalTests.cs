@@ -223,7 +223,7 @@ public sealed class LostProposalTests
         await using var run = await Run.StartAsync();
         await run.Cluster.TickAsync(TimeoutTicks); // A change is refused while the connections are new.
         var term = run.Leader.Progress.Term;
-        await run.Cluster.TickUntilDoneAsync(run.Follower.Changes.RemoveAsync(run.Leader.Id, isForced: false, CancellationToken.None).AsTask());
+        await run.RemoveLeaderAsync();
         var put = Put(run.Follower, "new", CancellationToken.None);
 
         await run.Cluster.TickAsync(3);
@@ -240,7 +240,7 @@ public sealed class LostProposalTests
         await using var run = await Run.StartAsync(static options => options, isLeaderOlder: true);
         await run.Cluster.TickAsync(TimeoutTicks);
         var term = run.Leader.Progress.Term;
-        await run.Cluster.TickUntilDoneAsync(run.Follower.Changes.RemoveAsync(run.Leader.Id, isForced: false, CancellationToken.None).AsTask());
+        await run.RemoveLeaderAsync();
 
         await run.Cluster.TickAsync(ElectionTicks - 1);
 
@@ -307,6 +307,9 @@ public sealed class LostProposalTests
             IsolateLeader();
             return put;
         }
+
+        public async Task RemoveLeaderAsync() => Assert.IsType<MembershipResult.Done>(
+            await cluster.TickUntilDoneAsync(Follower.Changes.RemoveAsync(leader.Id, isForced: false, CancellationToken.None).AsTask()));
 
         public void IsolateLeader()
         {

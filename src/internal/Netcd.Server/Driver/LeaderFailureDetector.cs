@@ -8,7 +8,7 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>Reports to Raft that the leader is disconnected, gone or removed, which speeds up the next election. Driver thread only.</summary>
+/// <summary>Reports to Raft that the leader is disconnected, gone or removed, which speeds up the election. Driver only.</summary>
 internal sealed class LeaderFailureDetector(
     RaftNode node, ClusterMembership membership, IPeerTransport peers, PeerProber prober, ExitedPeers exited, ILogger logger)
 {

@@ -21,7 +21,8 @@ internal sealed class ArchiveComponents
         var time = shared.Time;
         var logger = shared.Logger;
         var stopping = shared.Lifetime.Stopping;
-        var choice = new WriterChoice(shared.Membership, shared.Progress, shared.Mixed.Prober, shared.Settings, shared.Peers);
+        var choice = new WriterChoice(
+            shared.Membership, shared.Progress, shared.LeaderClock, shared.Mixed.Prober, shared.Settings, shared.Peers);
         var timeline = new ClusterTimeline(
             shared.Directory.BackupTimelines, shared.Membership, shared.PeerStatuses, threads, stopping);
         var judge = new ClaimJudge(

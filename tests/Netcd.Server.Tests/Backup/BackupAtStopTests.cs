@@ -1,3 +1,7 @@
+using System.Text;
+using Netcd.Raft;
+using Netcd.Raft.Messages;
+using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Options;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
@@ -32,6 +36,34 @@ public sealed class BackupAtStopTests : IDisposable
         Assert.Equal(0, run.Log.Count(Warning));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public async Task A_successor_that_has_lost_its_quorum_before_it_could_claim_the_backup_uploads_its_writes(int uploadSeconds)
+    {
+        await using var run = await StartAsync();
+        var first = await run.Cluster.LeaderAsync();
+        var successor = run.Cluster.Members.First(member => member != first);
+        run.Cluster.Network.ShouldDrop = static message => message.Type == MessageType.HeartbeatResponse; // Its search needs a read index.
+        Assert.True(await run.Cluster.TickUntilDoneAsync(first.TransferLeadershipAsync(successor.Id)));
+        await run.PutAsync("last", "1");
+        var state = await run.DescribeAsync();
+        await run.UntilAsync("the search", () => successor.ArchiveStatus?.State == ArchiverState.Searching);
+        run.BeforeCreate = _ => TestLoop.Block(Task.Delay(TimeSpan.FromSeconds(uploadSeconds), run.Cluster.Clock));
+        foreach (var other in run.Cluster.Members.Where(member => member != successor).ToList())
+        {
+            await run.Cluster.StopAsync(other.Cluster.Members[other.Id].Name);
+        }
+
+        await run.UntilAsync("the successor steps down", () => successor.Progress.Leader == MemberId.None);
+
+        await run.Cluster.TickUntilStoppedAsync(successor);
+
+        run.BeforeCreate = null;
+        Assert.Equal(state, run.Restore(new(), run.ReadSpans()));
+        Assert.Equal(0, run.Log.Count(Warning));
+    }
+
     [Fact]
     public async Task A_leader_whose_upload_hangs_exits_after_nine_seconds_with_a_warning()
     {
@@ -57,6 +89,10 @@ public sealed class BackupAtStopTests : IDisposable
             new ArchiveOptions(_directory.Child("backup")),
             static options => options with { Archive = options.Archive! with { UploadInterval = TimeSpan.FromSeconds(2) } },
             "a", "b", "c");
+        var members = run.Cluster.Members.ToDictionary(member => member.Cluster.Members[member.Id].PeerUrls[0]);
+        run.Cluster.Network.ReadStatus = url => Encoding.UTF8.GetBytes(
+            $$"""{"v3Revision":1,"answeredBy":"{{members[url].Id}}","backup":"{{members[url].BackupAnnouncement}}"}""");
+        await run.UntilAsync("all know the timeline", () => members.Values.All(member => member.BackupAnnouncement is not ""));
         await run.PutAsync("first", "1");
         await run.WaitForArchiveAsync();
         return run;

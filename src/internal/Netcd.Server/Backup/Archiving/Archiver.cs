@@ -83,7 +83,7 @@ internal sealed class Archiver(
     }
 
     /// <summary>Keeps a writer in its role beyond the handover, since its successor may stop too, or lack its writes. Any thread.</summary>
-    public void BeginStop() => _staysWriter = choice.IsChosen;
+    public void BeginStop() => _staysWriter = choice.WasChosenLast;
 
     /// <summary>Gives the last writes of a stopped member a short time to reach the object store, and warns if they have not.</summary>
     public Task WaitForStopAsync() => _stopWait ??= AwaitLastWritesAsync();
@@ -250,7 +250,7 @@ internal sealed class Archiver(
         }
 
         var hasNewTag = timeline.Tag != tag;
-        search.Index = lastIndex;
+        search.Index = mayDecide ? 0 : lastIndex; // A leader's search also fails without a quorum, which the other kind does not need.
         search.WaitsSince = mayDecide && !hasNewTag ? search.WaitsSince ?? time.GetTimestamp() : null;
         return hasNewTag;
     }
@@ -448,7 +448,7 @@ internal sealed class Archiver(
 
         public Deadline Retention { get; } = new(time);
 
-        /// <summary>The member's last write at the last attempt.</summary>
+        /// <summary>The member's last write at the last attempt that needed no leader.</summary>
         public ulong Index { get; set; }
 
         /// <summary>Since when it waits for its peers.</summary>

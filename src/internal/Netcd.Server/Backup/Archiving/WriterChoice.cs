@@ -9,7 +9,8 @@ namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>Chooses the member that writes the archive. Two may briefly think so, and then both upload the same writes.</summary>
 internal sealed class WriterChoice(
-    ClusterMembership membership, RaftProgress progress, PeerProber peers, PeerSettings settings, IPeerTransport transport)
+    ClusterMembership membership, RaftProgress progress, LeaderTenureTracker tenure, PeerProber peers, PeerSettings settings,
+    IPeerTransport transport)
 {
     /// <summary>Whether no leader is known. Any member may then append the writes that it has.</summary>
     public bool IsLeaderless => progress.Leader == MemberId.None;
@@ -26,20 +27,21 @@ internal sealed class WriterChoice(
         membership.Current.Members.Keys.All(id => peers.IsEtcd(id) || settings.Of(id) is { EncryptsBackup: false });
 
     /// <summary>Whether this member leads or, if the leader cannot write, is the connected member with the lowest ID that can.</summary>
-    public bool IsChosen
-    {
-        get
-        {
-            var leader = progress.Leader;
-            var isEtcd = peers.IsEtcd(leader);
-            var needsDeputy = isEtcd || (settings.Of(leader) is { } reported && !IsFit(reported));
-            return MayUpload && (leader == membership.Id
-                || (needsDeputy && !membership.Current.Members.Keys.TakeWhile(id => id != membership.Id).Any(IsDeputy)));
+    public bool IsChosen => IsChosenUnder(progress.Leader);
 
-            // An older netcd reports no settings, and stands in only for an etcd.
-            bool IsDeputy(MemberId id) =>
-                transport.ActiveSince(id) is not null && (settings.Of(id) is { } other ? IsFit(other) : isEtcd && !peers.IsEtcd(id));
-        }
+    /// <summary>Whether this member is chosen, or was when there last was a leader.</summary>
+    public bool WasChosenLast => IsChosenUnder(tenure.Current.Leader);
+
+    private bool IsChosenUnder(MemberId leader)
+    {
+        var isEtcd = peers.IsEtcd(leader);
+        var needsDeputy = isEtcd || (settings.Of(leader) is { } reported && !IsFit(reported));
+        return MayUpload && (leader == membership.Id
+            || (needsDeputy && !membership.Current.Members.Keys.TakeWhile(id => id != membership.Id).Any(IsDeputy)));
+
+        // An older netcd reports no settings, and stands in only for an etcd.
+        bool IsDeputy(MemberId id) =>
+            transport.ActiveSince(id) is not null && (settings.Of(id) is { } other ? IsFit(other) : isEtcd && !peers.IsEtcd(id));
     }
 
     private bool IsFit(SharedSettings member) =>

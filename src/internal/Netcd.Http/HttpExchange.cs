@@ -96,6 +96,9 @@ public sealed class HttpExchange
     /// <remarks>For long-running requests. As in Go, a client that half-closes counts as disconnected.</remarks>
     public CancellationToken Aborted => _connection.Aborted;
 
+    /// <summary>Cancelled when the client disconnects or half-closes. Unlike <see cref="Aborted"/>, it allocates nothing.</summary>
+    public CancellationToken Closed => _connection.Closed;
+
     /// <summary>Whether a flush found that the client no longer reads the response, so the handler can stop writing.</summary>
     public bool IsResponseAborted => _response.IsAborted;
 

@@ -1,4 +1,6 @@
 using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 
@@ -25,6 +27,31 @@ public sealed class LeaderExitTests
 
         await follower.WaitForLogAsync($"leader {leader.Id} {Suspicion}");
         await (await cluster.LeaderAsync()).PutAsync("/goes", "on");
+    }
+
+    [Fact]
+    public async Task A_v2_write_that_is_lost_with_the_leader_is_proposed_again_unless_its_client_has_disconnected()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(
+            ProcessClusterOptions.Of(TestServers.Netcd, members: 3) with { ExtraFlags = ["--election-timeout=5000"] });
+        var leader = await cluster.LeaderAsync();
+        var follower = (await cluster.FollowersAsync()).First();
+        await follower.PutAsync("/ready", "1");
+        leader.Pause();
+        var patient = follower.PutAsync("/patient", "1");
+        using (var connection = await RawConnection.OpenAsync(follower.Options.ClientPort))
+        {
+            await connection.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/abandoned", "value=1").Bytes);
+            await Poll.UntilAsync("both writes wait", CountPendingAsync, follower.LogTail);
+        }
+
+        await leader.KillAsync();
+
+        await patient;
+        Assert.Equal(404, (await follower.GetAsync("/v2/keys/abandoned?quorum=true")).Status);
+
+        async Task<string?> CountPendingAsync() =>
+            (await follower.GetAsync("/metrics")).Body.Contains("_server_proposals_pending 2\n", StringComparison.Ordinal) ? "" : null;
     }
 
     [Fact]

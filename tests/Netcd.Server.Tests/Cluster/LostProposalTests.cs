@@ -202,6 +202,24 @@ public sealed class LostProposalTests
         Assert.Equal((ProposalResult.TimedOutByLeaderFailure, 0UL), (await put, await run.CountWritesAsync()));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)] // The write may wait in the successor's socket, and be forwarded once more.
+    public async Task Behind_an_older_leader_that_exits_after_its_term_a_write_fails_early_only_if_the_successor_runs(bool stalls)
+    {
+        await using var run = await Run.StartAsync(static options => options, isLeaderOlder: true);
+        var put = await run.DropProposalAsync(CancellationToken.None);
+        var successor = run.Other(run.Follower);
+        Assert.True(await run.Cluster.TickUntilDoneAsync(run.Leader.TransferLeadershipAsync(successor.Id)));
+        run.IsolateLeader();
+        run.Cluster.Network.ShouldDrop = message => stalls && message.From == successor.Id;
+
+        run.Cluster.Network.Refuse(run.Follower.Id, run.Leader.Id);
+        await run.Cluster.TickAsync(ElectionTicks);
+
+        Assert.Equal(!stalls, put.IsCompleted);
+    }
+
     [Fact]
     public async Task An_older_leader_that_is_back_after_its_exit_may_forward_a_write_again()
     {
@@ -235,16 +253,20 @@ public sealed class LostProposalTests
 
     /// <summary>An etcd renews leases on its own authority, and relies on having no successor for an election timeout.</summary>
     [Fact]
-    public async Task Removing_an_older_leader_starts_no_early_election()
+    public async Task Removing_an_older_leader_starts_no_early_election_and_a_lost_write_fails_after_the_ordinary_one()
     {
         await using var run = await Run.StartAsync(static options => options, isLeaderOlder: true);
         await run.Cluster.TickAsync(TimeoutTicks);
         var term = run.Leader.Progress.Term;
         await run.RemoveLeaderAsync();
+        var put = Put(run.Follower, "new", CancellationToken.None);
 
         await run.Cluster.TickAsync(ElectionTicks - 1);
+        Assert.Equal((term, false), (run.Follower.Progress.Term, put.IsCompleted));
 
-        Assert.Equal(term, run.Follower.Progress.Term);
+        await run.Cluster.TickAsync(ElectionTicks);
+        Assert.True(put.IsCompleted);
+        Assert.Equal(ProposalResult.TimedOutByLeaderFailure, await put);
     }
 
     private static Task<ProposalResult> Put(Member member, string value, CancellationToken cancellationToken) =>

@@ -100,8 +100,11 @@ internal sealed class AuthCalls(
         if (change is { Kind: EntryKind.RoleGrantPermission, Permission: { } granted }
             && auth.Roles[change.Role].MustRevokeBefore(granted, member.V3.EtcdRelease))
         {
-            call.CancellationToken = CancellationToken.None; // A client that gives up must not leave the role without the permission.
+            // A client that gives up must not leave the role without the permission. Only a revocation that is lost ends with it.
+            call.Requester = call.Requester with { Left = call.CancellationToken };
+            call.CancellationToken = CancellationToken.None;
             await RevokeBeforeAsync(change, call);
+            call.Requester = call.Requester with { Left = CancellationToken.None };
         }
 
         var done = await raft.ProposeAsync<V3Result.Done>(change.Kind, V3AuthCodec.EncodeChange(change), call);

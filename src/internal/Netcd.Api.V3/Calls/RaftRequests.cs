@@ -91,7 +91,8 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
     /// <summary>The write has had its client's turn, and must not be queued again.</summary>
     private ValueTask<ProposalResult> PassAlarmAsync(ProposalBody body, V3Call call) => member.V3.Quota.Margin.PassAsync(
         () => member.Proposals.ProposeRequestAsync(
-            body, call.Identity, from: new() { Request = call }, options.RequestBytesMax, completeInline: false, call.CancellationToken));
+            body, call.Identity, from: new() { Request = call, Left = call.Requester.Left }, options.RequestBytesMax,
+            completeInline: false, call.CancellationToken));
 
     private static V3Result ResultOf(ProposalResult proposal) => proposal switch
     {

@@ -116,7 +116,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         var key = Contender.KeyOf(name, lease);
         var create = IfCreatedAt(new Contender(key, CreateRevision: 0), Put(key, value ?? ByteString.Empty, lease));
         create.Failure.Add(Get(key));
-        var created = await RunToCompletionAsync(create, call);
+        var created = await RunToCompletionAsync(create, call, isForClient: true);
         var existing = created.Succeeded ? null : await ReadAsync(((V3Result.Found)created.Results[0]).Keys[0], member.Threads);
         var contender = new Contender(key, existing?.CreateRevision ?? created.Revision);
         if (value is not null && existing is not null && existing.Value != value)
@@ -235,12 +235,13 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
                 var first = queue.First;
                 if (attempt == ShortLeavesMax || first.Key is null || first.CreateRevision >= own.CreateRevision)
                 {
-                    await RunToCompletionAsync(DeleteUnlessFirst(name, own), call);
+                    await RunToCompletionAsync(DeleteUnlessFirst(name, own), call, isForClient: false);
                     return;
                 }
 
                 var ifBehind = IfCreatedAt(own, new RequestOp { RequestTxn = IfCreatedAt(first, Delete(own.Key)) });
-                if (await RunToCompletionAsync(ifBehind, call) is not { Succeeded: true, Results: [V3Result.Txn { Succeeded: false }] })
+                if (await RunToCompletionAsync(ifBehind, call, isForClient: false)
+                    is not { Succeeded: true, Results: [V3Result.Txn { Succeeded: false }] })
                 {
                     return;
                 }
@@ -268,9 +269,13 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
     }
 
     /// <summary>Ignores the cancellation of the call, which would leave the outcome unknown. The proposal's timeout still holds.</summary>
-    private async Task<V3Result.Txn> RunToCompletionAsync(TxnRequest txn, V3Call call)
+    /// <param name="txn">The transaction.</param>
+    /// <param name="call">The call.</param>
+    /// <param name="isForClient">False for a cleanup, which is proposed again after an election even if the client has left.</param>
+    private async Task<V3Result.Txn> RunToCompletionAsync(TxnRequest txn, V3Call call, bool isForClient)
     {
         var cancellationToken = call.CancellationToken;
+        call.Requester = call.Requester with { Left = isForClient ? cancellationToken : CancellationToken.None };
         call.CancellationToken = CancellationToken.None;
         try
         {

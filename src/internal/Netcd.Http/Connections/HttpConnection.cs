@@ -68,6 +68,8 @@ internal sealed class HttpConnection
     public CancellationToken Aborted => (_aborted ??= CancellationTokenSource.CreateLinkedTokenSource(
         _connection.ConnectionClosed, _closeRequested)).Token;
 
+    public CancellationToken Closed => _connection.ConnectionClosed;
+
     /// <summary>Signals a disconnect that a write detected before the transport reported it.</summary>
     public void OnClientDisconnected() => _aborted?.Cancel();
 

@@ -27,6 +27,11 @@ public readonly record struct Requester
     /// <summary>The request, if it is timed.</summary>
     public TimedRequest? Request { get; init; }
 
+    /// <summary>
+    /// Canceled once the client has left, for a write whose wait cannot be canceled. If that write is lost, it is not proposed again.
+    /// </summary>
+    public CancellationToken Left { get; init; }
+
     internal TrackedClient? Client { get; }
 
     /// <summary>Its slot in tables of a fixed size. Reads queue by port instead, or a get would wait for the lists in its slot.</summary>

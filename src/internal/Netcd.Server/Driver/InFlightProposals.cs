@@ -147,7 +147,7 @@ internal sealed class InFlightProposals(
     {
         foreach (var sent in _unbound)
         {
-            if (exited.Contains(sent.Leader))
+            if (exited.HasLeftNothing(sent.Leader, sent.Term))
             {
                 pending.Complete(sent.RequestId, ProposalResult.TimedOutByLeaderFailure);
             }

@@ -25,10 +25,9 @@ internal sealed class LeaderFailureDetector(
             node.ReportLeaderDisconnected();
         }
 
-        // The prober has forgotten a removed member. But one that checks the terms of proposals also confirms its renewals.
-        if (!node.SuspectsLeader && node.BindsProposalsToTerm && membership.Current.Removed.Contains(node.Leader))
+        if (membership.Current.Removed.Contains(node.Leader))
         {
-            node.SuspectLeader();
+            OnLeaderRemoved();
         }
     }
 
@@ -38,10 +37,21 @@ internal sealed class LeaderFailureDetector(
     /// </summary>
     public void OnConnectionRefused(MemberId member)
     {
-        exited.OnConnectionRefused(member);
+        exited.OnExit(member);
         if (member == node.Leader && !node.SuspectsLeader && prober.ConfirmsRenewals(member))
         {
             MemberLog.LeaderSuspected(logger, member);
+            node.SuspectLeader();
+        }
+    }
+
+    private void OnLeaderRemoved()
+    {
+        exited.OnExit(node.Leader);
+
+        // The prober has forgotten a removed member. But one that checks the terms of proposals also confirms its renewals.
+        if (!node.SuspectsLeader && node.BindsProposalsToTerm)
+        {
             node.SuspectLeader();
         }
     }

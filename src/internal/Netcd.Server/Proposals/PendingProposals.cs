@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Time;
 
@@ -71,12 +70,12 @@ internal sealed class PendingProposals : IDisposable
     /// <param name="requestId">The proposal's request ID.</param>
     /// <param name="completeInline">Whether the continuation is short enough for the completing thread.</param>
     /// <param name="request">Times the wait, if a client waits.</param>
-    /// <param name="repeatable">The data of the proposal, if it may be proposed again once it is proven lost.</param>
+    /// <param name="repeatable">Null for a request that is never proposed again.</param>
     public Task<ProposalResult> Add(
-        ulong requestId, bool completeInline = false, TimedRequest? request = null, ReadOnlyMemory<byte> repeatable = default)
+        ulong requestId, bool completeInline = false, TimedRequest? request = null, RepeatableWrite? repeatable = null)
     {
         Interlocked.Increment(ref _count);
-        var waiter = new Waiter(request, _threads, completeInline) { Repeatable = repeatable.IsEmpty ? null : new(repeatable) };
+        var waiter = new Waiter(request, _threads, completeInline) { Repeatable = repeatable };
         _waiters[requestId] = waiter;
         _oldestFirst.Enqueue((requestId, _time.GetTimestamp(), Extension));
         StartSweeping();
@@ -96,7 +95,9 @@ internal sealed class PendingProposals : IDisposable
 
     /// <summary>Returns the data of a proposal whose caller still waits, unless it must not be proposed again.</summary>
     public ReadOnlyMemory<byte>? FindRepeatable(ulong requestId) =>
-        _waiters.TryGetValue(requestId, out var waiter) ? waiter.Repeatable?.Value : null;
+        _waiters.TryGetValue(requestId, out var waiter) && waiter.Repeatable is { CallerLeft.IsCancellationRequested: false } write
+            ? write.Data
+            : (ReadOnlyMemory<byte>?)null;
 
     /// <summary>Records that a proposal may be in the committed log, although its waiter has no result.</summary>
     public void ForbidRepeat(ulong requestId)
@@ -201,8 +202,8 @@ internal sealed class PendingProposals : IDisposable
         /// <summary>Null once the wait has ended, so that an abandoned waiter does not keep its call in memory.</summary>
         public TimedRequest? Request { get; private set; } = request;
 
-        /// <summary>Also null once the wait has ended. Boxed, because any thread may end the wait while the driver reads it.</summary>
-        public StrongBox<ReadOnlyMemory<byte>>? Repeatable { get; set; }
+        /// <summary>Also null once the wait has ended.</summary>
+        public RepeatableWrite? Repeatable { get; set; }
 
         public void EndWait(bool hasFailed)
         {

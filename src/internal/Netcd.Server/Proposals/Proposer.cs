@@ -279,9 +279,8 @@ public sealed class Proposer
     {
         using var span = ServerActivitySource.Source.StartActivity("propose");
         from.Request?.BeginProposal(proposal.RequestId);
-
-        // Before posting, or the result could be missed.
-        var result = _pending.Add(proposal.RequestId, completeInline, from.Request, repeatable: proposal.Data);
+        var repeatable = new RepeatableWrite(proposal.Data, cancellationToken.CanBeCanceled ? cancellationToken : from.Left);
+        var result = _pending.Add(proposal.RequestId, completeInline, from.Request, repeatable); // Before posting, or it could be missed.
         using var turn = _writes.Submit(proposal, from);
         try
         {

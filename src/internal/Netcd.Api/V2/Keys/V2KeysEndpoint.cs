@@ -291,7 +291,8 @@ internal sealed class V2KeysEndpoint(
             return;
         }
 
-        switch (await member.Proposals.ProposeAsync(command, requester, completeInline: true, CancellationToken.None))
+        var from = requester with { Left = exchange.Closed };
+        switch (await member.Proposals.ProposeAsync(command, from, completeInline: true, CancellationToken.None))
         {
             case ProposalResult.V2Applied { Result: V2WriteResult.Done done }:
                 _responseWriter.WriteSuccess(exchange, done.Event, request.NoValueOnSuccess);

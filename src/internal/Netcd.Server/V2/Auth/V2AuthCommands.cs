@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Server.Admission;
 using Netcd.Server.Entries;
 using Netcd.Server.Proposals;
 using Netcd.Store.V2;
@@ -9,6 +10,9 @@ namespace Netcd.Server.V2.Auth;
 /// <remarks>All methods throw <see cref="V2AuthNotReplicatedException"/> if the cluster does not respond in time.</remarks>
 internal sealed class V2AuthCommands(Proposer proposals, V2AuthRecords records)
 {
+    /// <summary>Nothing here knows whether the client of a change still waits, so a lost change is not proposed again.</summary>
+    private static readonly Requester UnknownClient = new() { Left = new CancellationToken(canceled: true) };
+
     private bool _hasDirectories;
 
     /// <summary>Waits until this member has applied all acknowledged writes, so that its next local reads are linearizable.</summary>
@@ -76,7 +80,7 @@ internal sealed class V2AuthCommands(Proposer proposals, V2AuthRecords records)
 
     /// <summary>Proposes a command. Returns false if the store rejected it.</summary>
     private async Task<bool> TryProposeAsync(V2Command command) =>
-        await proposals.ProposeAsync(command, CancellationToken.None) switch
+        await proposals.ProposeAsync(command, UnknownClient, completeInline: false, CancellationToken.None) switch
         {
             ProposalResult.V2Applied applied => applied.Result is V2WriteResult.Done,
             ProposalResult.Failed failed => throw new V2AuthNotReplicatedException(failed),

@@ -1,0 +1,6 @@
+namespace Netcd.Server.Proposals;
+
+/// <summary>What it takes to propose a write again, once it is proven lost.</summary>
+/// <param name="Data">The entry's data.</param>
+/// <param name="CallerLeft">Canceled once the caller has left. A repeat could then overwrite what it has written since.</param>
+internal sealed record RepeatableWrite(ReadOnlyMemory<byte> Data, CancellationToken CallerLeft);

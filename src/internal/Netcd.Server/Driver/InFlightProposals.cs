@@ -8,7 +8,7 @@ using Netcd.Server.Proposals;
 namespace Netcd.Server.Driver;
 
 /// <summary>
-/// Tracks this member's proposals that were handed to a leader, and proposes again those that were provably lost with it (decision 91).
+/// Tracks this member's proposals that were handed to a leader, and proposes again those that were provably lost with it (decision 92).
 /// Driver thread only.
 /// </summary>
 /// <remarks>

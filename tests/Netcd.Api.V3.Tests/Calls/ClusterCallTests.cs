@@ -82,6 +82,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
         Assert.Equal(new MemberId(added.Member.ID), learner.Id);
         Assert.Equal("OK", await StatusOfAsync(CallAsync(learner, new StatusRequest())));
         Assert.Equal("OK", await StatusOfAsync(CallAsync(learner, new SnapshotRequest())));
+        Assert.Equal("OK", await StatusOfAsync(CallAsync(learner, new DefragmentRequest())));
         Assert.Equal(
             "OK", await StatusOfAsync(CallAsync(learner, new RangeRequest { Key = ByteString.CopyFromUtf8("k"), Serializable = true })));
         foreach (var request in (IMessage[])[new RangeRequest(), new PutRequest(), new MemberListRequest(), new WatchRequest()])

@@ -77,7 +77,7 @@ internal sealed class MethodTable
 
             Unary<StatusRequest>("Maintenance/Status", UserAtAnyMember, maintenance.StatusAsync, "maintenance/status"),
             Unary<AlarmRequest>("Maintenance/Alarm", AlarmAccess, maintenance.AlarmAsync, "maintenance/alarm"),
-            Unary<DefragmentRequest>("Maintenance/Defragment", Root, maintenance.DefragmentAsync, "maintenance/defragment"),
+            Unary<DefragmentRequest>("Maintenance/Defragment", RootAtAnyMember, maintenance.DefragmentAsync, "maintenance/defragment"),
             Unary<HashRequest>("Maintenance/Hash", Root, maintenance.HashAsync, "maintenance/hash"),
             Unary<HashKVRequest>("Maintenance/HashKV", Root, maintenance.HashKeysAsync, "maintenance/hashkv"),
             Unary<MoveLeaderRequest>("Maintenance/MoveLeader", Root, maintenance.MoveLeaderAsync, "maintenance/transfer-leadership"),

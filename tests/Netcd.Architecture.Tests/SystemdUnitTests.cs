@@ -14,4 +14,16 @@ public sealed class SystemdUnitTests
         Assert.Contains("etcd.service", settings["Conflicts"]);
         Assert.Empty(settings["Conflicts"].Except(settings["After"]));
     }
+
+    /// <summary>The learner may share its machine with an etcd member, and may need minutes until it is ready.</summary>
+    [Fact]
+    public void The_unit_of_a_trial_leaves_etcd_alone()
+    {
+        var unit = File.ReadLines(Path.Combine(Repository.Root, "docs", "trial.md"))
+            .SkipWhile(line => line != "[Unit]").TakeWhile(line => line != "EOF").Where(line => !line.StartsWith('#')).ToList();
+
+        Assert.Contains("Type=exec", unit);
+        Assert.Contains(unit, line => line.StartsWith("ExecStart=", StringComparison.Ordinal));
+        Assert.All(unit, line => Assert.DoesNotMatch(@"\betcd|^Conflicts", line));
+    }
 }

@@ -13,13 +13,17 @@ internal static class ConsistencyFlags
     public static readonly Flag<TimeSpan> CompactionInterval = Duration(
         "compact-hash-check-time", "1m", "Interval at which the leader looks for new compactions to compare, with CompactHashCheck.");
 
+    public static readonly Flag<bool> ComputedHashes = new(
+        "compare-computed-hashes", "true", FlagReaders.Boolean,
+        "Ask etcd members for new hashes of their v3 keys, which delays their writes; with false, only for those stored at compactions.");
+
     public static readonly Flag<TimeSpan> ScrubInterval = V3FlagReaders.Late(
         "scrub-interval", "24h", V3FlagReaders.Duration, "a time such as 24h",
         "Interval at which the member reads its files to find damage; 0s for only on request.");
 
     public static IReadOnlyList<Flag> All { get; } =
     [
-        FeatureGates.InitialCorruptCheck, PeriodicInterval, FeatureGates.CompactHashCheck, CompactionInterval,
+        FeatureGates.InitialCorruptCheck, PeriodicInterval, FeatureGates.CompactHashCheck, CompactionInterval, ComputedHashes,
         FeatureGates.LeaseCheckpoint, FeatureGates.LeaseCheckpointPersist, ScrubInterval,
     ];
 
@@ -28,6 +32,7 @@ internal static class ConsistencyFlags
         ChecksAtStart = flags.Get(FeatureGates.InitialCorruptCheck),
         PeriodicInterval = IntervalOf(flags, PeriodicInterval),
         CompactionInterval = flags.Get(FeatureGates.CompactHashCheck) ? IntervalOf(flags, CompactionInterval) : null,
+        AsksForComputedHashes = flags.Get(ComputedHashes),
     };
 
     public static TimeSpan? ReadScrubInterval(FlagValues flags) => IntervalOf(flags, ScrubInterval);

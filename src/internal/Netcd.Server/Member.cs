@@ -241,6 +241,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Whether the member has stopped at damage that another start may repair.</summary>
     public bool StoppedForRepair { get; private set; }
 
+    /// <inheritdoc cref="LeaderContact.HasLeader"/>
+    public bool HasLeader => _parts.LeaderContact.HasLeader;
+
     /// <summary>Whether this member is still a learner.</summary>
     public bool IsLearner => _parts.Membership.Self is { IsLearner: true };
 
@@ -556,6 +559,7 @@ public sealed class Member : IAsyncDisposable
         {
             OnCaughtUp = () => _parts.Inbox.Post(_parts.Node.OnCaughtUp),
             History = History,
+            Contact = _parts.LeaderContact,
         };
         StartedWithoutQuorum = publisher.StartedWithoutQuorum;
         if (!Repair.Started.IsCompleted)

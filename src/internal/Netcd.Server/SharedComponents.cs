@@ -69,6 +69,7 @@ internal sealed class SharedComponents
         Scrubber = new Scrubber(Id, directory, Damage, Pacer, options, time, logger);
         Damage.Found += AdviseIfAlone;
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
+        LeaderContact = new LeaderContact(Membership, Progress, options.ElectionTimeout, time);
 
         Votes = new EmptyVoterGate(options, start, directory.Markers, Membership, inquiry, Inbox, time, logger);
         History = new HistoryGate(start.History, Membership, options.Guards, time, logger)
@@ -81,7 +82,16 @@ internal sealed class SharedComponents
         var bootstrap = new SecondBootstrapGate(published, History, Membership, inquiry, time, logger);
         Receiver = new PeerReceiver(Id, Membership, Inbox)
         {
-            Admits = message => History.Admits(message) && restore.Admits(message) && bootstrap.Admits(message) && Votes.Admits(message),
+            Admits = message =>
+            {
+                var isAdmitted = History.Admits(message) && restore.Admits(message) && bootstrap.Admits(message) && Votes.Admits(message);
+                if (isAdmitted)
+                {
+                    LeaderContact.Observe(message);
+                }
+
+                return isAdmitted;
+            },
         };
         VersionChoice = new VersionChoice(
             directory.Dialect, options.RequestedVersion, options.StandsFor, Membership, State.V2Store, start.Survey, logger);
@@ -188,6 +198,8 @@ internal sealed class SharedComponents
     public DelayCounters Delays { get; }
 
     public LeaderObserver Leaders { get; }
+
+    public LeaderContact LeaderContact { get; }
 
     /// <summary>Tracks when the current leader was elected.</summary>
     public LeaderTenureTracker LeaderClock { get; }

@@ -72,7 +72,10 @@ public sealed class V3Components
                 shared.Membership, shared.Mixed.Prober, shared.Peers, shared.State.V3Store, Hashes, peers,
                 () => shared.Scrubber.Status.LastEnd, TryCatchUpAsync,
                 new ComparisonRecord(shared.Membership, _directory.Comparisons, new MarkerWriter(write => _inbox.Post(write)), _time),
-                shared.Logger),
+                shared.Logger)
+            {
+                AsksForComputedHashes = options.CorruptionChecks.AsksForComputedHashes,
+            },
             new StateComparison(Sampler, shared.Mixed.Prober, shared.PeerStatuses, Store, TryCatchUpAsync, shared.Logger),
             IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
         Archived = options.Archive is { } archive
@@ -106,8 +109,9 @@ public sealed class V3Components
             options.DisarmsNoSpace, shared.Membership, Store, Quota, shared.PeerStatuses, shared.Proposals, shared.Time, shared.Logger,
             shared.Lifetime.Stopping);
 
+        // Without a response, the read would go through the log of a leader that may have been restored meanwhile.
         async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken) =>
-            await shared.Proposals.ConfirmLeadershipAsync(cancellationToken) is null;
+            shared.LeaderContact.HasLeader && await shared.Proposals.ConfirmLeadershipAsync(cancellationToken) is null;
     }
 
     /// <summary>The past keys in the continuous backup; null without one.</summary>

@@ -26,6 +26,8 @@ public sealed class TrialTests
         AssertRefused(await site.BeginAsync(site.CertificateFlags[..^1]), "Check --peer-ca-file");
         var dryRun = TrialSite.Succeeded(await site.BeginAsync([.. site.CertificateFlags, "--dry-run"]));
         Assert.Matches("(?s)kubeadm join.*Patroni.*enable-v2: false.*quota-backend-bytes: 5000000000.*Would add a learner", dryRun);
+        Assert.Matches(
+            "(?s)restart Patroni.*Kubespray.*Cluster API.*compaction hash check.*max-learners.*--initial-cluster.*restore.*5,000", dryRun);
         Assert.False(File.Exists(site.ConfigFile));
         Assert.Equal(members, await site.SucceedAsync("member", "list"));
 
@@ -42,6 +44,7 @@ public sealed class TrialTests
         Assert.Equal((0, "2"), (status, $"{report["members"]![0]!["lastCompared"]!["revision"]}"));
         AssertRefused(await site.RunAtAsync(site.ClientUrl, "trial", "report"), "client URL of a voter");
         AssertRefused(await site.RunAtAsync(site.ClientUrl, "scrub"), "client URL of a voter");
+        Assert.Contains(site.ClientUrl, await site.SucceedAsync("defrag", "--cluster"), StringComparison.Ordinal);
         var doctor = (await site.RunAsync("doctor")).Output;
         var withLearner = await site.RunAtAsync($"{site.ClientUrl},{cluster.Members[0].Options.ClientUrl}", "doctor");
         Assert.Matches("(?s)netcd-trial is a learner, and lacks.*1 of 1 members", TrialSite.Succeeded(withLearner));
@@ -57,7 +60,6 @@ public sealed class TrialTests
         AssertRefused(await site.BeginAsync(site.CertificateFlags), "contains a member");
     }
 
-    /// <summary>The etcd that is asked rejects a transaction with a future range, while the other members apply its put.</summary>
     [Fact]
     public async Task The_report_names_a_planted_difference_and_remembers_it_after_a_restart()
     {
@@ -67,8 +69,7 @@ public sealed class TrialTests
         var etcd = cluster.Members[0];
         TrialSite.Succeeded(await site.BeginAsync());
         await etcd.PutV3Async("same", "value");
-        Assert.Null(await etcd.TryCallAsync(
-            "kv/txn", """{"success":[{"request_range":{"key":"aw==","revision":99}},{"request_put":{"key":"cGxhbnRlZA=="}}]}"""));
+        await PlantDifferenceAsync(etcd);
         await etcd.PutV3Async("later", "secret");
         site.StartLearner();
         await site.WaitForLogAsync("DATA INCONSISTENCY");
@@ -91,6 +92,38 @@ public sealed class TrialTests
         var (restarted, _) = await site.WaitForReportAsync(static _ => true);
         Assert.Equal("stop", $"{restarted["verdict"]}");
         Assert.Equal(report["members"]![0]!["differences"]!.ToJsonString(), restarted["members"]![0]!["differences"]!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task Stored_hashes_alone_show_equal_keys_and_then_a_planted_difference()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(TrialSite.Etcds(ServerProgram.Etcd35, members: 1));
+        using var site = new TrialSite(cluster);
+        var etcd = cluster.Members[0];
+        TrialSite.Succeeded(await site.BeginAsync());
+        await File.AppendAllTextAsync(site.ConfigFile, "compare-computed-hashes: false\n");
+        site.StartLearner();
+        await site.WaitForLogAsync("published ");
+
+        await WriteAndCompactAsync(revision: 2);
+        await WriteAndCompactAsync(revision: 3);
+        var (equal, _) = await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "ok");
+        Assert.Equal("2", $"{equal["members"]![0]!["lastCompared"]!["revision"]}");
+
+        await PlantDifferenceAsync(etcd);
+        await WriteAndCompactAsync(revision: 4);
+        await WriteAndCompactAsync(revision: 5);
+        var (different, _) = await site.WaitForReportAsync(static report => $"{report["verdict"]}" == "stop");
+        Assert.Equal("4", $"{different["members"]![0]!["lastCompared"]!["revision"]}");
+        Assert.Contains(
+            "etcd_mvcc_hash_rev_duration_seconds_count 0\n", (await etcd.Running.GetAsync("/metrics")).Body, StringComparison.Ordinal);
+
+        async Task WriteAndCompactAsync(long revision)
+        {
+            await site.SucceedAsync("put", "key", $"{revision}");
+            await site.SucceedAsync("compaction", "--physical", $"{revision}");
+            await site.WaitForLogAsync($"finished scheduled compaction at {revision}");
+        }
     }
 
     [Fact]
@@ -290,6 +323,10 @@ public sealed class TrialTests
         using var log = File.OpenWrite(LogOf(dataDir));
         log.Write(Enumerable.Repeat((byte)0xFF, 64 * 1024).ToArray());
     }
+
+    /// <summary>The etcd that is asked rejects a transaction with a future range, while the other members apply its put.</summary>
+    private static async Task PlantDifferenceAsync(ProcessMember etcd) => Assert.Null(await etcd.TryCallAsync(
+        "kv/txn", """{"success":[{"request_range":{"key":"aw==","revision":99}},{"request_put":{"key":"cGxhbnRlZA=="}}]}"""));
 
     private static void AssertRefused(ChildProcess.ExitResult run, string reason) =>
         Assert.True(run.Status != 0 && run.Errors.Contains(reason, StringComparison.Ordinal), $"No \"{reason}\" in {run}");

@@ -16,10 +16,19 @@ internal static class BeginCommand
           - By default etcd allows one learner, so "kubeadm join --control-plane" fails, and so does a new Talos control plane node.
           - "etcdctl endpoint health --cluster" fails, as with any learner, and Talos refuses to upgrade a control plane node.
           - Patroni may switch to the learner, which refuses its requests. Set use_proxies: true in Patroni's etcd3 section first.
+            Then restart Patroni, since a reload ignores that setting. List the etcd members under hosts, and do not use srv.
+          - Kubespray stops at its health check of etcd, and Cluster API removes the learner, because it has no node.
           - While the learner is down, an upgrade of etcd does not raise the cluster version, and an old "kubeadm upgrade" fails.
           - etcd's own corruption checks skip the learner, and log a warning about that.
           - An etcd leader with an older patch release than the learner reports logs a warning about that every 4 s.
           - The learner asks each etcd member for a hash, for which that member may read its whole database.
+            To ask only for stored hashes, add compare-computed-hashes: false to the learner's file.
+          - etcd's compaction hash check never completes, so a restarted etcd member reads its whole database at each check.
+          - If the etcd members have --max-learners, give the learner's file the same max-learners, or it misses a member that joins.
+          - A new etcd member must list the learner in its --initial-cluster.
+          - End the trial before you restore etcd from a snapshot, since a restored cluster does not have the learner.
+          - etcd 3.6 keeps only 5,000 entries for a learner that is down. After more writes, the backup has a gap.
+          - Do not run the learner with netcd.service, which stops etcd.service. The manual's trial.md has a unit for it.
 
         """;
 

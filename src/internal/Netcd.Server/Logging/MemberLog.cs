@@ -252,6 +252,11 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3047, Level = LogLevel.Error, Message = "publish error: {Cause}")]
     public static partial void PublishFailed(ILogger logger, string cause);
 
+    [LoggerMessage(EventId = 7196, Level = LogLevel.Warning,
+        Message = "this learner hears nothing from the leader {Leader}, and publishes its name only once it does. Check the network, "
+            + "and that the cluster still lists this member")]
+    public static partial void PublishWaitsForLeader(ILogger logger, MemberId leader);
+
     [LoggerMessage(EventId = 7191, Level = LogLevel.Warning,
         Message = "the leader {Leader} has not connected to this member's peer URL {PeerUrls}, and so cannot send it the data. Check "
             + "that this URL matches --listen-peer-urls, and that the firewall and the peer certificates let the leader connect")]

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Counters;
 using Netcd.Server.Driver;
@@ -77,7 +76,7 @@ internal static class ServerInstruments
     private static void AddRaft(Meter meter, Member member)
     {
         var progress = member.Progress;
-        AddGauge("etcd_server_has_leader", () => OneIf(progress.Leader != MemberId.None),
+        AddGauge("etcd_server_has_leader", () => OneIf(member.HasLeader),
             "Whether or not a leader exists. 1 is existence, 0 is not.");
         AddGauge("etcd_server_is_leader", () => OneIf(progress.Role == RaftRole.Leader),
             "Whether or not this member is a leader. 1 if is, 0 otherwise.");

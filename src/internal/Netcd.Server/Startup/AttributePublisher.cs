@@ -38,6 +38,8 @@ internal sealed class AttributePublisher(
 
     public required HistoryGate History { get; init; }
 
+    public required LeaderContact Contact { get; init; }
+
     /// <summary>Completes when the attributes are applied. Throws if the member stops first.</summary>
     public async Task RunAsync()
     {
@@ -89,6 +91,25 @@ internal sealed class AttributePublisher(
         {
             var urls = membership.Self?.PeerUrls ?? options.InitialCluster.FirstOrDefault(entry => entry.Name == options.Name)?.PeerUrls;
             MemberLog.LeaderHasNotConnected(logger, leader, string.Join(',', urls ?? options.AdvertisePeerUrls ?? []));
+        }
+    }
+
+    /// <summary>
+    /// The remembered leader may have been restored meanwhile, with the same IDs but without this member. etcd panics at the name of a
+    /// member that it does not have, and again at each start. A leader that still sends to this member has it.
+    /// </summary>
+    private async Task WaitForLeaderToSendAsync()
+    {
+        var start = time.GetTimestamp();
+        for (var hasWarned = false; Contact.IsSilentSince(start) && !life.Completion.IsCompleted;)
+        {
+            if (!hasWarned && !Contact.HasLeader)
+            {
+                hasWarned = true;
+                MemberLog.PublishWaitsForLeader(logger, leaders.Progress.Leader);
+            }
+
+            await Task.WhenAny(Task.Delay(options.HeartbeatInterval, time, CancellationToken.None), life.Completion);
         }
     }
 
@@ -149,6 +170,8 @@ internal sealed class AttributePublisher(
                 // These errors are returned immediately, so wait before retrying.
                 await Task.WhenAny(Task.Delay(RetryInterval, time, CancellationToken.None), life.Completion);
             }
+
+            await WaitForLeaderToSendAsync();
         }
     }
 }

@@ -6,6 +6,7 @@ using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Logging;
+using Netcd.Server.Options;
 using Netcd.Transport;
 
 namespace Netcd.Server.V3.Corruption;
@@ -37,6 +38,9 @@ internal sealed class HashComparison(
     private Dictionary<MemberId, int> _attemptsLeft = [];
     private DateTimeOffset? _scrubEnd = readScrubEnd();
 
+    /// <inheritdoc cref="CorruptionCheckOptions.AsksForComputedHashes"/>
+    public required bool AsksForComputedHashes { get; init; }
+
     /// <summary>The revision of the last result for each member that was compared. Thread-safe.</summary>
     public IEnumerable<(MemberId Member, long Revision)> Revisions => _results
         .Where(result => membership.Current.Members.ContainsKey(result.Key))
@@ -44,12 +48,19 @@ internal sealed class HashComparison(
 
     public ComparisonRecord Record => record;
 
+    private MemberRecord? OwnRecord => membership.Current.Members.GetValueOrDefault(membership.Id);
+
     /// <inheritdoc cref="StateComparison.Differs"/>
     public bool? Differs(MemberId peer) => _results.TryGetValue(peer, out var last) ? last.Differs : null;
 
     /// <summary>Runs one round. A member that differed is compared until it agrees, even if it has become a netcd.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        if (!await HasCaughtUpAsync(cancellationToken))
+        {
+            return;
+        }
+
         var scrubEnd = readScrubEnd();
         if (scrubEnd != _scrubEnd)
         {
@@ -66,7 +77,10 @@ internal sealed class HashComparison(
             }
             else if (prober.IsEtcd(other.Id) || _results.GetValueOrDefault(other.Id).Differs)
             {
-                await (isConnected ? CompareAsync(other, cancellationToken) : Task.CompletedTask);
+                if (isConnected && (AsksForComputedHashes || !prober.IsEtcd(other.Id)))
+                {
+                    await CompareAsync(other, cancellationToken);
+                }
             }
             else if (prober.Find(other.Id) is not { Program.Status.Samples: not null })
             {
@@ -80,17 +94,26 @@ internal sealed class HashComparison(
         }
     }
 
-    /// <summary>The learner of a trial spares the etcds a scan where it can.</summary>
+    /// <summary>A learner that lacks the data could compare nothing, and its small store would make the pause far too short.</summary>
+    private async Task<bool> HasCaughtUpAsync(CancellationToken cancellationToken) => OwnRecord switch
+    {
+        null => false,
+        { IsLearner: true } when membership.Current.Members.Keys.Any(prober.IsEtcd) => await tryCatchUp(cancellationToken),
+        _ => true,
+    };
+
+    /// <summary>The learner of a large trial spares the etcds a scan where it can. Without computed hashes, every member does.</summary>
     private CompactionHash? FindStoredHash(MemberId peer)
     {
-        if (membership.Current.Members.GetValueOrDefault(membership.Id) is not { IsLearner: true } || !prober.IsEtcd(peer))
+        var isLargeLearner = OwnRecord is { IsLearner: true } && store.ReadSize().Bytes >= StoredHashes.DataBytesMin;
+        if (!prober.IsEtcd(peer) || (AsksForComputedHashes && !isLargeLearner))
         {
             return null;
         }
 
         var hashed = store.CompactionHashes;
         var revision = StoredHashes.Choose(
-            prober.Find(peer)?.Program?.Release, store.ReadSize().Bytes, hashed.Select(static one => one.Revision), store.CompactedRevision,
+            prober.Find(peer)?.Program?.Release, hashed.Select(static one => one.Revision), store.CompactedRevision,
             _askedCompactions.GetValueOrDefault(peer));
         return hashed.Find(one => one.Revision == revision);
     }

@@ -4,18 +4,18 @@ namespace Netcd.Server.V3.Corruption;
 internal static class StoredHashes
 {
     /// <summary>From this size on, the pause between comparisons is as long as Kubernetes' interval between compactions.</summary>
-    private const long DataBytesMin = 300 * 1024 * 1024;
+    public const long DataBytesMin = 300 * 1024 * 1024;
 
-    private static readonly Version FirstRelease = new(3, 5, 5);
+    /// <summary>Earlier releases store a wrong hash for a compaction that a restart has interrupted (etcd#15919).</summary>
+    private static readonly Version FirstRelease = new(3, 5, 10);
 
-    /// <summary>Returns the revision of the compaction to compare, or null if the etcd has to hash its current revision.</summary>
+    /// <summary>Returns the revision of the compaction to compare, or null if there is none.</summary>
     /// <param name="etcd">The etcd's release; null if it is unknown.</param>
-    /// <param name="dataBytes">The size of the store.</param>
     /// <param name="hashed">The compactions that this member has hashed, oldest first.</param>
     /// <param name="compacted">The last compaction. The etcd may still be running it, and would then scan.</param>
     /// <param name="asked">The compaction for which the etcd was last asked, or 0.</param>
-    public static long? Choose(Version? etcd, long dataBytes, IEnumerable<long> hashed, long compacted, long asked) =>
-        etcd >= FirstRelease && dataBytes >= DataBytesMin
+    public static long? Choose(Version? etcd, IEnumerable<long> hashed, long compacted, long asked) =>
+        etcd >= FirstRelease
             ? hashed.Where(revision => revision > asked && revision < compacted).Cast<long?>().LastOrDefault()
             : null;
 }

@@ -67,15 +67,10 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     /// <remarks>This process responds at none of them, since it does not serve yet.</remarks>
     public async Task<bool> IsRunningAsync(RemoteMember member, IClusterInquiry inquiry, CancellationToken cancellationToken)
     {
-        var view = await _v2.ReadViewAsync(member.Id, cancellationToken);
-        if (view == PeerView.RunningOrHung)
+        if (await _v2.ReadViewAsync(member.Id, cancellationToken) is { } view)
         {
-            return (await Task.WhenAll(member.PeerUrls.Select(url => IsSilentAsync(url, cancellationToken)))).Contains(false);
-        }
-
-        if (view != PeerView.Unknown)
-        {
-            return view == PeerView.Running;
+            return view.Reporter == $"{member.Id}"
+                || (view.IsConnected && (view.IsFromNetcd || !await IsSilentAtLeaderAsync(member.Id, view, cancellationToken)));
         }
 
         var lists = await Task.WhenAll(member.PeerUrls.Select(url => inquiry.GetMembersAsync(url, ProbeTimeout, cancellationToken)));
@@ -84,16 +79,48 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
 
     public void Dispose() => _v2.Dispose();
 
-    /// <summary>A refused handshake is a sign of life too: a copy of a member's certificate may not work from this machine.</summary>
-    private async Task<bool> IsSilentAsync(string peerUrl, CancellationToken cancellationToken)
+    /// <summary>Returns true on proof that a member hangs: a running one responds to each of the leader's heartbeats.</summary>
+    /// <remarks>That this machine cannot reach the member proves nothing. It may only have a copy of the member's flags.</remarks>
+    private async Task<bool> IsSilentAtLeaderAsync(MemberId member, PeerView ofContact, CancellationToken cancellationToken)
     {
-        if (!HostUrl.TryParse(peerUrl, out var url, out _) || url.Scheme is not ("http" or "https"))
+        if (ofContact.IsFromLeader)
         {
-            return false;
+            return await StaysSilentAsync(_v2, member, ofContact, cancellationToken);
         }
 
-        using var peer = new V2RejoinClient(url, _tls, login: null, _silenceTimeout);
-        return await peer.PingAsync(cancellationToken) is not null;
+        foreach (var other in (await ListAsync(cancellationToken)).Members.Where(other => other.Id != member))
+        {
+            foreach (var clientUrl in other.ClientUrls)
+            {
+                if (!HostUrl.TryParse(clientUrl, out var url, out _) || url.Scheme is not ("http" or "https"))
+                {
+                    continue;
+                }
+
+                using var client = new V2RejoinClient(url, _tls, login: null, _silenceTimeout);
+                if (await client.ReadViewAsync(member, cancellationToken) is { IsFromLeader: true } view && view.Reporter == $"{other.Id}")
+                {
+                    return await StaysSilentAsync(client, member, view, cancellationToken);
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private async Task<bool> StaysSilentAsync(V2RejoinClient leader, MemberId member, PeerView first, CancellationToken cancellationToken)
+    {
+        for (var waited = TimeSpan.Zero; waited < _silenceTimeout; waited += ProbeTimeout)
+        {
+            await Task.Delay(ProbeTimeout, cancellationToken);
+            if (await leader.ReadViewAsync(member, cancellationToken) is not { IsFromLeader: true } view || view.Reporter != first.Reporter
+                || (view.IsFromNetcd ? view.IsConnected : view.ReceivedBytes != first.ReceivedBytes))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>An etcd member with v3 users refuses a change over v2 with a bare 500, so the reason is what v3 has said.</summary>

@@ -63,31 +63,18 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         }
     }
 
-    /// <summary>Returns what the responding member knows of a member.</summary>
+    /// <summary>Returns what the responding member knows of a member; null if it does not say.</summary>
     /// <remarks>etcd 3.4 and later report that in their metrics, as netcd does, also without v2 and without a login.</remarks>
-    public async Task<PeerView> ReadViewAsync(MemberId member, CancellationToken cancellationToken)
+    public async Task<PeerView?> ReadViewAsync(MemberId member, CancellationToken cancellationToken)
     {
         try
         {
-            var metrics = await _http.GetStringAsync(new Uri("/metrics", UriKind.Relative), cancellationToken);
-            if (!metrics.Contains("etcd_server_id{", StringComparison.Ordinal))
-            {
-                return PeerView.Unknown; // etcd 2.3
-            }
-
-            var isNetcd = metrics.Contains("\nnetcd_", StringComparison.Ordinal);
-            return metrics.Split('\n').Max(line => line.Split('"') switch
-            {
-                ["etcd_server_id{server_id=", var self, "} 1"] when self == $"{member}" => PeerView.Running,
-                ["etcd_network_active_peers{Local=", _, ",Remote=", var peer, "} 1"] when peer == $"{member}" =>
-                    isNetcd ? PeerView.Running : PeerView.RunningOrHung,
-                _ => PeerView.Disconnected,
-            });
+            return PeerView.Parse(await _http.GetStringAsync(new Uri("/metrics", UriKind.Relative), cancellationToken), member);
         }
         catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return PeerView.Unknown;
+            return null;
         }
     }
 
@@ -233,5 +220,8 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
         Id = new(ulong.Parse(json.GetProperty("id").GetString() ?? "", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)),
         Name = json.GetProperty("name").GetString() ?? "",
         PeerUrls = [.. json.GetProperty("peerURLs").EnumerateArray().Select(url => url.GetString() ?? "")],
+        ClientUrls = json.TryGetProperty("clientURLs", out var urls) && urls.ValueKind == JsonValueKind.Array
+            ? [.. urls.EnumerateArray().Select(url => url.GetString() ?? "")]
+            : [],
     };
 }

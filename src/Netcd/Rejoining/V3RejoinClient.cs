@@ -34,8 +34,14 @@ internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login
     {
         var request = new MemberListRequest { Linearizable = IsLinearizable };
         var list = await SendAsync((client, stop) => client.Members.ListAsync(request, stop), cancellationToken);
-        var members = list.Members.Select(
-            static row => new RemoteMember { Id = new(row.ID), Name = row.Name, PeerUrls = [.. row.PeerURLs], IsLearner = row.IsLearner });
+        var members = list.Members.Select(static row => new RemoteMember
+        {
+            Id = new(row.ID),
+            Name = row.Name,
+            PeerUrls = [.. row.PeerURLs],
+            ClientUrls = [.. row.ClientURLs],
+            IsLearner = row.IsLearner,
+        });
         return new RemoteCluster(new ClusterId(list.Header?.ClusterId ?? 0), [.. members]);
     }
 

@@ -228,7 +228,7 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
             "n1", $"put large {new string('x', 300_000)}", api: "", put => put.Errors.Contains("space exceeded", StringComparison.Ordinal));
         var revision = Read(await _cluster.UntilAsync("n1", "get key -w json", "revision"), "\"revision\":(\\d+)")[0];
 
-        await _cluster.AwaitLogAsync("n1", $"Old revisions fill the store: give the members --compact-near-quota 1000.* {logged}");
+        await _cluster.AwaitLogAsync("n1", $"Old revisions fill the store: give the netcd members --compact-near-quota 1000.* {logged}");
         var report = await _cluster.UntilAsync("n1", "doctor", "NOSPACE");
         Assert.DoesNotContain("defrag", report, StringComparison.Ordinal);
         foreach (var command in Read(report, steps))
@@ -237,7 +237,7 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         }
 
         await _cluster.AssertKeysAndUsersAsync("n1");
-        Assert.Contains("Old revisions fill the store: give the members --compact-near-quota", report, StringComparison.Ordinal);
+        Assert.Contains("Old revisions fill the store: give the netcd members --compact-near-quota", report, StringComparison.Ordinal);
     }
 
     private static string ValueOf(string flag, string printed) =>

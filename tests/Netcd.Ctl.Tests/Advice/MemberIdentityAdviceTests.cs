@@ -56,7 +56,7 @@ public sealed class MemberIdentityAdviceTests : IDisposable
         var typed = _cluster.PeerUrlOf("n4");
         _cluster.SetRejoin("n3", _cluster.UrlOf("n1"));
         _cluster.Start("n3", $"--initial-advertise-peer-urls={typed}", $"--initial-cluster=n3={typed}");
-        await _cluster.AwaitLogAsync("n3", "elected leader");
+        await _cluster.UntilAsync("n1", "member list", $"n3, {typed}");
         _cluster.Kill("n3");
         if (!keepsDirectory)
         {

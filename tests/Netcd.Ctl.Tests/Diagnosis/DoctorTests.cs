@@ -298,6 +298,16 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    public async Task Recover_is_named_although_a_standby_still_reports_its_last_leader()
+    {
+        using var standby = new MockMember { Learner = "a1", IsHealthy = false, Metrics = "etcd_server_has_leader 1" };
+        standby.Members =
+            [MockMember.Member("a1", "standby", standby.Url), MockMember.Member("b2", "voter", $"http://127.0.0.1:{FreePorts.Take()}")];
+
+        Expect(await Netcdctl.RunAtAsync(standby.Url, "doctor"), ExitUnhealthy, "fault", "run \"netcdctl recover\"");
+    }
+
+    [Fact]
     public async Task Advertising_localhost_in_a_multi_host_cluster_is_a_fault()
     {
         using var member = new MockMember();

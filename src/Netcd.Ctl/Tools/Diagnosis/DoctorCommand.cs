@@ -108,10 +108,10 @@ internal static class DoctorCommand
         findings.AddRange(DuplicateDiagnosis.CheckReports(members, [.. examined.Select(member => member.Response?.Metrics)]));
         findings.AddRange(DifferenceDiagnosis.Check(members, examined.Select(member => member.Response?.Metrics)));
 
-        // An etcd learner never campaigns, so it reports its last leader for ever.
+        // A learner never campaigns, so it reports its last leader for ever.
         findings.Add(CheckQuorum(
             [.. voters.Select(voter => voter.IsHealthy)],
-            hasLeader: reached.Any(member => member.Metrics.HasLeader == true && member is not { Netcd: null, Metrics.IsLearner: true }),
+            hasLeader: voters.Any(voter => voter.Response?.Metrics.HasLeader == true),
             isAnyDown: examined.Any(member => member is { Response: null, IsHealthy: false })));
 
         var isTrial = MixedClusterDiagnosis.IsTrial(reached);
@@ -162,7 +162,7 @@ internal static class DoctorCommand
     private static bool IsVoter(ClusterMember member, SeedEndpoint seed) => !seed.Learners.Contains(member.Id);
 
     /// <param name="voters">Whether each voter is healthy; null if it was not checked.</param>
-    /// <param name="hasLeader">Whether a member reports one. An alarm or a full disk makes members unhealthy all the same.</param>
+    /// <param name="hasLeader">Whether a voter reports one. An alarm or a full disk makes members unhealthy all the same.</param>
     /// <param name="isAnyDown">Whether a member does not respond.</param>
     private static Finding CheckQuorum(bool?[] voters, bool hasLeader, bool isAnyDown)
     {
@@ -180,7 +180,7 @@ internal static class DoctorCommand
             ? new(
                 FindingLevel.Fault,
                 $"{healthy} of {members} members are healthy; writes need {majority}",
-                hasLeader ? "A member reports a leader, so a quorum runs: stop no member. The other findings name the cause."
+                hasLeader ? "A member reports a leader, so a quorum runs. The other findings name the cause, and what to do."
                     : "Start the others. If they are lost for good, run \"netcdctl recover\".",
                 hasLeader ? null : Alert.NetcdNoLeader)
             : new(

@@ -21,8 +21,9 @@ internal sealed class SpaceAdvice(IReadOnlyList<MemberProbeResult> members, IRea
         get
         {
             var v3 = largest.Where(static size => size.Api == 3).ToList();
-            return !members.Any(static member => member.Netcd?.Settings.GetValueOrDefault("compact-near-quota") == "none") ? ""
-                : v3 is [] ? " If old revisions fill it, give the members --compact-near-quota 1000."
+            return !members.Any(static member => member.Metrics.IsLearner != true
+                    && member.Netcd?.Settings.GetValueOrDefault("compact-near-quota") == "none") ? ""
+                : v3 is [] ? " If old revisions fill it, give the netcd members --compact-near-quota 1000."
                 : LargestPrefixes.IsFilledByHistory(v3.Sum(static size => size.Bytes), v3.Sum(static size => size.HistoryBytes))
                     ? $" {LargestPrefixes.HistoryAdvice}"
                 : "";
@@ -35,7 +36,9 @@ internal sealed class SpaceAdvice(IReadOnlyList<MemberProbeResult> members, IRea
         $"Member {member} has the alarm NOSPACE: v3 puts are rejected, and the v2 API still works",
         (members.Any(static other => other.Netcd is null)
             ? "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, netcdctl defrag and netcdctl alarm disarm."
-            : ClearsByItself ? "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, and the alarm clears."
+            : ClearsByItself
+                ? "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, and the alarm clears. If it stays, as one "
+                    + "that etcd has raised does, run netcdctl alarm disarm."
             : "See what fills the store (netcdctl du). Run netcdctl compaction REVISION and netcdctl alarm disarm.") + HistoryAdvice,
         Alert.NetcdAlarmRaised);
 

@@ -9,7 +9,7 @@ namespace Netcd.Server.Quotas;
 public sealed class LargestPrefixes
 {
     public const string HistoryAdvice =
-        "Old revisions fill the store: give the members --compact-near-quota 1000, so that they compact before it is full.";
+        "Old revisions fill the store: give the netcd members --compact-near-quota 1000, so that they compact before it is full.";
 
     private const int DescribedMax = 5;
 

@@ -147,7 +147,7 @@ public sealed class MemberRejoiner(
         if (identity is not null && step == StartStep.Continue)
         {
             MemberLog.NothingToRejoin(logger, identity.Member, listed.Id);
-            if (ListUnstartedElsewhere(listed).FirstOrDefault(member => member.Id == identity.Member) is { } self)
+            if (ListLearnersElsewhere(listed).FirstOrDefault(member => member.Id == identity.Member) is { } self)
             {
                 MemberLog.RejoinedAtOtherUrl(logger, self.Id, string.Join(',', self.PeerUrls));
             }
@@ -237,10 +237,10 @@ public sealed class MemberRejoiner(
             await WaitForClusterAsync(() => CheckQuorumAsync(cancellationToken), cancellationToken);
 
             // The cluster adds no member while it waits for another, which may be this one from a start with a mistyped URL.
-            return ListUnstartedElsewhere(listed).FirstOrDefault() is not { } learner
+            return ListLearnersElsewhere(listed).FirstOrDefault(one => one.Name is "" || one.Name == options.Name) is not { } learner
                 ? reason
-                : $"{reason} (learner {learner.Id} at {string.Join(',', learner.PeerUrls)} has never started. If it is this member with a "
-                    + $"wrong peer URL, run: ETCDCTL_API=3 netcdctl member remove {learner.Id})";
+                : $"{reason} (learner {learner.Id} at {string.Join(',', learner.PeerUrls)} is not promoted yet. Only if it is this member "
+                    + $"with a wrong peer URL, run: ETCDCTL_API=3 netcdctl member remove {learner.Id})";
         }
 
         // A list from before the election may be stale, or may not show the role.
@@ -253,9 +253,9 @@ public sealed class MemberRejoiner(
         }
     }
 
-    /// <summary>Returns the learners that have never started, and that have other peer URLs than this process.</summary>
-    private IEnumerable<RemoteMember> ListUnstartedElsewhere(RemoteCluster listed) => listed.Members
-        .Where(member => !IsPod && member is { Name: "", IsLearner: true } && member != OwnPeerUrls.FindMember(options, listed.Members));
+    /// <summary>Returns the learners that wait for their promotion, and that have other peer URLs than this process.</summary>
+    private IEnumerable<RemoteMember> ListLearnersElsewhere(RemoteCluster listed) => listed.Members.Where(member => !IsPod
+        && member.IsLearner && AutoPromotionMark.IsOn(member.Id) && member != OwnPeerUrls.FindMember(options, listed.Members));
 
     /// <summary>
     /// A removal that is sent without a quorum waits in the cluster, and would hit the very member whose start restores the quorum.

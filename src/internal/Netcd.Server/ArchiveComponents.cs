@@ -1,5 +1,6 @@
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
+using Netcd.Raft.Log;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
 using Netcd.Server.V3;
@@ -30,15 +31,15 @@ internal sealed class ArchiveComponents
         var wal = new WalBackfill(tail, reader, threads);
         var finder = new ChainFinder(archive, tail, wal, timeline, judge, choice, threads, logger);
         var bases = new BaseWriter(
-            archive, shared.State, shared.Node, tail, shared.Inbox, shared.Lifetime,
+            archive, shared.State.V3Store, CaptureAsync,
             abandoned => new BaseUpload(archive, shared.Directory.CreateSpool(), threads, time, options.UploadInterval, abandoned),
             shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(shared.Options.ElectionTimeout) : 0, shared.Pacer, threads, logger);
         Archiver = new Archiver(
             archive, options, shared.Settings, tail, choice, timeline, finder, judge,
             new FollowerWatch(
                 options, tail, choice, timeline, finder, judge, () => archive.Probe(shared.Id), threads, time, logger, stopping),
-            writer => new ChainUpkeep(writer, archive, options, shared.Settings, bases, threads, time, logger), threads, time, logger,
-            shared.Lifetime.Completion, stopping);
+            writer => new ChainUpkeep(writer, archive, options, () => shared.Settings.Safer.BackupRetention, bases, threads, time, logger),
+            threads, time, logger, shared.Lifetime.Completion, stopping);
     }
 
     public Archiver Archiver { get; }
@@ -52,5 +53,16 @@ internal sealed class ArchiveComponents
             await Archiver.RunAsync(published);
             await clock;
         }
+    }
+
+    private async Task<BaseImage> CaptureAsync()
+    {
+        var (node, state) = (_shared.Node, _shared.State);
+        BaseImage? image = null;
+        _shared.Inbox.Post(() => image = node.AppliedIndex >= state.ConsistentIndex && _tail.Last is { } last
+            ? BaseImage.Of(state, new EntryId(node.LastApplied.Term, node.AppliedIndex), last)
+            : null);
+        await _shared.Lifetime.DrainInboxAsync();
+        return image ?? throw new IOException("the member has not caught up with its own files yet.");
     }
 }

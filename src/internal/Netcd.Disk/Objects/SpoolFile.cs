@@ -13,7 +13,10 @@ public sealed class SpoolFile : IDisposable
     private IFile? _file;
     private long _end;
 
-    internal SpoolFile(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
+    public SpoolFile(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
+
+    /// <summary>What the names of such files start with. A killed process leaves its files behind.</summary>
+    public static string Prefix => $"{SnapshotWriter.TemporaryPrefix}-backup-";
 
     /// <summary>Adds an object. Returns false if the disk has no space for it.</summary>
     public bool TryAdd(string name, ReadOnlySpan<byte> content)
@@ -24,9 +27,7 @@ public sealed class SpoolFile : IDisposable
             return false;
         }
 
-        _file ??= _fileSystem.Open(
-            Path.Combine(_directory, $"{SnapshotWriter.TemporaryPrefix}-backup-{Random.Shared.NextInt64():x16}"),
-            FileOpenMode.CreatePrivate);
+        _file ??= _fileSystem.Open(Path.Combine(_directory, $"{Prefix}{Random.Shared.NextInt64():x16}"), FileOpenMode.CreatePrivate);
         var output = new FileBufferWriter(_file, offset);
         output.Write(content);
         output.Flush();

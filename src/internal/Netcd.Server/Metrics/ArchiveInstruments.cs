@@ -8,11 +8,14 @@ internal static class ArchiveInstruments
 {
     public static void Add(Meter meter, Member member)
     {
-        if (member.ArchiveStatus is null)
+        if (member.ArchiveStatus is not null)
         {
-            return;
+            Add(meter, () => member.ArchiveStatus);
         }
+    }
 
+    public static void Add(Meter meter, Func<ArchiveStatus?> readStatus)
+    {
         AddGauge("netcd_backup_is_writer", "Whether this member writes the backup.", static status => status.IsWriter ? 1 : 0);
         AddGauge(
             "netcd_backup_lag_seconds",
@@ -40,16 +43,16 @@ internal static class ArchiveInstruments
             static status => status.IsWriter ? status.LeftBehind.Count : 0);
         meter.CreateObservableGauge(
             "netcd_backup_history_left_behind",
-            () => (member.ArchiveStatus is { IsWriter: true } status ? status.LeftBehind : [])
+            () => (readStatus() is { IsWriter: true } status ? status.LeftBehind : [])
                 .Select(static history => new Measurement<double>(1, new KeyValuePair<string, object?>("history", history))),
             unit: null,
             "On the writer, 1 for each of those histories.");
         meter.CreateObservableCounter(
-            "netcd_backup_gaps_total", () => member.ArchiveStatus?.Gaps ?? 0, unit: null, "Spans of time that the backup has missed.");
+            "netcd_backup_gaps_total", () => readStatus()?.Gaps ?? 0, unit: null, "Spans of time that the backup has missed.");
 
         void AddGauge(string name, string help, Func<ArchiveStatus, double?> read) => meter.CreateObservableGauge(
             name,
-            () => member.ArchiveStatus is { } status && read(status) is { } value ? [new(value)] : Array.Empty<Measurement<double>>(),
+            () => readStatus() is { } status && read(status) is { } value ? [new(value)] : Array.Empty<Measurement<double>>(),
             unit: null,
             help);
     }

@@ -23,6 +23,9 @@ internal sealed class BaseUpload(
     private bool _hasFailed;
     private bool _isKept;
 
+    /// <summary>Throws just before the manifest is stored if the writer may no longer store it. It may block.</summary>
+    public Action? CheckWriter { get; init; }
+
     /// <summary>Uploads a part, or lets it wait. It blocks.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="content">Its content.</param>
@@ -66,6 +69,11 @@ internal sealed class BaseUpload(
         if (!isClaimed)
         {
             throw new ArchiveException($"its object {claim} was deleted.");
+        }
+
+        if (CheckWriter is not null)
+        {
+            await RetryAsync(CheckWriter);
         }
 
         cancellationToken.ThrowIfCancellationRequested();

@@ -1,23 +1,19 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
-using Netcd.Disk.Backend.Schema;
+using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Values;
-using Netcd.Raft;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Logging;
-using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
-using Netcd.Server.State;
 using Netcd.Server.Storage;
-using Netcd.Store.V2.Tree;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Streams both stores of a running member into the archive, one part at a time.</summary>
+/// <summary>Streams both stores into the archive while they change, one part at a time.</summary>
 internal sealed class BaseWriter(
-    ArchiveStore archive, AppliedState state, RaftNode node, AppliedTail tail, DriverInbox inbox, MemberLifetime lifetime,
-    Func<CancellationToken, BaseUpload> startUpload, long leaseTtlSecondsMin, BackgroundPacer pacer, IMemberThreads threads, ILogger logger)
+    ArchiveStore archive, MvccReader store, Func<Task<BaseImage>> captureAsync, Func<CancellationToken, BaseUpload> startUpload,
+    long leaseTtlSecondsMin, BackgroundPacer pacer, IMemberThreads threads, ILogger logger)
 {
     /// <param name="chain">The chain to add the base to.</param>
     /// <param name="claim">The claim of its writer.</param>
@@ -40,16 +36,13 @@ internal sealed class BaseWriter(
         BaseUpload upload, OpenChain chain, long nowMs, CancellationToken cancellationToken)
     {
         var head = chain.Head;
-        using var pin = state.V3Store.PinValues();
-        Image? captured = null;
-        inbox.Post(() => captured = Capture());
-        await lifetime.DrainInboxAsync();
-        var image = captured ?? throw new IOException("the member has not caught up with its own files yet.");
+        using var pin = store.PinValues();
+        var image = await captureAsync();
         return await threads.CallAsync(() => AddParts(upload, pin, chain, head, image, nowMs, cancellationToken));
     }
 
     private (BaseName, BaseManifest) AddParts(
-        BaseUpload upload, ValuePin pin, OpenChain chain, ChainHead head, Image image, long nowMs, CancellationToken cancellationToken)
+        BaseUpload upload, ValuePin pin, OpenChain chain, ChainHead head, BaseImage image, long nowMs, CancellationToken cancellationToken)
     {
         Invariant.Holds(image.Index >= head.Last.Id.Index); // A restore reads only the segments after the head.
         Invariant.Holds(image.Index >= image.Last.Entry.Index);
@@ -74,12 +67,4 @@ internal sealed class BaseWriter(
 
         bool IsUrgent() => pin.IsAwaited;
     }
-
-    private Image? Capture() => node.AppliedIndex >= state.ConsistentIndex && tail.Last is { } last
-        ? new Image(
-            node.AppliedIndex, last with { Point = last.Point with { Revision = state.V3Store.CurrentRevision } }, state.Freeze(),
-            state.Cluster.ToBackend(node.LastApplied.Term), StateHashes.V2RootsOf(state.V2Store))
-        : null;
-
-    private sealed record Image(ulong Index, ArchivedEntry Last, FrozenState State, BackendMembership Cluster, StoreNode[] V2Roots);
 }

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Scheduling;
@@ -20,7 +19,7 @@ internal sealed class ChainUpkeep : IDisposable
     private readonly ChainWriter _writer;
     private readonly ArchiveStore _archive;
     private readonly ArchiveOptions _options;
-    private readonly PeerSettings _settings;
+    private readonly Func<TimeSpan> _readRetention;
     private readonly BaseWriter _bases;
     private readonly IMemberThreads _threads;
     private readonly TimeProvider _time;
@@ -35,11 +34,11 @@ internal sealed class ChainUpkeep : IDisposable
     private volatile int _clearBases;
 
     public ChainUpkeep(
-        ChainWriter writer, ArchiveStore archive, ArchiveOptions options, PeerSettings settings, BaseWriter bases, IMemberThreads threads,
-        TimeProvider time, ILogger logger)
+        ChainWriter writer, ArchiveStore archive, ArchiveOptions options, Func<TimeSpan> readRetention, BaseWriter bases,
+        IMemberThreads threads, TimeProvider time, ILogger logger)
     {
         (_writer, _archive, _options, _bases, _threads, _time, _logger) = (writer, archive, options, bases, threads, time, logger);
-        _settings = settings;
+        _readRetention = readRetention;
         _startedAt = time.GetTimestamp();
         _retry = new Deadline(time);
         _retention = new Deadline(time);
@@ -81,7 +80,7 @@ internal sealed class ChainUpkeep : IDisposable
         {
             var retention = new ArchiveRetention(_archive, Chain, _time.GetElapsedTime(_startedAt), _abandon.Token);
             _retention.Set(ArchiveRetention.Interval);
-            _chore = _threads.Run(() => retention.Run(_settings.Safer.BackupRetention, _writer.Claim.Latest.Index));
+            _chore = _threads.Run(() => retention.Run(_readRetention(), _writer.Claim.Latest.Index));
         }
         else if (mayStartBase && _archive.KeyId is not null && _count.IsDue)
         {

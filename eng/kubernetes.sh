@@ -7,6 +7,7 @@
 #   eng/kubernetes.sh backup                  a deleted namespace comes back, by an undo and by a restore
 #   eng/kubernetes.sh mistakes etcd|netcd     what was deleted comes back without a backup, by each step that undo prints
 #   eng/kubernetes.sh trial                   netcd as a learner of three etcds, which fails while the API server writes
+#   eng/kubernetes.sh agent                   the backup agent's manifest beside etcd, and a namespace out of its backup
 #   eng/kubernetes.sh tenants                 two API servers on one cluster, of which one runs away into its quota
 #   eng/kubernetes.sh full                    11 minutes, in which a full store and a full prefix end at default intervals
 #   eng/kubernetes.sh node [SCENARIO...]      a real node in an emulated machine: the Helm chart, limits, the static pod, the systemd unit
@@ -72,7 +73,7 @@ if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$versi
         "kubernetes-server=$version" "kubernetes-client=$version"
 fi
 case "${1:-}" in
-tenants | full | backup | mistakes | trial)
+tenants | full | backup | mistakes | trial | agent)
     [ "$1" != backup ] || install_helm
     KUBERNETES_SCRIPT=$1.py
     shift

@@ -175,6 +175,7 @@ gather() {
         ;;
     esac
     cp packaging/netcd.1 packaging/netcdctl.1 packaging/netcd.service packaging/netcd.default \
+        packaging/netcd-backup-agent.service packaging/netcd-backup-agent.yaml \
         packaging/container/Dockerfile packaging/container/healthy "$folder"
     install -m 755 "$work/$2/netcd" "$work/$2/netcdctl" "$folder"
 }
@@ -198,6 +199,8 @@ debian() {
     install -D -m 644 "$from/completions/netcdctl.zsh" "$root/usr/share/zsh/vendor-completions/_netcdctl"
     install -D -m 644 "$from/completions/netcdctl.fish" "$root/usr/share/fish/vendor_completions.d/netcdctl.fish"
     install -D -m 644 "$from/netcd.service" "$root/lib/systemd/system/netcd.service"
+    install -m 644 "$from/netcd-backup-agent.service" "$root/lib/systemd/system"
+    install -m 644 "$from/netcd-backup-agent.yaml" "$root/usr/share/doc/netcd"
     install -m 644 "$from/netcd.default" "$root/etc/default/netcd"
     for page in netcd.1 netcdctl.1; do
         gzip --no-name --best <"$from/$page" >"$root/usr/share/man/man1/$page.gz"

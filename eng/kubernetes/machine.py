@@ -19,7 +19,7 @@ HAS_FEATURE_GATES = int(ETCD_VERSION.split(".")[1]) >= 6
 DEADLINE_SECONDS = 300
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 PODS = ("etcd", "kube-apiserver", "kube-controller-manager")
-STATIC_PODS = (*PODS, "kube-scheduler")
+STATIC_PODS = (*PODS, "kube-scheduler", "netcd-backup-agent")
 
 # Both etcd and netcd read these. Long timeouts tolerate a busy machine, and all corruption checks run often.
 MEMBER_VARIABLES = {

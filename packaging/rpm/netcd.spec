@@ -34,18 +34,19 @@ getent passwd etcd >/dev/null || useradd --system --gid etcd --home-dir /var/lib
 [ ! -d /run/systemd/system ] || systemctl daemon-reload
 
 %preun
-[ "$1" != 0 ] || [ ! -d /run/systemd/system ] || systemctl disable --now --quiet netcd.service
+[ "$1" != 0 ] || [ ! -d /run/systemd/system ] || systemctl disable --now --quiet netcd.service netcd-backup-agent.service
 
 %postun
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload
-    [ "$1" = 0 ] || systemctl try-restart netcd.service
+    [ "$1" = 0 ] || systemctl try-restart netcd.service netcd-backup-agent.service
 fi
 
 %files
 %config(noreplace) /etc/default/netcd
 /usr/bin/*
 /usr/lib/systemd/system/netcd.service
+/usr/lib/systemd/system/netcd-backup-agent.service
 /usr/share/bash-completion/completions/netcdctl
 /usr/share/fish/vendor_completions.d/netcdctl.fish
 /usr/share/zsh/site-functions/_netcdctl

@@ -291,6 +291,9 @@ internal static partial class HostLog
     [LoggerMessage(EventId = 5309, Level = LogLevel.Information, Message = "--statefulset: member {Member} now has the peer URL {Url}")]
     public static partial void PeerUrlUpdated(ILogger logger, MemberId member, string url);
 
+    [LoggerMessage(EventId = 7420, Level = LogLevel.Information, Message = "the backup agent has started; {Version}")]
+    public static partial void AgentReady(ILogger logger, string version);
+
     [LoggerMessage(EventId = 5330, Level = LogLevel.Warning,
         Message = "--statefulset: the peer port also takes connections without TLS while this member's peer URL is {Url}. "
             + "That changes once all pods have TLS")]

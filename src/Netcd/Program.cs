@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Diagnostics;
+using Netcd.Agent;
 using Netcd.Check;
 using Netcd.Configuration;
 using Netcd.Gateway;
@@ -41,6 +42,11 @@ internal static class Program
         if (args is ["gateway", .. var rest])
         {
             return await GatewayCommand.RunAsync(rest);
+        }
+
+        if (args is ["backup-agent", .. var flags])
+        {
+            return await AgentCommand.RunAsync(flags, EnvironmentVariables());
         }
 
         if (args is ["grpc-proxy", ..])

@@ -6,12 +6,23 @@ public sealed class SystemdUnitTests
     [Fact]
     public void The_unit_starts_after_the_service_that_it_conflicts_with_has_stopped()
     {
-        var settings = File.ReadLines(Path.Combine(Repository.Root, "packaging", "netcd.service"))
-            .Select(line => line.Split('=', count: 2)).Where(pair => pair.Length == 2)
-            .SelectMany(pair => pair[1].Split(' '), (pair, value) => (Key: pair[0], Value: value))
-            .ToLookup(setting => setting.Key, setting => setting.Value);
+        var settings = Read("netcd.service");
 
         Assert.Contains("etcd.service", settings["Conflicts"]);
         Assert.Empty(settings["Conflicts"].Except(settings["After"]));
     }
+
+    [Fact]
+    public void The_unit_of_the_agent_only_waits_for_that_of_etcd_and_has_a_watchdog()
+    {
+        var settings = Read("netcd-backup-agent.service");
+
+        Assert.Equal(["After"], settings.Where(setting => setting.Contains("etcd.service")).Select(setting => setting.Key));
+        Assert.Equal(("30", "SIGKILL"), (settings["WatchdogSec"].Single(), settings["WatchdogSignal"].Single()));
+    }
+
+    private static ILookup<string, string> Read(string unit) => File.ReadLines(Path.Combine(Repository.Root, "packaging", unit))
+        .Select(line => line.Split('=', count: 2)).Where(pair => pair.Length == 2)
+        .SelectMany(pair => pair[1].Split(' '), (pair, value) => (Key: pair[0], Value: value))
+        .ToLookup(setting => setting.Key, setting => setting.Value);
 }

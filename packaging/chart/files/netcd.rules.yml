@@ -250,6 +250,15 @@ groups:
       summary: 'The backup that {{ $labels.instance }} writes has a new gap.'
       description: 'No point in time in it can be restored. The log has its times and its cause.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupgap'
+  - alert: NetcdBackupDiffers
+    expr: |
+      increase(netcd_backup_differences_total[1h]) > 0
+      or (netcd_backup_differences_total > 0 and time() - process_start_time_seconds < 3600)
+    labels: {severity: critical}
+    annotations:
+      summary: 'The backup that {{ $labels.instance }} writes has differed from etcd.'
+      description: 'It is right again, but some of its earlier points in time may be wrong. Check whether the members agree.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupdiffers'
   - alert: NetcdSettingsDiffer
     expr: max without (To) (netcd_network_setting_differs) == 1
     for: 30m

@@ -17,6 +17,9 @@ internal static class HelpText
           netcd check [flags]
             Report whether netcd can replace the etcd that runs with these flags. Changes nothing.
 
+          netcd backup-agent [flags]
+            Write the continuous backup of an etcd cluster, as its client.
+
           netcd gateway start [flags]
             Forward TCP connections to the members of a cluster.
 

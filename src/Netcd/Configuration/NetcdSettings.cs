@@ -208,8 +208,9 @@ internal sealed record NetcdSettings
     public DiscoveryDomain? PeerDomain(bool hostsAreKnown) =>
         Discovery.Domain.Length > 0 && !PeerTls.CaFiles.Any() ? new DiscoveryDomain(Discovery.Domain, hostsAreKnown) : null;
 
-    private static EtcdLevel LevelOf(string flagText) => flagText switch
+    public static EtcdLevel LevelOf(string flagText) => flagText switch
     {
+        "debug" => EtcdLevel.Debug,
         "warn" => EtcdLevel.Warning,
         "error" => EtcdLevel.Error,
         "panic" or "fatal" => EtcdLevel.Critical,

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 
@@ -6,7 +7,21 @@ namespace Netcd.Hosting;
 /// <summary>Notifies systemd, or any other program that set NOTIFY_SOCKET, that the server is ready (sd_notify(3)).</summary>
 internal static class SystemdNotification
 {
-    public static void SendReady(string? socketPath, ILogger logger)
+    public static void SendReady(string? socketPath, ILogger logger) => Send(socketPath, "READY=1"u8, logger);
+
+    /// <summary>Shows that the process runs, as often as the unit's <c>WatchdogSec=</c> needs. Returns null if it has none.</summary>
+    public static ITimer? StartWatchdog(IReadOnlyDictionary<string, string> variables, TimeProvider time, ILogger logger)
+    {
+        const int PingsPerTimeout = 4;
+        var socketPath = variables.GetValueOrDefault("NOTIFY_SOCKET");
+        return long.TryParse(variables.GetValueOrDefault("WATCHDOG_USEC"), CultureInfo.InvariantCulture, out var microseconds)
+            ? time.CreateTimer(
+                _ => Send(socketPath, "WATCHDOG=1"u8, logger), state: null, TimeSpan.Zero,
+                TimeSpan.FromMicroseconds(microseconds / PingsPerTimeout))
+            : null;
+    }
+
+    private static void Send(string? socketPath, ReadOnlySpan<byte> message, ILogger logger)
     {
         if (string.IsNullOrEmpty(socketPath))
         {
@@ -19,7 +34,7 @@ internal static class SystemdNotification
             var path = socketPath[0] == '@' ? "\0" + socketPath[1..] : socketPath;
             using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
             socket.Connect(new UnixDomainSocketEndPoint(path));
-            socket.Send("READY=1"u8);
+            socket.Send(message);
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException) // ArgumentException: invalid socket name.
         {

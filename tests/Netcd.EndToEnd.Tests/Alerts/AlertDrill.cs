@@ -45,6 +45,9 @@ public abstract class AlertDrill(ITestOutputHelper output) : IAsyncLifetime
     /// <summary>The member in trouble. By default it is the first.</summary>
     protected ProcessMember Member { get => field ?? Members[0]; set; }
 
+    /// <summary>The port of a backup agent on the first member's machine, if there is one.</summary>
+    protected int? AgentPort { get; set; }
+
     /// <summary>Further variables of the runbook's commands.</summary>
     protected Dictionary<string, string> Variables { get; } = [];
 
@@ -69,7 +72,7 @@ public abstract class AlertDrill(ITestOutputHelper output) : IAsyncLifetime
         _alert = alert;
         Members.ToList().ForEach(member => member.AddFlags(flags ?? []).Launch());
         await Cluster.WaitUntilHealthyAsync(Retry.Deadline);
-        _prometheus = Prometheus.Start(Cluster);
+        _prometheus = Prometheus.Start(Cluster, AgentPort);
         await Retry.UntilAsync("Prometheus scrapes the members", _prometheus.ScrapesAllAsync);
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
 using Xunit.Abstractions;
@@ -34,6 +35,31 @@ public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(outp
         _store.Free();
         await ConfirmAsync("lacks the moments between");
         await FixAsync(RunFixesAsync);
+    }
+
+    /// <summary>A value changes in the file of a stopped etcd, which has no checksums.</summary>
+    [Fact]
+    public async Task NetcdBackupDiffers()
+    {
+        await using var etcd = await ProcessCluster.StartAsync(Backup.AgentSite.Etcds(TestServers.Etcd, members: 1));
+        using var site = new Backup.AgentSite(etcd);
+        await site.EtcdctlAsync("put", "old", "first value");
+        await site.EtcdctlAsync("put", "new", "value");
+        await site.EtcdctlAsync("compaction", "3");
+        site.Start("--snapshot-interval=5s");
+        await site.CatchUpAsync();
+        await site.EtcdctlAsync("put", "newer", "value");
+        (AgentPort, Variables["AGENT"]) = (site.Port, $"http://127.0.0.1:{site.Port}");
+        await StartAsync();
+
+        await etcd.Members[0].StopAsync();
+        var db = $"{etcd.Members[0].Options.DataDir}/member/snap/db";
+        var content = await File.ReadAllTextAsync(db, Encoding.Latin1);
+        await File.WriteAllTextAsync(db, content.Replace("first value", "other value", StringComparison.Ordinal), Encoding.Latin1);
+        etcd.Members[0].Launch();
+        await ConfirmAsync("differences_total 1", Members[2].Options.ClientUrl);
+        await FixAsync(site.CatchUpAsync);
+        await site.AssertRestoresAsync(await site.MarkAsync());
     }
 
     /// <summary>The only member that has the key is down.</summary>

@@ -13,18 +13,24 @@ namespace Netcd.EndToEnd.Tests.Alerts;
 internal sealed class Prometheus : IDisposable
 {
     private readonly int _port = FreePorts.Take();
-    private readonly ProcessCluster _cluster;
+    private readonly int _targetCount;
     private readonly ChildProcess _process;
 
-    private Prometheus(ProcessCluster cluster)
+    private Prometheus(ProcessCluster cluster, int? agentPort)
     {
-        _cluster = cluster;
+        _targetCount = cluster.Members.Count + (agentPort is null ? 0 : 1);
         var rules = Regex.Replace(Rules, @"for: (\d+)([mhd])", static time => $"for: {Minutes(time)}s");
         rules = Regex.Replace(rules, @"\[(\d+)([mhd])\]", static time => $"[{Math.Max(30, Minutes(time))}s]");
         rules = rules.Replace("process_start_time_seconds < 3600", "process_start_time_seconds < 60", StringComparison.Ordinal);
         File.WriteAllText($"{cluster.Folder}/rules.yml", Regex.Replace(rules, @"(predict_linear\(.*, \d+) \* 3600\)", "$1 * 60)"));
         var targets = cluster.Members.Select(
             static member => $"{{targets: ['127.0.0.1:{member.Options.ClientPort}'], labels: {{instance: {member.Name}}}}}");
+        if (agentPort is not null)
+        {
+            targets = targets.Append(
+                $"{{targets: ['127.0.0.1:{agentPort}'], labels: {{job: agent, instance: {cluster.Members[0].Name}}}}}");
+        }
+
         File.WriteAllText($"{cluster.Folder}/prometheus.yml", $$"""
             global: {scrape_interval: 3s, evaluation_interval: 2s}
             rule_files: [rules.yml]
@@ -42,13 +48,13 @@ internal sealed class Prometheus : IDisposable
 
     public string Url => $"http://127.0.0.1:{_port}";
 
-    public static Prometheus Start(ProcessCluster cluster) => new(cluster);
+    public static Prometheus Start(ProcessCluster cluster, int? agentPort) => new(cluster, agentPort);
 
     /// <summary>Returns the alerts of a name that are pending or firing.</summary>
     public async Task<JsonNode[]> AlertsAsync(string name) =>
         [.. (await AskAsync("alerts", "alerts")).OfType<JsonNode>().Where(alert => $"{alert["labels"]?["alertname"]}" == name)];
 
-    public async Task<bool> ScrapesAllAsync() => (await AskAsync("query?query=up%3D%3D1", "result")).Count == _cluster.Members.Count;
+    public async Task<bool> ScrapesAllAsync() => (await AskAsync("query?query=up%3D%3D1", "result")).Count == _targetCount;
 
     public async Task<string> GetAsync(string target)
     {

@@ -78,6 +78,7 @@ public sealed class PageCommandTests
     [InlineData("docs/kubernetes.md", "proof.py", "backup.py")]
     [InlineData("docs/undo.md", "undo.py", "mistakes.py")]
     [InlineData("docs/trial.md", "trial.py")]
+    [InlineData("docs/backup-agent.md", "agent.py")]
     [InlineData("docs/helm.md", "chart.py", "adoption.py")]
     [InlineData("docs/bitnami.md", "adoption.py")]
     public void Commands_that_need_Kubernetes_are_covered_by_its_scripts(string page, params string[] files)

@@ -98,6 +98,7 @@ tests:
   - {series: 'netcd_backup_is_apart', values: '1x30'}
   - {series: 'netcd_backup_histories_left_behind', values: '1x30'}
   - {series: 'netcd_backup_gaps_total', values: '0 1x30'}
+  - {series: 'netcd_backup_differences_total', values: '0 1x30'}
   - {series: 'netcd_network_duplicate_peer{From="a"}', values: '1x30'}
   - {series: 'netcd_network_other_history{From="a"}', values: '1x30'}
   - {series: 'netcd_network_setting_differs{To="a",flag="b"}', values: '1x30'}
@@ -113,6 +114,7 @@ tests:
     - {labels: '{alertname="NetcdAlarmRaised"}', value: 1}
     - {labels: '{alertname="NetcdBackupApart"}', value: 1}
     - {labels: '{alertname="NetcdHistoryLeftBehind"}', value: 1}
+    - {labels: '{alertname="NetcdBackupDiffers"}', value: 1}
     - {labels: '{alertname="NetcdBackupGap"}', value: 1}
     - {labels: '{alertname="NetcdBackupUnreachable"}', value: 1}
     - {labels: '{alertname="NetcdCertificateExpires"}', value: 1}

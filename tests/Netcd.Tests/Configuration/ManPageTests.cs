@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Agent;
 using Netcd.Configuration;
 using Netcd.Flags;
 using Netcd.Gateway;
@@ -34,7 +35,12 @@ public sealed class ManPageTests
     private static string Options()
     {
         var text = new StringBuilder();
-        foreach (var section in EtcdFlags.Sections.Append(new FlagSection("Of netcd gateway start", GatewayFlags.All)))
+        FlagSection[] commands =
+        [
+            new("Of netcd backup-agent, beside those for the backup and the log", [.. AgentFlags.Own, .. AgentFlags.OfEtcdctl]),
+            new("Of netcd gateway start", GatewayFlags.All),
+        ];
+        foreach (var section in EtcdFlags.Sections.Concat(commands))
         {
             text.Append(".SS ").Append(section.Title).Append('\n');
             foreach (var flag in section.Flags)

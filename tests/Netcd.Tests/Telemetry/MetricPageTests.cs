@@ -7,6 +7,7 @@ using Netcd.Host.Ports;
 using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Server.Logging;
+using Netcd.Server.Metrics;
 using Netcd.Server.Options;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;
@@ -41,7 +42,7 @@ public sealed partial class MetricPageTests
         Assert.Equal(expected, page);
     }
 
-    /// <summary>Returns the instruments of an executable that has v3, a backup and a limits file.</summary>
+    /// <summary>Returns the instruments of an executable that has v3, a backup and a limits file, and those of a backup agent.</summary>
     private static async Task<List<Instrument>> CreateInstrumentsAsync()
     {
         using var directory = new TemporaryDirectory();
@@ -51,6 +52,8 @@ public sealed partial class MetricPageTests
         var guards = new GuardCounters(time, log);
         guards.AddTo(meters.Meter);
         CertificateMetrics.Add(meters.Meter);
+        using var ofAgent = new MeterReader();
+        AgentInstruments.Add(ofAgent.Meter, static () => new(new(IsWriter: true, LastWrite: null, BehindSince: null, Gaps: 0)));
         await File.WriteAllTextAsync(directory.Child("limits"), "");
         using var limits = new LimitsFileReloader("--client-limits-file", directory.Child("limits"), isNewMember: true, time, log);
         limits.AddMetrics(meters.Meter);
@@ -75,13 +78,13 @@ public sealed partial class MetricPageTests
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, _) =>
         {
-            if (instrument.Meter == meters.Meter)
+            if (instrument.Meter == meters.Meter || instrument.Meter == ofAgent.Meter)
             {
                 instruments.Add(instrument);
             }
         };
         listener.Start();
-        return instruments;
+        return [.. instruments.DistinctBy(static instrument => instrument.Name)];
     }
 
     /// <summary>Finds also the series that only another setup would create.</summary>

@@ -7,6 +7,7 @@ using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
+using Netcd.Mvcc.Compaction;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
@@ -46,6 +47,9 @@ public sealed class LogReplay : IDisposable
     public MvccReader V3Store => State.V3Store;
 
     internal AppliedState State { get; }
+
+    /// <summary>The last compaction whose discarded values have left the scratch file; -1 for none.</summary>
+    internal long ReleasedRevision => _file?.CompactedRevision ?? -1;
 
     /// <summary>Loads the snapshot and applies every v2 request and membership change after it, committed or not.</summary>
     /// <param name="content">The snapshot and the log.</param>
@@ -138,6 +142,17 @@ public sealed class LogReplay : IDisposable
         }
     }
 
+    /// <summary>Frees the pages of the values that a compaction has discarded. Nobody may read those values any more.</summary>
+    internal void Release(CompactedHistory history, ulong index)
+    {
+        var compaction = new KeyCompaction(
+            history.Revision, from => history.ListSurvivors(from).Select(static left => new RevisionId(left.Main, left.Sub)));
+        while (_file?.CompactedRevision < history.Revision)
+        {
+            Save(_file, index, compaction);
+        }
+    }
+
     private V3Command? ApplyOrDecodeV3(Entry entry, ApplyRules defaultRules, long nowNs)
     {
         if (entry.Type == EntryType.ConfChange)
@@ -171,16 +186,21 @@ public sealed class LogReplay : IDisposable
         var store = State.V3Store;
         if (_file is not null && store.ReadSize().UnsavedBytes >= Memory.CommitBytes)
         {
-            var markSaved = store.PrepareToMarkSaved();
-            _file.Commit(new BackendCommit(index, BackendMembership.Empty, FreezeBuckets()));
-            markSaved();
-            store.TrimValues();
+            Save(_file, index, compaction: null);
         }
 
         while (store.IsCompacting && store.ContinueCompaction())
         {
             // Each step frees a little.
         }
+    }
+
+    private void Save(BackendStore file, ulong index, KeyCompaction? compaction)
+    {
+        var markSaved = State.V3Store.PrepareToMarkSaved();
+        file.Commit(new BackendCommit(index, BackendMembership.Empty, FreezeBuckets()) { Compaction = compaction });
+        markSaved();
+        State.V3Store.TrimValues();
     }
 
     /// <summary>A file that no crash needs.</summary>

@@ -29,6 +29,7 @@ public sealed class ArchiveReplay : IDisposable
     private ObjectReadAhead? _ahead;
     private int _position;
     private Entry? _last;
+    private bool _ownsStores = true;
 
     private ArchiveReplay(ArchiveStore archive, ArchiveSpan span, BaseName name, string near, Action<long> onRead)
     {
@@ -186,7 +187,17 @@ public sealed class ArchiveReplay : IDisposable
     public void Dispose()
     {
         _ahead?.Dispose();
-        _replay.Dispose();
+        if (_ownsStores)
+        {
+            _replay.Dispose();
+        }
+    }
+
+    /// <summary>Hands the stores to a writer that continues from this point, and that disposes of them.</summary>
+    internal LogReplay TakeLog()
+    {
+        _ownsStores = false;
+        return _replay;
     }
 
     private Version? StorageVersion => _replay.State.Cluster.View is { Features.HasStorageVersion: true } view ? view.ParsedVersion : null;

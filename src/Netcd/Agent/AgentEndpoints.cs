@@ -1,0 +1,83 @@
+using System.Text;
+using Netcd.Client.V3;
+using Netcd.Flags;
+using Netcd.Server.Backup.Agent;
+using Netcd.SharedSource;
+using Netcd.Tls;
+
+namespace Netcd.Agent;
+
+/// <summary>Turns etcdctl's flags into connections.</summary>
+internal static class AgentEndpoints
+{
+    /// <summary>Returns a function for each endpoint.</summary>
+    /// <exception cref="IOException">A flag, or a file that it names, is invalid.</exception>
+    public static Func<IEtcdConnection>[] Read(FlagValues flags)
+    {
+        var options = ReadOptions(flags);
+        var (user, _) = ReadLogin(flags);
+        return
+        [
+            .. options.Endpoints.Select<Uri, Func<IEtcdConnection>>(url =>
+                () => new EtcdConnection(options with { Endpoints = [url], UserName = user, Password = ReadLogin(flags).Password })),
+        ];
+    }
+
+    private static NetcdV3ClientOptions ReadOptions(FlagValues flags)
+    {
+        var settings = new NetcdV3ClientSettings
+        {
+            CaFile = flags.Get(AgentFlags.CaCert),
+            CertFile = flags.Get(AgentFlags.Cert),
+            KeyFile = flags.Get(AgentFlags.Key),
+            InsecureSkipTlsVerify = flags.Get(AgentFlags.SkipsVerification),
+        };
+        var endpoints = flags.Get(AgentFlags.Endpoints);
+        foreach (var text in endpoints.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        {
+            var needsScheme = !flags.Get(AgentFlags.InsecureTransport) && !text.Contains(":/", StringComparison.Ordinal);
+            settings.Endpoints.Add(needsScheme ? $"https://{text}" : text);
+        }
+
+        try
+        {
+            return settings.Endpoints.Count == 0
+                ? throw new FormatException($"{flags.NameOf(AgentFlags.Endpoints)} is empty.")
+                : settings.ToOptions() with
+                {
+                    ConnectTimeout = Limit(flags.Get(AgentFlags.DialTimeout)),
+                    RequestTimeout = Limit(flags.Get(AgentFlags.CommandTimeout)),
+                };
+        }
+        catch (Exception invalid) when (invalid is FormatException or IOException)
+        {
+            // The client names its own settings.
+            var message = new StringBuilder(invalid.Message)
+                .Replace(nameof(settings.CaFile), flags.NameOf(AgentFlags.CaCert))
+                .Replace(nameof(settings.CertFile), flags.NameOf(AgentFlags.Cert))
+                .Replace(nameof(settings.KeyFile), flags.NameOf(AgentFlags.Key))
+                .Replace("Endpoint ", $"{flags.NameOf(AgentFlags.Endpoints)}: endpoint ");
+            throw new IOException(message.ToString(), invalid);
+        }
+
+        static TimeSpan Limit(TimeSpan timeout) => timeout < TimeSpan.FromHours(1) ? timeout : TimeSpan.FromHours(1);
+    }
+
+    /// <summary>As in etcdctl, a colon separates the password only if no other flag gives one.</summary>
+    private static (string? User, string? Password) ReadLogin(FlagValues flags)
+    {
+        var user = flags.Get(AgentFlags.User);
+        if (flags.Get(AgentFlags.Password) is { Length: > 0 } password)
+        {
+            return (user, password);
+        }
+
+        if (flags.Get(AgentFlags.PasswordFile) is { Length: > 0 } file)
+        {
+            var text = Encoding.UTF8.GetString(TextEncoding.ToUtf8(TlsFile.Read(flags.NameOf(AgentFlags.PasswordFile), file)));
+            return (user, text.Split('\r', '\n')[0]);
+        }
+
+        return user.Split(':', count: 2) is [var name, var secret] ? (name, secret) : (null, null);
+    }
+}

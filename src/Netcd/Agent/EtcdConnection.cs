@@ -1,0 +1,200 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Messages;
+using Netcd.Rejoining;
+using Netcd.Server.Backup.Agent;
+
+namespace Netcd.Agent;
+
+/// <summary>The v3 client, held to one connection. If it could connect again, a restored etcd might answer without notice.</summary>
+/// <remarks>
+/// The client does TLS, logins and the small requests. The two streams pass it by: its watch would resume by itself, and make several
+/// objects for each event. The watch asks for no fragments, since etcd measures a fragment again after each event that it adds.
+/// </remarks>
+internal sealed class EtcdConnection : IEtcdConnection
+{
+    /// <summary>A larger response of the watch is read from a snapshot instead.</summary>
+    private const int MessageBytesMax = 64 * 1024 * 1024;
+
+    private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(
+        static (message, context) => context.Complete(message), static context => context.PayloadAsReadOnlySequence().ToArray());
+
+    private static readonly Method<byte[], byte[]> Watch = new(MethodType.DuplexStreaming, "etcdserverpb.Watch", "Watch", Bytes, Bytes);
+
+    private static readonly Method<byte[], SnapshotResponse> Snapshot = new(
+        MethodType.ServerStreaming, "etcdserverpb.Maintenance", "Snapshot", Bytes,
+        Marshallers.Create<SnapshotResponse>(
+            static (_, _) => throw new NotSupportedException(),
+            static context => SnapshotResponse.Parser.ParseFrom(context.PayloadAsReadOnlySequence())));
+
+    private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
+
+    private readonly NetcdV3Client _client;
+    private readonly CancellationTokenSource _broken = new();
+    private volatile NetcdV3Exception? _failure;
+    private volatile LastRequest? _last;
+    private volatile bool _hasConnected;
+
+    /// <param name="options">The options of a client with one endpoint.</param>
+    public EtcdConnection(NetcdV3ClientOptions options)
+    {
+        Endpoint = options.Endpoints[0].OriginalString;
+        _client = new NetcdV3Client(options with
+        {
+            HealthCheckInterval = Timeout.InfiniteTimeSpan,
+            Wrap = AllowOneConnection,
+            OnTransientFailure = failure =>
+            {
+                _failure ??= failure;
+                _broken.Cancel();
+            },
+        });
+    }
+
+    public string Endpoint { get; }
+
+    public async Task<EtcdHeader> ReadAsync(CancellationToken cancellationToken)
+    {
+        var request = new RangeRequest { Key = FirstKey, CountOnly = true };
+        var header = (await CallAsync(token => _client.Keys.RangeAsync(request, token), cancellationToken)).Header;
+        return new EtcdHeader(header.ClusterId, header.RaftTerm, header.Revision);
+    }
+
+    public async Task<(ulong RaftIndex, long DbBytes)> ReadStatusAsync(CancellationToken cancellationToken)
+    {
+        var status = await CallAsync(_client.Maintenance.StatusAsync, cancellationToken);
+        return (Math.Max(status.RaftIndex, status.RaftAppliedIndex), status.DbSize);
+    }
+
+    public async Task<long> ReadGrantedTtlAsync(long lease, CancellationToken cancellationToken) =>
+        (await CallAsync(token => _client.Leases.TimeToLiveAsync(new() { ID = lease }, token), cancellationToken)).GrantedTTL;
+
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> WatchAsync(
+        long revision, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var (channel, options) = await OpenStreamsAsync(cancellationToken);
+        using var owned = channel;
+        using var call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(Watch, host: null, options);
+        var request = new WatchRequest { CreateRequest = new() { Key = FirstKey, RangeEnd = FirstKey, StartRevision = revision } };
+        await StepAsync(SendAsync(), cancellationToken);
+        while (await StepAsync(call.ResponseStream.MoveNext(CancellationToken.None), cancellationToken))
+        {
+            yield return call.ResponseStream.Current;
+        }
+
+        async Task<bool> SendAsync()
+        {
+            await call.RequestStream.WriteAsync(request.ToByteArray(), CancellationToken.None);
+            return true;
+        }
+    }
+
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadSnapshotAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var (channel, options) = await OpenStreamsAsync(cancellationToken);
+        using var owned = channel;
+        using var call = channel.CreateCallInvoker().AsyncServerStreamingCall(Snapshot, host: null, options, request: []);
+        while (await StepAsync(call.ResponseStream.MoveNext(CancellationToken.None), cancellationToken))
+        {
+            yield return call.ResponseStream.Current.Blob.Memory;
+        }
+    }
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _broken.Dispose();
+    }
+
+    /// <summary>Makes a read first, with which the client connects, and renews a token that has expired.</summary>
+    private async Task<(GrpcChannel, CallOptions)> OpenStreamsAsync(CancellationToken cancellationToken)
+    {
+        await ReadAsync(cancellationToken);
+        var last = _last!; // That read has set it.
+        var headers = new Metadata { { "hasleader", "true" } };
+        if (last.Token is not null)
+        {
+            headers.Add("token", last.Token);
+        }
+
+        var channel = GrpcChannel.ForAddress(
+            last.Url.GetLeftPart(UriPartial.Authority),
+            new GrpcChannelOptions { HttpHandler = last.Handler, MaxReceiveMessageSize = MessageBytesMax });
+        return (channel, new CallOptions(headers, cancellationToken: cancellationToken));
+    }
+
+    private async Task<bool> StepAsync(Task<bool> step, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await step;
+        }
+        catch (RpcException failure)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var reason = failure.Status.DebugException?.GetBaseException().Message ?? failure.Status.Detail;
+            throw Explain(new NetcdV3Exception(failure.StatusCode, reason));
+        }
+    }
+
+    private async Task<T> CallAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _broken.Token);
+        try
+        {
+            return await call(either.Token);
+        }
+        catch (OperationCanceledException) when (_failure is { } failure && !cancellationToken.IsCancellationRequested)
+        {
+            throw Explain(failure);
+        }
+        catch (NetcdV3Exception failure)
+        {
+            throw Explain(failure);
+        }
+    }
+
+    private EtcdException Explain(NetcdV3Exception failure)
+    {
+        var isRefusal = V3RejoinClient.IsDenied(failure) || failure.Message == "etcdserver: user name not found";
+        var advice = isRefusal ? " (the agent needs the role root: give such a user with --user, or as the common name of --cert)" : "";
+        return new EtcdException($"{Endpoint}: {failure.Message}{advice}")
+        {
+            IsRefusal = isRefusal,
+            NeedsSnapshot = failure.Status == StatusCode.ResourceExhausted && failure.Message.Contains("message", StringComparison.Ordinal),
+        };
+    }
+
+    private Recorder AllowOneConnection(HttpMessageHandler handler)
+    {
+        var sockets = (SocketsHttpHandler)handler; // No option here makes the client wrap it.
+        var connect = sockets.ConnectCallback!; // The client always sets one.
+        sockets.ConnectCallback = async (context, cancellationToken) =>
+        {
+            var stream = _hasConnected ? throw new IOException("the connection was closed") : await connect(context, cancellationToken);
+            _hasConnected = true;
+            return stream;
+        };
+        return new Recorder(this, handler);
+    }
+
+    /// <summary>How the client has sent its last read.</summary>
+    private sealed record LastRequest(HttpMessageHandler Handler, Uri Url, string? Token);
+
+    private sealed class Recorder(EtcdConnection owner, HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.RequestUri is { AbsolutePath: "/etcdserverpb.KV/Range" } url)
+            {
+                owner._last = new LastRequest(this, url, request.Headers.TryGetValues("token", out var values) ? values.First() : null);
+            }
+
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
+}

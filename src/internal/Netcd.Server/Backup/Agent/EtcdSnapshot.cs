@@ -1,0 +1,160 @@
+using System.Buffers;
+using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.Schema;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Persistence;
+using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Requests;
+using Netcd.Server.Cluster;
+using Netcd.Wire.Buckets;
+
+namespace Netcd.Server.Backup.Agent;
+
+/// <summary>A snapshot of etcd in the agent's folder, which is deleted with this object. Every call blocks.</summary>
+internal sealed class EtcdSnapshot : IDisposable
+{
+    private const int ArrivalBytes = 1024 * 1024;
+
+    /// <summary>A revision must fit into one object of the backup.</summary>
+    private const int RevisionBytesMax = 128 * 1024 * 1024;
+
+    private readonly AgentFolder _folder;
+    private readonly SavedSnapshot _file;
+    private readonly IReadOnlyList<BucketSource> _buckets;
+
+    /// <summary>Opens the file in <see cref="AgentFolder.SnapshotPath"/>.</summary>
+    /// <exception cref="IOException">It is incomplete or damaged.</exception>
+    public EtcdSnapshot(AgentFolder folder, ClockReading time)
+    {
+        (_folder, Time) = (folder, time);
+        _file = SavedSnapshot.Open(folder.SnapshotPath, folder.Files);
+        try
+        {
+            _file.RequireValidHash();
+            Disk.Backend.Schema.StorageVersion.RequireKnown(folder.Files, folder.SnapshotPath);
+
+            // No watch reports the end of an alarm, and one that stayed would refuse the later writes in a restore.
+            _buckets = [.. _file.BucketsToRestore().Where(static bucket => bucket.Name is not (MvccBuckets.Alarms or MvccBuckets.Tokens))];
+            Revision = StoredBuckets.ReadRevision(_buckets);
+            CompactedRevision = StoredBuckets.Load(_buckets, [MvccBuckets.Meta]).CompactedRevision;
+            Users = StoredBuckets.ReadAuth(_buckets);
+            StorageVersion = _file.StorageVersion is { } version ? new Version(version.Major, version.Minor, build: 0) : null;
+        }
+        catch
+        {
+            _file.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>When its first bytes arrived.</summary>
+    public ClockReading Time { get; }
+
+    public long Revision { get; }
+
+    /// <summary>-1 before the first compaction.</summary>
+    public long CompactedRevision { get; }
+
+    public V3AuthState Users { get; }
+
+    /// <inheritdoc cref="V3Data.StorageVersion"/>
+    public Version? StorageVersion { get; }
+
+    /// <summary>Copies the data into stores that can be changed.</summary>
+    public LogReplay Load()
+    {
+        var log = LogReplay.Open(
+            _folder.Path, v2Data: null, output => SnapshotBackend.Write(snapshotIndex: 1, BackendMembership.Empty, _buckets, output),
+            Replica.LeaseTtlSecondsMin);
+        if (StorageVersion is not null)
+        {
+            log.State.Cluster.Apply(new ClusterCommand.SetVersion($"{StorageVersion}"), nowNs: 0);
+        }
+
+        return log;
+    }
+
+    /// <summary>Compares the keys at a revision. If the snapshot has compacted that, only those that it still has. Any thread.</summary>
+    /// <returns>The first difference, as a clause; null if there is none.</returns>
+    public string? FindDifference(MvccReader store, long revision, CancellationToken cancellationToken)
+    {
+        string? difference = null;
+        var sameCount = 0L;
+        var undeleted = new HashSet<int>(); // The hashes of the keys that the store lacks, until their tombstones come.
+        ReadKeys((at, stored) =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (difference is not null || at.Main > revision || KeyValueFields.Read(stored).Key is not [_, ..] key)
+            {
+                return;
+            }
+
+            if (Read(new RangeRequest(KeyRange.Of(key.ToArray()))).Keys is not [var own])
+            {
+                var hash = new HashCode();
+                hash.AddBytes(key);
+                _ = at.IsTombstone ? undeleted.Remove(hash.ToHashCode()) : undeleted.Add(hash.ToHashCode());
+            }
+            else if ((own.Revision.Main, own.Revision.Sub).CompareTo((at.Main, at.Sub)) is <= 0 and var order)
+            {
+                sameCount++;
+                difference = order == 0 && own.ReadStored().SequenceEqual(stored) ? null : $"etcd has another change at revision {at.Main}";
+            }
+        });
+        var ownCount = Read(new RangeRequest(Replica.AllKeys) { CountOnly = true }).Count;
+        return difference
+            ?? (undeleted.Count > 0 ? $"etcd has {undeleted.Count} more keys at revision {revision}"
+            : CompactedRevision <= revision && sameCount != ownCount ? $"etcd lacks {ownCount - sameCount} keys at revision {revision}"
+            : null);
+
+        V3Result.Found Read(RangeRequest request) => (V3Result.Found)store.Range(request with { Revision = revision });
+    }
+
+    /// <summary>Queues the revisions after one and up to another, as a watch would. Returns false if it cannot supply each.</summary>
+    public bool TryQueue(long after, long last, ArrivalQueue queue)
+    {
+        var leases = StoredBuckets.Load(_buckets, [MvccBuckets.Leases]).Leases;
+        var events = new ArrayBufferWriter<byte>();
+        var ttls = new Dictionary<long, long>();
+        var revision = after;
+        var isComplete = CompactedRevision <= after;
+        ReadKeys((at, stored) =>
+        {
+            if (!isComplete || at.Main <= after || at.Main > last)
+            {
+                return;
+            }
+
+            if (at.Main > revision && events.WrittenCount >= ArrivalBytes)
+            {
+                Flush();
+            }
+
+            var lease = KeyValueFields.Read(stored).Lease;
+            ttls[lease] = leases.TryFind(lease, out var known) ? known.TtlSeconds : 0;
+            WatchMessage.EncodeEvent(events, at.Main, at.IsTombstone, stored);
+            isComplete = at.Main <= revision + 1 && !stored.IsEmpty && events.WrittenCount <= RevisionBytesMax;
+            revision = at.Main;
+        });
+        Flush();
+        return isComplete && revision == last;
+
+        void Flush()
+        {
+            queue.Add(new Arrival(Time, events.WrittenMemory, ttls, Confirmations: []));
+            events.ResetWrittenCount();
+            ttls.Clear();
+        }
+    }
+
+    public void Dispose()
+    {
+        _file.Dispose();
+        _folder.DeleteSnapshot();
+    }
+
+    private void ReadKeys(Action<RevisionKey, ReadOnlySpan<byte>> visit) =>
+        _buckets.FirstOrDefault(static bucket => bucket.Name == MvccBuckets.Keys)?.Read((key, value) =>
+            visit(RevisionKey.Read(key) ?? throw new MvccFormatException($"{Convert.ToHexStringLower(key)} is not a revision key"), value));
+}

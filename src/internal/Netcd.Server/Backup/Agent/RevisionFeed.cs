@@ -1,0 +1,194 @@
+using System.Buffers;
+
+namespace Netcd.Server.Backup.Agent;
+
+/// <summary>Moves one member's revisions into a queue, with the TTLs of their leases, and with a linearizable read each second.</summary>
+/// <remarks>It waits for nothing but etcd and the local disk. A watcher that falls behind makes etcd read its old revisions.</remarks>
+internal sealed class RevisionFeed : IAsyncDisposable
+{
+    /// <summary>Beyond this, the watch waits until the events are on disk.</summary>
+    private const int UnqueuedBytesMax = 8 * 1024 * 1024;
+
+    private const int ParallelLookups = 32;
+    private const int ReadsPerStatus = 10;
+
+    private static readonly TimeSpan QueueInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ReadInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>For so long the watch may be silent although there are revisions. etcd needs seconds for a large deletion.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _gate = new();
+    private readonly IEtcdConnection _etcd;
+    private readonly AgentContext _agent;
+    private readonly CancellationTokenSource _end;
+    private readonly Dictionary<long, long> _knownTtls = [];
+    private Batch _batch = new();
+    private long _revision;
+    private long _heardAt;
+
+    /// <summary>Starts the feed with the revision after <paramref name="revision"/>.</summary>
+    public RevisionFeed(IEtcdConnection etcd, long revision, AgentContext agent, CancellationToken cancellationToken)
+    {
+        (_etcd, _revision, _agent) = (etcd, revision, agent);
+        _heardAt = agent.Time.GetTimestamp();
+        _end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Queue = new ArrivalQueue(agent.Folder);
+        Completion = RunAsync();
+    }
+
+    public ArrivalQueue Queue { get; }
+
+    /// <summary>Fails with the reason why the feed has ended. Nothing is added to the queue after that.</summary>
+    public Task Completion { get; }
+
+    public async ValueTask DisposeAsync()
+    {
+        _end.CancelHere();
+        await Completion.ConfigureAwait(AgentContext.IgnoreFailure);
+        _end.Dispose();
+        Queue.Dispose();
+    }
+
+    private async Task RunAsync()
+    {
+        Task[] loops = [WatchAsync(), ConfirmAsync(), QueueAsync()];
+        var first = await Task.WhenAny(loops);
+        _end.CancelHere();
+        await Task.WhenAll(loops).ConfigureAwait(AgentContext.IgnoreFailure);
+        await first;
+    }
+
+    private async Task WatchAsync()
+    {
+        await foreach (var encoded in _etcd.WatchAsync(_revision + 1, _end.Token))
+        {
+            var message = WatchMessage.Decode(encoded);
+            if (message.CancelReason is { } reason)
+            {
+                var cause = message.CompactedRevision > 0 ? $"revision {_revision + 1} is compacted" : reason;
+                throw new EtcdException($"{_etcd.Endpoint} has ended the watch: {cause}") { CompactedRevision = message.CompactedRevision };
+            }
+
+            if (message.Events.Count > 0)
+            {
+                Add(encoded.Span, message.Events);
+            }
+
+            while (Volatile.Read(ref _batch).Messages.WrittenCount > UnqueuedBytesMax)
+            {
+                await Task.Delay(QueueInterval / 10, _agent.Time, _end.Token);
+            }
+        }
+
+        throw new EtcdException($"{_etcd.Endpoint} has closed the watch");
+    }
+
+    private void Add(ReadOnlySpan<byte> encoded, List<EtcdEvent> events)
+    {
+        using var scope = _gate.EnterScope();
+        _batch.Messages.Write(encoded);
+        _batch.Time = _agent.Clock.Read();
+        foreach (var change in events)
+        {
+            _batch.HasDeletion |= change.IsDeletion;
+            if (change.Fields.Lease is not 0 and var lease)
+            {
+                _batch.Leases.Add(lease);
+            }
+        }
+
+        _revision = events[^1].Fields.ModRevision;
+        _heardAt = _agent.Time.GetTimestamp();
+    }
+
+    private async Task ConfirmAsync()
+    {
+        var raftIndex = 0UL; // An old index still gives a lower bound.
+        for (var reads = 0L; ; reads++)
+        {
+            if (reads % ReadsPerStatus == 0)
+            {
+                (raftIndex, _) = await _etcd.ReadStatusAsync(_end.Token);
+            }
+
+            var startedAt = _agent.Time.GetTimestamp();
+            var time = _agent.Clock.Read();
+            var header = await _etcd.ReadAsync(_end.Token);
+            Add(new Confirmation(startedAt, time, header.Revision, RaftCount.Of(header, raftIndex)));
+            await Task.Delay(ReadInterval, _agent.Time, _end.Token);
+        }
+    }
+
+    private void Add(Confirmation confirmation)
+    {
+        using var scope = _gate.EnterScope();
+        _batch.Confirmations.Add(confirmation);
+        _agent.Progress.OnRead(confirmation.Revision);
+        var behind = confirmation.Revision - _revision;
+        if (behind <= 0)
+        {
+            _heardAt = confirmation.StartedAt;
+        }
+        else if (behind > 2 * _agent.Options.WatchedRevisionsMax || _agent.Time.GetElapsedTime(_heardAt) > SilenceMax)
+        {
+            throw new EtcdException($"the watch at {_etcd.Endpoint} is {behind} revisions behind");
+        }
+    }
+
+    /// <summary>Its last round saves what a member has sent just before it died, unless that needs a TTL from the member.</summary>
+    private async Task QueueAsync()
+    {
+        while (!_end.IsCancellationRequested)
+        {
+            await Task.Delay(QueueInterval, _agent.Time, _end.Token).ConfigureAwait(AgentContext.IgnoreFailure);
+            Batch batch;
+            using (_gate.EnterScope())
+            {
+                (batch, _batch) = (_batch, new Batch());
+            }
+
+            if (batch.Messages.WrittenCount + batch.Confirmations.Count > 0)
+            {
+                var arrival = new Arrival(batch.Time, batch.Messages.WrittenMemory, await ReadTtlsAsync(batch), batch.Confirmations);
+                await _agent.Threads.Run(() => Queue.Add(arrival));
+            }
+        }
+
+        _end.Token.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>A deletion may be the end of a lease, whose ID a client may then use again with another TTL.</summary>
+    private async Task<Dictionary<long, long>> ReadTtlsAsync(Batch batch)
+    {
+        const int KnownTtlsMax = 10_000;
+        if (batch.HasDeletion || _knownTtls.Count > KnownTtlsMax)
+        {
+            _knownTtls.Clear();
+        }
+
+        foreach (var leases in batch.Leases.Where(lease => _knownTtls.GetValueOrDefault(lease) == 0).ToList().Chunk(ParallelLookups))
+        {
+            var ttls = await Task.WhenAll(leases.Select(lease => _etcd.ReadGrantedTtlAsync(lease, _end.Token)));
+            foreach (var (lease, ttl) in leases.Zip(ttls))
+            {
+                _knownTtls[lease] = ttl;
+            }
+        }
+
+        return batch.Leases.ToDictionary(static lease => lease, lease => _knownTtls[lease]);
+    }
+
+    private sealed class Batch
+    {
+        public ArrayBufferWriter<byte> Messages { get; } = new();
+
+        public HashSet<long> Leases { get; } = [];
+
+        public List<Confirmation> Confirmations { get; } = [];
+
+        public ClockReading Time { get; set; }
+
+        public bool HasDeletion { get; set; }
+    }
+}

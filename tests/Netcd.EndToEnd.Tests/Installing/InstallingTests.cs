@@ -17,6 +17,7 @@ public sealed class InstallingTests
 
     [Theory]
     [Trait("Tier", "Release")]
+    [InlineData("backup-agent.sh")]
     [InlineData("from-etcd.sh")]
     [InlineData("other-linux.sh")]
     public Task The_documented_steps_work_on_a_fresh_Debian(string script) => RunAsync(OnBootedDebian, script);

@@ -6,7 +6,7 @@ using Netcd.LoadTest.Workloads.V3.Store;
 
 namespace Netcd.LoadTest.Workloads.V3.Scale;
 
-/// <summary>Measures the writes of three etcd members, while the program of a side is their learner.</summary>
+/// <summary>Measures the writes of three etcd members, while the program of a side is their backup agent, and then their learner.</summary>
 /// <remarks>A netcd asks for hashes rarely, so a second step asks for them as it does, one member after another.</remarks>
 internal sealed class TrialWorkload(LoadTestOptions options) : BenchWorkload("v3trial")
 {
@@ -30,6 +30,9 @@ internal sealed class TrialWorkload(LoadTestOptions options) : BenchWorkload("v3
         var leader = cluster.Leader;
         using var client = new StoreClient(leader.Endpoint);
         client.Fill(LargeStore.Prefix, options.KeyCount, ValueBytes);
+        var agent = HasAgent(program)
+            ? new AgentStep(program, leader).Measure(options.Duration)
+            : (Metrics: AgentStep.None, ErrorCount: 0);
         var (learner, _) = JoiningStep.Add(cluster, client, program, isLearner: true);
         learner.WaitFor(V3CallTemplates.Get(LargeStore.Prefix, isSerializable: true), options.KeyCount - 1, ValueBytes);
         if (!program.IsEtcd)
@@ -45,14 +48,19 @@ internal sealed class TrialWorkload(LoadTestOptions options) : BenchWorkload("v3
             () => cluster.Members.ToList().ForEach(static member => member.Call("Maintenance/HashKV", []))));
         return new Measurement(
             [
+                .. agent.Metrics,
                 .. steady.Latencies.Summarize("puts"),
                 new("members that the learner has compared", compared, Better.Higher),
                 new("three hashes, s", hashSeconds, Better.Lower),
                 .. hashing.Latencies.Summarize("puts during the hashes"),
                 new("RSS of the learner MB", learner.RssMB, Better.Lower),
             ],
-            steady.ErrorCount + hashing.ErrorCount);
+            agent.ErrorCount + steady.ErrorCount + hashing.ErrorCount);
     }
+
+    /// <summary>Releases up to 0.8.0 have none.</summary>
+    private static bool HasAgent(ServerProgram program) =>
+        !program.IsEtcd && ChildProcess.Succeed(program.Path, "--help").Contains("backup-agent", StringComparison.Ordinal);
 
     private static FixedRateWriter BesidePuts(BenchServer server, Action action)
     {

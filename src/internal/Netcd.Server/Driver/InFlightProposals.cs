@@ -8,7 +8,7 @@ using Netcd.Server.Proposals;
 namespace Netcd.Server.Driver;
 
 /// <summary>
-/// Tracks this member's proposals that were handed to a leader, and proposes again those that were provably lost with it (decision 91).
+/// Tracks this member's proposals that were handed to a leader, and proposes again those that were provably lost with it (decision 92).
 /// Driver thread only.
 /// </summary>
 /// <remarks>
@@ -147,7 +147,7 @@ internal sealed class InFlightProposals(
     {
         foreach (var sent in _unbound)
         {
-            if (exited.Contains(sent.Leader))
+            if (exited.HasLeftNothing(sent.Leader, sent.Term))
             {
                 pending.Complete(sent.RequestId, ProposalResult.TimedOutByLeaderFailure);
             }

@@ -8,8 +8,6 @@ namespace Netcd.Server.Logging;
 /// <summary>All log messages of a member. Event IDs are 3000 to 3999 and are never reused.</summary>
 internal static partial class MemberLog
 {
-    private const string NoSpaceRemedy = "Delete keys, compact, then run etcdctl alarm disarm";
-
     [LoggerMessage(EventId = 3000, Level = LogLevel.Information,
         Message = "starting member {Member} in cluster {Cluster}")]
     public static partial void Starting(ILogger logger, MemberId member, ClusterId cluster);
@@ -345,6 +343,12 @@ internal static partial class MemberLog
             + "ETCDCTL_API=3 netcdctl member remove {Member}")]
     public static partial void NamesakeStays(ILogger logger, MemberId member, string peerUrls);
 
+    [LoggerMessage(EventId = 5036, Level = LogLevel.Warning,
+        Message = "--rejoin: this member was added as learner {Member} at {PeerUrls}, which is not its peer URL now. If that URL was "
+            + "wrong, stop this member, move its data directory away, and start it again after: ETCDCTL_API=3 netcdctl member remove "
+            + "{Member}")]
+    public static partial void RejoinedAtOtherUrl(ILogger logger, MemberId member, string peerUrls);
+
     [LoggerMessage(EventId = 5033, Level = LogLevel.Information,
         Message = "--rejoin: the cluster expects a new member at {PeerUrls}")]
     public static partial void Registered(ILogger logger, string peerUrls);
@@ -353,6 +357,9 @@ internal static partial class MemberLog
         Message = "--rejoin: waiting, since {Reason}. If this lasts, the URL is wrong or the cluster has no quorum, for which "
             + "\"netcdctl recover\" gives the steps")]
     public static partial void RejoinWaits(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 5037, Level = LogLevel.Warning, Message = "--rejoin: waiting, since {Reason}")]
+    public static partial void RejoinIsRefused(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 7006, Level = LogLevel.Warning, Message = "{Problem}. This member starts from its own data")]
     public static partial void IgnoresRejoin(ILogger logger, string problem);
@@ -550,14 +557,15 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3303, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: {SizeBytes} bytes of v3 data and a write of {WriteBytes} exceed the quota of {QuotaBytes} "
-            + "(--quota-backend-bytes). " + NoSpaceRemedy + ". The largest prefixes: {Prefixes}")]
-    public static partial void QuotaReached(ILogger logger, long sizeBytes, long writeBytes, long quotaBytes, string prefixes);
+            + "(--quota-backend-bytes). {Remedy}. The largest prefixes: {Prefixes}")]
+    public static partial void QuotaReached(
+        ILogger logger, long sizeBytes, long writeBytes, long quotaBytes, string remedy, string prefixes);
 
     [LoggerMessage(EventId = 3304, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: v3 data needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
-            + "and the rest is reserved for restarts and requests. " + NoSpaceRemedy
-            + "; or give the member more memory. The largest prefixes: {Prefixes}")]
-    public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB, string prefixes);
+            + "and the rest is reserved for restarts and requests. {Remedy}; or give the member more memory. "
+            + "The largest prefixes: {Prefixes}")]
+    public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB, string remedy, string prefixes);
 
     [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,
         Message = "{File} holds v3 users or roles of an etcd, which netcd 0.1.0 up to commit b245ae1 has ignored. netcd keeps them, but "

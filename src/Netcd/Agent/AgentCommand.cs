@@ -90,7 +90,7 @@ internal static class AgentCommand
             var options = new AgentOptions(archive, flags.Get(AgentFlags.DataDir), AgentEndpoints.Read(flags))
             {
                 SnapshotInterval = flags.Get(AgentFlags.SnapshotInterval),
-                HasCredentials = flags.Get(AgentFlags.User).Length > 0 || flags.Get(AgentFlags.Cert).Length > 0,
+                HasCredentials = Array.Exists([AgentFlags.User, AgentFlags.Token, AgentFlags.Cert], flag => flags.Get(flag).Length > 0),
             };
             using var agent = new BackupAgent(options, TimeProvider.System, logger);
             using var meters = new MeterReader();

@@ -18,8 +18,8 @@ internal static class AgentEndpoints
         var (user, _) = ReadLogin(flags);
         return
         [
-            .. options.Endpoints.Select<Uri, Func<IEtcdConnection>>(url =>
-                () => new EtcdConnection(options with { Endpoints = [url], UserName = user, Password = ReadLogin(flags).Password })),
+            .. options.Endpoints.Select<Uri, Func<IEtcdConnection>>(url => () => new EtcdConnection(
+                options with { Endpoints = [url], UserName = user, Password = ReadLogin(flags).Password }, flags.Get(AgentFlags.Token))),
         ];
     }
 

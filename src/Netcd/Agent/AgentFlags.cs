@@ -37,6 +37,12 @@ internal static class AgentFlags
     public static readonly Flag<string> PasswordFile = new(
         "password-file", "", FlagReaders.Text, "File whose first line is the password of --user. It is read again for each connection.");
 
+    public static readonly Flag<string> Token = new(
+        "auth-jwt-token", "", FlagReaders.Text, "Token instead of --user. The backup stops when the token expires.")
+    {
+        IsSecret = true,
+    };
+
     public static readonly Flag<TimeSpan> DialTimeout = V3FlagReaders.Late(
         "dial-timeout", "2s", ReadTime, Time, "How long a member may take to accept a connection.");
 
@@ -54,7 +60,10 @@ internal static class AgentFlags
 
     /// <summary>Those that <c>ETCDCTL_*</c> variables set too.</summary>
     public static IReadOnlyList<Flag> OfEtcdctl { get; } =
-        [Endpoints, CaCert, Cert, Key, InsecureTransport, SkipsVerification, User, Password, PasswordFile, DialTimeout, CommandTimeout];
+    [
+        Endpoints, CaCert, Cert, Key, InsecureTransport, SkipsVerification, User, Password, PasswordFile, Token, DialTimeout,
+        CommandTimeout,
+    ];
 
     /// <summary>Those that <c>ETCD_*</c> variables set too. The data directory and the ports in such variables are etcd's own.</summary>
     public static IReadOnlyList<Flag> OfMember { get; } =
@@ -95,6 +104,9 @@ internal static class AgentFlags
             (flags.Get(User).Length == 0 && HasPassword(), $"a password is set without {User} (give both or neither)"),
             (flags.Get(User).Length > 0 && !HasPassword() && !flags.Get(User).Contains(':', StringComparison.Ordinal),
                 $"{flags.NameOf(User)} has no password, and the agent cannot ask for one (give {PasswordFile} or {Password})"),
+            (flags.Get(Token).Length > 0 && flags.Get(User).Length > 0,
+                $"{flags.NameOf(Token)} and {flags.NameOf(User)} exclude each other"),
+            (flags.Get(Token).AsSpan().ContainsAnyExceptInRange(' ', '~'), $"{flags.NameOf(Token)} is not printable ASCII"),
             (flags.Get(MetricsUrls).Urls.Any(static url => url.IsSecure), $"{MetricsUrls} takes only http URLs in the agent"),
         ];
         return

@@ -34,14 +34,17 @@ internal sealed class EtcdConnection : IEtcdConnection
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
 
     private readonly NetcdV3Client _client;
+    private readonly string _token;
     private readonly CancellationTokenSource _broken = new();
     private volatile NetcdV3Exception? _failure;
     private volatile LastRequest? _last;
     private volatile bool _hasConnected;
 
     /// <param name="options">The options of a client with one endpoint.</param>
-    public EtcdConnection(NetcdV3ClientOptions options)
+    /// <param name="token">A token to send instead of logging in; empty for none.</param>
+    public EtcdConnection(NetcdV3ClientOptions options, string token)
     {
+        _token = token;
         Endpoint = options.Endpoints[0].OriginalString;
         _client = new NetcdV3Client(options with
         {
@@ -189,6 +192,11 @@ internal sealed class EtcdConnection : IEtcdConnection
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
+            if (owner._token.Length > 0 && !request.Headers.Contains("token"))
+            {
+                request.Headers.TryAddWithoutValidation("token", owner._token);
+            }
+
             if (request.RequestUri is { AbsolutePath: "/etcdserverpb.KV/Range" } url)
             {
                 owner._last = new LastRequest(this, url, request.Headers.TryGetValues("token", out var values) ? values.First() : null);

@@ -38,7 +38,8 @@ public sealed class AgentStartTests
         var (key, otherKey) = ($"{cluster.Folder}/key", $"{cluster.Folder}/other-key");
         await File.WriteAllTextAsync(key, new string('a', 64));
         await File.WriteAllTextAsync(otherKey, new string('b', 64));
-        site.Start($"--backup-key-file={key}");
+        await File.WriteAllTextAsync($"{cluster.Folder}/password", "root\r\n");
+        site.Start($"--backup-key-file={key}", "--user=root", $"--password-file={cluster.Folder}/password");
         await site.CatchUpAsync();
 
         (string Cause, string[] Flags)[] mistakes =
@@ -50,6 +51,8 @@ public sealed class AgentStartTests
             ("Cannot use --key", [$"--key={strangers.Good.KeyFile}"]),
             ("authentication failed", ["--user=root:secret"]),
             ("permission denied (the agent needs the role root", ["--user=app:app"]),
+            ("permission denied", [$"--auth-jwt-token={await cluster.Members[0].Running.LogInAsync("app:app")}"]),
+            ("invalid auth token", ["--auth-jwt-token=secret.1"]),
             ("--backup-url cannot be used", [$"--backup-url={key}/backup"]),
             ("Give the agent the --backup-key-file of history", [$"--backup-key-file={otherKey}"]),
             ("Give the agent the --backup-key-file of history", []),

@@ -2,7 +2,7 @@
 # On a new Debian with the service of etcd: the agent's unit backs etcd up, leaves its service alone, and replaces a frozen agent.
 set -eu -o pipefail
 . /test/manual.sh
-trap 'status=$?; [ $status = 0 ] || journalctl --no-pager --lines 50 --unit netcd-backup-agent' EXIT
+trap '[ $? = 0 ] || journalctl --no-pager --lines 50 --unit netcd-backup-agent' EXIT
 cd ~
 apt install /srv/etcd-*.deb /repository/artifacts/packages/netcd_*_amd64.deb
 systemctl start etcd

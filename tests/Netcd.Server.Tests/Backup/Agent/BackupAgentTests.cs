@@ -284,6 +284,17 @@ public sealed class BackupAgentTests : IDisposable
     }
 
     [Fact]
+    public async Task Snapshots_that_find_no_difference_do_not_delay_the_next()
+    {
+        _world.Options = _world.Options with { SnapshotInterval = TimeSpan.FromSeconds(20) };
+        var agent = await _world.StartAndCatchUpAsync();
+        await _world.PassAsync(seconds: 220);
+        await agent.StopAsync(kills: false);
+
+        Assert.InRange(Etcd.Snapshots, 10, 12);
+    }
+
+    [Fact]
     public async Task A_second_agent_stands_by_and_takes_over_from_a_frozen_one()
     {
         WriteMany(3);

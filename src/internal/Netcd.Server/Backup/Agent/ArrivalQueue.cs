@@ -26,8 +26,10 @@ internal sealed class ArrivalQueue(AgentFolder folder) : IDisposable
     }
 
     /// <summary>Removes the oldest. Returns null if there is none.</summary>
+    /// <exception cref="IOException">The disk has no room for the replica to grow.</exception>
     public Arrival? Take()
     {
+        folder.RequireRoom(bytes: 0);
         using var scope = _gate.EnterScope();
         if (_spool.Take() is not var (_, content))
         {

@@ -242,6 +242,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
             {
                 appender.IsInDoubt = false;
                 _unsavedSnapshotMs = snapshot.Time.Ms;
+                taker.ResetPause();
                 return true;
             }
         }

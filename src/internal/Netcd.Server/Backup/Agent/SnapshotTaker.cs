@@ -47,6 +47,13 @@ internal sealed class SnapshotTaker
         _agent.Folder.WriteNote(UsedNote, timeMs);
     }
 
+    /// <summary>Ends the backoff, since a snapshot has shown that all is well.</summary>
+    public void ResetPause()
+    {
+        _pauseMs = 0;
+        _agent.Folder.WriteNote(PauseNote, _pauseMs);
+    }
+
     /// <param name="etcd">The member.</param>
     /// <param name="copies">For how many copies of the database the disk needs room.</param>
     /// <param name="purpose">What the log says.</param>

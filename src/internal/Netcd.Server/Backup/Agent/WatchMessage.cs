@@ -90,11 +90,12 @@ internal sealed record WatchMessage(List<EtcdEvent> Events, string? CancelReason
 /// <param name="Pair">The encoded <c>KeyValue</c>.</param>
 internal readonly record struct EtcdEvent(bool IsDeletion, ReadOnlyMemory<byte> Pair)
 {
-    public KeyValueFields Fields => KeyValueFields.Read(Pair.Span);
-
     public ReadOnlyMemory<byte> Key => Slice(Fields.Key);
 
     public ReadOnlyMemory<byte> Value => Slice(Fields.Value);
+
+    /// <remarks>Not public, since the generated <c>ToString</c> cannot print a ref struct.</remarks>
+    internal KeyValueFields Fields => KeyValueFields.Read(Pair.Span);
 
     private ReadOnlyMemory<byte> Slice(ReadOnlySpan<byte> part) =>
         Pair.Span.Overlaps(part, out var start) ? Pair.Slice(start, part.Length) : default;
